@@ -11,12 +11,11 @@ import { fileURLToPath } from 'node:url';
 export const TOP = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
 export const BIN = resolve(process.env.E2E_BUILD ?? join(TOP, 'build'), 'bin');
 
-const PORTS_BEGIN = 10000;
+const PORTS_BEGIN = 21000; // above those of testnet/run
 const PORTS_END = 32768;
 
 const running = new Set();
 const adopted = []; // process numbers
-const givenPorts = new Set();
 // tests/e2e/run creates and removes the folder; a script that runs alone does it itself.
 const root = process.env.E2E_TEMP ?? mkdtempSync(join(tmpdir(), 'shoal-e2e.'));
 const ownsRoot = process.env.E2E_TEMP === undefined;
@@ -35,14 +34,23 @@ function isFree(port) {
     });
 }
 
+// Reserves a port among all scripts until this one ends, also while no process listens on it. The
+// lock is an abstract Unix socket, which the kernel removes with the script.
+function reserve(port) {
+    return new Promise((done, reject) => {
+        const lock = createServer().unref();
+        lock.on('error', (error) => (error.code === 'EADDRINUSE' ? done(false) : reject(error)));
+        lock.listen(`\0shoal-e2e-port-${port}`, () => done(true));
+    });
+}
+
 // A free port, below the range for outgoing connections, which could otherwise take it before the
 // process listens.
 export async function freePort() {
     let port;
     do
         port = PORTS_BEGIN + Math.floor(Math.random() * (PORTS_END - PORTS_BEGIN));
-    while (givenPorts.has(port) || !await isFree(port));
-    givenPorts.add(port);
+    while (!await reserve(port) || !await isFree(port));
     return port;
 }
 
