@@ -1,5 +1,5 @@
 // A wall clock for programs under test that can be changed while they run.
-import { writeFileSync } from 'node:fs';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { folder, runCommand } from './processes.mjs';
 
@@ -32,6 +32,8 @@ export class Clock {
 
     /** @param {string} setting offset in seconds, such as '-7200' */
     set(setting) {
-        writeFileSync(this.path, `${setting}\n`);
+        // Programs read the file at any time, and must not find it empty.
+        writeFileSync(`${this.path}.new`, `${setting}\n`);
+        renameSync(`${this.path}.new`, this.path);
     }
 }
