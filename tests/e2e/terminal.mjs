@@ -44,7 +44,9 @@ function judgeEnd(name, look, status) {
 }
 
 async function judgeViews(top, user) {
-    const overview = await top.shows('the overview shows the miner', new RegExp(user.slice(0, 6)));
+    // With its last line, because a screen can arrive in pieces.
+    const overview = await top.waitFor('the overview shows the miner', (look) =>
+        sees(look, new RegExp(user.slice(0, 6))) && sees(look, /q quit/));
     check('the overview has pool, share-chain, miners and daemons',
           [/^pool +terminal on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
            /^daemons +1 of 1 ready/].every((pattern) => sees(overview, pattern)),

@@ -168,8 +168,8 @@ class Program:
         return True
 
     def look(self) -> dict[str, Any]:
+        self.wait()  # first, so that the screen of a program that has ended is complete
         self.read()
-        self.wait()
         modes = self.screen.modes
         return {
             "lines": self.screen.lines(),
