@@ -241,9 +241,11 @@ async function judgeKeyboard(dashboard, watched) {
                await page.evaluate(() => document.activeElement.className), 'skip');
     await page.keyboard.press('Enter');
     checkEqual('and leads there', await page.evaluate(() => document.activeElement.id), 'main');
-    await watched.goTo('chain');
+    // A fixed link, because the newest one changes, and a link without grains has no table.
+    const { links } = await dashboard.node.report('links');
+    await watched.goTo(`chain/${links.findLast(({ grains }) => grains > 0).id}`);
     const squares = page.locator('#inside summary');
-    await squares.waitFor(); // a link without grains has no table
+    await squares.waitFor();
     await squares.focus();
     await page.keyboard.press('Enter');
     await page.locator('#inside table').waitFor();
@@ -294,8 +296,8 @@ async function judgeMiner(dashboard, watched) {
     check('a miner reads that he is paid exactly', true);
     await watched.waitForText('#verdict', 'mining here; last share');
     check('and that his worker mines', (await watched.text('#workers')).includes('mining'));
+    const paid = await watched.page.locator('#paid tbody tr').count(); // first: the list grows
     const told = await httpAnswer(dashboard.port, `/api/v1/addresses/${address}`);
-    const paid = await watched.page.locator('#paid tbody tr').count();
     check('his payments are listed', paid > 0 && JSON.parse(told.body).paid.length >= paid,
           String(paid));
     await watched.waitForText('#shares', 'yes', 30);

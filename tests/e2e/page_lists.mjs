@@ -178,13 +178,16 @@ async function judgeSpans(dashboard, watched) {
 await script('page_lists', async () => {
     const dashboard = new Dashboard();
     await dashboard.begin('page-lists');
-    dashboard.startMiners();
+    const miners = dashboard.startMiners();
     const browser = await launchBrowser();
     try {
         const watched = await WatchedPage.open(browser, dashboard.url);
         await waitFor('some blocks', 120, async () =>
             (await dashboard.node.report('blocks')).total >= BLOCKS_WANTED);
+        // Several new blocks in a row would move the first page by more than the checks allow.
+        miners.forEach(({ process }) => process.send('SIGSTOP'));
         await part('blocks', () => judgeBlocks(watched));
+        miners.forEach(({ process }) => process.send('SIGCONT'));
         await part('two lists', () => judgeTwoLists(watched));
         await part('other lists', () => judgeOthers(dashboard, watched));
         await part('connections', () => judgeConnections(watched));

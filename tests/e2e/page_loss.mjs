@@ -1,6 +1,6 @@
 // The dashboard while the coin daemon or the node is down, and after they return.
 import { Dashboard, WatchedPage, httpAnswer, launchBrowser } from './lib/dashboard.mjs';
-import { check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
+import { check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
 
 // No page shows a green status below a red alarm.
 async function judgePages(dashboard, watched) {
@@ -23,10 +23,11 @@ async function judgeConnect(watched) {
 async function judgeDaemon(dashboard, watched) {
     const { daemon, port } = dashboard;
     await daemon.process.kill();
-    await watched.waitForText('#alarms', 'daemon', 30);
-    const alarm = await watched.text('#alarms');
-    check('a daemon that is gone is told in red, with what to do',
-          alarm.includes(daemon.url) && alarm.includes('start'), alarm);
+    // The first alarm can be about a request that the kill interrupted.
+    await checkReached('a daemon that is gone is told in red, with what to do', 30, async () => {
+        const alarm = await watched.text('#alarms');
+        return ['daemon', daemon.url, 'start'].every((words) => alarm.includes(words));
+    });
     check('the title of the tab tells it too', (await watched.page.title()).includes('daemon'));
     await judgePages(dashboard, watched);
     const findings = await watched.axeFindings();

@@ -2,16 +2,20 @@
 // on phones; each miner sees its auxiliary addresses, or what to do without one.
 import { readFileSync } from 'node:fs';
 import { MergedDashboard, WatchedPage, launchBrowser } from './lib/dashboard.mjs';
-import { check, part, script, waitFor } from './lib/checks.mjs';
+import { check, checkReached, part, script, waitFor } from './lib/checks.mjs';
 import { shoal } from './lib/shoal.mjs';
 
 const WIDTHS = [320, 768, 1280];
 
 async function judgeWords(watched, dashboard) {
     await watched.goTo('');
-    await watched.waitForText('#aux-payouts', 'ana');
+    // The first payout windows have only a few grains. Both coins use the same window.
+    await watched.waitForText('#payouts', 'cleo', 60);
+    await checkReached('the payouts of the second coin name the miners', 60, async () => {
+        const text = await watched.text('#aux-payouts');
+        return text.includes('ana') && text.includes('ben');
+    });
     const payouts = await watched.text('#aux-payouts');
-    check('the payouts of the second coin name the miners', payouts.includes('ben'), payouts);
     check('and not the one that gave it up', !payouts.includes('cleo'), payouts);
     await watched.waitForText('#aux-blocks', 'spendable in', 60);
     await watched.waitForText('#activity', 'of the auxiliary chain', 30);

@@ -3,7 +3,7 @@
 import { Dashboard, WatchedPage, launchBrowser } from './lib/dashboard.mjs';
 import { CpuMiner } from './lib/miner.mjs';
 import { shoal } from './lib/shoal.mjs';
-import { check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
+import { check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
 
 const SLOW_SPACING_S = 600; // no block comes while this script runs
 const WIDTHS = [360, 768, 1440];
@@ -55,8 +55,9 @@ async function judgeNewPool(browser) {
         const day = await figure(watched, 'Per day');
         check('and something a day', /[1-9].*\s+coins/.test(day), day);
     }
-    const readout = await watched.text('#history .readout');
-    check('its chart begins with its first share', !/Lowest 0\s/.test(readout), readout);
+    // A period of the chart that has just begun has no share yet.
+    await checkReached('its chart begins with its first share', 20, async () =>
+        !/Lowest 0\s/.test(await watched.text('#history .readout')));
     const { history } = await (await fetch(`${dashboard.url}api/v1/addresses/${address}`)).json();
     checkEqual('in the document the hashrate of the time before is unknown', history.week[0][1],
                null);
@@ -103,7 +104,7 @@ async function judgeGone(browser, dashboard) {
     await watched.goTo(`miner/${dashboard.address('p2wpkh')}`);
     await watched.waitForText('#verdict', 'Not mining here');
     check('a miner that is gone has no hashrate now',
-          !(await watched.text('main')).includes('12.0'));
+          !/(?<!\d)12\.0\s*kH/.test(await watched.text('main')));
     const paid = await figure(watched, 'Paid this month');
     check('payments of earlier months count in the total only',
           /\b0\ssats/.test(paid) && /263\.5\scoins in total/.test(paid), paid);

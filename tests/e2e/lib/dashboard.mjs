@@ -58,8 +58,7 @@ export class Dashboard {
     }
 
     startMiners() {
-        this.startMiner('ana', 'p2wpkh');
-        this.startMiner('ben', 'p2tr');
+        return [this.startMiner('ana', 'p2wpkh'), this.startMiner('ben', 'p2tr')];
     }
 }
 
