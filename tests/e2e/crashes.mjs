@@ -49,9 +49,11 @@ async function daemonLosesBlocks() {
     const miner = newMiner(node);
     const run = miner.run();
     await waitFor('two blocks', 120, async () => (await blocksInChain(node)).length >= 2);
+    miner.isPaused = true;
+    await miner.allAnswered();
     miner.stop();
     await run;
-    await sleep(500);
+    await node.waitForFates();
     const found = await blocksInChain(node);
     await daemon.process.kill();
     await daemon.start();

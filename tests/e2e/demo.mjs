@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, checkEqual, checkReached, script, waitFor } from './lib/checks.mjs';
 import { folder, Process, TOP } from './lib/processes.mjs';
+import { shoal } from './lib/shoal.mjs';
 
 const WAIT_S = 60;
 
@@ -24,11 +25,11 @@ class Demo {
         return checkReached(what, WAIT_S, () => pattern.exec(this.process.log()));
     }
 
-    // The nodes that it lists: { url, pid }.
+    // The nodes that it lists: { url, pid, data }.
     nodes(count) {
         return waitFor(`${count} nodes`, WAIT_S, () => {
-            const lines = [...this.process.log()
-                .matchAll(/node \d +(?<url>http:\S+) +\(process (?<pid>\d+),/g)];
+            const lines = [...this.process.log().matchAll(
+                /node \d +(?<url>http:\S+) +\(process (?<pid>\d+), --data (?<data>.+)\)/g)];
             return lines.length === count && lines.map(({ groups }) => groups);
         });
     }
@@ -52,7 +53,12 @@ async function tryOneCoin() {
                     /accepted by the coin daemon\n(?: .*\n)*? +payee /);
     const { pid } = /kill -9 (?<pid>\d+)/.exec(demo.process.log()).groups;
     checkEqual('the process that it offers to kill is a node', pid, nodes[2].pid);
-    await demo.says('the third node has a link', /link +height/);
+    await demo.says('it tells of a link', /link +height/);
+    await checkReached('the third node has a link on disk', WAIT_S, async () => {
+        const { out } = await shoal('status', '--json', '--data', nodes[2].data);
+        const { tip, store } = JSON.parse(out);
+        return tip.height > 0 && store.pending_bytes === 0;
+    });
     process.kill(Number(pid), 'SIGKILL');
     await demo.says('it tells that the node was killed', /node 3: killed by signal 9/);
     const back = await demo.says('it starts again, with what was on its disk',

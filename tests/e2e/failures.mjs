@@ -165,8 +165,8 @@ async function failOver() {
     miner.mine().catch(() => {});
     await waitFor('a block', 120, async () => (await node.report('blocks')).total > 0);
     miner.stop();
-    await sleep(500);
-    const tips = await Promise.all([first, second].map(({ rpc }) => rpc.call('getblockhash', 1)));
+    const tips = await waitFor('a block at both daemons', 10, () =>
+        Promise.all([first, second].map(({ rpc }) => rpc.call('getblockhash', 1))));
     checkEqual('fail-over: a block goes to both daemons', tips[0], tips[1]);
 }
 
@@ -190,16 +190,16 @@ async function onFullDisk(disk) {
     const miner = new StratumMiner(node.port, { user: ADDRESS, hashesPerSecond: 4000,
                                                 password: 'sd=0.000002' });
     const run = miner.run();
-    await waitFor('shares', 20, () => miner.accepted().length > 20);
+    await waitFor('shares', 20, () => known(miner).length > 20);
     disk.fill();
     const said = await node.logged({ level: 'error', part: 'store' }, 60);
     check(`full disk: the node says "${said.event}: ${said.problem ?? said.reason ?? ''}"`,
           /full/.test(JSON.stringify(said)));
     checkEqual('full disk: shoal status shows it', (await node.report('status')).store.health,
                'disk_full');
-    const before = miner.accepted().length;
+    const before = known(miner).length;
     await waitFor('shares to be accepted on a full disk', 30, () =>
-        miner.accepted().length > before + 20);
+        known(miner).length > before + 20);
     check('full disk: miners are served, their shares answered', !miner.connection.isClosed);
     disk.empty();
     await waitFor('the store to be healthy again', 30, async () => {
@@ -249,7 +249,7 @@ async function restart() {
         };
     });
     miner.isPaused = true;
-    await sleep(1500); // time for pending answers
+    await within(20, 'pending answers', miner.allAnswered());
     const before = await heldShares(node);
     node.process.send('SIGTERM'); // and once more with stop(), as from a shell and its group
     const status = node.process.stop();

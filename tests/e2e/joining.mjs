@@ -72,7 +72,8 @@ async function servesAgain(name, node, clock) {
     clock.set('+0');
     await checkReached(`${name}: it serves when the clock is set`, AGAIN_S,
                        () => isServing(node));
-    checkEqual(`${name}: nothing is wrong any more`, (await node.report('status')).banner, null);
+    await checkReached(`${name}: nothing is wrong any more`, 5, async () =>
+        (await node.report('status')).banner === null);
 }
 
 async function clockBehindAlone(pool, daemon) {

@@ -88,8 +88,8 @@ async function judgePlace(world) {
     const before = (await world.blocks()).map(({ id }) => id);
     await daemon.process.kill();
     const [found] = await waitFor('a block that nobody takes', 120, async () => {
-        const news = (await world.blocks()).filter(({ id, fate }) =>
-            !before.includes(id) && fate === null);
+        const news = (await world.blocks()).filter(({ id, fate, height }) =>
+            !before.includes(id) && fate === null && height > tip);
         return news.length > 0 ? news.reverse() : null;
     });
     const other = await Devchain.make('reload-other', daemon.options);

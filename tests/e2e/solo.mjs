@@ -169,8 +169,8 @@ await script('solo', async () => {
     await scene.node.start();
     await scene.findBlocks(BLOCKS);
     await scene.stopMiners();
-    await checkReached('the daemon has answered for each block', 20, async () =>
-        (await scene.node.report('blocks')).blocks.every(({ fate }) => fate !== null));
+    await checkReached('the daemon has answered for each block', 20, () =>
+        scene.node.waitForFates());
     await judgeSolo(scene, scene.solo, 'V1');
     await judgeSolo(scene, scene.second, 'V2');
     await judgePool(scene);

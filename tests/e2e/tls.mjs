@@ -53,6 +53,8 @@ async function refuse(node, wanted, ...options) {
 // Ends the node while a miner is connected.
 async function restart(node, { miner, run }) {
     const { connection } = miner;
+    miner.isPaused = true; // the kernel resets a closed connection that receives a share
+    await within(10, 'pending answers', miner.allAnswered());
     const asked = new Promise((done) => {
         connection.onMessage = ({ method }) => method === 'client.reconnect' && done();
     });

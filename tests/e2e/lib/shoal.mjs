@@ -81,6 +81,14 @@ export class Node {
         return JSON.parse(asked.out);
     }
 
+    // Waits until the daemon has answered for all blocks found, and accepted ones have their place.
+    async waitForFates(secondsMax = 20) {
+        const isKnown = ({ fate, place }) =>
+            fate !== null && (fate !== 'accepted' || place !== null);
+        return waitFor(`the fates of all blocks of ${this.name}`, secondsMax, async () =>
+            (await this.report('blocks')).blocks.every(isKnown));
+    }
+
     // Waits for a log event with these fields; texts need only be contained.
     async logged(fields, secondsMax) {
         const wanted = Object.entries(fields);
