@@ -9,6 +9,8 @@ import { check, checkEqual, checkReached, script, sleep, waitFor } from './lib/c
 
 const BLOCKS = 120;
 const SEGWIT_HEIGHT = 432; // of bcoin's regtest: three windows of 144 blocks
+// Blocks from this height on pay the spender. Those right after the pause may be the pool's.
+const SPENDER_HEIGHT = 300;
 
 // Blocks from outside the pool: the pool detaches, and the coin's rules change meanwhile.
 async function runAway(run, spender) {
@@ -25,7 +27,6 @@ async function runAway(run, spender) {
     const { links } = await run.node.report('credits');
     const waker = links.find(({ tip_height: tip }) => tip > height + 6);
     check('the link that wakes the pool is detached', waker.is_detached);
-    return height;
 }
 
 async function killDaemon(run) {
@@ -88,15 +89,15 @@ await script('bitcoin', async () => {
     await run.waitForBlocks(22, 60);
     await run.killNode(1);
     const spender = new Spender(daemon);
-    const ours = await runAway(run, spender);
+    await runAway(run, spender);
     for (let i = 1; i <= 4; i++)
-        await spender.spendCoinbase(ours + i);
+        await spender.spendCoinbase(SPENDER_HEIGHT + i);
     await run.waitForBlocks(45, 60);
     await run.killNode(2);
     await run.waitForBlocks(58, 60);
     await killDaemon(run);
     for (let i = 5; i <= 8; i++)
-        await spender.spendCoinbase(ours + i);
+        await spender.spendCoinbase(SPENDER_HEIGHT + i);
     for (let number = 3; number <= 5; number++) {
         await run.waitForBlocks(30 * (number - 1) + 15, 60);
         await run.killNode(number);

@@ -18,6 +18,7 @@ await script('lcoin', async () => {
     run.startMiners();
     await run.waitForBlocks(BLOCKS, 40);
     await run.waitForGrains();
+    await run.waitForLinks();
     await run.stopMiners();
     await run.judgeLinks();
     await run.judgeBlocks(BLOCKS);

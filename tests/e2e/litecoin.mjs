@@ -42,7 +42,8 @@ async function reorganise(run, address) {
     const { rpc } = run.daemon;
     let lost;
     await run.whileAsleep(async () => {
-        await sleep(500); // for a block that is still being submitted
+        await sleep(500); // for a share that is still being hashed
+        await run.node.waitForFates();
         lost = await rpc.call('getblockhash', await rpc.call('getblockcount') - 1);
         await rpc.call('invalidateblock', lost);
         await rpc.call('generatetoaddress', 3, address);
@@ -195,11 +196,13 @@ await script('litecoin', async () => {
     await killDaemon(run);
     await run.killNode(1);
     await run.waitForBlocks(before + BLOCKS, 40);
+    await run.waitForLinks();
+    const isDrawn = ({ payees, outputs }) => payees > 3 && outputs === 3;
+    await run.waitForPayout('a block that pays three of more payees', isDrawn);
     await run.stopMiners();
     await run.judgeLinks();
     const judged = await run.judgeBlocks(BLOCKS + BLOCKS_BEFORE);
-    check('lots were drawn: blocks that pay three of five',
-          judged.some(({ payees, outputs }) => payees > 3 && outputs === 3));
+    check('lots were drawn: blocks that pay three of five', judged.some(isDrawn));
     checkEqual('no coinbase has more outputs than the pool allows',
                Math.max(...judged.map(({ outputs }) => outputs)), 3);
     await judgeFees(rpc, judged);

@@ -18,6 +18,7 @@ import { check, checkEqual, checkReached, script, skip, waitFor } from './lib/ch
 const BLOCKS = 60; // of each coin
 const PLACES = 48;
 const MWEB_HEIGHT = 432; // of litecoind's regtest
+const EPOCH_BLOCKS = 6; // credits are paid this many blocks later
 const NO_SCRIPT = '6a'; // gets an auxiliary block if there is no address to pay
 // A Bitaxe gets the extranonce in the scriptSig, and accepts at most 1,024 bytes before it.
 const EARLY = ['--agent', 'bitaxe/BM1370/v2.16.0', '--coinbase1-max', '1024'];
@@ -105,7 +106,11 @@ class Merged {
     // Kills a part and starts it again. All shares credited before must be credited afterwards.
     async kill(what, process, restart) {
         const before = await Promise.all(this.nodes.map(heldShares));
-        this.credited = new Set(before.flatMap((held) => [...held.credited]));
+        // A detached link earns no credit, so no other link includes it if it loses a race.
+        const detached = before.flatMap(({ links }) =>
+            links.filter((link) => link.is_detached).map(({ id }) => id));
+        this.credited = new Set(before.flatMap((held) => [...held.credited])
+            .filter((id) => !detached.includes(id)));
         await process.kill();
         await restart();
         await this.moreBlocks(4);
@@ -147,10 +152,11 @@ class Merged {
         });
     }
 
-    async waitForLargeBlock() {
+    // count: of the pool's blocks that must precede it.
+    async waitForLargeBlock(count) {
         await checkReached(`a Bitaxe finds a block with ${PLACES} payouts`, 60, async () => {
             const { own } = await this.heights();
-            return (await ownBlocksAbove(this.daemon.rpc, this.ownBegin + own - 5))
+            return (await ownBlocksAbove(this.daemon.rpc, this.ownBegin + Math.max(own - 5, count)))
                 .some(({ outputs, isEarly }) => outputs.length === PLACES && isEarly);
         });
     }
@@ -224,8 +230,9 @@ await script('merged_run', async () => {
     await run.killNodes();
     await run.kill('the auxiliary daemon', run.aux.process, () => run.aux.start());
     await run.killLitecoind();
+    const { own } = await run.heights();
     await run.waitForBlocks(BLOCKS, 90);
-    await run.waitForLargeBlock();
+    await run.waitForLargeBlock(own + EPOCH_BLOCKS); // so that it pays all credits up to here
     await Promise.all(run.miners.map(({ process }) => process.stop()));
     await run.judge();
 });

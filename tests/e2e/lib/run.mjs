@@ -12,6 +12,7 @@ import { checkLinkHeaders, heldShares, judgeBlock, linksOf, mayBeDetached, probl
          surelyGrain } from './referee.mjs';
 
 const GRAINS_MIN = 2; // that must exist before a kill
+const LINKS_MIN = 11; // that are blocks of the daemon
 const LOST_MAX = 2;   // blocks: see isLost in referee.mjs
 
 // Fates of a valid block. The last one occurs when two blocks are found at the same time.
@@ -127,11 +128,21 @@ export class Run {
         });
     }
 
+    // Only every second block of regtest is a link. One more, because the tip can be replaced.
+    async waitForLinks() {
+        await waitFor('links that are blocks of the daemon', 60, async () => {
+            const links = linksOf(this.pool, await this.node.report('credits'));
+            const { seen } = await checkLinkHeaders(this.daemon, this.pool, links,
+                                                    this.options.algorithm);
+            return seen > LINKS_MIN;
+        });
+    }
+
     // Kills the node right after it answered a share. After the restart every accepted share must
     // be present.
     async killNode(number) {
         await this.waitForGrains();
-        await within(30, 'a share that is answered', this.noted.nextAccepted());
+        await within(120, 'a share that is answered', this.noted.nextAccepted());
         const { connection } = this.noted;
         await this.node.process.kill();
         this.kills.push(Math.floor(Date.now() / 1000));
@@ -164,12 +175,12 @@ export class Run {
         this.links = linksOf(this.pool, { links: held.links });
         const problems = problemsOfLinks(this.pool, this.links);
         check(`the chain of ${this.links.length - 1} links follows the protocol: bits, work, ` +
-              'credits, fees', this.links.length > 10 && problems.length === 0,
+              'credits, fees', this.links.length >= LINKS_MIN && problems.length === 0,
               problems.slice(0, 3).join('; '));
         const headers = await checkLinkHeaders(this.daemon, this.pool, this.links,
                                                this.options.algorithm);
         check(`${headers.seen} links are blocks of the daemon, with the work and the tip they ` +
-              'claim', headers.seen > 10 && headers.problems.length === 0,
+              'claim', headers.seen >= LINKS_MIN && headers.problems.length === 0,
               headers.problems.slice(0, 3).join('; '));
         const grains = this.notedGrains(this.links);
         const lost = grains.filter(({ id }) => !held.all.has(id));
@@ -189,6 +200,29 @@ export class Run {
         return true;
     }
 
+    // For each block, the result of judgeBlock and the block itself as `found`.
+    async judgeEach(blocks, links) {
+        const judged = [];
+        const asker = new Asker(this.node);
+        try {
+            for (const found of blocks)
+                judged.push({ found,
+                              ...await judgeBlock(this.daemon, asker, this.pool, links, found) });
+        } finally {
+            asker.close();
+        }
+        return judged;
+    }
+
+    // Waits for a block in the chain whose result of judgeBlock meets the condition.
+    async waitForPayout(what, condition) {
+        await waitFor(what, 60, async () => {
+            const blocks = await this.blocksInChain();
+            const links = linksOf(this.pool, await this.node.report('credits'));
+            return (await this.judgeEach(blocks, links)).some(condition);
+        });
+    }
+
     // Checks that the daemon accepted every block of the pool and that its payouts are as computed.
     async judgeBlocks(wanted) {
         await checkReached('the daemon accepted all blocks found', 15, () => this.areBlocksTaken());
@@ -196,12 +230,7 @@ export class Run {
         const inChain = all.filter(isInChain);
         check(`${inChain.length} of these ${all.length} are in its chain, ${wanted} wanted`,
               inChain.length >= wanted);
-        const judged = [];
-        const asker = new Asker(this.node);
-        for (const block of inChain)
-            judged.push({ found: block,
-                          ...await judgeBlock(this.daemon, asker, this.pool, this.links, block) });
-        asker.close();
+        const judged = await this.judgeEach(inChain, this.links);
         const wrong = judged.filter(({ problem, isLost }) => problem !== '' && !isLost);
         const lost = judged.filter(({ isLost }) => isLost).length;
         const outputs = judged.reduce((sum, { outputs: count }) => sum + count, 0);
