@@ -94,6 +94,16 @@ class Watched {
         return this.prometheus.number(`${name}{${this.first}${more}}`);
     }
 
+    // All series of a metric of the first node. After a scrape that timed out, Prometheus has none
+    // until the next one.
+    series(name, labels = '') {
+        const selector = `${name}{${this.first}${labels === '' ? '' : `,${labels}`}}`;
+        return waitFor(selector, 15, async () => {
+            const found = await this.prometheus.query(selector);
+            return found.length > 0 && found;
+        });
+    }
+
     async scrape() {
         return (await httpText(this.ports[0], '/metrics')).body;
     }
@@ -169,8 +179,11 @@ async function judgeBlocks(watched) {
     await checkReached('requests of Prometheus itself are counted', 15, async () =>
         await watched.number('shoal_http_requests_total') > 3);
     const { rpc } = watched.daemon;
+    // The daemon also has blocks outside its chain: the second of two found at the same height.
+    const known = await Promise.all((await watched.node.report('blocks')).blocks.map(({ id }) =>
+        rpc.call('getblockheader', id).then(() => true, () => false)));
     await checkReached('blocks found are those of the coin', 15, async () =>
-        await watched.number('shoal_blocks_found_total') === await rpc.call('getblockcount') &&
+        await watched.number('shoal_blocks_found_total') === known.filter(Boolean).length &&
         await watched.number('shoal_blocks', 'fate="accepted"') ===
             await rpc.call('getblockcount') &&
         await watched.number('shoal_daemon_height', 'daemon="1"') ===
@@ -219,12 +232,12 @@ async function judgeStages(watched) {
         .filter(([, { kind }]) => kind === 'histogram');
     check(`${all.length} histograms`, all.length >= 6);
     for (const [name] of all) {
-        const counts = await watched.prometheus.query(`${name}_count{${watched.first}}`);
-        check(`${name} was observed at each of ${counts.length} stages`, counts.length > 0 &&
+        const counts = await watched.series(`${name}_count`);
+        check(`${name} was observed at each of ${counts.length} stages`,
               counts.every(({ value }) => value > 0), JSON.stringify(counts));
     }
-    const stage = (name, label) =>
-        watched.number(`shoal_${name}_seconds_sum`, label).then((sum) => sum ?? NaN);
+    const stage = async (name, label) =>
+        (await watched.series(`shoal_${name}_seconds_sum`, label))[0].value;
     const made = await stage('new_block', 'stage="work_made"');
     const last = await stage('new_block', 'stage="last_notified"');
     check('a block takes part of a second to the last miner', made > 0 && last > 0 && last < 5,
@@ -234,14 +247,25 @@ async function judgeStages(watched) {
     check('answers waited for the disk', answers > commits / 10, `${answers} ${commits}`);
 }
 
+// The expressions without a result. They get some time, because a rate needs two scrapes.
+async function emptyOf(prometheus, expressions) {
+    let empty = expressions;
+    await waitFor('results of all expressions', 15, async () => {
+        const results = [];
+        for (const expression of empty)
+            results.push(await prometheus.query(expression));
+        empty = empty.filter((_, i) => results[i].length === 0);
+        return empty.length === 0;
+    }).catch(() => {}); // the caller names them
+    return empty;
+}
+
 // The series used by the expressions, and those that are missing.
 async function missingOf(prometheus, expressions) {
     const selectors = new Set(expressions.flatMap((expression) => expression.match(METRIC) ?? []));
-    const missing = [];
-    for (const selector of selectors) // a worker has one state at a time
-        if ((await prometheus.query(selector.replace(/(?<=_worker_state){.*/, ''))).length === 0)
-            missing.push(selector);
-    return { count: selectors.size, missing };
+    // A worker has one state at a time.
+    const asked = [...selectors].map((selector) => selector.replace(/(?<=_worker_state){.*/, ''));
+    return { count: selectors.size, missing: await emptyOf(prometheus, asked) };
 }
 
 async function judgeNames(watched) {
@@ -255,10 +279,11 @@ async function judgeNames(watched) {
     const dashboard = await missingOf(prometheus, expressions);
     check(`the node tells all ${dashboard.count} series that the dashboard shows`,
           dashboard.count > 50 && dashboard.missing.length === 0, dashboard.missing.join(' '));
-    const empty = [];
-    for (const expression of expressions) // expressions with a threshold can be empty
-        if ((await prometheus.query(expression)).length === 0 && !/[<>]/.test(expression))
-            empty.push(expression);
+    // Expressions with a threshold can be empty, but must be valid.
+    const hasThreshold = (expression) => /[<>]/.test(expression);
+    for (const expression of expressions.filter(hasThreshold))
+        await prometheus.query(expression);
+    const empty = await emptyOf(prometheus, expressions.filter((each) => !hasThreshold(each)));
     check(`${expressions.length} expressions of the dashboard show something`, empty.length === 0,
           empty.join('\n'));
     const broken = rules.filter(({ health }) => health !== 'ok');
