@@ -16,7 +16,7 @@ import { check, checkEqual, checkReached, part, script, waitFor } from './lib/ch
 
 const PASSWORD = 'correct horse battery';
 const ATTEMPTS = 10;
-const HASHRATE = 100000;
+const HASHRATE = 500000; // a link per second
 const FILE = ['[stratum]', 'shares-per-minute = 20', 'connections = 100', ''].join('\n');
 
 class World {

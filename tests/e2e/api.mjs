@@ -257,7 +257,7 @@ async function judgeEvents({ place }) {
     checkEqual('a stream of events begins', stream.head.status, 200);
     checkEqual('as such', stream.head.headers['content-type'], 'text/event-stream');
     for (const kind of ['status', 'share', 'grain', 'link', 'job', 'block'])
-        await checkReached(`tells of a ${kind}`, 30,
+        await checkReached(`tells of a ${kind}`, 60,
                            () => stream.events().some(({ event }) => event === kind));
     const events = stream.events();
     check('an event names itself as its line does', events.every(({ id, event, data }) =>

@@ -133,7 +133,7 @@ async function attacked() {
     await cluster.start(3);
     await checkReached('three nodes are connected with each other', 60,
                        () => cluster.waitForLinks(2, 60).then(() => true));
-    cluster.mineBehind(0, 200000);
+    cluster.mineBehind(0, 400000); // 23 grains during an attack, on average
     await checkReached('shares reach all', 30, async () =>
         cluster.nodes.every((node) => sharesBetween(node, 0, Date.now()).size > 5));
     await part('strangers', () => strangers(cluster));

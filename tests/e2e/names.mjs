@@ -65,7 +65,8 @@ await script('names', async () => {
     const place = { port: dashboard.port };
     const events = await EventStream.open(place, '/api/v1/events?kinds=miner_up,share');
     const miners = NAMES.map((name) => new StratumMiner(dashboard.node.port, {
-        user: `${dashboard.address('p2wpkh')}.${name}`, agent: 'cgminer/4.11.1' }));
+        user: `${dashboard.address('p2wpkh')}.${name}`, agent: 'cgminer/4.11.1',
+        hashesPerSecond: 5000, password: 'd=0.000001' })); // a share per second
     for (const miner of miners) {
         await miner.connect();
         miner.mine();

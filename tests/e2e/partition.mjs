@@ -11,7 +11,7 @@ import { Devchain } from './lib/daemons.mjs';
 import { CpuMiner } from './lib/miner.mjs';
 import { DAEMON_HOST, Network, coinAddress, enterOwnNetwork, inside, ipv4Of, ipv6Of }
     from './lib/netns.mjs';
-import { epochOf } from './lib/payout.mjs';
+import { epochOf, grainTarget } from './lib/payout.mjs';
 import { checkLinkHeaders, heldShares, linksOf, problemsOfLinks } from './lib/referee.mjs';
 import { Node, newPool } from './lib/shoal.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
@@ -26,7 +26,7 @@ const PEER_PORT = 8400;
 const STRATUM_PORT = 3333;
 const HASHRATE = 250000; // of all miners together
 const NOTED_HASHRATE = 20000; // of each recording miner
-const NOTED_PASSWORD = 'd=0.00001'; // harder than the easiest grains
+const NOTED_PASSWORD = 'd=0.000006'; // a little easier than grains
 // Nodes 1 and 2; 3, 4 and 5.
 const SIDES = ['west', 'west', 'east', 'east', 'east'];
 const FAMILIES = ['both', 'both', 'both', 'ipv4', 'ipv6'];
@@ -223,11 +223,12 @@ function exportedWork(chain, fork, isCreditable) {
     return ids;
 }
 
-// Accepted shares of a recording miner that are certainly grains: a grain target is more than half
-// of the target of the job.
-function notedWork(miner, { begin, end }) {
-    return miner.accepted().filter(({ pow, target, sentAt }) =>
-        pow <= target * 49n / 100n && sentAt >= begin && sentAt <= end);
+// Accepted shares of a recording miner that are grains. Their target is constant: links are at
+// least a second apart, so with a spacing of one second they never get harder.
+function notedWork(pool, miner, { begin, end }) {
+    const target = grainTarget(pool, pool.easiest_bits, 0);
+    return miner.accepted().filter(({ pow, sentAt }) =>
+        pow <= target && sentAt >= begin && sentAt <= end);
 }
 
 // Finds which side's chain remained, and which shares the final chain must credit.
@@ -258,7 +259,7 @@ async function judgeCredits(lab, sides, broken) {
     const noted = [];
     for (const { number, miner } of lab.noted) {
         const isLost = SIDES[number - 1] === found.lost;
-        const work = notedWork(miner, broken);
+        const work = notedWork(lab.pool, miner, broken);
         const counts = ({ prevHeight }) => !isLost || found.isCreditable(prevHeight);
         noted.push({ number, wanted: work.filter(counts).map(({ id }) => id),
                      late: work.filter((share) => !counts(share)).map(({ id }) => id) });
