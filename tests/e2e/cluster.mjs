@@ -5,6 +5,7 @@
 import { Asker } from './lib/asker.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Devchain } from './lib/daemons.mjs';
+import { grainTarget } from './lib/payout.mjs';
 import { newPool, shoal } from './lib/shoal.mjs';
 import { checkLinkHeaders, heldShares, judgeBlock, linksOf, problemsOfLinks, surelyGrain }
     from './lib/referee.mjs';
@@ -13,12 +14,14 @@ import { check, checkEqual, checkReached, part, say, script, sleep, waitFor, wit
     from './lib/checks.mjs';
 
 const NODES = 5;
-const HASHRATE = 2000000; // total of all miners
+const HASHRATE = 500000;  // total of all miners
 const PAID_BLOCKS = 1;    // minimum per node of blocks that pay the miners of all nodes
-const ANSWERED_MIN = 8;   // shares of a node before it is killed
+const ANSWERED_MIN = 8;   // shares of a node that is alone
+const GRAINS_MIN = 3;     // of a node before it is killed
+const MEASURED_MIN = 101; // shares whose way to all nodes is measured
 const CONVERGE_S_MAX = 30;
 
-const POOL = { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '1e080000',
+const POOL = { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '1e200000',
                'grains-per-link': 20, outputs: 8, 'window-multiple': 3000 };
 
 function poolOn(daemon, name) {
@@ -142,8 +145,8 @@ function timesOfShares(cluster) {
 const percentile = (sorted, part_) => sorted[Math.min(sorted.length - 1,
                                                       Math.floor(sorted.length * part_))];
 
-// From the node whose miner found the share to the last node.
-function judgeReach(cluster, begin, end) {
+// From the node whose miner found the share to the last node. lost: shares that some node lacks.
+function reachOf(cluster, begin, end) {
     const spreads = [];
     let lost = 0;
     for (const at of timesOfShares(cluster).values()) {
@@ -155,11 +158,18 @@ function judgeReach(cluster, begin, end) {
         else
             lost++;
     }
+    return { spreads, lost };
+}
+
+async function judgeReach(cluster, begin, end) {
+    await checkReached('the last shares of the measurement arrive', CONVERGE_S_MAX, () =>
+        reachOf(cluster, begin, end).lost === 0);
+    const { spreads, lost } = reachOf(cluster, begin, end);
     spreads.sort((a, b) => a - b);
     const [p50, p99, most] = [percentile(spreads, 0.5), percentile(spreads, 0.99),
                               spreads.at(-1)];
-    check(`${spreads.length} shares reached all nodes`, spreads.length > 100 && lost === 0,
-          `${lost} did not`);
+    check(`${spreads.length} shares reached all nodes`,
+          spreads.length >= MEASURED_MIN && lost === 0, `${lost} did not`);
     say(`        from the miner's node to all: p50 ${p50} ms, p99 ${p99} ms, most ${most} ms`);
 }
 
@@ -179,9 +189,10 @@ async function joinLate(cluster) {
 // Kills a node right after it answered a share, and restarts it.
 async function killAndReturn(cluster, i, noted) {
     const node = cluster.nodes[i];
-    await waitFor('a few shares that are answered', 120, () =>
-        noted.accepted().length >= ANSWERED_MIN);
-    await within(40, 'one more', noted.nextAccepted());
+    const target = grainTarget(cluster.pool, cluster.pool.easiest_bits, 0);
+    await waitFor('a few grains that are answered', 120, () =>
+        noted.accepted().filter(({ pow }) => pow <= target).length >= GRAINS_MIN);
+    await within(120, 'one more', noted.nextAccepted());
     await node.process.kill();
     const told = noted.accepted().map(({ id }) => id);
     const height = (await cluster.nodes[0].report('status')).tip.height;
@@ -210,7 +221,7 @@ async function judgeTold(cluster, chain, told, noted) {
 // ---- The parts
 
 async function fiveNodes() {
-    const daemon = await Devchain.make('cluster-daemon', ['--hashrate', '2M', '--spacing', '2.5',
+    const daemon = await Devchain.make('cluster-daemon', ['--hashrate', '500k', '--spacing', '2.5',
                                                           '--transactions', '8']);
     await daemon.start();
     const pool = await poolOn(daemon, 'cluster-pool');
@@ -230,14 +241,16 @@ async function fiveNodes() {
                        () => cluster.waitForLinks(NODES - 2, 60).then(() => true));
     const noted = new StratumMiner(cluster.nodes[NODES - 2].port, {
         user: `${cluster.users[NODES - 2].address}.noted`, hashesPerSecond: 20000,
-        password: 'd=0.00002' });
+        password: 'd=0.000005' });
     const notedRun = noted.run();
     const measured = Date.now();
     await sleep(15000);
-    judgeReach(cluster, measured, Date.now() - 1000);
+    await waitFor('enough shares to measure', 90, () =>
+        reachOf(cluster, measured, Date.now()).spreads.length >= MEASURED_MIN);
+    await judgeReach(cluster, measured, Date.now());
     const told = await killAndReturn(cluster, NODES - 2, noted);
     await checkReached(`behind every node a block is found that pays the miners ` +
-                       'behind all', 120, async () => (await blocksThatPayAll(cluster))
+                       'behind all', 180, async () => (await blocksThatPayAll(cluster))
         .every(({ length }) => length >= PAID_BLOCKS));
     noted.stop();
     await notedRun;
