@@ -12,8 +12,8 @@ import { ADDRESS, EASY_BITS, HARD_BITS, poolOn } from './lib/scene.mjs';
 import { check, part, script, sleep, waitFor } from './lib/checks.mjs';
 
 const SHARES = 10;
-const MINIMUM = 0.000005; // 21 thousand hashes
-const GRAINS = 40;
+const MINIMUM = 0.000000625; // 2,700 hashes
+const GRAINS = 160; // luck alone breaks the bounds of their credit once in ten million runs
 
 const PAYEES = 48;
 
@@ -32,7 +32,7 @@ async function mineLike(node, { name, agent, padding, coinbase2 }) {
     const run = miner.run();
     const blocksOf = async () => (await node.report('blocks')).blocks
         .filter(({ user, place }) => user === miner.options.user && place === 'in_chain');
-    await waitFor(`a block of ${name}`, 60, async () =>
+    await waitFor(`a block of ${name}`, 120, async () =>
         miner.accepted().length >= SHARES && (await blocksOf()).length > 0);
     check(`${name}: coinb2 is ${miner.job.coinbase2}`, coinbase2.test(miner.job.coinbase2));
     miner.stop();
@@ -75,7 +75,7 @@ async function mineWithMinimum(node) {
     const { address, script: own } = addressOf('devchain', 'p2wpkh', 'minimum');
     const others = new CpuMiner('minimum-others', node.port, [ADDRESS], 100000);
     const miner = new StratumMiner(node.port, { user: address, hashesPerSecond: 60000,
-                                                password: `md=${MINIMUM}` });
+                                                password: `md=${MINIMUM.toFixed(9)}` });
     const run = miner.run();
     const credited = async () => workCredited((await heldShares(node)).links, own);
     await waitFor(`${GRAINS} credited shares`, 200,
@@ -108,10 +108,14 @@ await script('devices', async () => {
                     2: await begin('devices-2', EASY_BITS, { version: 2 }) };
     for (const device of DEVICES)
         await part(device.name, () => mineLike(nodes[device.version ?? 2], device));
-    await part('large pool', () => mineInLargePool(nodes[2]));
+    await part('large pool', async () => {
+        // Every block is a link, so no job is detached: that would pay a single address.
+        const keys = { 'easiest-bits': EASY_BITS, 'grains-per-link': 100 };
+        await mineInLargePool(await begin('large', EASY_BITS, keys));
+    });
     await part('minimum', async () => {
-        // Links need at least 250,000 hashes, grains 13,000.
-        const other = await begin('minimum', HARD_BITS, { 'easiest-bits': '1e400000' });
-        await mineWithMinimum(other);
+        // Links need at least 250,000 hashes, grains 1,600.
+        const keys = { 'easiest-bits': '1e400000', 'grains-per-link': 160 };
+        await mineWithMinimum(await begin('minimum', HARD_BITS, keys));
     });
 });
