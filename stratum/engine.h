@@ -181,6 +181,7 @@ struct dialect {
     void (*refused)(struct channel *channel, const struct request_id *id, const char *reason);
     void (*message)(struct session *session, const char *text); // for the miner's display or log
     void (*reconnect)(struct session *session);
+    bool accepts_earlier; // the answer to a share also acknowledges all earlier ones of the channel
 };
 
 struct v2_session;

@@ -40,7 +40,7 @@ static const struct verdict_row {
 // sessions.
 struct held_answer {
     uint64_t channel;
-    uint64_t sequence;
+    uint64_t sequence; // 0: it only waits for the answers before it
     struct mono_time due;
     struct answer answer;
 };
@@ -338,7 +338,8 @@ static void replace_full_job(struct channel *channel, const struct job *job)
 static void answer_accepted(struct channel *channel, const struct submit *submit, uint64_t sequence)
 {
     const struct job *job = submit->job;
-    if (sequence > 0)
+    bool is_behind = channel->answers_held > 0 && channel->session->dialect->accepts_earlier;
+    if (sequence > 0 || is_behind)
         hold_answer(channel, &submit->answer, sequence);
     else
         give_answer(channel, &submit->answer);

@@ -324,7 +324,7 @@ static void write_accepted(struct channel *channel, const struct request_id *id,
         v2->next_acknowledged = stratum->acknowledged;
         stratum->acknowledged = channel;
     }
-    // Shares that wait for the disk are accepted after later ones that need not wait.
+    // The order changes if too many answers wait for the disk.
     uint32_t number = v2_request_number(id);
     v2->last_share = number > v2->last_share ? number : v2->last_share;
     v2->difficulty += difficulty;
@@ -382,4 +382,5 @@ const struct dialect dialect_v2 = {
     .refused = write_refused,
     .message = write_message,
     .reconnect = write_reconnect,
+    .accepts_earlier = true,
 };

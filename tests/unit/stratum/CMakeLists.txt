@@ -26,6 +26,7 @@ shoal_test(stratum_solo_test SOURCES solo_test.c LINKS stratum_rig)
 shoal_test(stratum_team_test SOURCES team_test.c LINKS stratum_rig)
 shoal_test(stratum_operate_test SOURCES operate_test.c LINKS stratum_rig)
 shoal_test(stratum_v2_session_test SOURCES v2_session_test.c LINKS stratum_rig)
+shoal_test(stratum_v2_answers_test SOURCES v2_answers_test.c LINKS stratum_rig)
 shoal_test(stratum_v2_channels_test SOURCES v2_channels_test.c LINKS stratum_rig)
 shoal_test(stratum_memory_test SOURCES memory_test.c ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS stratum_rig)

@@ -131,51 +131,6 @@ static void difficulty_changes_before_the_job_for_it(void **state)
     rig_free(rig);
 }
 
-// One message acknowledges what became durable together.
-static void shares_on_disk_are_acknowledged_together(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    rig->next_sequence = 1;
-    struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
-    struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
-    for (int i = 0; i < 3; i++) {
-        struct v2_message share = rig_v2_mine(&channel, 2e-6);
-        rig_v2_send(v2, &share);
-    }
-    rig_v2_expect_nothing(v2);
-    stratum_release(rig->stratum, 2, rig->now);
-    rig_v2_expect_acknowledged(v2, channel.id, 1, 2);
-    rig_v2_expect_nothing(v2);
-    rig_run_ms(rig, rig->config.answer_hold_ms);
-    rig_v2_expect_acknowledged(v2, channel.id, 2, 1);
-    rig_v2_free(v2);
-    rig_free(rig);
-}
-
-// Only grains wait for the disk.
-static void acknowledged_numbers_never_go_back(void **state)
-{
-    (void)state;
-    struct rig *rig = rig_calm();
-    rig->next_sequence = 1;
-    struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
-    struct rig_v2_channel channel = rig_v2_channel(v2, STANDARD, RIG_ADDRESS);
-    struct v2_message grain = rig_v2_mine(&channel, 2e-6);
-    rig->grain_target = rig_target(rig, 1);
-    rig_work(rig, 0x22, true);
-    rig_v2_read_job(v2, &channel, true);
-    struct v2_message share = rig_v2_mine(&channel, NUMBER);
-    rig_v2_send(v2, &grain);
-    rig_v2_expect_nothing(v2);
-    rig_v2_send(v2, &share);
-    rig_v2_expect_acknowledged(v2, channel.id, 1, 1);
-    stratum_release(rig->stratum, 1, rig->now);
-    rig_v2_expect_acknowledged(v2, channel.id, 1, 1);
-    rig_v2_free(v2);
-    rig_free(rig);
-}
-
 static void rejected_shares_get_the_codes_that_devices_show(void **state)
 {
     (void)state;
@@ -553,8 +508,6 @@ int main(void)
         cmocka_unit_test(grains_of_each_kind_of_channel_are_reported),
         cmocka_unit_test(new_block_and_new_work_reach_the_miner),
         cmocka_unit_test(difficulty_changes_before_the_job_for_it),
-        cmocka_unit_test(shares_on_disk_are_acknowledged_together),
-        cmocka_unit_test(acknowledged_numbers_never_go_back),
         cmocka_unit_test(rejected_shares_get_the_codes_that_devices_show),
         cmocka_unit_test(field_behind_a_share_names_the_worker),
         cmocka_unit_test(exhausted_standard_job_is_replaced),
