@@ -66,6 +66,7 @@ struct net_connection {
     size_t send_bytes_max;
     struct net_address peer;
     enum connection_state state;
+    uint32_t discarded_bytes; // while closing
     bool has_peer_ended;
     bool is_behind; // bytes are queued: `drained` follows
     // For turn.c

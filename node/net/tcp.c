@@ -11,6 +11,7 @@
 
 #define SEND_BYTES_DEFAULT 65536
 #define LINGER_MS          3000
+#define LINGER_BYTES       65536
 #define KEEPALIVE_S        90
 #define UNANSWERED_MS      60000
 
@@ -83,7 +84,8 @@ static void on_shutdown(uv_shutdown_t *request, int status)
 
 // If a socket with unread bytes is closed, the kernel sends a reset, which can destroy the last
 // bytes on their way to the peer. So only the sending side is closed first, and incoming bytes are
-// discarded until the peer closes too.
+// discarded until the peer closes too. Beyond LINGER_BYTES they stay in the kernel, so that a peer
+// that was closed for a flood cannot occupy the loop.
 static void close_slowly(struct net_connection *connection, const char *reason)
 {
     uv_shutdown_t *request = memory_new(1, sizeof(*request));
@@ -112,9 +114,14 @@ static void give_read_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *out)
 
 void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size)
 {
+    if (size > 0 && connection->state == CONNECTION_OPEN) {
+        connection->events->received(connection->context, connection, data, (size_t)size);
+        return;
+    }
     if (size > 0) {
-        if (connection->state == CONNECTION_OPEN)
-            connection->events->received(connection->context, connection, data, (size_t)size);
+        connection->discarded_bytes += (uint32_t)size;
+        if (connection->discarded_bytes > LINGER_BYTES)
+            uv_read_stop(&connection->uv.stream);
         return;
     }
     if (size != UV_EOF) {

@@ -263,6 +263,32 @@ static void close_delivers_the_last_words_to_a_peer_that_still_talks(void **stat
     world_clear(&world);
 }
 
+// Discarding a flood would occupy the loop until the connection is reset.
+static void closing_connection_stops_reading_a_flood(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    net_connection_write(world.server.connection, "last words", 10);
+    net_connection_close(world.server.connection);
+    static uint8_t block[1 << 18];
+    size_t sent = 0;
+    for (size_t refusals = 0; refusals < 5;) {
+        ssize_t size = send(client, block, sizeof(block), MSG_DONTWAIT | MSG_NOSIGNAL);
+        assert_true(size > 0 || errno == EAGAIN);
+        sent += size > 0 ? (size_t)size : 0;
+        assert_true(sent < 64u << 20); // far more than the kernel's buffers
+        refusals = size > 0 ? 0 : refusals + 1;
+        world_run_for(&world, 2);
+    }
+    assert_int_equal(recv(client, block, sizeof(block), 0), 10);
+    world.stop_when_closed = &world.server;
+    net_loop_run(world.loop);
+    assert_string_equal(world.server.reason, "closed by this node");
+    close(client);
+    world_clear(&world);
+}
+
 static void peer_that_ends_its_sending_side_still_gets_queued_answers(void **state)
 {
     (void)state;
@@ -355,6 +381,7 @@ int main(void)
         cmocka_unit_test(peer_that_never_reads_is_reset_at_the_cap),
         cmocka_unit_test(peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read),
         cmocka_unit_test(close_delivers_the_last_words_to_a_peer_that_still_talks),
+        cmocka_unit_test(closing_connection_stops_reading_a_flood),
         cmocka_unit_test(peer_that_ends_its_sending_side_still_gets_queued_answers),
         cmocka_unit_test(reset_drops_at_once),
         cmocka_unit_test(paused_connection_receives_nothing_until_resumed),
