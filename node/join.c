@@ -117,7 +117,6 @@ static void join_own_shares(struct node *node)
     own->sharechain = node->sharechain;
     own->swarm = node->swarm;
     own->dashboard = &node->dashboard;
-    own->upgrade = &node->upgrade;
     own->daemons = &node->daemons;
     own->aux_daemons = &node->aux_daemons;
     own->blocks = &node->blocks;

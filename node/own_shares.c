@@ -10,7 +10,6 @@
 #include "node/limits.h"
 #include "node/solo.h"
 #include "node/swarm/swarm.h"
-#include "node/upgrade/upgrade.h"
 #include "node/work.h"
 
 // Initialises the buffer.
@@ -233,7 +232,5 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
         work_leave_to_next_block(own->work);
     buffer_clear(&block);
     uint64_t sequence = sharechain_sequence(own->sharechain);
-    // Return 0 if the share is already on disk: no further commit would release the answer.
-    bool is_saved = sequence <= store_durable(own->store);
-    return is_saved || upgrade_holds_store(own->upgrade) ? 0 : sequence;
+    return store_will_commit(own->store, sequence) ? sequence : 0;
 }

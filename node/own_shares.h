@@ -10,7 +10,6 @@ struct net_loop;
 struct node_blocks;
 struct node_daemons;
 struct node_dashboard;
-struct node_upgrade;
 struct node_work;
 struct pool;
 struct sharechain;
@@ -26,7 +25,6 @@ struct node_own_shares {
     struct sharechain *sharechain;
     struct swarm *swarm;
     const struct node_dashboard *dashboard;
-    const struct node_upgrade *upgrade;
     struct node_daemons *daemons, *aux_daemons;
     struct node_blocks *blocks, *aux_blocks;
     struct node_work *work;

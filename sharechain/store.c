@@ -23,6 +23,11 @@ struct store_entry *store_entry_new(enum store_table table, const void *key, siz
     return entry;
 }
 
+const uint8_t *store_entry_value(const struct store_entry *entry)
+{
+    return entry->bytes + entry->key_size;
+}
+
 uint64_t store_entry_size(const struct store_entry *entry)
 {
     return (uint64_t)entry->key_size + entry->value_size;
@@ -89,6 +94,11 @@ uint64_t store_durable(const struct store *store)
     return store->kind->durable(store);
 }
 
+bool store_will_commit(const struct store *store, uint64_t sequence)
+{
+    return !store->is_held && sequence > store_durable(store);
+}
+
 enum store_health store_health(const struct store *store)
 {
     return store->kind->health == NULL ? STORE_HEALTHY : store->kind->health(store);
@@ -119,6 +129,7 @@ bool store_settle(struct store *store, unsigned timeout_ms)
 
 bool store_hold(struct store *store, bool is_held)
 {
+    store->is_held = is_held;
     return store->kind->hold == NULL || store->kind->hold(store, is_held);
 }
 

@@ -93,6 +93,7 @@ struct store_kind {
 
 struct store {
     const struct store_kind *kind;
+    bool is_held; // see store_hold
 };
 
 // One put or removal that an implementation keeps in memory, with its key and value in the same
@@ -111,11 +112,7 @@ struct store_entry {
 struct store_entry *store_entry_new(enum store_table table, const void *key, size_t key_size,
                                     const void *value, size_t value_size);
 
-static inline const uint8_t *store_entry_value(const struct store_entry *entry)
-{
-    return entry->bytes + entry->key_size;
-}
-
+const uint8_t *store_entry_value(const struct store_entry *entry);
 // The entry's part of store_pending_bytes.
 uint64_t store_entry_size(const struct store_entry *entry);
 
@@ -150,6 +147,8 @@ void store_limit_reads(struct store *store);
 uint64_t store_reads_refused(const struct store *store);
 // All puts up to this sequence number are on disk (memory store: are done).
 uint64_t store_durable(const struct store *store);
+// True if waiting for this put is of use: it is not on disk yet, and the store is not held.
+bool store_will_commit(const struct store *store, uint64_t sequence);
 enum store_health store_health(const struct store *store);
 // A message for the operator: the problem and what to do. Empty when healthy.
 void store_health_text(const struct store *store, char *out, size_t capacity);

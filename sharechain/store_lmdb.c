@@ -364,7 +364,7 @@ struct store *store_lmdb_open(const struct store_lmdb_options *options, char *er
     });
     lmdb->reader = lmdb_reader_start(file);
     if (lmdb->writer != NULL && options->lock > 0)
-        (void)lmdb_writer_hold(lmdb->writer, true);
+        (void)store_hold(&lmdb->base, true);
     if (lmdb->writer != NULL && lmdb->reader != NULL)
         return &lmdb->base;
     snprintf(error, error_capacity,

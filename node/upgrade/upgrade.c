@@ -355,11 +355,6 @@ void upgrade_begin(struct node_upgrade *upgrade)
     begin_step(attempt, STEP_HOLD, LOAD_MS);
 }
 
-bool upgrade_holds_store(const struct node_upgrade *upgrade)
-{
-    return upgrade->attempt != NULL && upgrade->attempt->step != STEP_HASHES;
-}
-
 // ---- Report
 
 void upgrade_report(const struct node_upgrade *upgrade, struct json_writer *writer)

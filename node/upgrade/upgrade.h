@@ -84,8 +84,6 @@ void upgrade_begin(struct node_upgrade *upgrade);
 void upgrade_outdate(struct node_upgrade *upgrade);
 // Ends an attempt: the node stops.
 void upgrade_close(struct node_upgrade *upgrade);
-// True while puts stay in memory: answers to miners do not wait for the disk.
-bool upgrade_holds_store(const struct node_upgrade *upgrade);
 // Writes the member `upgrade`.
 void upgrade_report(const struct node_upgrade *upgrade, struct json_writer *writer);
 

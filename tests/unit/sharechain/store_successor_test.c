@@ -81,9 +81,13 @@ static void store_passes_to_a_successor(void **state)
     put_number(successor, 7777777, 20);
     assert_int_equal(store_durable(old), held);
     assert_int_equal(store_durable(successor), 0);
+    assert_false(store_will_commit(old, held + 1));
+    assert_false(store_will_commit(successor, 1));
 
     store_hold(old, false);
     assert_true(store_settle(old, SETTLE_MS));
+    assert_false(store_will_commit(old, store_durable(old)));
+    assert_true(store_will_commit(old, store_durable(old) + 1));
     assert_true(store_reread(successor));
     assert_true(has_number(successor, 8999, 300));
     assert_true(has_number(successor, 7777777, 20));
