@@ -99,20 +99,23 @@ static void on_share_became_valid(void *context, const struct new_share *news)
         web_events_grain(node->dashboard.events, news);
 }
 
-static void on_tip_changed(void *context, uint32_t depth, bool is_own)
+static void on_tip_changed(void *context, const struct new_tip *tip)
 {
     struct node *node = context;
-    struct link_view tip;
-    sharechain_tip(node->sharechain, &tip);
-    char text[65];
-    hash_to_hex(&tip.id, text);
-    log_event(node->log, depth > 0 ? LOG_INFO : LOG_DEBUG, "sharechain",
-              depth > 0 ? "switched to a heavier branch" : "new link",
-              LOG_U64("height", tip.height), LOG_TEXT("id", text),
-              LOG_U64("grains", tip.grains_count), LOG_U64("links_left", depth));
+    enum log_level level = tip->depth > 0 ? LOG_INFO : LOG_DEBUG;
+    if (log_wants(node->log, level)) {
+        struct link_view link;
+        char text[65];
+        sharechain_tip(node->sharechain, &link);
+        hash_to_hex(&tip->id, text);
+        log_event(node->log, level, "sharechain",
+                  tip->depth > 0 ? "switched to a heavier branch" : "new link",
+                  LOG_U64("height", link.height), LOG_TEXT("id", text),
+                  LOG_U64("grains", link.grains_count), LOG_U64("links_left", tip->depth));
+    }
     swarm_tip_changed(node->swarm);
-    meter_tip_changed(node->meter, depth);
-    web_events_link(node->dashboard.events, &tip, is_own, depth > 0);
+    meter_tip_changed(node->meter, tip->depth);
+    web_events_link(node->dashboard.events, tip);
     work_want(&node->work);
 }
 

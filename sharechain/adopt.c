@@ -74,8 +74,9 @@ static void copies_check(struct sharechain *chain)
 // Call when the root has become the best link.
 static void begin_again(struct sharechain *chain, uint32_t depth)
 {
+    const struct new_tip tip = {.id = *link_id(chain, chain->best), .depth = depth};
     if (chain->events.tip_changed != NULL)
-        chain->events.tip_changed(chain->events.context, depth, false);
+        chain->events.tip_changed(chain->events.context, &tip);
     copies_check(chain);
 }
 

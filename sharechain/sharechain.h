@@ -30,13 +30,17 @@ struct sharechain;
 // This node and its disk: never evicted, never charged. The caller numbers all other sources.
 #define SHARECHAIN_OWN 0
 
+struct new_tip {
+    struct hash256 id;
+    uint32_t depth; // number of links of the old chain that were left; 0 if it only grew
+    bool is_own;    // as in struct new_share
+};
+
 // Callbacks. They run inside the functions that add objects and must not add any themselves.
 struct sharechain_events {
     void *context;
     void (*share_became_valid)(void *context, const struct new_share *share);
-    // The best link changed. `depth` is the number of links of the old chain that were left; 0 if
-    // it only grew. is_own as in struct new_share.
-    void (*tip_changed)(void *context, uint32_t depth, bool is_own);
+    void (*tip_changed)(void *context, const struct new_tip *tip); // the best link changed
 };
 
 // pool, store and env are borrowed and must outlive the engine. store may be NULL: nothing is

@@ -25,11 +25,13 @@ struct stream_wish {
     uint32_t kinds;
 };
 
-// A share that became valid in this turn of the loop.
-struct new_grain {
+// A share that became valid in this turn of the loop, or a link that became the tip.
+struct chain_event {
+    enum api_event_kind kind; // API_EVENT_GRAIN or API_EVENT_LINK
     struct hash256 id;
-    uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     bool is_own;
+    uint8_t node_tag[SHARE_NODE_TAG_SIZE]; // of a grain
+    bool is_reorganisation;                // of a link
 };
 
 struct event_stream {
@@ -43,8 +45,8 @@ struct web_events {
     struct api_events *events;
     struct api_route route;
     struct net_timer *timer;
-    struct new_grain *grains;
-    size_t grains_count, grains_capacity;
+    struct chain_event *queue; // until the end of the turn
+    size_t queue_count, queue_capacity;
     struct stream_wish wish;
     uint64_t opening; // ticket of the stream that receives the missed events
     struct net_timer *access_timer;
@@ -94,7 +96,7 @@ void web_events_share(struct web_events *events, const struct stratum_checked_sh
     api_event_end(events->events);
 }
 
-static void write_grain(struct web_events *events, const struct new_grain *grain)
+static void write_grain(struct web_events *events, const struct chain_event *grain)
 {
     struct share_view view;
     struct team team;
@@ -112,41 +114,58 @@ static void write_grain(struct web_events *events, const struct new_grain *grain
     api_event_end(events->events);
 }
 
-void web_events_grain(struct web_events *events, const struct new_share *share)
+static void write_link(struct web_events *events, const struct chain_event *link)
+{
+    struct link_view view;
+    if (!is_wanted(events, API_EVENT_LINK) ||
+        !sharechain_link(events->dashboard->sources->sharechain, &link->id, &view))
+        return;
+    struct json_writer *writer = api_event_begin(events->events, API_EVENT_LINK, time_of(events));
+    json_write_u64(writer, "height", view.height);
+    report_write_id(writer, "id", &link->id);
+    write_address(events, &view.payout_script, writer);
+    json_write_u64(writer, "grains", view.grains_count);
+    report_write_u256(writer, "credits", &view.credits);
+    json_write_bool(writer, "is_own", link->is_own);
+    json_write_bool(writer, "is_reorganisation", link->is_reorganisation);
+    api_event_end(events->events);
+}
+
+static void queue_event(struct web_events *events, const struct chain_event *event)
 {
     if (events == NULL)
         return;
-    events->grains = memory_grow(events->grains, events->grains_count, &events->grains_capacity,
-                                 sizeof(*events->grains));
-    struct new_grain *grain = &events->grains[events->grains_count++];
-    *grain = (struct new_grain){.id = share->id, .is_own = share->is_own};
-    memcpy(grain->node_tag, share->share->info.node_tag, sizeof(grain->node_tag));
+    events->queue = memory_grow(events->queue, events->queue_count, &events->queue_capacity,
+                                sizeof(*events->queue));
+    events->queue[events->queue_count++] = *event;
+}
+
+void web_events_grain(struct web_events *events, const struct new_share *share)
+{
+    struct chain_event grain = {.kind = API_EVENT_GRAIN, .id = share->id, .is_own = share->is_own};
+    memcpy(grain.node_tag, share->share->info.node_tag, sizeof(grain.node_tag));
+    queue_event(events, &grain);
+}
+
+void web_events_link(struct web_events *events, const struct new_tip *tip)
+{
+    queue_event(events, &(struct chain_event){.kind = API_EVENT_LINK,
+                                              .id = tip->id,
+                                              .is_own = tip->is_own,
+                                              .is_reorganisation = tip->depth > 0});
 }
 
 void web_events_turn_ended(struct web_events *events)
 {
     if (events == NULL)
         return;
-    for (size_t i = 0; i < events->grains_count; i++)
-        write_grain(events, &events->grains[i]);
-    events->grains_count = 0;
-}
-
-void web_events_link(struct web_events *events, const struct link_view *tip, bool is_own,
-                     bool is_reorganisation)
-{
-    web_events_turn_ended(events); // grains come before the link that credits them
-    struct json_writer *writer = begin(events, API_EVENT_LINK);
-    if (writer == NULL)
-        return;
-    json_write_u64(writer, "height", tip->height);
-    report_write_id(writer, "id", &tip->id);
-    write_address(events, &tip->payout_script, writer);
-    json_write_u64(writer, "grains", tip->grains_count);
-    report_write_u256(writer, "credits", &tip->credits);
-    json_write_bool(writer, "is_own", is_own);
-    json_write_bool(writer, "is_reorganisation", is_reorganisation);
-    api_event_end(events->events);
+    for (size_t i = 0; i < events->queue_count; i++) {
+        if (events->queue[i].kind == API_EVENT_LINK)
+            write_link(events, &events->queue[i]);
+        else
+            write_grain(events, &events->queue[i]);
+    }
+    events->queue_count = 0;
 }
 
 void web_events_block(struct web_events *events, const struct found_block *block)
@@ -169,6 +188,7 @@ void web_events_block(struct web_events *events, const struct found_block *block
 
 void web_events_job(struct web_events *events, const struct mint *mint, bool is_new_block)
 {
+    web_events_turn_ended(events); // a link comes before the job that builds on it
     struct json_writer *writer = begin(events, API_EVENT_JOB);
     if (writer == NULL)
         return;
@@ -461,6 +481,6 @@ void web_events_free(struct web_events *events)
     net_timer_free(events->timer);
     net_timer_free(events->access_timer);
     api_events_free(events->events);
-    free(events->grains);
+    free(events->queue);
     free(events);
 }

@@ -9,9 +9,9 @@
 
 struct found_block;
 struct hash256;
-struct link_view;
 struct mint;
 struct new_share;
+struct new_tip;
 struct node_dashboard;
 struct stratum_checked_share;
 struct stratum_session_view;
@@ -30,11 +30,10 @@ void web_events_stream_opened(struct web_events *events, uint64_t ticket);
 void web_events_stream_closed(struct web_events *events, uint64_t ticket);
 
 void web_events_share(struct web_events *events, const struct stratum_checked_share *checked);
-// Sent at the end of the turn, by web_events_turn_ended.
+// Grains and links are sent by web_events_turn_ended, so that miners get their new job first.
 void web_events_grain(struct web_events *events, const struct new_share *share);
+void web_events_link(struct web_events *events, const struct new_tip *tip);
 void web_events_turn_ended(struct web_events *events);
-void web_events_link(struct web_events *events, const struct link_view *tip, bool is_own,
-                     bool is_reorganisation);
 // A block of either coin.
 void web_events_block(struct web_events *events,
                       const struct found_block *block); // NULL is allowed

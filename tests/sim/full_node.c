@@ -86,11 +86,10 @@ static void on_share(void *context, const struct new_share *news)
         network_share_became_valid(node->swarm_node->network, news);
 }
 
-static void on_tip(void *context, uint32_t depth, bool is_own)
+static void on_tip(void *context, const struct new_tip *tip)
 {
     struct full_node *node = context;
-    (void)depth;
-    (void)is_own;
+    (void)tip;
     chain_port_tip_changed(node->port);
     if (node->swarm_node->network != NULL)
         network_chain_moved(node->swarm_node->network);

@@ -21,11 +21,10 @@ static void open_daemons(struct node_fixture *fixture)
 }
 
 // As node.c has it.
-static void on_tip_changed(void *context, uint32_t depth, bool is_own)
+static void on_tip_changed(void *context, const struct new_tip *tip)
 {
     struct node *node = context;
-    (void)depth;
-    (void)is_own;
+    (void)tip;
     work_want(&node->work);
 }
 

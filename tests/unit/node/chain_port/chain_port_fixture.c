@@ -40,12 +40,11 @@ static void on_share(void *context, const struct new_share *news)
     node->told_own += news->is_own ? 1 : 0;
 }
 
-static void on_tip(void *context, uint32_t depth, bool is_own)
+static void on_tip(void *context, const struct new_tip *tip)
 {
     struct port_node *node = context;
-    (void)depth;
     node->tip_changes++;
-    node->own_tips += is_own ? 1 : 0;
+    node->own_tips += tip->is_own ? 1 : 0;
     chain_port_tip_changed(node->port);
 }
 
