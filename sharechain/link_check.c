@@ -286,7 +286,7 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
     chain->trust.doubts_count = 0;
     record_put(chain, STORE_BODIES, entry, bytes->bytes, bytes->size);
     if (!chain->is_loading)
-        skeleton_keep(chain, entry);
+        persist_skeleton(chain, entry);
     link->is_own = candidate->source == SHARECHAIN_OWN && !chain->is_loading;
     announce_candidate(chain, candidate, bytes);
     candidate_free(chain, candidate);

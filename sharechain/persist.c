@@ -99,6 +99,18 @@ bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256
     return !out->failed;
 }
 
+bool sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
+                             struct share *share, struct hash256 *pow)
+{
+    uint8_t value[STORED_SHARE_SIZE_MAX];
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, value, sizeof(value));
+    if (!record_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) || buffer.size < 32)
+        return false;
+    memcpy(pow->bytes, value, 32);
+    return share_decode(chain->pool, value + 32, buffer.size - 32, share);
+}
+
 bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
                            struct buffer *out)
 {
@@ -109,6 +121,50 @@ bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 
 uint64_t sharechain_sequence(const struct sharechain *chain)
 {
     return chain->sequence;
+}
+
+// ---- Skeletons
+//
+// A link's skeleton is built and stored when the link becomes valid, while its payout list is
+// available. Later, the window would have to move back for it. A skeleton missing after a disk
+// failure is built on request.
+
+static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
+                           struct skeleton *skeleton)
+{
+    struct share share;
+    struct hash256 pow;
+    struct buffer coinbase;
+    if (!sharechain_share_stored(chain, &entry->id, &share, &pow))
+        return false;
+    buffer_init(&coinbase, coinbase_size(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX)) +
+                               COINBASE_EARLY_SIZE);
+    bool is_whole = coinbase_rebuild(chain, entry, &share, &coinbase);
+    if (is_whole)
+        skeleton_make(&share, coinbase.data, coinbase.size, skeleton);
+    buffer_clear(&coinbase);
+    return is_whole;
+}
+
+void persist_skeleton(struct sharechain *chain, const struct entry *entry)
+{
+    struct skeleton skeleton;
+    if (chain->store == NULL || entry->record == 0 || !skeleton_build(chain, entry, &skeleton))
+        return;
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    skeleton_encode(&skeleton, &buffer);
+    record_put(chain, STORE_SKELETONS, entry, bytes, buffer.size);
+}
+
+bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out)
+{
+    // A coinbase that was accepted on trust cannot be rebuilt. Its skeleton came with the proof.
+    if (record_get(chain, STORE_SKELETONS, entry, out) || old_skeleton_of(chain, entry->link, out))
+        return true;
+    persist_skeleton(chain, entry);
+    return record_get(chain, STORE_SKELETONS, entry, out);
 }
 
 // ---- Restoring

@@ -406,6 +406,10 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
 // persist.c
 void persist_header(struct sharechain *chain, const struct header_node *node);
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry);
+// Builds the skeleton of a link and writes it.
+void persist_skeleton(struct sharechain *chain, const struct entry *entry);
+// Appends the skeleton of a link. Returns false if it can neither be read nor built.
+bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out);
 // Write and read what the store keeps of a valid share, under its record number: proof-of-work hash
 // || share, and the body and skeleton of a link. record_get appends it and returns false if there
 // is none; entry may be NULL.
@@ -424,10 +428,6 @@ bool link_body(const struct sharechain *chain, const struct hash256 *id, struct 
                struct body *body);
 void share_view_fill(const struct sharechain *chain, const struct entry *entry,
                      struct share_view *view);
-
-// serve.c
-// Builds the skeleton of a link and writes it to the store.
-void skeleton_keep(struct sharechain *chain, const struct entry *entry);
 
 // old.c
 // The serial number under which the skeleton at this height is stored.

@@ -376,18 +376,6 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
     return true;
 }
 
-bool sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
-                             struct share *share, struct hash256 *pow)
-{
-    uint8_t value[STORED_SHARE_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, value, sizeof(value));
-    if (!record_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) || buffer.size < 32)
-        return false;
-    memcpy(pow->bytes, value, 32);
-    return share_decode(chain->pool, value + 32, buffer.size - 32, share);
-}
-
 bool sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
                           uint8_t tag[SHARE_NODE_TAG_SIZE])
 {
