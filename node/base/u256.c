@@ -131,24 +131,6 @@ struct u256 u256_not(const struct u256 *value)
     return result;
 }
 
-struct u256 u256_multiply(const struct u256 *a, const struct u256 *b, bool *overflowed)
-{
-    uint64_t product[8] = {0};
-    for (int i = 0; i < 4; i++) {
-        uint64_t carry = 0;
-        for (int j = 0; j < 4; j++) {
-            // (2^64-1)^2 + 2 * (2^64-1) is just below 2^128.
-            u128 limb = (u128)a->limbs[i] * b->limbs[j] + product[i + j] + carry;
-            product[i + j] = (uint64_t)limb;
-            carry = (uint64_t)(limb >> 64);
-        }
-        product[i + 4] = carry;
-    }
-    if (overflowed != NULL)
-        *overflowed = (product[4] | product[5] | product[6] | product[7]) != 0;
-    return (struct u256){{product[0], product[1], product[2], product[3]}};
-}
-
 struct u256 u256_multiply_u64(const struct u256 *a, uint64_t b, bool *overflowed)
 {
     struct u256 product;

@@ -30,25 +30,6 @@ enum script_kind script_kind(const uint8_t *bytes, size_t size)
     return SCRIPT_OTHER;
 }
 
-const char *script_kind_text(enum script_kind kind)
-{
-    switch (kind) {
-    case SCRIPT_OTHER:
-        return "other";
-    case SCRIPT_P2PKH:
-        return "P2PKH";
-    case SCRIPT_P2SH:
-        return "P2SH";
-    case SCRIPT_P2WPKH:
-        return "P2WPKH";
-    case SCRIPT_P2WSH:
-        return "P2WSH";
-    case SCRIPT_P2TR:
-        return "P2TR";
-    }
-    return "other";
-}
-
 bool script_from_bytes(struct script *script, const uint8_t *bytes, size_t size)
 {
     if (script_kind(bytes, size) == SCRIPT_OTHER)

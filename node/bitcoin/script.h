@@ -32,7 +32,6 @@ struct payee {
 };
 
 enum script_kind script_kind(const uint8_t *bytes, size_t size);
-const char *script_kind_text(enum script_kind kind); // "P2WPKH"
 // False if the bytes are not one of the five types.
 bool script_from_bytes(struct script *script, const uint8_t *bytes, size_t size);
 // Builds a script from the content of an address: a 20-byte hash, or a witness program of version 0

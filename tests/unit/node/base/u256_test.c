@@ -85,9 +85,9 @@ static void products_and_quotients_agree_with_the_compilers_128_bits(void **stat
         quotient = u256_divide_u64(&a, small);
         assert_true(u256_low_u128(&quotient) == x / small);
         bool overflowed;
-        struct u256 product = u256_multiply(&a, &b, &overflowed);
-        assert_true(u256_low_u128(&product) == (u128)(x * y));
-        assert_false(overflowed); // 128 by 128 bits always fit
+        struct u256 product = u256_multiply_u64(&a, small, &overflowed);
+        assert_true(u256_low_u128(&product) == (u128)(x * small));
+        assert_false(overflowed); // 128 by 64 bits always fit
     }
 }
 
@@ -157,14 +157,7 @@ static void products_and_their_overflow_agree_with_vectors(void **state)
         struct u256 a = from_hex(vector->a);
         struct u256 b = from_hex(vector->b);
         bool overflowed;
-        struct u256 product = u256_multiply(&a, &b, &overflowed);
-        assert_hex(&product, vector->low);
-        assert_int_equal(overflowed, vector->overflowed);
-        product = u256_multiply(&b, &a, NULL);
-        assert_hex(&product, vector->low);
-        if (u256_bit_length(&b) > 64)
-            continue;
-        product = u256_multiply_u64(&a, u256_low_u64(&b), &overflowed);
+        struct u256 product = u256_multiply_u64(&a, u256_low_u64(&b), &overflowed);
         assert_hex(&product, vector->low);
         assert_int_equal(overflowed, vector->overflowed);
     }

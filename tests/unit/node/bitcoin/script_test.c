@@ -7,14 +7,11 @@
 
 static const struct {
     enum script_kind kind;
-    const char *text;
     const char *hex;
 } kinds[] = {
-    {SCRIPT_P2PKH, "P2PKH", "76a914" HASH_20 "88ac"},
-    {SCRIPT_P2SH, "P2SH", "a914" HASH_20 "87"},
-    {SCRIPT_P2WPKH, "P2WPKH", "0014" HASH_20},
-    {SCRIPT_P2WSH, "P2WSH", "0020" HASH_32},
-    {SCRIPT_P2TR, "P2TR", "5120" HASH_32},
+    {SCRIPT_P2PKH, "76a914" HASH_20 "88ac"}, {SCRIPT_P2SH, "a914" HASH_20 "87"},
+    {SCRIPT_P2WPKH, "0014" HASH_20},         {SCRIPT_P2WSH, "0020" HASH_32},
+    {SCRIPT_P2TR, "5120" HASH_32},
 };
 
 static void five_kinds_are_known(void **state)
@@ -25,7 +22,6 @@ static void five_kinds_are_known(void **state)
         size_t size = unhex(kinds[i].hex, bytes, sizeof bytes);
         struct script script;
         assert_int_equal(script_kind(bytes, size), kinds[i].kind);
-        assert_string_equal(script_kind_text(kinds[i].kind), kinds[i].text);
         assert_true(script_from_bytes(&script, bytes, size));
         assert_int_equal(script.size, size);
         assert_memory_equal(script.bytes, bytes, size);
