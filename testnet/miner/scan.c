@@ -14,34 +14,43 @@
 #define BATCH_MAX     64 // headers hashed in one call without a kernel
 
 struct scanner {
-    enum pow_kind kind;
     struct pow_memory *pow;
     scan_kernel_function *kernel; // NULL: hash in batches
+    uint32_t lanes;
     uint32_t batch;
     uint8_t headers[BATCH_MAX][HEADER_SIZE];
     struct hash256 hashes[BATCH_MAX];
 };
 
-// NULL if this processor supports none.
-static scan_kernel_function *kernel_for(enum pow_kind kind)
+static void choose_kernel(struct scanner *scanner, unsigned features)
 {
 #ifdef __x86_64__
-    if (kind == POW_SHA256D && (cpu_features() & CPU_SHA_NI))
-        return scan_kernel_sha_ni;
+    if (features & CPU_SHA_NI) {
+        scanner->kernel = scan_kernel_sha_ni;
+        scanner->lanes = SCAN_SHA_NI_LANES;
+    } else if (features & CPU_AVX2) {
+        scanner->kernel = scan_kernel_avx2;
+        scanner->lanes = SCAN_AVX2_LANES;
+    }
 #endif
-    (void)kind;
-    return NULL;
+    (void)scanner;
+    (void)features;
+}
+
+struct scanner *scanner_new_with(enum pow_kind kind, unsigned features)
+{
+    struct scanner *scanner = memory_new(1, sizeof *scanner);
+    scanner->pow = pow_memory_new(kind);
+    scanner->lanes = kind == POW_SCRYPT ? (uint32_t)scrypt_lanes() : 1;
+    if (kind == POW_SHA256D)
+        choose_kernel(scanner, features & cpu_features());
+    scanner->batch = BATCH_MAX / scanner->lanes * scanner->lanes;
+    return scanner;
 }
 
 struct scanner *scanner_new(enum pow_kind kind)
 {
-    struct scanner *scanner = memory_new(1, sizeof *scanner);
-    scanner->kind = kind;
-    scanner->pow = pow_memory_new(kind);
-    scanner->kernel = kernel_for(kind);
-    size_t lanes = kind == POW_SCRYPT ? scrypt_lanes() : 1;
-    scanner->batch = lanes < BATCH_MAX ? (uint32_t)(BATCH_MAX / lanes * lanes) : BATCH_MAX;
-    return scanner;
+    return scanner_new_with(kind, cpu_features());
 }
 
 void scanner_free(struct scanner *scanner)
@@ -54,9 +63,7 @@ void scanner_free(struct scanner *scanner)
 
 uint32_t scanner_lanes(const struct scanner *scanner)
 {
-    if (scanner->kernel != NULL)
-        return 2;
-    return scanner->kind == POW_SCRYPT ? (uint32_t)scrypt_lanes() : 1;
+    return scanner->lanes;
 }
 
 static uint32_t word_be(const uint8_t *bytes)

@@ -1,6 +1,6 @@
 // The miner's inner loop: searches nonces. One scanner per thread. SHA-256d starts from the
-// midstate of the header's first 64 bytes and computes two nonces in parallel with SHA-NI; scrypt
-// uses all lanes of node/pow. Every result is verified by node/pow before it is reported.
+// midstate of the header's first 64 bytes and computes nonces in parallel with SHA-NI or AVX2;
+// scrypt uses all lanes of node/pow. Every result is verified by node/pow before it is reported.
 #ifndef SHOAL_TESTNET_MINER_SCAN_H
 #define SHOAL_TESTNET_MINER_SCAN_H
 
@@ -33,6 +33,8 @@ struct scan_hits {
 struct scanner;
 
 struct scanner *scanner_new(enum pow_kind kind);
+// The same; SHA-256d uses no more than these features of the processor (node/pow/cpu.h).
+struct scanner *scanner_new_with(enum pow_kind kind, unsigned features);
 void scanner_free(struct scanner *scanner);
 // Number of nonces that is most efficient to search at once.
 uint32_t scanner_lanes(const struct scanner *scanner);

@@ -1,5 +1,5 @@
-// The SHA-NI loop of scan.c. It has a file of its own because it is compiled for its own
-// instruction set. Only scan.c calls it, after checking CPU_SHA_NI.
+// The SHA-256d loops of scan.c. Each has a file of its own because it is compiled for its own
+// instruction set, and may run only after a check of cpu_features().
 #ifndef SHOAL_TESTNET_MINER_SCAN_KERNEL_H
 #define SHOAL_TESTNET_MINER_SCAN_KERNEL_H
 
@@ -12,10 +12,13 @@ struct scan_kernel {
 };
 
 // Returns the offset of the first nonce from `first` whose hash passes high_max, `count` if there
-// is none. Nonces are searched in pairs, so an odd count searches one more.
+// is none. Nonces are hashed in groups, one for each lane.
 typedef uint64_t scan_kernel_function(const struct scan_kernel *kernel, uint32_t first,
                                       uint64_t count);
 
-scan_kernel_function scan_kernel_sha_ni; // x86-64 only
+// x86-64 only:
+enum { SCAN_SHA_NI_LANES = 2, SCAN_AVX2_LANES = 8 };
+scan_kernel_function scan_kernel_sha_ni;
+scan_kernel_function scan_kernel_avx2;
 
 #endif

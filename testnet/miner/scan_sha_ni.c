@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include "node/pow/cpu.h"
 
-enum { LANES = 2 };
+enum { LANES = SCAN_SHA_NI_LANES };
 
 // The working variables of SHA-256 in the order required by the instructions.
 struct scan_variables {

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/hex.h"
+#include "node/pow/cpu.h"
 #include "node/pow/target.h"
 
 // Bitcoin's genesis header.
@@ -83,15 +84,14 @@ static size_t brute_force(const struct scan_work *work, uint32_t first, uint64_t
     return found;
 }
 
-static void hits_are_those_of_brute_force(void **state)
+static void compare_with_brute_force(unsigned features)
 {
-    (void)state;
     static const uint32_t bits[] = {0x207fffff, 0x2000ffff, 0x1f00ffff, 0x1e7fffff, 0x1f008000};
     static const struct {
         uint32_t first;
         uint64_t count;
     } ranges[] = {{0, 40}, {1, 39}, {7, 1}, {1000000, 4001}, {4294965000u, 2296}, {123, 0}};
-    struct scanner *scanner = scanner_new(POW_SHA256D);
+    struct scanner *scanner = scanner_new_with(POW_SHA256D, features);
     uint32_t *nonces = malloc(5000 * sizeof *nonces);
     size_t hits_seen = 0;
     for (size_t b = 0; b < sizeof bits / sizeof bits[0]; b++) {
@@ -117,6 +117,15 @@ static void hits_are_those_of_brute_force(void **state)
     assert_true(hits_seen > 3000);
     free(nonces);
     scanner_free(scanner);
+}
+
+// A processor without a feature hashes in batches instead.
+static void hits_are_those_of_brute_force(void **state)
+{
+    (void)state;
+    compare_with_brute_force(0);
+    compare_with_brute_force(CPU_AVX2);
+    compare_with_brute_force(CPU_SHA_NI);
 }
 
 static void scan_ends_at_the_last_nonce(void **state)
