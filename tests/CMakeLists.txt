@@ -1,5 +1,6 @@
 # Programs that tests run; those in bin/ are for users.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)
 pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)
 if(CMOCKA_FOUND)
   add_subdirectory(unit)

@@ -10,13 +10,10 @@ function(shoal_bench name)
 endfunction()
 
 shoal_bench(pow_bench SOURCES pow_bench.c LINKS shoal_pow PkgConfig::CRYPTO PkgConfig::SODIUM)
-shoal_bench(sharechain_bench
-  SOURCES sharechain_bench.c ${CMAKE_SOURCE_DIR}/tests/support/share_maker.c
-  LINKS shoal_standings)
+shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_standings share_maker)
 shoal_bench(report_bench
   SOURCES report_bench.c report_bench_farm.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
-    ${CMAKE_SOURCE_DIR}/tests/support/share_maker.c
-  LINKS shoal_node)
+  LINKS shoal_node share_maker)
 shoal_bench(stratum_bench
   SOURCES stratum_bench.c stratum_bench_v2.c ${CMAKE_SOURCE_DIR}/tests/support/deaf_stratum.c
   LINKS shoal_stratum PkgConfig::CRYPTO)

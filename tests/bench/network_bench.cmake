@@ -9,6 +9,5 @@ add_dependencies(network_bench shoal devchain bad_peer)
 shoal_program(dated_coin SOURCES dated_coin.c LINKS devchain_core)
 shoal_bench(network_bench_sync
   SOURCES network_bench_sync.c network_bench_chain.c ${network_bench_parts}
-    ${CMAKE_SOURCE_DIR}/tests/support/share_maker.c
-  LINKS shoal_sharechain testnet_common)
+  LINKS share_maker testnet_common)
 add_dependencies(network_bench_sync shoal devchain dated_coin)

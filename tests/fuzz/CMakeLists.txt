@@ -14,8 +14,7 @@ shoal_fuzzer(v2_session_fuzz SOURCES v2_session_fuzz.c v2_client.c ../support/de
 foreach(decoder v2_frame v2_noise)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_stratum)
 endforeach()
-shoal_fuzzer(sharechain_fuzz SOURCES sharechain_fuzz.c ../support/share_maker.c
-  LINKS shoal_sharechain)
+shoal_fuzzer(sharechain_fuzz SOURCES sharechain_fuzz.c LINKS share_maker)
 foreach(decoder node_record transport_frame)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_dht)
 endforeach()

@@ -6,6 +6,7 @@
 #include "node/pow/target.h"
 
 #define NONCES_MAX 1000000u
+#define RARE_BITS  16 // a grain that takes more than 2^16 hashes is not searched for
 
 // SplitMix64: small, and sufficient for a simulation.
 static uint64_t next_random(struct maker_random *random)
@@ -123,11 +124,19 @@ static bool is_wanted(const struct mint *mint, enum maker_want want, const struc
     return !target_is_met(pow, &mint->link_target) && target_is_met(pow, &mint->grain_target);
 }
 
+// Near the easiest target, almost every grain is a link.
+static bool has_grains(const struct mint *mint)
+{
+    struct u256 between = u256_subtract(&mint->grain_target, &mint->link_target);
+    return u256_compare(&mint->grain_target, &mint->link_target) > 0 &&
+           u256_bit_length(&between) > 256 - RARE_BITS;
+}
+
 static bool find_nonce(const struct mint *mint, const struct maker_spec *spec, struct share *share,
                        struct hash256 *pow)
 {
-    if (spec->want == MAKER_GRAIN && u256_compare(&mint->grain_target, &mint->link_target) <= 0)
-        return false; // with the easiest target every grain is a link
+    if (spec->want == MAKER_GRAIN && !has_grains(mint))
+        return false;
     struct header header;
     header_decode(share->header, &header);
     for (header.nonce = 0; header.nonce < NONCES_MAX; header.nonce++) {

@@ -1,7 +1,5 @@
 foreach(name lacks serve)
-  shoal_test(sharechain_${name}_test
-    SOURCES ${name}_test.c ${CMAKE_SOURCE_DIR}/tests/support/share_maker.c
-    LINKS shoal_sharechain)
+  shoal_test(sharechain_${name}_test SOURCES ${name}_test.c LINKS share_maker)
 endforeach()
 shoal_test(sharechain_prune_test SOURCES prune_test.c LINKS chain_port_fixture)
 shoal_test(sharechain_successor_test SOURCES successor_test.c LINKS chain_port_fixture)

@@ -1,5 +1,3 @@
 foreach(part format message outbox watch_money watch_node watch_workers)
-  shoal_test(notify_${part}_test
-    SOURCES ${part}_test.c ${CMAKE_SOURCE_DIR}/tests/support/share_maker.c
-    LINKS shoal_notify)
+  shoal_test(notify_${part}_test SOURCES ${part}_test.c LINKS shoal_notify share_maker)
 endforeach()

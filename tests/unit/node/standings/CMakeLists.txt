@@ -1,5 +1,4 @@
 shoal_test(node_standings_test SOURCES standings_test.c standings_naive.c
   LINKS chain_port_fixture shoal_standings m)
 shoal_test(node_standings_bounds_test
-  SOURCES standings_bounds_test.c ${CMAKE_SOURCE_DIR}/tests/support/share_maker.c
-  LINKS shoal_standings)
+  SOURCES standings_bounds_test.c LINKS shoal_standings share_maker)
