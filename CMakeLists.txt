@@ -73,7 +73,7 @@ function(shoal_test name)
   target_link_libraries(${name} PRIVATE ${arg_LINKS} PkgConfig::CMOCKA)
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
   add_test(NAME ${name} COMMAND ${name})
-  set_tests_properties(${name} PROPERTIES TIMEOUT 300 LABELS unit)
+  set_tests_properties(${name} PROPERTIES TIMEOUT 1800 LABELS unit)
   add_dependencies(unit_tests ${name})
 endfunction()
 

@@ -30,7 +30,6 @@ class Step(NamedTuple):
     name: str  # as on the command line
     level: str  # quick, default or all
     needs: list[str]  # steps that must pass first
-    seconds_max: int
     count_results: Callable[[str, str, bool], Result]  # from its name, log and success
     commands: list[list[str]]  # run in order until one fails
     # Without time limits of its own: it runs in parallel at low priority.
@@ -115,67 +114,51 @@ def count_ctest(name: str, _log: str, is_good: bool) -> Result:
 UNIT = ["-L", "unit"]
 # Results are printed as steps finish. `needs` contains only steps further up.
 STEPS = [
-    Step("build", "quick", [], 900, count_one, build("dev")),
-    Step("lint", "quick", [], 300, count_totals, [["tests/lint/run"]]),
-    Step("unit", "quick", ["build"], 600, count_ctest, ctest("dev", "unit", *UNIT)),
-    Step("vectors", "quick", ["build"], 300, count_totals, vectors(BUILD)),
-    Step("docs", "quick", ["build"], 60, count_totals, [["tests/docs/run"]]),
-    Step("second", "default", ["build"], 300, count_totals, [["tests/vectors/second/run"]]),
-    Step("wire", "default", ["build"], 300, count_totals, [["tests/wire/run"]]),
-    Step("sim", "default", ["build"], 600, count_totals, sim("--selection")),
-    Step("files", "default", ["build"], 600, count_ctest, ctest("dev", "files", "-LE", "unit")),
-    Step(
-        "asan-build",
-        "default",
-        [],
-        1200,
-        count_one,
-        build("asan", "unit_tests", "vectors"),
-        is_patient=True,
-    ),
-    Step("fuzz-build", "default", [], 1200, count_one, build("fuzz", "fuzzers"), True),
-    Step("tidy", "default", ["build"], 1200, count_totals, [["tests/lint/tidy"]], True),
+    Step("build", "quick", [], count_one, build("dev")),
+    Step("lint", "quick", [], count_totals, [["tests/lint/run"]]),
+    Step("unit", "quick", ["build"], count_ctest, ctest("dev", "unit", *UNIT)),
+    Step("vectors", "quick", ["build"], count_totals, vectors(BUILD)),
+    Step("docs", "quick", ["build"], count_totals, [["tests/docs/run"]]),
+    Step("second", "default", ["build"], count_totals, [["tests/vectors/second/run"]]),
+    Step("wire", "default", ["build"], count_totals, [["tests/wire/run"]]),
+    Step("sim", "default", ["build"], count_totals, sim("--selection")),
+    Step("files", "default", ["build"], count_ctest, ctest("dev", "files", "-LE", "unit")),
+    Step("asan-build", "default", [], count_one, build("asan", "unit_tests", "vectors"), True),
+    Step("fuzz-build", "default", [], count_one, build("fuzz", "fuzzers"), True),
+    Step("tidy", "default", ["build"], count_totals, [["tests/lint/tidy"]], True),
     Step(
         "e2e",
         "default",
         ["build"],
-        1200,
         count_totals,
         [["tests/support/install", "e2e", "browser"], ["tests/e2e/run"]],
     ),
-    Step("asan", "default", ["asan-build"], 900, count_ctest, ctest("asan", "asan", *UNIT), True),
-    Step(
-        "asan-vectors",
-        "default",
-        ["asan-build"],
-        600,
-        count_totals,
-        vectors(BUILD / "asan"),
-        is_patient=True,
-    ),
-    Step("fuzz", "default", ["fuzz-build"], 600, count_totals, [["tests/fuzz/run"]], True),
+    Step("asan", "default", ["asan-build"], count_ctest, ctest("asan", "asan", *UNIT), True),
+    Step("asan-vectors", "default", ["asan-build"], count_totals, vectors(BUILD / "asan"), True),
     Step(
         "package",
         "default",
         [],
-        900,
         count_totals,
         [["tests/support/install", "package", "package-test"], ["tests/package/run"]],
     ),
-    Step("sim-all", "all", ["build"], 7200, count_totals, sim("--all")),
-    Step("tsan-build", "all", [], 900, count_one, build("tsan", "unit_tests")),
-    Step("tsan", "all", ["tsan-build"], 1200, count_ctest, ctest("tsan", "tsan", *UNIT)),
+    Step("fuzz", "default", ["fuzz-build"], count_totals, [["tests/fuzz/run"]]),
+    Step("sim-all", "all", ["build"], count_totals, sim("--all")),
+    Step("tsan-build", "all", [], count_one, build("tsan", "unit_tests")),
+    Step("tsan", "all", ["tsan-build"], count_ctest, ctest("tsan", "tsan", *UNIT)),
     Step(
         "arm64-build",
         "all",
         [],
-        1800,
         count_one,
         [["tests/support/install", "arm64"], ["tests/support/arm64_root"], *build("arm64")],
     ),
-    Step("arm64", "all", ["arm64-build"], 3600, count_ctest, ctest("arm64", "arm64", *UNIT)),
+    Step("arm64", "all", ["arm64-build"], count_ctest, ctest("arm64", "arm64", *UNIT)),
 ]
 LEVELS = ["quick", "default", "all"]
+# These limits only end a step that hangs. An old processor takes three times as long as a new one,
+# and a patient step also waits for all others.
+SECONDS_MAX = {"quick": 1800, "default": 3600, "all": 7200}
 
 
 def end_group(process: subprocess.Popen[bytes]) -> None:
@@ -247,7 +230,7 @@ class Run:
     def run_step(self, step: Step) -> Result:
         path = LOGS / f"{step.name}.log"
         (LOGS / f"{step.name}.xml").unlink(missing_ok=True)
-        end = time.monotonic() + step.seconds_max
+        end = time.monotonic() + SECONDS_MAX[step.level]
         manners = ["nice", "-n", "19"] if step.is_patient else []
         with path.open("w", encoding="utf-8") as log:
             is_good = all(
