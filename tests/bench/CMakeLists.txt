@@ -22,10 +22,15 @@ shoal_bench(v2_bench SOURCES v2_bench.c LINKS shoal_stratum)
 shoal_bench(handshakes_bench SOURCES handshakes_bench.c LINKS shoal_node)
 # Runs the programs of the same build.
 shoal_bench(node_bench
-  SOURCES node_bench.c flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c
-    node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
+  SOURCES node_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c node_bench_scene.c
+    node_bench_work.c supervise.c
   LINKS shoal_net miner_core)
 add_dependencies(node_bench shoal devchain)
+shoal_bench(flood_bench
+  SOURCES flood_bench.c flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c
+    node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
+  LINKS shoal_net miner_core)
+add_dependencies(flood_bench shoal devchain)
 shoal_bench(web_bench
   SOURCES web_bench.c web_bench_load.c node_bench_echo.c node_bench_load.c node_bench_process.c
     node_bench_scene.c node_bench_work.c submit_wait.c supervise.c

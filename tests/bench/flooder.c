@@ -112,15 +112,18 @@ void flood_v2(uint16_t port)
 
 // ---- Lines
 
-// Reads answers and sends lines until the server closes the connection.
+// Reads answers and sends lines until the server resets the connection.
 static void pour(int fd, const char *lines, size_t size)
 {
     static char answers[65536];
     struct pollfd wait = {.fd = fd, .events = POLLIN | POLLOUT};
     size_t sent = 0;
     for (;;) {
-        while (recv(fd, answers, sizeof answers, MSG_DONTWAIT) > 0)
+        ssize_t received;
+        while ((received = recv(fd, answers, sizeof answers, MSG_DONTWAIT)) > 0)
             continue;
+        if (received == 0) // poll would report the end again and again
+            wait.events = POLLOUT;
         ssize_t done = send(fd, lines + sent, size - sent, MSG_DONTWAIT | MSG_NOSIGNAL);
         if (done < 0 && errno != EAGAIN)
             return;

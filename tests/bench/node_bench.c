@@ -1,8 +1,7 @@
 // Measures the running node from outside: `shoal node` with a coin daemon of the test network
 // (testnet/devchain), loaded over loopback. Results: CPU time of a submit from socket to answer,
 // memory of an idle connection, time from start to the first job, time until all miners have a new
-// block, time until thousands that return at once have a job, and the wait of others beside a
-// flood.
+// block, and time until thousands that return at once have a job.
 //
 // The limits apply to the whole process including the kernel, so a benchmark of the engine alone is
 // not enough. Microseconds of two machines cannot be compared; therefore a server on the same
@@ -15,9 +14,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "tests/bench/bench.h"
-#include "tests/bench/flooder.h"
 #include "tests/bench/node_bench_scene.h"
-#include "tests/bench/submit_wait.h"
 #include "tests/bench/supervise.h"
 
 #define ROUNDS_DEFAULT 7
@@ -44,13 +41,10 @@
 #define RETURNING 9000
 #define REFILL_MS 9000 // after that the node takes as many new connections again
 
-#define FLOODS 3
-
-#define RETURN_BAR_S      1
-#define START_BAR_MS      2000
-#define MEMORY_BAR_BYTES  8192
-#define SUBMIT_BAR_US     12
-#define FLOOD_LEAST_SPEED 0.5
+#define RETURN_BAR_S     1
+#define START_BAR_MS     2000
+#define MEMORY_BAR_BYTES 8192
+#define SUBMIT_BAR_US    12
 
 // ---- Start
 
@@ -259,30 +253,6 @@ static void measure_return(struct bench *bench, struct scene *scene)
     bench_row_print(bench, &row);
 }
 
-// ---- Others beside a flood
-
-static void measure_flood(struct bench *bench, struct scene *scene)
-{
-    struct submit_waits node, echo;
-    load_close(&scene->node, 1);
-    for (size_t i = 0; i < FLOODS; i++) {
-        pid_t flooder = process_fork(flood_lines, scene->echo.port);
-        submit_wait_measure_echo(scene, &echo, i);
-        process_stop(flooder);
-        load_close(&scene->echo, 0);
-        flooder = process_fork(flood_lines, scene->node.port);
-        submit_wait_measure(scene, &node, i);
-        process_stop(flooder);
-    }
-    struct bench_row row = {.what = "node: submit to answer beside a flooding client, p99",
-                            .unit = "ms",
-                            .ours = bench_median(node.p99, FLOODS),
-                            .baseline_name = "echo server",
-                            .baseline = bench_median(echo.p99, FLOODS),
-                            .least_speed = FLOOD_LEAST_SPEED};
-    bench_row_print(bench, &row);
-}
-
 // ---- Submits
 
 struct submits {
@@ -413,7 +383,6 @@ static int measure_all(struct bench *bench, const char *folder)
     measure_new_block(bench, &scene);
     measure_full_block(bench, &scene);
     measure_return(bench, &scene);
-    measure_flood(bench, &scene);
     measure_all_submits(bench, &scene);
     scene_close(&scene);
     return bench_finish(bench);
