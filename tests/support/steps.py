@@ -112,6 +112,10 @@ def count_ctest(name: str, _log: str, is_good: bool) -> Result:
 
 
 UNIT = ["-L", "unit"]
+# Tests of the engines read no clock, so they can wait for a processor. Others have time limits.
+ENGINES = "^(dht|sharechain|stratum)_"
+ASAN_ENGINES = ctest("asan", "asan-engines", *UNIT, "-R", ENGINES)
+ASAN_OTHERS = ctest("asan", "asan", *UNIT, "-E", ENGINES)
 # Results are printed as steps finish. `needs` contains only steps further up.
 STEPS = [
     Step("build", "quick", [], count_one, build("dev")),
@@ -133,7 +137,7 @@ STEPS = [
         count_totals,
         [["tests/support/install", "e2e", "browser"], ["tests/e2e/run"]],
     ),
-    Step("asan", "default", ["asan-build"], count_ctest, ctest("asan", "asan", *UNIT), True),
+    Step("asan-engines", "default", ["asan-build"], count_ctest, ASAN_ENGINES, True),
     Step("asan-vectors", "default", ["asan-build"], count_totals, vectors(BUILD / "asan"), True),
     Step(
         "package",
@@ -142,6 +146,7 @@ STEPS = [
         count_totals,
         [["tests/support/install", "package", "package-test"], ["tests/package/run"]],
     ),
+    Step("asan", "default", ["asan-build"], count_ctest, ASAN_OTHERS),
     Step("fuzz", "default", ["fuzz-build"], count_totals, [["tests/fuzz/run"]]),
     Step("sim-all", "all", ["build"], count_totals, sim("--all")),
     Step("tsan-build", "all", [], count_one, build("tsan", "unit_tests")),
@@ -185,8 +190,10 @@ class Run:
         patient.start()
         try:
             self.run_lane(False)
-        finally:
             patient.join()
+        except BaseException:
+            self.end()  # a signal can also arrive while only the patient lane works
+            raise
         counts = [(0, 0), *((result.passed, result.failed) for result in self.results.values())]
         passed, failed = map(sum, zip(*counts))
         return passed, failed + len(self.steps) - len(self.results)
