@@ -262,6 +262,11 @@ async function judgeEvents({ place }) {
     const events = stream.events();
     check('an event names itself as its line does', events.every(({ id, event, data }) =>
         data.event === event && String(data.number) === id && data.at > 1.6e12));
+    const jobs = events.filter(({ event }) => event === 'job');
+    const links = events.filter(({ event }) => event === 'link');
+    check('a link comes before the jobs that build on it', links.every((link) => jobs.every((job) =>
+        job.data.link_height !== link.data.height + 1 || job.data.number > link.data.number ||
+        link.data.is_reorganisation)));
     const middle = events[Math.floor(events.length / 2)];
     stream.close();
     const later = await EventStream.open(place, '/api/v1/events', { 'Last-Event-ID': middle.id });

@@ -63,6 +63,8 @@ class World {
     async stopAndRestart() {
         const height = await waitFor('a link', 60, () => heightOf(this.node));
         this.miner.stop();
+        await waitFor('the link on disk', 20, async () =>
+            (await this.node.report('status')).store.pending_bytes === 0);
         this.disk.hang();
         const stopped = this.node.process.stop(2 * STOP_S);
         await checkReached('it stops while the disk hangs', STOP_S, () =>

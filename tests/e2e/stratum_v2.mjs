@@ -112,7 +112,9 @@ class Scene {
         await this.daemon.start();
         this.coin = setInterval(() => this.daemon.rpc.call('generate', 1).catch(() => {}),
                                 OTHER_BLOCKS_MS);
-        this.pool = await poolOn(this.daemon, { version: 2 });
+        // Easier links would come faster than their clock allows, which detaches jobs.
+        this.pool = await poolOn(this.daemon, { 'version': 2, 'easiest-bits': EASY_BITS,
+                                                'grains-per-link': 320 });
         this.node = await Node.make('v2-node', this.pool, [this.daemon.url],
                                     { 'upnp': 0, 'stratum-shares-per-minute': 600 });
         await this.node.start();
@@ -172,13 +174,14 @@ class Scene {
     async judgeBlock(miner) {
         const { kind } = miner.options;
         const blocks = () => miner.accepted().filter(({ pow }) => pow <= expand(EASY_BITS));
-        for (const before = blocks().length; blocks().length === before; await sleep(0))
+        const before = blocks().length;
+        for (; blocks().length === before; await sleep(0))
             for (let i = 0; i < 1000; i++)
                 miner.hashOnce();
-        const id = reversed(blocks().at(-1).id);
+        const ids = blocks().slice(before).map(({ id }) => reversed(id)); // of the same height
         const found = await waitFor(`${kind}: a block in the chain`, SECONDS, async () =>
             (await this.node.report('blocks')).blocks
-                .find((block) => block.id === id && block.place === 'in_chain'));
+                .find((block) => ids.includes(block.id) && block.place === 'in_chain'));
         const links = linksOf(this.pool, await this.node.report('credits'));
         const asker = new Asker(this.node);
         const { problem, outputs } = await judgeBlock(this.daemon, asker, this.pool, links, found);

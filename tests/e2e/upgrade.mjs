@@ -33,7 +33,8 @@ class World {
                                   ['--password', 'd=0.0000002']);
         // Encrypted connections end: their keys do not pass to the new process.
         this.encrypted = new CpuMiner('upgrade-miner-v2', this.node.port, [`${
-            addressOf('devchain', 'p2wpkh', 'upgrade v2').address}.v2`], 2000, ['--v2']);
+            addressOf('devchain', 'p2wpkh', 'upgrade v2').address}.v2+d=0.0000002`], 2000,
+                                      ['--v2']);
         await waitFor('all miners to have shares', 60, async () =>
             (await this.miners()).filter(({ shares }) => shares.accepted > 5).length ===
                 CONNECTIONS && this.encrypted.report().accepted > 0);
