@@ -112,9 +112,8 @@ class Scene {
         await this.daemon.start();
         this.coin = setInterval(() => this.daemon.rpc.call('generate', 1).catch(() => {}),
                                 OTHER_BLOCKS_MS);
-        // Easier links would come faster than their clock allows, which detaches jobs.
-        this.pool = await poolOn(this.daemon, { 'version': 2, 'easiest-bits': EASY_BITS,
-                                                'grains-per-link': 320 });
+        // A fast miner's grains can be as hard as links, so these must stay below GRAIN_DIFFICULTY.
+        this.pool = await poolOn(this.daemon, { version: 2 });
         this.node = await Node.make('v2-node', this.pool, [this.daemon.url],
                                     { 'upnp': 0, 'stratum-shares-per-minute': 600 });
         await this.node.start();
