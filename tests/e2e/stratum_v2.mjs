@@ -22,7 +22,7 @@ import { check, checkEqual, checkReached, part, script, sleep, waitFor, within }
 
 const SHARES = 5;               // of each miner
 const HASHES_PER_SECOND = 20000;
-const SECONDS = 20;             // longest wait for what takes two on average
+const SECONDS = 60;             // longest wait for what takes two on average, six if slow
 const OTHER_BLOCKS_MS = 700;    // between blocks of other pools
 const GRAIN_DIFFICULTY = 0.000002; // shares of it are grains; jobs may be easier
 const GRAIN_TARGET = DIFFICULTY_1 * 500000n;
@@ -118,9 +118,9 @@ class Scene {
                                     { 'upnp': 0, 'stratum-shares-per-minute': 600 });
         await this.node.start();
         this.authority = (await this.node.report('status')).stratum.authority_key;
-        this.v1 = this.miner(StratumMiner, 'v1');
-        this.v2 = KINDS.map((kind) =>
-            this.miner(V2Miner, kind, { kind, hashesPerSecond: 2 * HASHES_PER_SECOND }));
+        // They hash in this process: faster ones would delay each message on a slow processor.
+        this.v1 = this.miner(StratumMiner, 'v1', { hashesPerSecond: HASHES_PER_SECOND / 4 });
+        this.v2 = KINDS.map((kind) => this.miner(V2Miner, kind, { kind }));
         this.runs = [this.v1, ...this.v2].map((miner) => miner.run());
     }
 
@@ -161,8 +161,9 @@ class Scene {
     /** The node has all these shares, under the address of the user. */
     async judgeGrains(what, user, grains) {
         const asker = new Asker(this.node);
-        const found = await Promise.all(grains.map(({ id }) =>
-            asker.ask('share', { id }).catch(({ message }) => ({ message }))));
+        const found = [];
+        for (const { id } of grains) // the control socket holds only 4 KB of waiting requests
+            found.push(await asker.ask('share', { id }).catch(({ message }) => ({ message })));
         asker.close();
         const lost = found.filter(({ address }) => address !== user.split('.')[0]);
         check(`${what}: the share-chain has all ${grains.length} grains`,
