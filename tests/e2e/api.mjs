@@ -10,6 +10,7 @@ import { makeCertificate } from './lib/certificate.mjs';
 import { Devchain } from './lib/daemons.mjs';
 import { CpuMiner } from './lib/miner.mjs';
 import { folder, freePort } from './lib/processes.mjs';
+import { Dashboard } from './lib/dashboard.mjs';
 import { EventStream, RawConnection, RawWebSocket, ask } from './lib/raw_http.mjs';
 import { crowd } from './lib/rude_clients.mjs';
 import { Node, newPool, shoal } from './lib/shoal.mjs';
@@ -252,6 +253,24 @@ async function judgeFlood(world) {
 
 // ---- Streams
 
+// In a pool without blocks, because the job after a block waits for the daemon.
+async function judgeEventOrder() {
+    const dashboard = new Dashboard();
+    await dashboard.begin('api-order', {}, 600);
+    const stream = await EventStream.open({ port: dashboard.port },
+                                          '/api/v1/events?kinds=link,job');
+    const miner = dashboard.startMiner('ana', 'p2wpkh');
+    const first = (kind, key, height) => stream.events()
+        .find(({ event, data }) => event === kind && data[key] === height)?.data.number;
+    await waitFor('a job on the second link', 60, () =>
+        first('link', 'height', 2) && first('job', 'link_height', 3));
+    check('a link comes before the job that builds on it',
+          first('link', 'height', 2) < first('job', 'link_height', 3));
+    stream.close();
+    await miner.process.stop();
+    await dashboard.node.process.stop();
+}
+
 async function judgeEvents({ place }) {
     const stream = await EventStream.open(place, '/api/v1/events');
     checkEqual('a stream of events begins', stream.head.status, 200);
@@ -262,11 +281,6 @@ async function judgeEvents({ place }) {
     const events = stream.events();
     check('an event names itself as its line does', events.every(({ id, event, data }) =>
         data.event === event && String(data.number) === id && data.at > 1.6e12));
-    const jobs = events.filter(({ event }) => event === 'job');
-    const links = events.filter(({ event }) => event === 'link');
-    check('a link comes before the jobs that build on it', links.every((link) => jobs.every((job) =>
-        job.data.link_height !== link.data.height + 1 || job.data.number > link.data.number ||
-        link.data.is_reorganisation)));
     const middle = events[Math.floor(events.length / 2)];
     stream.close();
     const later = await EventStream.open(place, '/api/v1/events', { 'Last-Event-ID': middle.id });
@@ -514,6 +528,7 @@ await script('api', async () => {
     await part('pieces and junk', () => judgePieces(world));
     await part('a deaf client', () => judgeDeafClient(world));
     await part('events', () => judgeEvents(world));
+    await part('order of events', judgeEventOrder);
     await part('WebSocket', () => judgeSocket(world, world));
     await part('bad WebSockets', () => judgeBadSockets(world));
     await part('many readers', () => judgeManyReaders(world));
