@@ -6,6 +6,9 @@ import { sleep } from './checks.mjs';
 const RUDE = 16;
 const POLITE = 4;
 const ANSWER_S_MAX = 5;
+// Rude connections during one polite request. The server has room for 256; beyond that it closes
+// the longest idle one, which can be a polite one if the server has had no processor for a while.
+const AHEAD_MAX = 100;
 const PATHS = ['/', '/app.js', '/metrics', '/readyz', ...['status', 'blocks?limit=12', 'links',
     'miners', 'payouts', 'peers', 'luck', 'shares?limit=20', 'nothing'].map((name) =>
     `/api/v1/${name}`)];
@@ -47,6 +50,10 @@ function lastWords(random) {
 
 async function beRude(place, random, until, told) {
     while (Date.now() < until) {
+        if ([...told.askedAt.values()].some((then) => told.connections - then >= AHEAD_MAX)) {
+            await sleep(5);
+            continue;
+        }
         const raw = await RawConnection.open(place);
         told.connections++;
         raw.write(lastWords(random));
@@ -67,6 +74,7 @@ async function bePolite(place, random, until, told) {
     while (Date.now() < until) {
         const path = pick(random, PATHS);
         const known = random() < 0.7 ? etags.get(path) : undefined;
+        told.askedAt.set(raw, told.connections);
         raw.write(get(path, known === undefined ? '' : `If-None-Match: ${known}\r\n`));
         const answer = await raw.answer(false, ANSWER_S_MAX).catch(() => null);
         if (answer === null) {
@@ -77,13 +85,14 @@ async function bePolite(place, random, until, told) {
         told.notModified += answer.status === 304 ? 1 : 0;
         etags.set(path, answer.headers.etag);
     }
+    told.askedAt.delete(raw);
     raw.close();
 }
 
 // place: { port, tls }. Resolves to { connections, answers, notModified, lost }: of the rude, of
 // the polite, and the paths of questions that had no answer.
 export async function crowd(place, seconds, seed) {
-    const told = { connections: 0, answers: 0, notModified: 0, lost: [] };
+    const told = { connections: 0, answers: 0, notModified: 0, lost: [], askedAt: new Map() };
     const until = Date.now() + seconds * 1000;
     const all = Array.from({ length: RUDE + POLITE }, (_, i) =>
         (i < RUDE ? beRude : bePolite)(place, makeRandom(seed * 100 + i), until, told));
