@@ -5,6 +5,7 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/pow/target.h"
+#include "sharechain/header_state.h"
 
 #define RETARGET_PERIOD 2016
 #define MEDIAN_SPAN     11
@@ -24,24 +25,9 @@ struct waiting_header {
     struct waiting_header *older;
 };
 
-struct header_chain {
-    const struct pool *pool;
-    struct header_chain_events events;
-    struct pow_memory *pow_memory;
-    struct map *good;     // id -> struct header_node
-    struct map *waiting;  // id -> struct waiting_header
-    struct map *children; // parent's id -> first struct waiting_header in its ring
-    struct hash_set invalid;
-    struct waiting_header *oldest;
-    struct waiting_header *newest;
-    struct header_node *anchor;
-    const struct header_node *best;
-};
-
-// The median time of the last 11 headers (section 6). A child's time must be above it.
-static uint32_t median_time_of(const struct header_node *node)
+// Sorts the times of node and of up to ten ancestors. Returns their number.
+static size_t last_times(const struct header_node *node, uint32_t times[MEDIAN_SPAN])
 {
-    uint32_t times[MEDIAN_SPAN];
     size_t count = 0;
     for (; node != NULL && count < MEDIAN_SPAN; node = node->parent) {
         size_t at = count++;
@@ -49,7 +35,31 @@ static uint32_t median_time_of(const struct header_node *node)
             times[at] = times[at - 1];
         times[at] = node->time;
     }
-    return times[count / 2];
+    return count;
+}
+
+// True if the coin's median at this header includes headers before the anchor, and the pool's
+// version therefore sets it to 0.
+static bool is_median_unknown(const struct pool *pool, const struct header_node *node)
+{
+    return pool->version >= 3 && pool->anchor_height > 0 &&
+           node->height < (int64_t)pool->anchor_height + MEDIAN_SPAN - 1;
+}
+
+// The median time of the last 11 headers (section 6). A child's time must be above it.
+static uint32_t median_time_of(const struct pool *pool, const struct header_node *node)
+{
+    uint32_t times[MEDIAN_SPAN];
+    return is_median_unknown(pool, node) ? 0 : times[last_times(node, times) / 2];
+}
+
+// An estimate from above of a median that includes unknown headers. With six known ones it is a
+// bound. With fewer, it holds unless most of the unknown ones are later than all known ones.
+static uint32_t median_time_bound(const struct header_node *node)
+{
+    uint32_t times[MEDIAN_SPAN];
+    size_t count = last_times(node, times);
+    return times[count > MEDIAN_SPAN / 2 ? MEDIAN_SPAN / 2 : count - 1];
 }
 
 // Sets the skip pointer as in a skew-binary list: if the parent's last two skips have equal length,
@@ -92,7 +102,7 @@ static struct header_node *anchor_new(const struct pool *pool)
     header_id(pool->anchor_header, &id);
     struct header_node *anchor = node_new(pool->anchor_header, &id);
     anchor->height = pool->anchor_height;
-    anchor->median_time = median_time_of(anchor);
+    anchor->median_time = median_time_of(pool, anchor);
     anchor->child_subsidy = chain_subsidy(pool->chain, anchor->height + 1);
     return anchor;
 }
@@ -102,6 +112,7 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
 {
     struct header_chain *chain = memory_new(1, sizeof(*chain));
     chain->pow_memory = pow_memory_new(pool->chain->pow);
+    chain->env = env;
     chain->pool = pool;
     if (events != NULL)
         chain->events = *events;
@@ -194,7 +205,8 @@ uint32_t header_chain_required_bits(const struct header_chain *chain,
 
 uint32_t header_chain_time_min(const struct header_chain *chain, const struct header_node *parent)
 {
-    uint32_t least = parent->median_time + 1;
+    uint32_t least = 1 + (is_median_unknown(chain->pool, parent) ? median_time_bound(parent)
+                                                                 : parent->median_time);
     bool has_limit = chain->pool->chain->bits_rule == BITS_RETARGET_TESTNET4 &&
                      (parent->height + 1) % RETARGET_PERIOD == 0;
     return has_limit && parent->time > least + TIME_WARP_MAX_S ? parent->time - TIME_WARP_MAX_S
@@ -220,6 +232,38 @@ const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id)
 {
     return map_find(chain->good, id);
+}
+
+const struct header_node *header_chain_recall(struct header_chain *chain, const struct hash256 *id)
+{
+    return header_chain_find(chain, id);
+}
+
+bool header_chain_has(const struct header_chain *chain, const struct hash256 *id)
+{
+    return header_chain_find(chain, id) != NULL;
+}
+
+bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
+                        int64_t height, struct hash256 *id)
+{
+    if (height > tip->height || height < chain->anchor->height)
+        return false;
+    *id = header_node_ancestor(tip, height)->id;
+    return true;
+}
+
+bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
+                               int64_t height, const struct hash256 *id)
+{
+    struct hash256 there;
+    return header_chain_id_at(chain, tip, height, &there) && hash_equal(&there, id);
+}
+
+void header_chain_keep_from(struct header_chain *chain, int64_t height)
+{
+    (void)chain;
+    (void)height;
 }
 
 const struct header_node *header_chain_anchor(const struct header_chain *chain)
@@ -279,11 +323,12 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
     node->skip = skip_of(parent);
     node->height = parent->height + 1;
     node->chainwork = u256_add(&parent->chainwork, &work);
-    node->median_time = median_time_of(node);
+    node->median_time = median_time_of(chain->pool, node);
     node->child_subsidy = chain_subsidy(chain->pool->chain, node->height + 1);
     map_set(chain->good, &node->id, node);
     if (u256_compare(&node->chainwork, &chain->best->chainwork) > 0)
         chain->best = node;
+    header_store_put(chain, node);
     if (chain->events.header_became_good != NULL)
         chain->events.header_became_good(chain->events.context, node);
 }

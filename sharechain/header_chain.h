@@ -15,6 +15,7 @@
 #include "node/bitcoin/header.h"
 #include "node/bitcoin/share_types.h"
 #include "sharechain/pool.h"
+#include "sharechain/store.h"
 
 #define HEADER_CHAIN_WAITING_MAX 4096
 #define HEADER_CHAIN_INVALID_MAX 8192
@@ -47,6 +48,14 @@ struct header_chain_events {
 struct header_chain *header_chain_new(const struct env *env, const struct pool *pool,
                                       const struct header_chain_events *events);
 void header_chain_free(struct header_chain *chain);
+// Writes good headers to this store from now on. It is borrowed; NULL: all stay in memory.
+void header_chain_use_store(struct header_chain *chain, struct store *store);
+// Restore the stored headers: all, once and before anything else; or those that another process has
+// stored since. Return false if the store cannot be read.
+bool header_chain_load(struct header_chain *chain);
+bool header_chain_load_newer(struct header_chain *chain);
+// Frees the nodes below this height, except the anchor and recent ones. No other call frees nodes.
+void header_chain_keep_from(struct header_chain *chain, int64_t height);
 // Adds a header and returns its verdict. Headers that waited for it are checked in the same call.
 // pow: the header's proof-of-work hash, or NULL to compute it here.
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
@@ -55,6 +64,17 @@ enum verdict header_chain_verdict(const struct header_chain *chain, const struct
 // Returns the good header with this id, or NULL.
 const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id);
+// The same, also below the kept height. The node stays until the next header_chain_keep_from.
+const struct header_node *header_chain_recall(struct header_chain *chain, const struct hash256 *id);
+// True if the header is good, in memory or in the store. Does not read the disk.
+bool header_chain_has(const struct header_chain *chain, const struct hash256 *id);
+// The id of the ancestor of tip, or of tip itself, at this height. Returns false if there is none,
+// or if the disk does not return it.
+bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
+                        int64_t height, struct hash256 *id);
+// True if tip or one of its ancestors has this height and id.
+bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
+                               int64_t height, const struct hash256 *id);
 const struct header_node *header_chain_anchor(const struct header_chain *chain);
 // The good header with most work; on a tie, the one received first.
 const struct header_node *header_chain_best(const struct header_chain *chain);

@@ -12,7 +12,6 @@
 #include "node/limits.h"
 #include "sharechain/state.h"
 
-#define HEADER_KEY_SIZE (4 + 32)
 #define RECORD_KEY_SIZE 8
 
 static const char pool_key[] = "pool";
@@ -21,19 +20,6 @@ static void make_record_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])
 {
     for (size_t i = 0; i < RECORD_KEY_SIZE; i++)
         key[i] = (uint8_t)(record >> (56 - 8 * i));
-}
-
-void persist_header(struct sharechain *chain, const struct header_node *node)
-{
-    if (chain->store == NULL || chain->is_loading || node->parent == NULL)
-        return;
-    uint8_t key[HEADER_KEY_SIZE];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, key, sizeof(key));
-    write_u32_be(&buffer, (uint32_t)node->height);
-    write_bytes(&buffer, node->id.bytes, 32);
-    chain->sequence =
-        store_put(chain->store, STORE_HEADERS, key, sizeof(key), node->bytes, HEADER_SIZE);
 }
 
 void record_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
@@ -171,22 +157,10 @@ bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct bu
 
 struct chain_load {
     struct sharechain *chain;
-    size_t headers, shares; // number read, valid or not
-    struct buffer stale;    // keys of shares below the root, left by an interrupted removal
-    struct buffer orphans;  // keys of shares that wait for others
+    size_t shares;         // number read, valid or not
+    struct buffer stale;   // keys of shares below the root, left by an interrupted removal
+    struct buffer orphans; // keys of shares that wait for others
 };
-
-static bool load_header(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
-{
-    (void)key;
-    (void)key_size;
-    struct chain_load *load = context;
-    load->headers++;
-    if (value_size == HEADER_SIZE)
-        sharechain_add_header(load->chain, value);
-    return true;
-}
 
 static bool load_body(void *context, const void *key, size_t key_size, const void *value,
                       size_t value_size)
@@ -317,30 +291,26 @@ static bool check_pool(struct sharechain *chain, char *error, size_t error_capac
 // Every stored object was valid and written after its ancestors, so all must be valid again.
 static void log_damage(const struct chain_load *load)
 {
-    struct sharechain_counts counts;
-    sharechain_counts(load->chain, &counts);
-    size_t headers = counts.headers - 1; // the anchor is in the pool file
     size_t shares = shares_good(load->chain);
-    if (headers == load->headers && shares == load->shares)
+    if (shares == load->shares)
         return;
     log_event(load->chain->env->log, LOG_ERROR, "sharechain",
-              "part of the stored share-chain is damaged", LOG_U64("headers_read", load->headers),
-              LOG_U64("headers_good", headers), LOG_U64("shares_read", load->shares),
+              "part of the stored share-chain is damaged", LOG_U64("shares_read", load->shares),
               LOG_U64("shares_good", shares),
               LOG_TEXT("what_to_do", "check the disk; a backup of the data directory or another "
                                      "node of the pool has the missing data"));
 }
 
-// Reads the store from these keys on. NULL: all of it, with the saved root.
-static bool load_tables(struct chain_load *load, const uint8_t height[4],
-                        const uint8_t record[RECORD_KEY_SIZE])
+// Reads the store from this record on. NULL: all of it, with the saved root.
+static bool load_tables(struct chain_load *load, const uint8_t record[RECORD_KEY_SIZE])
 {
     struct sharechain *chain = load->chain;
     struct store *store = chain->store;
     buffer_init(&load->stale, SIZE_MAX);
     buffer_init(&load->orphans, SIZE_MAX);
     chain->is_loading = true;
-    bool is_read = store_each(store, STORE_HEADERS, height, 4, load_header, load) &&
+    bool is_read = (record == NULL ? header_chain_load(chain->headers)
+                                   : header_chain_load_newer(chain->headers)) &&
                    (record != NULL || root_load(chain)) &&
                    store_each(store, STORE_BODIES, record, RECORD_KEY_SIZE, load_body, load) &&
                    store_each(store, STORE_SHARES, record, RECORD_KEY_SIZE, load_share, load);
@@ -348,20 +318,12 @@ static bool load_tables(struct chain_load *load, const uint8_t height[4],
     return is_read;
 }
 
-// Headers of lower blocks do not arrive any more, except after a reorganisation of the coin that is
-// deeper than any in the last decade.
-#define HEADERS_AGAIN 144
-
 bool sharechain_load_newer(struct sharechain *chain)
 {
     struct chain_load load = {.chain = chain};
-    uint8_t record[RECORD_KEY_SIZE], height[4];
-    struct buffer from;
-    int64_t best = header_chain_best(chain->headers)->height;
+    uint8_t record[RECORD_KEY_SIZE];
     make_record_key(chain->last_record + 1, record);
-    buffer_init_fixed(&from, height, sizeof(height));
-    write_u32_be(&from, best > HEADERS_AGAIN ? (uint32_t)(best - HEADERS_AGAIN) : 0);
-    bool is_read = load_tables(&load, height, record);
+    bool is_read = load_tables(&load, record);
     loose_add_credited(chain, 0);
     recent_bodies_enforce(chain);
     buffer_clear(&load.stale);
@@ -376,7 +338,7 @@ bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacit
     if (!check_pool(chain, error, error_capacity))
         return false;
     struct chain_load load = {.chain = chain};
-    if (!load_tables(&load, NULL, NULL)) { // the store stays unchanged
+    if (!load_tables(&load, NULL)) { // the store stays unchanged
         buffer_clear(&load.stale);
         buffer_clear(&load.orphans);
         snprintf(error, error_capacity,

@@ -11,9 +11,7 @@
 
 static void on_header_good(void *context, const struct header_node *node)
 {
-    struct sharechain *chain = context;
-    persist_header(chain, node);
-    waiting_wake(chain, WAIT_HEADER, &node->id, false);
+    waiting_wake(context, WAIT_HEADER, &node->id, false);
 }
 
 static void on_header_invalid(void *context, const struct hash256 *id)
@@ -51,6 +49,7 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
     buffer_init(&chain->scratch, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     chain->pow_memory = pow_memory_new(pool->chain->pow);
     chain->headers = header_chain_new(env, pool, &header_events);
+    header_chain_use_store(chain->headers, store);
     chain->entries = map_new(env);
     chain->script_indices = map_new(env);
     chain->copies = map_new(env);
@@ -282,17 +281,6 @@ void sharechain_settle(struct sharechain *chain)
 }
 
 // ---- Adding
-
-enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE])
-{
-    // Headers from the own disk were checked before they were written. A hash of zero meets every
-    // target.
-    static const struct hash256 trusted = {{0}};
-    enum verdict verdict =
-        header_chain_add(chain->headers, bytes, chain->is_loading ? &trusted : NULL);
-    sharechain_settle(chain);
-    return verdict;
-}
 
 // Any peer can produce a large body. It is kept only if a share with a link's work commits to it.
 static void add_body(struct sharechain *chain, const uint8_t *bytes, size_t size,

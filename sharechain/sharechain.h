@@ -56,6 +56,13 @@ bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacit
 bool sharechain_load_newer(struct sharechain *chain);
 
 enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE]);
+// The same for a header whose proof-of-work hash the caller has computed.
+enum verdict sharechain_add_hashed_header(struct sharechain *chain,
+                                          const uint8_t bytes[HEADER_SIZE],
+                                          const struct hash256 *pow);
+// Frees the coin headers that are old and below this height: the lowest to which a link other than
+// link 0, a share or an open proof points, or INT64_MAX. See header_chain_keep_from.
+void sharechain_headers_keep_from(struct sharechain *chain, int64_t height);
 
 enum verdict sharechain_add_share(struct sharechain *chain, const struct share_arrival *arrival);
 // A body without its share. It serves every share whose body_root it matches. A large body is kept

@@ -404,7 +404,6 @@ void loose_add_credited(struct sharechain *chain, uint32_t height);
 struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size_t *count);
 
 // persist.c
-void persist_header(struct sharechain *chain, const struct header_node *node);
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry);
 // Builds the skeleton of a link and writes it.
 void persist_skeleton(struct sharechain *chain, const struct entry *entry);
