@@ -1,4 +1,3 @@
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -42,6 +41,14 @@ static bool grain_anchor_is_credited(const struct entry *grain, struct link *anc
 {
     return link_is_ancestor(grain->anchor, anchor) ||
            entry_is_credited(grain->anchor->entry, anchor);
+}
+
+// Rule 6: the grain's branch left that of the link recently. The grain must be includable.
+static bool grain_branch_is_recent(const struct sharechain *chain, const struct entry *grain,
+                                   struct link *anchor)
+{
+    int64_t lowest = (int64_t)anchor->height + 1 - chain->pool->horizon - SIDE_BRANCH_LINKS;
+    return link_common_ancestor(grain->anchor, anchor)->height >= lowest;
 }
 
 // ---- Credits
@@ -121,7 +128,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
     list->count = 0;
     list->credits = memory_resize(NULL, 4 * body->count + 2, sizeof(*list->credits));
     struct u256 weight;
-    entry_weight(entry, &weight);
+    entry_weight(chain, entry, &weight);
     if (!entry->is_detached)
         credit_add(list, entry->script, &weight);
     if (!entry->is_detached && entry->aux_script != SCRIPT_NONE)
@@ -130,7 +137,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
         struct hash256 id;
         body_id_at(body, i, &id);
         const struct entry *grain = map_find(chain->entries, &id);
-        entry_weight(grain, &weight);
+        entry_weight(chain, grain, &weight);
         credit_grain(chain->pool, list, &weight, entry->script, grain->script);
         if (grain->aux_script != SCRIPT_NONE && grain->prev->height >= tip_height - AUX_BLOCKS)
             credit_grain(chain->pool, list, &weight, entry->aux_script, grain->aux_script);
@@ -151,9 +158,7 @@ void links_append(struct sharechain *chain, struct link *link)
 static void link_sum_up(const struct sharechain *chain, struct link *link,
                         const struct credit_list *list)
 {
-    struct u256 target;
-    bool is_good = target_expand(link->bits, &target);
-    assert(is_good);
+    struct u256 target = link_target_of(link->bits);
     struct u256 work = target_work(&target);
     link->work = u256_add(&link->parent->work, &work);
     link->credits_to = link->parent->credits_to;
@@ -212,12 +217,11 @@ static struct link *link_new(struct sharechain *chain, struct entry *entry, uint
     link->entry = entry;
     link->tip = link_tip(anchor, entry->prev);
     link->time = time;
-    link->bits = anchor->child_bits;
+    link->bits = link_required_bits(chain, anchor, entry->prev);
     link->grains_count = (uint32_t)body->count;
     link_join(chain, link, anchor);
     link_sum_up(chain, link, &list);
-    link_set_child_bits(chain, link,
-                        retarget_link_bits(chain->pool, link->bits, link->time, anchor->time));
+    link->child_bits = retarget_link_bits(chain->pool, link->bits, link->time, anchor->time);
     links_append(chain, link);
     for (size_t i = 0; i < body->count; i++) {
         struct hash256 id;
@@ -263,6 +267,7 @@ static enum verdict body_check(struct sharechain *chain, struct candidate *candi
         const struct entry *grain = map_find(chain->entries, &id);
         struct link *anchor = candidate->entry->anchor;
         if (!grain_is_includable(chain, grain, anchor) ||
+            (chain->pool->version >= 3 && !grain_branch_is_recent(chain, grain, anchor)) ||
             (!grain_anchor_is_credited(grain, anchor) &&
              !body_contains(body, &grain->anchor->entry->id)))
             return VERDICT_INVALID;
@@ -449,7 +454,9 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
     struct grain_choice *choices = memory_resize(NULL, chain->loose_count, sizeof(*choices));
     size_t candidates = 0;
     for (size_t i = 0; i < chain->loose_count; i++) {
-        if (grain_is_includable(chain, chain->loose[i], anchor))
+        // In versions 1 and 2, rule 6 is policy.
+        if (grain_is_includable(chain, chain->loose[i], anchor) &&
+            grain_branch_is_recent(chain, chain->loose[i], anchor))
             choices[candidates++] = (struct grain_choice){chain->loose[i], false};
     }
     qsort(choices, candidates, sizeof(*choices), compare_ids);

@@ -186,18 +186,18 @@ void link_window_sum(struct link *epoch, uint32_t low, struct u256 *sum)
     *sum = u256_subtract(&epoch->credits_to, &link_ancestor(epoch, low - 1)->credits_to);
 }
 
-void link_set_child_bits(const struct sharechain *chain, struct link *link, uint32_t bits)
+uint32_t link_required_bits(const struct sharechain *chain, const struct link *anchor,
+                            const struct header_node *prev)
 {
-    link->child_bits = bits;
-    bool is_valid = target_expand(bits, &link->child_target);
-    assert(is_valid);
-    (void)retarget_grain_target(chain->pool, &link->child_target, 0, &link->grain_target);
+    return retarget_ease(chain->pool, anchor->child_bits, prev->height - anchor->tip->height);
 }
 
-bool link_grain_target(const struct link *anchor, uint8_t grain_shift, struct u256 *target)
+struct u256 link_target_of(uint32_t bits)
 {
-    *target = u256_shift_right(&anchor->grain_target, grain_shift);
-    return u256_compare(target, &anchor->child_target) >= 0;
+    struct u256 target;
+    bool is_valid = target_expand(bits, &target);
+    assert(is_valid);
+    return target;
 }
 
 const struct hash256 *link_id(const struct sharechain *chain, const struct link *link)

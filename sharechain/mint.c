@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/base/fields.h"
 #include "node/base/memory.h"
+#include "sharechain/retarget.h"
 #include "sharechain/state.h"
 
 #define CLOCK_AHEAD_MAX_S   60
@@ -82,13 +83,17 @@ static void mint_header_times(const struct sharechain *chain, const struct heade
         mint->header_time_max = exception;
 }
 
-static uint8_t largest_shift(const struct link *anchor)
+// Section 4: the targets and the largest grain_shift that follow from link_bits.
+static void mint_targets(const struct pool *pool, struct mint *mint)
 {
     uint8_t shift = 0;
     struct u256 target;
-    while (shift < UINT8_MAX && link_grain_target(anchor, (uint8_t)(shift + 1), &target))
+    mint->link_target = link_target_of(mint->info.link_bits);
+    (void)retarget_grain_target(pool, &mint->link_target, 0, &mint->grain_target);
+    while (shift < UINT8_MAX &&
+           retarget_grain_target(pool, &mint->link_target, (uint8_t)(shift + 1), &target))
         shift++;
-    return shift;
+    mint->grain_shift_max = shift;
 }
 
 // Returns false if the window is incomplete here.
@@ -142,11 +147,9 @@ static enum mint_result mint_fill(struct sharechain *chain, const struct mint_sp
     mint->info.anchor = *link_id(chain, anchor);
     mint->info.link_height = anchor->height + 1;
     mint->info.time = (uint32_t)time;
-    mint->info.link_bits = anchor->child_bits;
+    mint->info.link_bits = link_required_bits(chain, anchor, prev);
     memcpy(mint->info.node_tag, spec->node_tag, SHARE_NODE_TAG_SIZE);
-    mint->link_target = anchor->child_target;
-    mint->grain_target = anchor->grain_target;
-    mint->grain_shift_max = largest_shift(anchor);
+    mint_targets(chain->pool, mint);
     mint->is_detached = is_detached(anchor, prev);
     if (!mint_plans(chain, anchor, prev, mint))
         return MINT_WINDOW_INCOMPLETE;
@@ -172,6 +175,7 @@ enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spe
     mint->has_witness = spec->has_witness;
     mint->witness_commitment = spec->witness_commitment;
     mint->info.version = chain->pool->version;
+    mint->info.pool_id = chain->pool->id;
     mint_aux_work(chain->pool, spec, mint);
     enum mint_result outcome =
         has_good_values(chain->pool, mint) ? mint_fill(chain, spec, prev, mint) : MINT_VALUE_BAD;
@@ -352,6 +356,7 @@ struct mint *sharechain_mint_restore(struct sharechain *chain, struct reader fie
     struct field field;
     mint->references = 1;
     read_members(fields, &members, mint);
+    mint->info.pool_id = chain->pool->id;
     bool is_whole = mint->aux_work.branch.count <= AUX_BRANCH_MAX && restore_plans(chain, mint);
     while (is_whole && field_next(&fields, &field)) {
         if (!field_is(&field, "body"))

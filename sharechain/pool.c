@@ -33,7 +33,7 @@ struct key_row {
 #define FIELD(field) offsetof(struct pool, field), sizeof(((struct pool *)NULL)->field)
 
 static const struct key_row rows[] = {
-    {"version", KEY_NUMBER, FIELD(version), "1", 1, 2, "1 or 2", "protocol version"},
+    {"version", KEY_NUMBER, FIELD(version), "1", 1, POOL_VERSION_MAX, "1 to 3", "protocol version"},
     {"name", KEY_NAME, FIELD(name), "", 1, POOL_NAME_MAX, "1 to 32 of a-z, 0-9 and -",
      "name of the pool"},
     {"chain", KEY_CHAIN, FIELD(chain), "", 0, 0,
@@ -72,7 +72,7 @@ static const struct key_row rows[] = {
      "80 bytes as 160 lower-case hex digits", "first block header that the pool uses"},
     {"aux_chain", KEY_AUX, FIELD(aux_chain), NO_AUX_CHAIN, 0, 0,
      "none, dogecoin, dogecoin-regtest or devchain-aux",
-     "second coin that the same work mines (merged mining); version 2"},
+     "second coin that the same work mines (merged mining); from version 2 on"},
 };
 
 #define ROWS_COUNT (sizeof(rows) / sizeof(rows[0]))
@@ -336,7 +336,20 @@ void pool_defaults(struct pool *pool)
     }
 }
 
-// The auxiliary chain needs version 2 and accepts only the proof of work of its own kind.
+void pool_defaults_new(struct pool *pool, const struct chain_params *chain)
+{
+    bool is_scrypt = chain->pow == POW_SCRYPT;
+    pool_defaults(pool);
+    pool->version = POOL_VERSION_MAX;
+    pool->chain = chain;
+    pool->grains_per_link = is_scrypt ? 16 : 8;
+    pool->body_grains_max = is_scrypt ? 128 : 64;
+    // Two whole days of Litecoin, so that a daily swing of the hashrate favours no hour.
+    if (is_scrypt)
+        pool->window_blocks = 1152;
+}
+
+// The auxiliary chain needs version 2 or later and accepts only the proof of work of its own kind.
 static bool check_aux_chain(const struct pool *pool, struct pool_error *error)
 {
     const struct aux_chain *aux = pool->aux_chain;

@@ -63,6 +63,21 @@ uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t tim
     return target_compact(&scaled);
 }
 
+uint32_t retarget_ease(const struct pool *pool, uint32_t bits, int64_t blocks)
+{
+    int64_t doublings = blocks - DETACHED_BLOCKS;
+    if (pool->version < 3 || doublings < 1)
+        return bits;
+    struct u256 target;
+    struct u256 easiest;
+    bool expands = target_expand(bits, &target) && target_expand(pool->easiest_bits, &easiest);
+    assert(expands);
+    if ((int64_t)u256_bit_length(&target) + doublings > 256)
+        return pool->easiest_bits;
+    struct u256 eased = u256_shift_left(&target, (unsigned)doublings);
+    return u256_compare(&eased, &easiest) > 0 ? pool->easiest_bits : target_compact(&eased);
+}
+
 bool retarget_grain_target(const struct pool *pool, const struct u256 *link_target,
                            uint8_t grain_shift, struct u256 *grain_target)
 {

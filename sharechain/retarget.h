@@ -7,10 +7,16 @@
 #include "node/base/u256.h"
 #include "sharechain/pool.h"
 
-// The link_bits of a share. Its anchor has these bits and this time; anchor_time is the time of the
-// anchor's own anchor.
+// A share whose prev is further than this above its anchor's tip is detached (section 5).
+#define DETACHED_BLOCKS 5
+
+// The link_bits of a share before easing. Its anchor has these bits and this time; anchor_time is
+// the time of the anchor's own anchor.
 uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t time,
                             uint32_t anchor_time);
+// Eases these bits for a share whose prev is `blocks` above its anchor's tip. Changes only those of
+// a detached share in version 3.
+uint32_t retarget_ease(const struct pool *pool, uint32_t bits, int64_t blocks);
 // The intermediate value x of section 4, for the test vectors.
 int64_t retarget_x(const struct pool *pool, uint32_t time, uint32_t anchor_time);
 // Returns false if the shift makes the grain target smaller than the link target.

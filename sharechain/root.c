@@ -60,9 +60,8 @@ static bool root_fill(struct sharechain *chain, const struct root_spec *spec, st
     if (entry->prev == NULL || link->tip == NULL || link->height != spec->height ||
         !target_expand(link->bits, &target))
         return false;
-    link_set_child_bits(
-        chain, link,
-        retarget_link_bits(chain->pool, info->link_bits, info->time, spec->anchor_time));
+    link->child_bits =
+        retarget_link_bits(chain->pool, info->link_bits, info->time, spec->anchor_time);
     return true;
 }
 
@@ -75,7 +74,6 @@ void root_set_below(struct sharechain *chain, uint32_t anchor_time)
         .height = root->height - 1,
         .time = anchor_time,
     };
-    link_set_child_bits(chain, &chain->below, root->bits);
 }
 
 bool root_make(struct sharechain *chain, const struct root_spec *spec)

@@ -68,6 +68,7 @@ bool share_info_decode(const struct pool *pool, struct reader *reader, struct sh
 {
     memset(info, 0, sizeof(*info));
     info->version = pool->version;
+    info->pool_id = pool->id;
     read_bytes(reader, info->anchor.bytes, sizeof(info->anchor.bytes));
     info->link_height = read_u32(reader);
     info->time = read_u32(reader);
@@ -109,6 +110,8 @@ void share_info_hash(const struct share_info *info, struct hash256 *hash)
     uint8_t bytes[SHARE_SIZE_MAX];
     struct buffer out;
     buffer_init_fixed(&out, bytes, sizeof(bytes));
+    if (info->version >= 3)
+        write_bytes(&out, info->pool_id.bytes, sizeof(info->pool_id.bytes));
     share_info_encode(info, &out);
     sha256_tagged("shoal/share", out.data, out.size, hash);
 }

@@ -19,7 +19,10 @@
 #define SHARE_SIZE_MAX      1536 // upper bound for every valid encoding
 
 struct share_info {
-    uint8_t version; // of the pool
+    // Of the pool; not part of the encoding.
+    uint8_t version;
+    struct hash256 pool_id;
+
     struct hash256 anchor;
     uint32_t link_height;
     uint32_t time;
@@ -31,7 +34,7 @@ struct share_info {
     // Version 1: the miner's own commitment to other chains.
     bool has_aux;
     uint8_t aux[COINBASE_AUX_SIZE];
-    // Version 2: the script that is paid on the auxiliary chain; size 0: none.
+    // From version 2 on: the script that is paid on the auxiliary chain; size 0: none.
     struct script aux_script;
 };
 
@@ -58,7 +61,7 @@ void share_info_encode(const struct share_info *info, struct buffer *out);
 // Merkle branch as in shares and skeletons: varint n <= 16, n x bytes(32).
 bool share_branch_decode(struct reader *reader, struct merkle_branch *branch);
 void share_branch_encode(const struct merkle_branch *branch, struct buffer *out);
-// H("shoal/share", share_info).
+// The commitment of section 3: H("shoal/share", share_info), in version 3 with pool_id in front.
 void share_info_hash(const struct share_info *info, struct hash256 *hash);
 
 // The ids of a body, as a view into its bytes. Id i starts at ids + 32 * i; strictly ascending.

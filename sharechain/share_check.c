@@ -2,9 +2,9 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/bitcoin/header.h"
+#include "sharechain/retarget.h"
 #include "sharechain/state.h"
 
-#define DETACHED_BLOCKS       5
 #define HEADER_TIME_AHEAD_MAX 7200
 
 // ---- Looking up ids
@@ -41,10 +41,14 @@ enum verdict link_verdict(const struct sharechain *chain, const struct hash256 *
     return entry->misses_link || entry->is_invalid_link ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
 
-void entry_weight(const struct entry *entry, struct u256 *weight)
+void entry_weight(const struct sharechain *chain, const struct entry *entry, struct u256 *weight)
 {
+    // The root is a link without its anchor.
+    struct u256 link_target =
+        link_target_of(entry->link != NULL ? entry->link->bits
+                                           : link_required_bits(chain, entry->anchor, entry->prev));
     struct u256 target;
-    bool is_good = link_grain_target(entry->anchor, entry->grain_shift, &target);
+    bool is_good = retarget_grain_target(chain->pool, &link_target, entry->grain_shift, &target);
     assert(is_good); // the share is valid
     *weight = target_work(&target);
 }
@@ -223,6 +227,23 @@ bool coinbase_rebuild(struct sharechain *chain, const struct entry *entry,
 
 // ---- Section 5
 
+static bool has_link_work(const struct sharechain *chain, const struct copy *copy,
+                          const struct link *anchor, const struct header_node *prev)
+{
+    struct u256 target = link_target_of(link_required_bits(chain, anchor, prev));
+    return target_is_met(&copy->pow, &target);
+}
+
+// Rule 7, and the limit of grain_shift. The share's link_bits must be right.
+static bool has_grain_work(const struct pool *pool, const struct copy *copy)
+{
+    const struct share_info *info = &copy->share->info;
+    struct u256 link_target = link_target_of(info->link_bits);
+    struct u256 target;
+    return retarget_grain_target(pool, &link_target, info->grain_shift, &target) &&
+           target_is_met(&copy->pow, &target);
+}
+
 // The rules that need neither coinbase nor proof of work.
 static bool follows_rules(const struct sharechain *chain, const struct share *share,
                           const struct link *anchor, const struct header_node *prev)
@@ -234,7 +255,8 @@ static bool follows_rules(const struct sharechain *chain, const struct share *sh
         !share->has_aux_work || (share->aux_work.value >= chain->pool->aux_chain->nominal_value &&
                                  share->aux_work.value <= COINBASE_VALUE_MAX);
     return has_aux_value && info->link_height == anchor->height + 1 &&
-           info->link_bits == anchor->child_bits && info->time > anchor->time &&
+           info->link_bits == link_required_bits(chain, anchor, prev) &&
+           info->time > anchor->time &&
            u256_compare(&prev->chainwork, &anchor->tip->chainwork) >= 0 &&
            header.bits == header_chain_required_bits(chain->headers, prev, header.time) &&
            header.time > prev->median_time &&
@@ -260,13 +282,12 @@ static bool has_prefix_of(const struct share *share, const struct header_node *p
 // True if the coinbase need not be rebuilt: the caller built it from this mint to hash the header,
 // and another share of the mint has passed the full check. Never true if each miner has a coinbase
 // of its own, nor for links, because other shares build on them.
-static bool is_coinbase_known(const struct copy *copy, const struct link *anchor,
-                              const struct header_node *prev)
+static bool is_coinbase_known(const struct sharechain *chain, const struct copy *copy,
+                              const struct link *anchor, const struct header_node *prev)
 {
     const struct mint *mint = copy->mint;
     return mint != NULL && mint->is_proven && !mint_is_own(mint) &&
-           has_prefix_of(copy->share, prev, mint) &&
-           !target_is_met(&copy->pow, &anchor->child_target);
+           has_prefix_of(copy->share, prev, mint) && !has_link_work(chain, copy, anchor, prev);
 }
 
 // Sets *is_on_trust if the coinbase was accepted unchecked.
@@ -275,7 +296,7 @@ static enum verdict check_coinbase(struct sharechain *chain, const struct copy *
                                    bool *is_on_trust)
 {
     *is_on_trust = false;
-    if (is_coinbase_known(copy, anchor, prev))
+    if (is_coinbase_known(chain, copy, anchor, prev))
         return VERDICT_VALID;
     struct coinbase_context context = context_of(chain, anchor, prev);
     // While a proven chain is fetched, coinbases that cannot be rebuilt are accepted. Later ones
@@ -286,13 +307,13 @@ static enum verdict check_coinbase(struct sharechain *chain, const struct copy *
     if (context.is_out_of_reach) {
         // A valid link on trusted data whose window starts before that data: too little was
         // fetched.
-        if (chain->trust.trusted_to > 0 && target_is_met(&copy->pow, &anchor->child_target) &&
+        if (chain->trust.trusted_to > 0 && has_link_work(chain, copy, anchor, prev) &&
             follows_rules(chain, copy->share, anchor, prev))
             chain->trust.doubts_count = DOUBTS_MAX;
         return VERDICT_UNKNOWN;
     }
     if (!coinbase_matches(chain, copy->share, &context)) {
-        if (target_is_met(&copy->pow, &anchor->child_target))
+        if (has_link_work(chain, copy, anchor, prev))
             trust_doubt(chain, context.epoch, &copy->id);
         return VERDICT_INVALID; // the copy may be altered, so the id is not marked invalid
     }
@@ -324,7 +345,7 @@ static struct entry *entry_new(struct sharechain *chain, const struct copy *copy
     entry_set_scripts(chain, entry, &copy->share->info);
     entry->grain_shift = copy->share->info.grain_shift;
     entry->is_detached = is_detached(anchor, prev);
-    entry->misses_link = !target_is_met(&copy->pow, &anchor->child_target);
+    entry->misses_link = !has_link_work(chain, copy, anchor, prev);
     entry->loose_index = LOOSE_NONE;
     entry->anchored_next = anchor->anchored;
     anchor->anchored = entry;
@@ -342,11 +363,7 @@ static enum verdict check_in_context(struct sharechain *chain, const struct copy
     enum verdict coinbase = check_coinbase(chain, copy, anchor, prev, &is_on_trust);
     if (coinbase != VERDICT_VALID)
         return coinbase;
-    struct u256 grain_target;
-    bool is_valid = follows_rules(chain, copy->share, anchor, prev) &&
-                    link_grain_target(anchor, copy->share->info.grain_shift, &grain_target) &&
-                    target_is_met(&copy->pow, &grain_target);
-    if (!is_valid) {
+    if (!follows_rules(chain, copy->share, anchor, prev) || !has_grain_work(chain->pool, copy)) {
         // Only a copy with a matching coinbase proves that the id itself is invalid.
         if (!is_on_trust)
             hash_set_add(&chain->bad_ids, &copy->id);

@@ -27,7 +27,7 @@ static void genesis_init(struct sharechain *chain)
     genesis->skip_tip_min = genesis->tip->height;
     genesis->time = chain->pool->genesis_time;
     genesis->bits = chain->pool->easiest_bits;
-    link_set_child_bits(chain, genesis, genesis->bits);
+    genesis->child_bits = genesis->bits;
     chain->root = genesis;
     chain->best = genesis;
     chain->best_capacity = 1024;

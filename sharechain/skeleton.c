@@ -122,15 +122,35 @@ void skeleton_walk_init(struct skeleton_walk *walk, const struct pool *pool,
     };
 }
 
-// The rules of section 5 on anchor, height, bits and time, as far as a skeleton shows them.
+void skeleton_walk_init_anywhere(struct skeleton_walk *walk, const struct pool *pool,
+                                 struct header_chain *headers)
+{
+    skeleton_walk_init(walk, pool, headers);
+    walk->unchecked_bits = pool->version >= 3 ? 2 : 0;
+}
+
+// The rules of section 5 on anchor, height and time.
 static bool info_follows(const struct skeleton_walk *walk, const struct share_info *info)
 {
-    uint32_t bits = walk->height == 0 ? walk->pool->easiest_bits
-                                      : retarget_link_bits(walk->pool, walk->link_bits, walk->time,
-                                                           walk->anchor_time);
+    // Of a first link without its anchor: every link is at least a second after the one before.
+    if (walk->height == 0 && walk->unchecked_bits > 0 && info->link_height >= 2)
+        return (int64_t)info->link_height <= (int64_t)info->time - walk->pool->genesis_time;
     return hash_equal(&info->anchor, &walk->id) &&
-           (uint64_t)info->link_height == (uint64_t)walk->height + 1 && info->time > walk->time &&
-           info->link_bits == bits;
+           (uint64_t)info->link_height == (uint64_t)walk->height + 1 && info->time > walk->time;
+}
+
+// Section 4. `target` is that of the link's bits.
+static bool bits_follow(const struct skeleton_walk *walk, const struct share_info *info,
+                        const struct u256 *target, const struct header_node *prev)
+{
+    const struct pool *pool = walk->pool;
+    struct u256 easiest;
+    if (info->link_height == 1)
+        return info->link_bits == pool->easiest_bits;
+    if (walk->unchecked_bits > 0)
+        return target_expand(pool->easiest_bits, &easiest) && u256_compare(target, &easiest) <= 0;
+    uint32_t bits = retarget_link_bits(pool, walk->link_bits, walk->time, walk->anchor_time);
+    return info->link_bits == retarget_ease(pool, bits, prev->height - walk->tip->height);
 }
 
 // The rules of sections 5 and 6 on the block header. prev is good.
@@ -157,13 +177,16 @@ bool skeleton_walk_step(struct skeleton_walk *walk, const struct skeleton *skele
         return false;
     struct u256 target;
     struct u256 grain_target;
-    if (!target_expand(info->link_bits, &target) || !target_is_met(pow, &target) ||
+    if (!target_expand(info->link_bits, &target) || !bits_follow(walk, info, &target, prev) ||
+        !target_is_met(pow, &target) ||
         !retarget_grain_target(walk->pool, &target, info->grain_shift, &grain_target))
         return false;
     struct u256 work = target_work(&target);
     walk->work = u256_add(&walk->work, &work);
     header_id(skeleton->header, &walk->id);
-    walk->height++;
+    walk->height = info->link_height;
+    if (walk->unchecked_bits > 0)
+        walk->unchecked_bits = info->link_height == 1 ? 0 : (uint8_t)(walk->unchecked_bits - 1);
     walk->link_bits = info->link_bits;
     walk->anchor_time = walk->time;
     walk->time = info->time;

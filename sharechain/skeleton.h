@@ -35,7 +35,7 @@ bool skeleton_decode(const struct pool *pool, const uint8_t *bytes, size_t size,
 // Block height: locktime + 1.
 int64_t skeleton_height(const struct skeleton *skeleton);
 
-// State of a walk along a chain of skeletons from link 1.
+// State of a walk along a chain of skeletons.
 struct skeleton_walk {
     const struct pool *pool;
     struct header_chain *headers;
@@ -45,10 +45,15 @@ struct skeleton_walk {
     uint32_t time;
     uint32_t anchor_time; // of the last link's anchor
     const struct header_node *tip;
-    struct u256 work;
+    struct u256 work;       // of the links walked
+    uint8_t unchecked_bits; // number of next links whose link_bits depend on links not walked
 };
+// Begins before link 1.
 void skeleton_walk_init(struct skeleton_walk *walk, const struct pool *pool,
                         struct header_chain *headers);
+// Begins before any link (section 9, A new node); in versions 1 and 2, before link 1.
+void skeleton_walk_init_anywhere(struct skeleton_walk *walk, const struct pool *pool,
+                                 struct header_chain *headers);
 // Checks the next skeleton and advances. Returns false and leaves the walk unchanged if it does not
 // follow the last one. pow is pow(header).
 bool skeleton_walk_step(struct skeleton_walk *walk, const struct skeleton *skeleton,

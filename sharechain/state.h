@@ -56,10 +56,7 @@ struct link {
     uint32_t height;
     uint32_t time;
     uint32_t bits;
-    // Section 4, of a share anchored here.
-    uint32_t child_bits;
-    struct u256 child_target;
-    struct u256 grain_target; // with grain_shift 0
+    uint32_t child_bits; // of a share anchored here, before easing: see link_required_bits
 };
 
 struct inclusion {
@@ -88,6 +85,9 @@ struct entry {
     uint32_t loose_index; // index in the list of loose grains, or LOOSE_NONE
 };
 #define COINBASE_VALUE_MAX (UINT64_C(1) << 53)
+
+// Section 7, rule 6: a side branch may begin this many links before the horizon.
+#define SIDE_BRANCH_LINKS 120
 
 #define LOOSE_NONE  UINT32_MAX
 #define SCRIPT_NONE UINT32_MAX
@@ -337,11 +337,11 @@ uint32_t link_window_low(const struct sharechain *chain, struct link *epoch);
 // True if all links of the window are present with their credits.
 bool link_window_is_whole(const struct sharechain *chain, struct link *epoch);
 void link_window_sum(struct link *epoch, uint32_t low, struct u256 *sum);
-// Sets the targets of shares anchored on this link.
-void link_set_child_bits(const struct sharechain *chain, struct link *link, uint32_t bits);
-// Section 4, grain target of a share with this anchor. Returns false if it is below the link
-// target.
-bool link_grain_target(const struct link *anchor, uint8_t grain_shift, struct u256 *target);
+// Section 4: the link_bits that a share with this anchor and this prev must have.
+uint32_t link_required_bits(const struct sharechain *chain, const struct link *anchor,
+                            const struct header_node *prev);
+// Expands link_bits that are known to be valid.
+struct u256 link_target_of(uint32_t bits);
 bool link_is_better(const struct link *a, const struct link *b);
 const struct hash256 *link_id(const struct sharechain *chain, const struct link *link);
 // Adds a link to the tree and sets work, credits_to, skip and tip minima.
@@ -372,7 +372,7 @@ void share_wait(struct sharechain *chain, struct waiting_copy *waiting);
 // Sets and holds the scripts that a new entry pays.
 void entry_set_scripts(struct sharechain *chain, struct entry *entry,
                        const struct share_info *info);
-void entry_weight(const struct entry *entry, struct u256 *weight);
+void entry_weight(const struct sharechain *chain, const struct entry *entry, struct u256 *weight);
 // The valid link with this id, except link 0. NULL if there is none.
 struct link *find_entry_link(const struct sharechain *chain, const struct hash256 *id);
 struct link *find_link(struct sharechain *chain, const struct hash256 *id); // also link 0

@@ -24,7 +24,7 @@ static void view_link(const struct sharechain *chain, const struct link *link,
     view->credits = u256_subtract(&link->credits_to, &link->parent->credits_to);
     view->is_detached = link->entry->is_detached;
     view->payout_script = chain->scripts[link->entry->script].script;
-    entry_weight(link->entry, &view->weight);
+    entry_weight(chain, link->entry, &view->weight);
 }
 
 void sharechain_tip(const struct sharechain *chain, struct link_view *view)
@@ -108,7 +108,7 @@ void share_view_fill(const struct sharechain *chain, const struct entry *entry,
     };
     if (entry->aux_script != SCRIPT_NONE)
         view->aux_script = chain->scripts[entry->aux_script].script;
-    entry_weight(entry, &view->weight);
+    entry_weight(chain, entry, &view->weight);
 }
 
 bool sharechain_is_credited(const struct sharechain *chain, const struct hash256 *id,
@@ -369,7 +369,7 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
         struct u256 weight;
         if (entry->script != index)
             continue;
-        entry_weight(entry, &weight);
+        entry_weight(chain, entry, &weight);
         weights->loose = u256_add(&weights->loose, &weight);
         weights->loose_count++;
     }
@@ -434,7 +434,7 @@ static bool read_share(const struct sharechain *chain, const struct hash256 *id,
     }
     memcpy(credited->node_tag, share.info.node_tag, sizeof(credited->node_tag));
     credited->link_height = share.info.link_height;
-    entry_weight(entry, &credited->weight);
+    entry_weight(chain, entry, &credited->weight);
     credited->is_block =
         target_expand(header.bits, &target) && target_is_met(&credited->pow, &target);
     return true;

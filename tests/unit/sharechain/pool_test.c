@@ -232,7 +232,7 @@ static void every_number_has_both_ends_of_its_range(void **state)
         uint64_t min;
         uint64_t max;
     } ranges[] = {
-        {"version", 1, 2},
+        {"version", 1, 3},
         {"link_spacing", 1, 3600},
         {"half_life", 60, 86400},
         {"grains_per_link", 1, 1000},
