@@ -1,6 +1,6 @@
 // Makes the blocks of a devchain with times of its own choosing, for a share-chain with a past:
-// dated_coin DIR GENESIS_TIME BITS BLOCKS SPACING writes them where `devchain --data DIR` finds
-// them, and prints the header of each in hex, block 0 first.
+// dated_coin CHAIN DIR GENESIS_TIME BITS BLOCKS SPACING writes them where `devchain --data DIR`
+// finds them, and prints the header of each in hex, block 0 first.
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -40,17 +40,17 @@ static bool grow(struct daemon *daemon, uint64_t count, uint32_t spacing)
 
 int main(int argc, char **argv)
 {
-    if (argc != 6) {
-        fprintf(stderr, "dated_coin DIR GENESIS_TIME BITS BLOCKS SPACING\n");
+    if (argc != 7 || chain_params_by_name(argv[1]) == NULL) {
+        fprintf(stderr, "dated_coin CHAIN DIR GENESIS_TIME BITS BLOCKS SPACING\n");
         return STATUS_USAGE;
     }
     struct env env = {.random = random_system, .log = log_new_silent()};
     const struct daemon_options options = {
-        .params = chain_params_by_name("devchain"),
-        .genesis_time = (uint32_t)strtoul(argv[2], NULL, 10),
-        .bits = (uint32_t)strtoul(argv[3], NULL, 16),
-        .spacing = strtod(argv[5], NULL),
-        .directory = argv[1],
+        .params = chain_params_by_name(argv[1]),
+        .genesis_time = (uint32_t)strtoul(argv[3], NULL, 10),
+        .bits = (uint32_t)strtoul(argv[4], NULL, 16),
+        .spacing = strtod(argv[6], NULL),
+        .directory = argv[2],
     };
     struct now begin = {.wall = {(int64_t)options.genesis_time * 1000}};
     char error[STORE_ERROR_SIZE];
@@ -59,7 +59,7 @@ int main(int argc, char **argv)
         fprintf(stderr, "dated_coin: %s\n", error);
         return EXIT_FAILURE;
     }
-    bool is_done = grow(daemon, strtoull(argv[4], NULL, 10), (uint32_t)strtoul(argv[5], NULL, 10));
+    bool is_done = grow(daemon, strtoull(argv[5], NULL, 10), (uint32_t)strtoul(argv[6], NULL, 10));
     daemon_free(daemon);
     log_free(env.log);
     return is_done ? EXIT_SUCCESS : EXIT_FAILURE;

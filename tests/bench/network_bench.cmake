@@ -11,3 +11,8 @@ shoal_bench(network_bench_sync
   SOURCES network_bench_sync.c network_bench_chain.c ${network_bench_parts}
   LINKS share_maker testnet_common)
 add_dependencies(network_bench_sync shoal devchain dated_coin)
+
+shoal_bench(grow_pool
+  SOURCES grow_pool.c grown_pool.c node_bench_process.c
+  LINKS share_maker shoal_standings testnet_common)
+add_dependencies(grow_pool dated_coin)

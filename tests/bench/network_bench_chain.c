@@ -53,7 +53,8 @@ static void make_coin(struct making *making, const struct long_chain *made, cons
     snprintf(genesis, sizeof genesis, "%u", made->genesis_time);
     snprintf(blocks, sizeof blocks, "%zu", count);
     snprintf(spacing, sizeof spacing, "%u", BLOCK_S);
-    const char *argv[] = {program, data, genesis, LONG_BLOCK_BITS, blocks, spacing, NULL};
+    const char *argv[] = {program,         "devchain", data,    genesis,
+                          LONG_BLOCK_BITS, blocks,     spacing, NULL};
     size_t capacity = (count + 1) * HEADER_LINE + 1;
     making->headers = memory_new(capacity, 1);
     process_output(argv, making->headers, capacity);

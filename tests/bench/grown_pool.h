@@ -1,0 +1,32 @@
+// Mines a pool with a past into a folder, for benchmarks of real nodes: real proof of work at easy
+// targets, shares of real size, pruning and standings as in a node, and a devchain as its coin.
+//
+// The folder then has `pool` (the pool file), `coin` (for devchain --data) and `chain` (the store).
+// Any failure ends the program.
+#ifndef SHOAL_TESTS_BENCH_GROWN_POOL_H
+#define SHOAL_TESTS_BENCH_GROWN_POOL_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "sharechain/pool.h"
+
+#define GROWN_LINKS_A_DAY 2880
+#define GROWN_COPIES_MAX  4
+
+// A zero is the default: what `shoal pool new` writes, and 1,000 addresses.
+struct grown_spec {
+    bool is_litecoin; // scrypt, blocks of 150 s and merged mining; else like Bitcoin
+    uint32_t version;
+    uint32_t grains; // grains_per_link
+    uint32_t window; // window_blocks; blocks end the window, as in any small pool
+    uint32_t addresses;
+    uint32_t links; // the newest is two minutes old
+    // Also leaves `chain-N`, the store as it was at link N.
+    uint32_t copies[GROWN_COPIES_MAX];
+};
+
+void grown_pool_make(const struct grown_spec *spec, const char *folder);
+// Reads the pool file of such a folder.
+void grown_pool_read(const char *folder, struct pool *pool);
+
+#endif
