@@ -137,6 +137,7 @@ static void block_save(const struct node_blocks *blocks, const struct found_bloc
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     record_encode(block, &value);
     store_put(blocks->store, STORE_BLOCKS, key, RECORD_KEY_SIZE, value.data, value.size);
+    store_flush(blocks->store);
 }
 
 void blocks_keep(struct node_blocks *blocks, struct found_block *block, const void *bytes,
@@ -145,6 +146,7 @@ void blocks_keep(struct node_blocks *blocks, struct found_block *block, const vo
     uint8_t key[BYTES_KEY_SIZE];
     block_key(block, key);
     store_put(blocks->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, bytes, size);
+    store_flush(blocks->store);
     block->is_kept = true;
 }
 

@@ -231,6 +231,7 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     if (block.size > 0 && !wanted_work)
         work_leave_to_next_block(own->work);
     buffer_clear(&block);
+    store_flush(own->store);
     uint64_t sequence = sharechain_sequence(own->sharechain);
     return store_will_commit(own->store, sequence) ? sequence : 0;
 }

@@ -89,6 +89,11 @@ uint64_t store_reads_refused(const struct store *store)
     return store->kind->reads_refused == NULL ? 0 : store->kind->reads_refused(store);
 }
 
+uint64_t store_flush(struct store *store)
+{
+    return store->kind->flush == NULL ? 0 : store->kind->flush(store);
+}
+
 uint64_t store_durable(const struct store *store)
 {
     return store->kind->durable(store);

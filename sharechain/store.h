@@ -2,9 +2,9 @@
 // functions belong to the event loop's thread.
 //
 // A put is readable at once. A writer thread commits all puts gathered so far in one synced
-// transaction, at once if the disk is idle. A put is on disk when store_durable reaches its
-// sequence number. The node holds its answer to a miner's credited share until then, for one second
-// at most, because such a commit takes from under a millisecond to a second.
+// transaction: after 30 s, when 2 MB wait, or on store_flush. A put is on disk when store_durable
+// reaches its sequence number. The node holds its answer to a miner's credited share until then,
+// for one second at most, because such a commit takes from under a millisecond to a second.
 //
 // After kill -9 the disk contains a prefix of the puts: a batch is complete or absent, and no put
 // exists without all earlier ones. If the disk is full or fails, the batch stays in memory and is
@@ -85,6 +85,7 @@ struct store_kind {
     void (*describe_health)(const struct store *store, char *out, size_t capacity);
     uint64_t (*pending_bytes)(const struct store *store);
     bool (*next_commit)(struct store *store, struct store_commit *commit);
+    uint64_t (*flush)(struct store *store);
     bool (*settle)(struct store *store, unsigned timeout_ms);
     struct store_copy *(*copy)(struct store *store); // see store_copy.h
     bool (*hold)(struct store *store, bool is_held);
@@ -145,6 +146,9 @@ void store_limit_reads(struct store *store);
 // The number of reads that failed or were given up for lack of time. If it grows during a call,
 // something may exist that the call did not find.
 uint64_t store_reads_refused(const struct store *store);
+// Begins to commit all puts so far, and does not wait. For data that no peer can supply again.
+// Returns the sequence number of the newest put (memory store: 0).
+uint64_t store_flush(struct store *store);
 // All puts up to this sequence number are on disk (memory store: are done).
 uint64_t store_durable(const struct store *store);
 // True if waiting for this put is of use: it is not on disk yet, and the store is not held.
@@ -180,6 +184,7 @@ struct store_lmdb_options {
     // the event loop.
     void (*wake)(void *context);
     void *context;
+    unsigned delay_ms; // for which a put waits for others without store_flush. 0: 30 s
     unsigned retry_ms; // between attempts to write to a full or failing disk. 0: one second
     // The lock of a store that another process has opened (store_lmdb_lock); 0: none. The store is
     // then held until store_hold(store, false), and the other process must not write any more.

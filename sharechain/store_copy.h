@@ -19,6 +19,7 @@ enum store_copy_part {
     STORE_COPY_FAILED, // the disk cannot be read
 };
 
+// The copy includes all puts so far, unless the store is held or its disk does not accept them.
 // Returns NULL if another copy is in progress or the store is in memory. If the store is closed
 // before the copy ends, no more parts can be read.
 struct store_copy *store_copy_begin(struct store *store);

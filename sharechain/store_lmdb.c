@@ -11,6 +11,7 @@
 #include "sharechain/store_lmdb_writer.h"
 
 #define MAP_SIZE_FIRST  (64u << 20)
+#define DELAY_MS        30000 // 2,880 commits a day, with two flushes each
 #define RETRY_MS        1000
 #define CLOSE_SETTLE_MS 5000
 #define CLOSE_THREAD_MS 30000 // for a slow disk
@@ -22,6 +23,7 @@
 // they never wait for a read. Single large ones do not stay.
 #define RECENT_BYTES     (4u << 20)
 #define RECENT_BYTES_ONE (64u << 10)
+#define ENTRY_OVERHEAD   128 // memory of an entry besides key and value
 
 struct store_lmdb {
     struct store base; // must be first: callers use struct store *
@@ -68,7 +70,7 @@ static struct store_entry *take_oldest_recent(struct store_lmdb *lmdb)
     struct store_entry *entry = lmdb->recent_first;
     assert(entry != NULL);
     lmdb->recent_first = entry->next;
-    lmdb->recent_bytes -= store_entry_size(entry);
+    lmdb->recent_bytes -= store_entry_size(entry) + ENTRY_OVERHEAD;
     return entry;
 }
 
@@ -82,7 +84,7 @@ static void retire(struct store_lmdb *lmdb, struct store_entry *entry)
     entry->next = NULL;
     *(lmdb->recent_first == NULL ? &lmdb->recent_first : &lmdb->recent_last->next) = entry;
     lmdb->recent_last = entry;
-    lmdb->recent_bytes += store_entry_size(entry);
+    lmdb->recent_bytes += store_entry_size(entry) + ENTRY_OVERHEAD;
     while (lmdb->recent_bytes > RECENT_BYTES)
         leave_to_file(lmdb, take_oldest_recent(lmdb));
 }
@@ -271,6 +273,11 @@ static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
     return lmdb_writer_next_commit(lmdb_of(store)->writer, commit);
 }
 
+static uint64_t lmdb_flush(struct store *store)
+{
+    return lmdb_writer_flush(lmdb_of(store)->writer);
+}
+
 static bool lmdb_settle(struct store *store, unsigned timeout_ms)
 {
     struct store_lmdb *lmdb = lmdb_of(store);
@@ -304,7 +311,7 @@ static bool lmdb_close(struct store *store, char *reason, size_t capacity)
 
 static struct store_copy *lmdb_copy(struct store *store)
 {
-    return store_copy_of_file(lmdb_of(store)->file);
+    return store_copy_of_file(lmdb_of(store)->file, store->is_held ? 0 : lmdb_flush(store));
 }
 
 static bool lmdb_hold(struct store *store, bool is_held)
@@ -333,6 +340,7 @@ static const struct store_kind lmdb_kind = {
     .describe_health = lmdb_describe_health,
     .pending_bytes = lmdb_pending_bytes,
     .next_commit = lmdb_next_commit,
+    .flush = lmdb_flush,
     .settle = lmdb_settle,
     .close = lmdb_close,
     .copy = lmdb_copy,
@@ -358,6 +366,7 @@ struct store *store_lmdb_open(const struct store_lmdb_options *options, char *er
         lmdb->puts[i] = sorted_map_new();
     lmdb->writer = lmdb_writer_start(&(struct lmdb_writer_options){
         .file = file,
+        .delay_ms = options->delay_ms > 0 ? options->delay_ms : DELAY_MS,
         .retry_ms = options->retry_ms > 0 ? options->retry_ms : RETRY_MS,
         .wake = options->wake,
         .context = options->context,

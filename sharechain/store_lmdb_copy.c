@@ -27,6 +27,7 @@ struct store_copy {
     struct lmdb_range range; // the next one; its table is STORE_TABLES_COUNT at the end
     struct buffer log;       // taken from the file, not yet part of the copy
     size_t log_used;
+    uint64_t awaited; // the newest put at the beginning; 0 after the first part
 };
 
 struct store_copy *store_copy_begin(struct store *store)
@@ -34,12 +35,13 @@ struct store_copy *store_copy_begin(struct store *store)
     return store->kind->copy == NULL ? NULL : store->kind->copy(store);
 }
 
-struct store_copy *store_copy_of_file(struct lmdb_file *file)
+struct store_copy *store_copy_of_file(struct lmdb_file *file, uint64_t sequence)
 {
     if (!lmdb_file_begin_log(file, LOG_BYTES_MAX))
         return NULL;
     struct store_copy *copy = memory_new(1, sizeof *copy);
     copy->file = file;
+    copy->awaited = sequence;
     copy->range.bytes_max = RANGE_BYTES;
     buffer_init(&copy->log, SIZE_MAX);
     return copy;
@@ -103,6 +105,8 @@ static void add_logged(struct store_copy *copy, struct buffer *out)
 // The copy is complete when all that was committed up to one moment after the last read is in it.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out)
 {
+    lmdb_file_await(copy->file, copy->awaited);
+    copy->awaited = 0;
     uint64_t until_us = lmdb_thread_clock_us() + PART_US;
     while (copy->range.table < STORE_TABLES_COUNT && out->size < PART_BYTES) {
         if (!add_entries(copy, out))

@@ -23,7 +23,8 @@
 #define TOUCHED_READ                                                                               \
     (64u << 10) // per read, besides the entries: the system maps neighbouring pages
 
-#define CLOSE_WAIT_S 2
+#define CLOSE_WAIT_S  2
+#define COMMIT_WAIT_S 2
 
 // Without a last key, a range ends after about this many bytes.
 #define RANGE_BYTES (256u << 10)
@@ -39,7 +40,9 @@ struct lmdb_file {
     MDB_txn *snapshot;
     uint64_t map_size; // used by the writer only
     // The rest is protected by map_mutex.
-    uint64_t touched; // approximate bytes since the map was created
+    uint64_t touched;   // approximate bytes since the map was created
+    uint64_t committed; // sequence number of the last put in the snapshot
+    pthread_cond_t has_committed;
     struct buffer log;
     bool has_log;
     bool has_lost; // the log exceeded its size
@@ -104,6 +107,7 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
 {
     struct lmdb_file *file = memory_new(1, sizeof *file);
     pthread_mutex_init(&file->map_mutex, NULL);
+    pthread_cond_init(&file->has_committed, NULL);
     file->map_size = options->map_size_first;
     if (lmdb_folder_open(&file->folder, options->path, options->lock, error, error_capacity) &&
         open_data(file, options->lock > 0, error, error_capacity))
@@ -114,6 +118,7 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
 
 static void free_file(struct lmdb_file *file)
 {
+    pthread_cond_destroy(&file->has_committed);
     pthread_mutex_destroy(&file->map_mutex);
     free(file);
 }
@@ -265,6 +270,8 @@ static void show_to_reader(struct lmdb_file *file, const struct store_entry *fir
         if (entry == last)
             break;
     }
+    file->committed = last->sequence;
+    pthread_cond_broadcast(&file->has_committed);
     if (file->touched >= TOUCHED_MAX)
         (void)map_anew(file, file->map_size); // the next commit retries a failure
     else
@@ -407,6 +414,18 @@ bool lmdb_file_begin_log(struct lmdb_file *file, size_t size_max)
     file->has_log = true;
     pthread_mutex_unlock(&file->map_mutex);
     return is_free;
+}
+
+void lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec += COMMIT_WAIT_S;
+    pthread_mutex_lock(&file->map_mutex);
+    while (file->committed < sequence &&
+           pthread_cond_timedwait(&file->has_committed, &file->map_mutex, &until) != ETIMEDOUT)
+        continue;
+    pthread_mutex_unlock(&file->map_mutex);
 }
 
 bool lmdb_file_take_log(struct lmdb_file *file, struct buffer *out)

@@ -6,9 +6,12 @@
 #include "sharechain/store_lmdb_thread.h"
 
 // Minimum time between the starts of two batches. Puts that arrive meanwhile share the next batch:
-// its sync, the pages that LMDB copies, and the wake-up of both threads. A put on an idle disk is
-// written at once.
+// its sync, the pages that LMDB copies, and the wake-up of both threads. A flush on an idle disk
+// begins at once.
 #define GATHER_MS 5
+// Puts do not wait for the delay if there are this many. Sync pauses far above this size.
+#define FLUSH_BYTES   (2u << 20)
+#define FLUSH_ENTRIES 8192u
 // Maximum size of a batch. The first put of a burst need not wait for the last, and a full disk
 // needs less free space.
 #define BATCH_BYTES   (4u << 20)
@@ -28,10 +31,12 @@ struct lmdb_writer {
     uint64_t sequence; // of the newest put
     uint64_t durable;
     uint64_t pending_bytes;
-    struct timespec due; // when to stop gathering a batch
-    bool is_idle;        // the thread waits for an entry
-    bool is_hurried;     // the event loop waits for the disk
-    bool is_held;        // no batch may start
+    uint64_t flushed;       // puts up to this one are written without delay
+    uint64_t delayed_bytes; // of the later ones
+    uint64_t delayed_us;    // end of their delay
+    uint64_t gathered_us;   // earliest start of the next batch
+    bool is_hurried;        // the event loop waits for the disk
+    bool is_held;           // no batch may start
     int trouble;
     uint64_t begun_us;                               // start of the commit in progress; 0: none
     struct store_commit commits[STORE_COMMITS_KEPT]; // ring of commits not yet returned
@@ -45,19 +50,43 @@ struct commit_batch {
     uint64_t duration_us;
 };
 
+static void flush(struct lmdb_writer *writer)
+{
+    if (writer->flushed == writer->sequence)
+        return;
+    // Otherwise the thread is busy with earlier puts, and looks again by itself.
+    if (writer->flushed <= writer->durable)
+        pthread_cond_signal(&writer->thread.changed);
+    writer->flushed = writer->sequence;
+    writer->delayed_bytes = 0;
+}
+
+// The earliest start of the next batch; UINT64_MAX: there is none.
+static uint64_t batch_due_us(const struct lmdb_writer *writer)
+{
+    if (writer->waiting == NULL || writer->is_held)
+        return UINT64_MAX;
+    if (writer->flushed <= writer->durable)
+        return writer->delayed_us;
+    return writer->is_hurried || writer->pending_bytes >= BATCH_BYTES ? 0 : writer->gathered_us;
+}
+
 // Waits for work. Returns false when the thread must stop.
 static bool wait_for_batch(struct lmdb_writer *writer)
 {
-    while (!writer->thread.is_stopping && !writer->is_hurried &&
-           writer->pending_bytes < BATCH_BYTES &&
-           pthread_cond_timedwait(&writer->thread.changed, &writer->thread.mutex, &writer->due) !=
-               ETIMEDOUT)
-        continue;
-    writer->is_idle = true;
-    while ((writer->waiting == NULL || writer->is_held) && !writer->thread.is_stopping)
-        pthread_cond_wait(&writer->thread.changed, &writer->thread.mutex);
-    writer->is_idle = false;
-    return !writer->thread.is_stopping;
+    struct lmdb_thread *thread = &writer->thread;
+    while (!thread->is_stopping) {
+        uint64_t due_us = batch_due_us(writer), now_us = lmdb_thread_clock_us();
+        if (due_us <= now_us)
+            return true;
+        if (due_us == UINT64_MAX) {
+            pthread_cond_wait(&thread->changed, &thread->mutex);
+        } else {
+            struct timespec until = lmdb_thread_after_us(due_us - now_us);
+            (void)pthread_cond_timedwait(&thread->changed, &thread->mutex, &until);
+        }
+    }
+    return false;
 }
 
 static struct commit_batch take_batch(struct lmdb_writer *writer)
@@ -70,8 +99,9 @@ static struct commit_batch take_batch(struct lmdb_writer *writer)
         batch.last = batch.last->next;
         batch.bytes += store_entry_size(batch.last);
     }
-    writer->due = lmdb_thread_after_us(GATHER_MS * 1000);
+    flush(writer); // the rest follows without delay
     writer->begun_us = lmdb_thread_clock_us();
+    writer->gathered_us = writer->begun_us + GATHER_MS * 1000;
     return batch;
 }
 
@@ -170,8 +200,14 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry)
     writer->pending_bytes += store_entry_size(entry);
     if (writer->waiting == NULL)
         writer->waiting = entry;
-    if (writer->is_idle || writer->pending_bytes >= BATCH_BYTES)
-        pthread_cond_signal(&writer->thread.changed);
+    writer->delayed_bytes += store_entry_size(entry);
+    if (writer->delayed_bytes >= FLUSH_BYTES || sequence - writer->flushed >= FLUSH_ENTRIES) {
+        flush(writer);
+    } else if (sequence == writer->flushed + 1) {
+        writer->delayed_us = lmdb_thread_clock_us() + writer->options.delay_ms * UINT64_C(1000);
+        if (writer->waiting == entry)
+            pthread_cond_signal(&writer->thread.changed);
+    }
     pthread_mutex_unlock(&writer->thread.mutex);
     return sequence;
 }
@@ -189,6 +225,15 @@ struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer)
     }
     pthread_mutex_unlock(&writer->thread.mutex);
     return entry;
+}
+
+uint64_t lmdb_writer_flush(struct lmdb_writer *writer)
+{
+    pthread_mutex_lock(&writer->thread.mutex);
+    flush(writer);
+    uint64_t sequence = writer->sequence;
+    pthread_mutex_unlock(&writer->thread.mutex);
+    return sequence;
 }
 
 uint64_t lmdb_writer_durable(struct lmdb_writer *writer)
@@ -244,6 +289,7 @@ bool lmdb_writer_settle(struct lmdb_writer *writer, unsigned timeout_ms)
     struct timespec until = lmdb_thread_after_us(timeout_ms * UINT64_C(1000));
     pthread_mutex_lock(&writer->thread.mutex);
     writer->is_hurried = true;
+    flush(writer);
     pthread_cond_signal(&writer->thread.changed);
     while (writer->durable < writer->sequence && !writer->is_held &&
            pthread_cond_timedwait(&writer->thread.done, &writer->thread.mutex, &until) != ETIMEDOUT)

@@ -1,5 +1,6 @@
-// The writer thread of an LMDB store. Puts that arrive within a few milliseconds form one batch. If
-// writing fails, the batch is kept and retried. Only the event loop's thread calls these functions.
+// The writer thread of an LMDB store. Puts wait for the delay, for a full batch or for a flush, and
+// are then committed together. If writing fails, the batch is kept and retried. Only the event
+// loop's thread calls these functions.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_WRITER_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_WRITER_H
 
@@ -9,6 +10,7 @@ struct lmdb_writer;
 
 struct lmdb_writer_options {
     struct lmdb_file *file; // borrowed
+    unsigned delay_ms;
     unsigned retry_ms;
     void (*wake)(void *context); // as in store_lmdb_options; may be NULL
     void *context;
@@ -26,6 +28,8 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry);
 // Returns the oldest entry that is on disk, for the caller to free; NULL if there is none.
 struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer);
 
+// See store_flush.
+uint64_t lmdb_writer_flush(struct lmdb_writer *writer);
 uint64_t lmdb_writer_durable(struct lmdb_writer *writer);
 uint64_t lmdb_writer_pending_bytes(struct lmdb_writer *writer);
 // 0 if the last batch was written, else the error: lmdb_env_error_text. ETIMEDOUT while the disk

@@ -77,6 +77,7 @@ static void open_secret(struct notify *notify)
         env_random_bytes(notify->options.env, notify->secret, sizeof(notify->secret));
         store_put(store, STORE_META, SECRET_KEY, strlen(SECRET_KEY), notify->secret,
                   sizeof(notify->secret));
+        store_flush(store); // the topics of miners derive from it
     }
     buffer_clear(&saved);
 }
@@ -391,6 +392,7 @@ bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE]
     write_id(to, id);
     if (!to->is_configured)
         store_put(notify->options.store, STORE_META, key, saved_key(to, key), text, strlen(text));
+    store_flush(notify->options.store);
     return true;
 }
 
@@ -408,6 +410,7 @@ void notify_remove(struct notify *notify, const char *id)
             continue;
         store_remove(notify->options.store, STORE_META, key, saved_key(notify->to[i], key));
         remove_to(notify, i);
+        store_flush(notify->options.store);
         break;
     }
 }

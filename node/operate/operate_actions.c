@@ -72,6 +72,7 @@ static void ban(struct operation *operation, struct json_writer *answer)
     read_address(operation, &address);
     struct stratum_peer miner = bans_miner(&address);
     bans_keep(operate->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
+    store_flush(operate->store);
     json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
     json_write_i64(answer, "until", until_s);
     if (is_for_miners)
@@ -110,6 +111,7 @@ static void unban(struct operation *operation, struct json_writer *answer)
     read_address(operation, &address);
     struct stratum_peer miner = bans_miner(&address);
     bans_forget(operate->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
+    store_flush(operate->store);
     json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
     json_write_bool(answer, "was_banned",
                     is_for_miners

@@ -33,6 +33,7 @@ struct attempt {
     struct node_upgrade *upgrade;
     struct net_timer *timer;
     struct net_successor successor;
+    uint64_t flushed; // the newest put when the store was first asked to hold
     enum step step;
     struct mono_time until; // limit of the step
 };
@@ -261,7 +262,9 @@ static void begin_step(struct attempt *attempt, enum step step, int64_t limit_ms
 static void hold_store(struct attempt *attempt)
 {
     struct node_upgrade *upgrade = attempt->upgrade;
-    if (!store_hold(upgrade->store, true)) {
+    if (attempt->flushed == 0) // the new process loads these puts while miners still work
+        attempt->flushed = store_flush(upgrade->store);
+    if (store_durable(upgrade->store) < attempt->flushed || !store_hold(upgrade->store, true)) {
         look_again(attempt, LOOK_MS);
         return;
     }
@@ -292,6 +295,7 @@ static void await_load(struct attempt *attempt)
     }
     store_hold(upgrade->store, false);
     save_books(upgrade); // so that little is left to save during the switch
+    store_flush(upgrade->store);
     miners_pause(upgrade->miners, true);
     begin_step(attempt, STEP_HASHES, HASHES_MS);
 }

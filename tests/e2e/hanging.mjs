@@ -62,9 +62,9 @@ class World {
     // The disk hangs while the node stops. It must end, and have everything that was on disk.
     async stopAndRestart() {
         const height = await waitFor('a link', 60, () => heightOf(this.node));
-        this.miner.stop();
-        await waitFor('the link on disk', 20, async () =>
+        await waitFor('the link on disk', 20, async () => // each grain flushes the store
             (await this.node.report('status')).store.pending_bytes === 0);
+        this.miner.stop();
         this.disk.hang();
         const stopped = this.node.process.stop(2 * STOP_S);
         await checkReached('it stops while the disk hangs', STOP_S, () =>

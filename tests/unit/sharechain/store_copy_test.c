@@ -132,6 +132,23 @@ static void copy_is_the_state_of_its_end(void **state)
     }
 }
 
+static void copy_has_the_puts_that_waited_for_their_commit(void **state)
+{
+    struct test *test = *state;
+    struct store *copy = store_memory_new();
+    struct store_copy *source;
+    struct buffer part;
+    buffer_init(&part, SIZE_MAX);
+    store_put(test->store, STORE_META, "late", 4, "", 0);
+    source = store_copy_begin(test->store);
+    assert_int_equal(store_copy_next(source, &part), STORE_COPY_LAST);
+    assert_true(store_copy_apply(copy, part.data, part.size));
+    assert_true(store_get(copy, STORE_META, "late", 4, &part));
+    buffer_clear(&part);
+    store_copy_end(source);
+    store_close(copy);
+}
+
 static void one_copy_at_a_time(void **state)
 {
     struct test *test = *state;
@@ -181,6 +198,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(copy_is_the_state_of_its_end, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(copy_has_the_puts_that_waited_for_their_commit, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(one_copy_at_a_time, set_up, tear_down),
         cmocka_unit_test_setup_teardown(damaged_part_is_refused, set_up, tear_down),
         cmocka_unit_test_setup_teardown(imported_file_replaces_a_store_that_is_not_in_use, set_up,

@@ -6,6 +6,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <lmdb.h>
 #include <pthread.h>
 #include <stdio.h>
@@ -477,28 +478,71 @@ static void ring(void *context)
     pthread_mutex_unlock(&alarm->mutex);
 }
 
-static void commit_wakes_the_loop_without_being_asked(void **state)
+static struct store *open_with_alarm(const struct store_folder *folder, struct alarm *alarm,
+                                     unsigned delay_ms)
 {
-    const struct store_folder *folder = *state;
     char error[400];
-    struct alarm alarm = {.mutex = PTHREAD_MUTEX_INITIALIZER, .rung = PTHREAD_COND_INITIALIZER};
-    struct store *store = store_lmdb_open(
-        &(struct store_lmdb_options){.path = folder->path, .wake = ring, .context = &alarm}, error,
-        sizeof error);
+    *alarm = (struct alarm){.mutex = PTHREAD_MUTEX_INITIALIZER, .rung = PTHREAD_COND_INITIALIZER};
+    const struct store_lmdb_options options = {
+        .path = folder->path, .wake = ring, .context = alarm, .delay_ms = delay_ms};
+    struct store *store = store_lmdb_open(&options, error, sizeof error);
     assert_non_null(store);
-    put_number(store, STORE_SHARES, 0, 100);
-    uint64_t last = store_remove(store, STORE_SHARES, "x", 1);
-    assert_int_equal(store_pending_bytes(store), 8 + 100 + 1);
-    // Each wake-up follows the event that it announces, so waiting for wake-ups must be enough.
+    return store;
+}
+
+// Each wake-up follows the event that it announces, so waiting for wake-ups must be enough.
+static void await_durable(struct store *store, struct alarm *alarm, uint64_t sequence)
+{
     unsigned seen = 0;
-    while (store_durable(store) < last) {
-        pthread_mutex_lock(&alarm.mutex);
-        while (alarm.count == seen)
-            pthread_cond_wait(&alarm.rung, &alarm.mutex);
-        seen = alarm.count;
-        pthread_mutex_unlock(&alarm.mutex);
+    while (store_durable(store) < sequence) {
+        pthread_mutex_lock(&alarm->mutex);
+        while (alarm->count == seen)
+            pthread_cond_wait(&alarm->rung, &alarm->mutex);
+        seen = alarm->count;
+        pthread_mutex_unlock(&alarm->mutex);
     }
-    assert_int_equal(store_pending_bytes(store), 0);
+}
+
+static void commit_after_the_delay_wakes_the_loop_without_being_asked(void **state)
+{
+    struct alarm alarm;
+    struct store *store = open_with_alarm(*state, &alarm, 1);
+    for (unsigned n = 0; n < 3; n++) {
+        put_number(store, STORE_SHARES, n, 100);
+        await_durable(store, &alarm, store_remove(store, STORE_SHARES, "x", 1));
+        assert_int_equal(store_pending_bytes(store), 0);
+    }
+    store_close(store);
+}
+
+static void puts_wait_for_a_flush_and_share_its_commit(void **state)
+{
+    struct alarm alarm;
+    struct store_commit commit;
+    struct store *store = open_with_alarm(*state, &alarm, UINT_MAX);
+    for (unsigned round = 1; round <= 3; round++) {
+        for (unsigned n = 0; n < 5000; n++)
+            put_number(store, STORE_SHARES, n, 100);
+        assert_int_equal(store_pending_bytes(store), 5000 * 108);
+        assert_int_equal(store_health(store), STORE_HEALTHY);
+        assert_int_equal(store_flush(store), round * 5000);
+        await_durable(store, &alarm, round * 5000);
+        assert_true(store_next_commit(store, &commit));
+        assert_int_equal(commit.bytes, 5000 * 108);
+    }
+    store_close(store);
+}
+
+static void many_bytes_or_many_removals_do_not_wait_for_the_delay(void **state)
+{
+    struct alarm alarm;
+    struct store *store = open_with_alarm(*state, &alarm, UINT_MAX);
+    for (unsigned n = 0; n < 300; n++)
+        put_number(store, STORE_SHARES, n, 8000);
+    await_durable(store, &alarm, 250);
+    for (unsigned n = 0; n < 9000; n++)
+        store_remove(store, STORE_SHARES, &n, sizeof n);
+    await_durable(store, &alarm, 8000);
     store_close(store);
 }
 
@@ -563,7 +607,9 @@ int main(void)
         WITH_FOLDER(map_grows_under_a_reader),
         WITH_FOLDER(what_was_looked_at_does_not_stay_in_memory),
         WITH_FOLDER(one_value_larger_than_the_map_makes_it_grow_more_than_once),
-        WITH_FOLDER(commit_wakes_the_loop_without_being_asked),
+        WITH_FOLDER(commit_after_the_delay_wakes_the_loop_without_being_asked),
+        WITH_FOLDER(puts_wait_for_a_flush_and_share_its_commit),
+        WITH_FOLDER(many_bytes_or_many_removals_do_not_wait_for_the_delay),
         WITH_FOLDER(every_commit_is_told_once),
         WITH_FOLDER(closing_writes_what_was_just_put),
     };
