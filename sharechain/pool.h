@@ -11,8 +11,9 @@
 #include "node/bitcoin/chain_params.h"
 #include "node/bitcoin/header.h"
 
-#define POOL_NAME_MAX    32
-#define POOL_VERSION_MAX 3
+#define POOL_NAME_MAX        32
+#define POOL_VERSION_MAX     3
+#define POOL_BODY_GRAINS_MAX 4000
 
 // Fields, units and ranges are those of the table in section 1.
 struct pool {

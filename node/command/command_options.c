@@ -33,8 +33,8 @@ static const struct command_option pool_upgrade_options[] = {
      true},
     POOL_DAEMON_OPTIONS,
     {"aux-chain", "CHAIN",
-     "second coin that the same work mines, as for \"pool new\". Default: dogecoin on litecoin, "
-     "none on other chains",
+     "second coin that the same work mines, as for \"pool new\". Default: that of the old pool; "
+     "after version 1, dogecoin on litecoin",
      false},
     {0},
 };
@@ -45,7 +45,8 @@ const struct command_verb command_pool_verbs[] = {
      "--genesis-time defaults to the current time",
      pool_new_options, true},
     {"upgrade", "FILE NEW-FILE",
-     "create the successor of a pool that uses protocol version 1, with the same settings, and "
+     "create the successor of a pool that uses protocol version 1 or 2, with the new defaults for "
+     "grains and otherwise the same settings, and "
      "print how to move to it",
      pool_upgrade_options, false},
     {"show", "FILE", "print all keys of a pool file with their meaning", NULL, false},
@@ -138,10 +139,18 @@ const struct command_option command_statement_options[] = {
 // "shoal pool new" chooses newer values for these than those of a file that omits them.
 static const char *new_pool_default(const struct pool_key_info *info)
 {
-    if (strcmp(info->name, "version") == 0)
-        return "2";
-    return strcmp(info->name, "aux_chain") == 0 ? "dogecoin on litecoin, none on other chains"
-                                                : info->default_text;
+    static const char *const defaults[][2] = {
+        {"version", "3"},
+        {"grains_per_link", "8, on scrypt chains 16"},
+        {"body_grains_max", "64, on scrypt chains 128; at least 8 times grains-per-link"},
+        {"window_blocks", "1008, on scrypt chains 1152"},
+        {"aux_chain", "dogecoin on litecoin, none on other chains"},
+    };
+    for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]); i++) {
+        if (strcmp(info->name, defaults[i][0]) == 0)
+            return defaults[i][1];
+    }
+    return info->default_text;
 }
 
 bool command_pool_key(size_t i, struct command_pool_key *key)

@@ -39,6 +39,13 @@ __attribute__((format(printf, 1, 2))) static void advise(const char *format, ...
 
 // ---- show and check
 
+static const char *gains_since_1(const struct pool *pool)
+{
+    return pool->chain->pow == POW_SCRYPT
+               ? "It also adds merged mining: the same work earns Dogecoin too. "
+               : "It also lets some devices mine in pools with more payouts, such as a Bitaxe. ";
+}
+
 static int show_command(const struct command_line *line)
 {
     struct pool pool;
@@ -57,15 +64,12 @@ static int show_command(const struct command_line *line)
     int status = command_print_table(table, NULL);
     hash_to_hex(&pool.id, id);
     printf("\npool_id %s\n", id);
-    if (pool.version < POOL_VERSION_NEW)
-        advise(
-            "This pool uses protocol version %u. Version %u %s\"shoal pool upgrade %s NEW-FILE\" "
-            "creates a successor with the same settings.",
-            pool.version, POOL_VERSION_NEW,
-            pool.chain->pow == POW_SCRYPT
-                ? "adds merged mining: the same work also earns Dogecoin. "
-                : "lets some devices mine in pools with more payouts, such as a Bitaxe. ",
-            line->arguments[0]);
+    if (pool.version < POOL_VERSION_MAX)
+        advise("This pool uses protocol version %u. Version %u needs less memory and disk, and "
+               "recovers sooner when a large miner leaves. %s\"shoal pool upgrade %s NEW-FILE\" "
+               "creates a successor.",
+               pool.version, POOL_VERSION_MAX, pool.version == 1 ? gains_since_1(&pool) : "",
+               line->arguments[0]);
     return status;
 }
 
@@ -112,6 +116,27 @@ static bool set_keys(const struct command_line *line, struct pool *pool)
         return false;
     }
     return true;
+}
+
+// Sets the keys of the flags, and the others to their defaults. These depend on chain and version;
+// the versions before the newest have those of a pool file.
+static bool set_new_keys(const struct command_line *line, struct pool *pool)
+{
+    pool_defaults(pool);
+    pool->version = POOL_VERSION_MAX;
+    if (!set_keys(line, pool))
+        return false;
+    if (pool->chain == NULL || pool->version < POOL_VERSION_MAX)
+        return true;
+    pool_defaults_new(pool, pool->chain);
+    // More grains need more room in links, or some would never be credited.
+    uint32_t room = pool->body_grains_max / pool->grains_per_link;
+    bool is_set = set_keys(line, pool);
+    room *= pool->grains_per_link;
+    if (!command_line_has(line, "body_grains_max") && room > pool->body_grains_max)
+        pool->body_grains_max =
+            (uint16_t)(room < POOL_BODY_GRAINS_MAX ? room : POOL_BODY_GRAINS_MAX);
+    return is_set;
 }
 
 uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
@@ -199,8 +224,7 @@ static int fill_in(const struct command_line *line, struct pool *pool)
         pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
     if (!command_line_has(line, "genesis_time"))
         pool->genesis_time = current_time();
-    if (!command_line_has(line, "aux_chain") && pool->chain != NULL &&
-        pool->version >= POOL_VERSION_NEW)
+    if (!command_line_has(line, "aux_chain") && pool->chain != NULL && pool->version >= 2)
         pool->aux_chain = pool_usual_aux_chain(pool->chain);
     return EXIT_OK;
 }
@@ -226,7 +250,7 @@ static void advise_on_aux_chain(const struct pool *pool)
         advise("Merged mining: %s. Run %s beside each node (--aux-daemon). Each miner adds "
                "doge=ADDRESS to its password. For a pool without it, use --aux-chain none.",
                pool->aux_chain->params.name, pool->aux_chain->params.daemon_name);
-    else if (pool->chain->pow == POW_SCRYPT && pool->version >= POOL_VERSION_NEW)
+    else if (pool->chain->pow == POW_SCRYPT && pool->version >= 2)
         advise("Merged mining: none. Miners earn the coin of %s only; --aux-chain adds another.",
                pool->chain->name);
 }
@@ -247,9 +271,7 @@ static int new_command(const struct command_line *line)
 {
     struct pool pool;
     struct pool_error wrong;
-    pool_defaults(&pool);
-    pool.version = POOL_VERSION_NEW;
-    int status = set_keys(line, &pool) ? fill_in(line, &pool) : EXIT_MISUSED;
+    int status = set_new_keys(line, &pool) ? fill_in(line, &pool) : EXIT_MISUSED;
     if (status != EXIT_OK)
         return status;
     if (!pool_finish(&pool, &wrong))
@@ -287,10 +309,15 @@ static int set_successor(const struct command_line *line, struct pool *pool)
     struct pool_error wrong;
     char error[POOL_FILE_ERROR_SIZE];
     const char *aux_chain = command_line_value(line, "aux-chain");
-    pool->version = POOL_VERSION_NEW;
+    struct pool usual;
+    pool_defaults_new(&usual, pool->chain);
+    if (pool->version == 1) // later versions have made their choice
+        pool->aux_chain = pool_usual_aux_chain(pool->chain);
+    pool->version = usual.version;
+    pool->grains_per_link = usual.grains_per_link;
+    pool->body_grains_max = usual.body_grains_max;
     pool->genesis_time = current_time();
     pool->anchor_prev_time = 0;
-    pool->aux_chain = pool_usual_aux_chain(pool->chain);
     if (aux_chain != NULL && !pool_set(pool, "aux_chain", aux_chain, &wrong))
         return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
     if (!read_anchor(line, pool, error))
@@ -307,7 +334,7 @@ static int upgrade_command(const struct command_line *line)
     const char *old_path = line->arguments[0], *new_path = line->arguments[1];
     if (!pool_file_read(old_path, &old, error))
         return command_fail(EXIT_FAILED, "%s", error);
-    if (old.version >= POOL_VERSION_NEW)
+    if (old.version >= POOL_VERSION_MAX)
         return command_fail(EXIT_FAILED,
                             "the pool in \"%.300s\" already uses version %u, the "
                             "newest one",
@@ -321,6 +348,9 @@ static int upgrade_command(const struct command_line *line)
         status = write_pool(new_path, &pool);
     if (status != EXIT_OK)
         return status;
+    if (pool.grains_per_link != old.grains_per_link)
+        advise("Grains per link: %u instead of %u. Expected earnings stay the same.",
+               pool.grains_per_link, old.grains_per_link);
     advise_on_aux_chain(&pool);
     advise_on_move(&old, old_path, new_path);
     return EXIT_OK;

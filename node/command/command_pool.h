@@ -14,8 +14,6 @@ struct pool_daemon {
     const char *cookie_file;
 };
 
-#define POOL_VERSION_NEW 2 // protocol version of new pools
-
 // The aux_chain of new pools on this chain; NULL: none.
 const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain);
 // The easiest link target for a pool of this expected hashrate (hashes a second).

@@ -158,9 +158,7 @@ static bool create_pool(struct setup_job *job, const struct chain_params *chain,
     struct pool_daemon daemon = daemon_of(job);
     if (!setup_parse_hashrate(job->wish.hashrate, &hashrate))
         return fail(job, "pool", "Enter the expected hashrate of all miners, such as 5 TH/s.");
-    pool_defaults(pool);
-    pool->version = POOL_VERSION_NEW;
-    pool->chain = chain;
+    pool_defaults_new(pool, chain);
     pool->aux_chain = pool_usual_aux_chain(chain);
     pool->genesis_time = (uint32_t)wall_seconds(net_wall_clock(NULL));
     pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);

@@ -216,7 +216,7 @@ async function poolFiles() {
                       [literal(path), ...patterns]);
     };
     const wrong = {
-        version: ['0', '3', 'one'], name: ['', 'Upper', 'x'.repeat(33), 'a b'],
+        version: ['0', '4', 'one'], name: ['', 'Upper', 'x'.repeat(33), 'a b'],
         chain: ['bitcoim', '1'], link_spacing: ['0', '3601', '-1', '01', '+1', '1.0'],
         half_life: ['59', '86401'], easiest_bits: ['207FFFFF', '0x207fffff', '2100ffff', '00000000',
                                                    '01003456', '207ffff'],
@@ -237,9 +237,9 @@ async function poolFiles() {
                rows.map(([key]) => key).sort().join());
     await checkFile('aux_chain in version 1', text({ version: '1' }), [/aux_chain/, /version = 2/]);
     await otherBreaks(checkFile, text, pool, path);
-    await refuses('pool upgrade of a pool that has version 2 is refused',
+    await refuses('pool upgrade of a pool that has version 3 is refused',
                   ['pool', 'upgrade', pool.path, `${path}-new`, '--daemon', daemon.url], FAILED,
-                  [literal(pool.path), /already uses version 2/]);
+                  [literal(pool.path), /already uses version 3/]);
 }
 
 async function otherBreaks(checkFile, text, pool, path) {

@@ -235,7 +235,8 @@ enum case_outcome vector_coinbase_case(const struct vector_case *c)
     return vector_outcome(c);
 }
 
-// Version 2. A pool with any auxiliary chain has the same forms.
+// From version 2 on. A case without a pool has version 2, where all auxiliary chains have the same
+// forms.
 enum case_outcome vector_parent_case(const struct vector_case *c)
 {
     struct parts parts = {.height = 0};
@@ -243,7 +244,8 @@ enum case_outcome vector_parent_case(const struct vector_case *c)
     struct pool pool = {.version = 2};
     if (read_parts(c, c->inputs, &parts)) {
         pool.aux_chain = parts.aux_size > 0 ? aux_chain_row(0) : NULL;
-        if (vector_read_info(c, &pool, &info))
+        bool has_pool = json_exists(json_get(c->inputs, "pool"));
+        if ((!has_pool || vector_read_form(c, &pool)) && vector_read_info(c, &pool, &info))
             check_coinbase(c, &parts, &info);
     }
     free(parts.outputs);

@@ -28,6 +28,11 @@ static bool read_pool_part(const struct vector_case *c, struct pool *pool)
         vector_malformed(c, "chain", "there is no such chain");
         return false;
     }
+    uint32_t version = 1;
+    if (json_exists(json_get(c->inputs, "version")) &&
+        !vector_read_u32(c, c->inputs, "version", &version))
+        return false;
+    pool->version = (uint8_t)version;
     bool has_prev_time = json_exists(json_get(c->inputs, "anchor_prev_time"));
     return vector_read_u32(c, c->inputs, "anchor_height", &pool->anchor_height) &&
            vector_read_hex(c, c->inputs, "anchor_header", pool->anchor_header, HEADER_SIZE) &&

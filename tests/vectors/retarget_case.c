@@ -23,9 +23,16 @@ enum case_outcome vector_retarget_case(const struct vector_case *c)
         vector_malformed(c, "case", "no link can have these bits");
         return CASE_FAILED;
     }
+    // Only cases of version 3 have `blocks`, which can be negative.
+    struct json_value blocks_value = json_get(c->inputs, "blocks");
+    int64_t blocks = 0;
+    if (json_exists(blocks_value) && !json_to_i64(blocks_value, &blocks))
+        vector_malformed(c, "blocks", "no integer");
+    pool.version = json_exists(blocks_value) ? 3 : 1;
     vector_known_keys(c, c->expect, "link_bits x");
     vector_check_i64(c, c->expect, "x", retarget_x(&pool, time, anchor_time));
-    vector_check_bits(c, c->expect, "link_bits",
-                      retarget_link_bits(&pool, bits, time, anchor_time));
+    vector_check_bits(
+        c, c->expect, "link_bits",
+        retarget_ease(&pool, retarget_link_bits(&pool, bits, time, anchor_time), blocks));
     return vector_outcome(c);
 }

@@ -65,11 +65,14 @@ static vector_runner *runner_of(struct json_value inputs)
     return runner;
 }
 
-// Version 1 refused pool files of every other version; version 2 exists now.
+// The cases of each version refuse pool files of the next one, which exists now.
 static bool is_outdated(const struct vector_case *c)
 {
-    return json_text_equals(json_get(c->inputs, "kind"), "keys") &&
-           strcmp(c->name, "refused: version 2") == 0;
+    struct json_value kind = json_get(c->inputs, "kind");
+    if (json_text_equals(kind, "text"))
+        return strcmp(c->name, "text refused: version 3") == 0;
+    return json_text_equals(kind, "keys") && (strcmp(c->name, "refused: version 2") == 0 ||
+                                              strcmp(c->name, "refused: version 3") == 0);
 }
 
 static enum case_outcome run_case(const struct vector_case *c)

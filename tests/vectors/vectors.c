@@ -280,7 +280,10 @@ static bool read_pool_keys(const struct vector_case *c, struct json_value pool, 
 
 bool vector_read_form(const struct vector_case *c, struct pool *out)
 {
-    return read_pool_keys(c, json_get(c->inputs, "pool"), out);
+    struct json_value pool = json_get(c->inputs, "pool");
+    // The commitment of version 3 needs the id, so these cases have all keys.
+    return json_exists(json_get(pool, "pool_id")) ? vector_read_pool(c, out)
+                                                  : read_pool_keys(c, pool, out);
 }
 
 bool vector_read_pool(const struct vector_case *c, struct pool *out)

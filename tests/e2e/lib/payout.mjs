@@ -69,6 +69,14 @@ export function linkBitsAfter(pool, a, b) {
     return compact(minimum(maximum(target >> 16n, 1n), expand(pool.easiest_bits)));
 }
 
+// Eases these bits for a share whose prev is `blocks` above its anchor's tip (section 4).
+export function eased(pool, bits, blocks) {
+    const doublings = blocks - (EPOCH_BLOCKS - 1);
+    if (Number(pool.version) < 3 || doublings < 1)
+        return bits;
+    return compact(minimum(expand(bits) << BigInt(doublings), expand(pool.easiest_bits)));
+}
+
 export function grainTarget(pool, linkBits, shift) {
     const linkTarget = expand(linkBits);
     const target = minimum(linkTarget * BigInt(pool.grains_per_link), 1n << 255n) >> BigInt(shift);

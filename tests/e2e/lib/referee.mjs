@@ -1,7 +1,7 @@
 // Checks a node independently, from its exported data and the coin daemon's: links, credits, the
 // coinbase of every block, and that no accepted share is missing.
-import { expand, epochOf, grainTarget, isDetached, linkBitsAfter, split, subsidy, windowOf, work }
-    from './payout.mjs';
+import { eased, expand, epochOf, grainTarget, isDetached, linkBitsAfter, split, subsidy, windowOf,
+         work } from './payout.mjs';
 import { readBlock, readPoolCoinbase } from './block.mjs';
 import { numberOfLe, reversed, scryptOf, sha256d } from './bytes.mjs';
 
@@ -48,8 +48,10 @@ function isWeightRight(pool, link) {
 function problemsOfLink(pool, links, height) {
     const link = links[height];
     const anchor = links[height - 1];
-    const bits = height === 1 ? pool.easiest_bits
-                              : linkBitsAfter(pool, anchor, links[height - 2]);
+    const plain = height === 1 ? pool.easiest_bits
+                               : linkBitsAfter(pool, anchor, links[height - 2]);
+    // The tip of a link is its prev, unless that has no more work than the anchor's tip.
+    const bits = eased(pool, plain, link.tip_height - anchor.tip_height);
     const total = BigInt(anchor.work) + work(expand(bits));
     const exported = link.credits.map(([script, weight]) => [script, BigInt(weight)]).sort();
     const ids = link.included.map(([id]) => id);

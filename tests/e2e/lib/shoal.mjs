@@ -46,6 +46,7 @@ export class Node {
             // By default the first node of its pool, without peers.
             found: 1,
             'peer-listen': '',
+            upnp: 0,
             'log-format': 'json',
             'log-level': 'debug',
             ...options,

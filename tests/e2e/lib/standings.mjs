@@ -18,7 +18,7 @@ export function teamOfTag(tag) {
 // Data of a share that the credits lack: its team, and whether it is a block.
 function readShare(id, raw) {
     const reader = new Reader(Buffer.from(raw, 'hex'));
-    const flags = reader.take(2)[1]; // after the version, 2
+    const flags = reader.take(2)[1]; // after the version
     const header = reader.take(80);
     reader.take(8 + 12);
     if ((flags & 1) !== 0)

@@ -138,6 +138,35 @@ static void new_pool_mines_dogecoin_with_litecoin(void **state)
     }
 }
 
+static void new_pool_has_the_grains_and_the_window_of_its_chain(void **state)
+{
+    (void)state;
+    const struct {
+        const char *const *argv;
+        unsigned version, grains, room, blocks;
+    } cases[] = {
+        {ARGV(CHAIN("bitcoin"), "--hashrate=1P"), 3, 8, 64, 1008},
+        {ARGV(CHAIN("litecoin"), "--hashrate=1G"), 3, 16, 128, 1152},
+        {ARGV(CHAIN("devchain-scrypt"), "--window-blocks=7"), 3, 16, 128, 7},
+        {ARGV(CHAIN("devchain"), "--grains-per-link=2"), 3, 2, 64, 1008},
+        {ARGV(CHAIN("devchain"), "--grains-per-link=120"), 3, 120, 960, 1008},
+        {ARGV(CHAIN("devchain"), "--grains-per-link=1000"), 3, 1000, 4000, 1008},
+        {ARGV(CHAIN("devchain"), "--grains-per-link=120", "--body-grains-max=9"), 3, 120, 9, 1008},
+        {ARGV(CHAIN("litecoin"), "--hashrate=1G", "--version=2"), 2, 120, 480, 1008},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct said said;
+        struct pool pool;
+        struct pool_error wrong;
+        assert_int_equal(run(&(struct run){"pool", cases[i].argv}, &said), EXIT_OK);
+        assert_true(pool_parse(said.out, strlen(said.out), &pool, &wrong));
+        assert_int_equal(pool.version, cases[i].version);
+        assert_int_equal(pool.grains_per_link, cases[i].grains);
+        assert_int_equal(pool.body_grains_max, cases[i].room);
+        assert_int_equal(pool.window_blocks, cases[i].blocks);
+    }
+}
+
 static void pool_of_version_1_is_shown_with_its_upgrade(void **state)
 {
     (void)state;
@@ -165,7 +194,7 @@ static void pool_of_version_1_is_shown_with_its_upgrade(void **state)
     assert_int_equal(run(&what, &said), EXIT_OK);
     assert_null(strstr(said.error, "upgrade"));
     what.argv = ARGV("upgrade", path, "x");
-    assert_fails(&what, EXIT_FAILED, "already uses version 2");
+    assert_fails(&what, EXIT_FAILED, "already uses version 3");
     unlink(path);
     rmdir(folder);
 }
@@ -571,6 +600,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(pool_new_writes_a_file_that_check_takes),
         cmocka_unit_test(new_pool_mines_dogecoin_with_litecoin),
+        cmocka_unit_test(new_pool_has_the_grains_and_the_window_of_its_chain),
         cmocka_unit_test(pool_of_version_1_is_shown_with_its_upgrade),
         cmocka_unit_test(pool_new_refuses_what_is_wrong),
         cmocka_unit_test(pool_check_names_file_line_and_key),

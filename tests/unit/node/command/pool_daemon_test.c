@@ -155,9 +155,8 @@ static int upgrade(const char *old_path, const char *new_path)
     return status;
 }
 
-static void successor_keeps_all_settings(void **state)
+static void assert_successor_of(uint8_t version)
 {
-    (void)state;
     char folder[] = "/tmp/shoal-upgrade-XXXXXX", old_path[64], new_path[64];
     char error[POOL_FILE_ERROR_SIZE];
     struct pool old, successor;
@@ -172,6 +171,7 @@ static void successor_keeps_all_settings(void **state)
     };
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
         assert_true(pool_set(&old, keys[i][0], keys[i][1], &wrong));
+    old.version = version;
     old.genesis_time = 1;
     old.anchor_header[75] = 0x20; // bits 20000001 without the anchor of a chain
     old.anchor_header[72] = 1;
@@ -186,11 +186,13 @@ static void successor_keeps_all_settings(void **state)
         pool_get(&successor, key.name, after, sizeof(after));
         bool is_new = strcmp(key.name, "version") == 0 || strcmp(key.name, "genesis_time") == 0 ||
                       strcmp(key.name, "anchor_height") == 0 ||
-                      strcmp(key.name, "anchor_header") == 0;
+                      strcmp(key.name, "anchor_header") == 0 || strstr(key.name, "grains") != NULL;
         if ((strcmp(before, after) != 0) != is_new)
             fail_msg("%s: %s, before %s", key.name, after, before);
     }
-    assert_int_equal(successor.version, 2);
+    assert_int_equal(successor.version, 3);
+    assert_int_equal(successor.grains_per_link, 8);
+    assert_int_equal(successor.body_grains_max, 64);
     assert_int_equal(successor.anchor_height, 4032);
     // Neither file is replaced, and a successor has none itself.
     assert_int_equal(upgrade(old_path, new_path), EXIT_FAILED);
@@ -200,6 +202,13 @@ static void successor_keeps_all_settings(void **state)
     rmdir(folder);
 }
 
+static void successor_keeps_all_settings_but_those_of_grains(void **state)
+{
+    (void)state;
+    assert_successor_of(1);
+    assert_successor_of(2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -207,7 +216,7 @@ int main(void)
         cmocka_unit_test(anchor_is_none_that_the_pool_could_not_go_on_from),
         cmocka_unit_test(pool_is_not_anchored_in_the_chain_of_other_rules),
         cmocka_unit_test(check_tells_closed_port_wrong_chain_and_usable_daemon_apart),
-        cmocka_unit_test(successor_keeps_all_settings),
+        cmocka_unit_test(successor_keeps_all_settings_but_those_of_grains),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
