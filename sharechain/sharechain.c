@@ -255,7 +255,8 @@ static void best_update(struct sharechain *chain, size_t first)
         chain->best_chain[link->height] = link;
     chain->best = best;
     loose_move(chain, old, best);
-    const struct new_tip tip = {*link_id(chain, best), old->height - common->height, best->is_own};
+    const struct new_tip tip = {
+        .id = *link_id(chain, best), .depth = old->height - common->height, .is_own = best->is_own};
     if (!chain->is_loading && chain->events.tip_changed != NULL)
         chain->events.tip_changed(chain->events.context, &tip);
 }

@@ -34,6 +34,9 @@ struct new_tip {
     struct hash256 id;
     uint32_t depth; // number of links of the old chain that were left; 0 if it only grew
     bool is_own;    // as in struct new_share
+    // Another chain took the place of the old one. All its links are new, and their shares were not
+    // reported by share_became_valid.
+    bool is_replaced;
 };
 
 // Callbacks. They run inside the functions that add objects and must not add any themselves.

@@ -331,6 +331,8 @@ void sync_stats(const struct sync *sync, struct sync_stats *stats)
     const struct proving *proving = &sync->proving;
     *stats = sync->stats;
     stats->phase = sync->phase;
+    stats->is_behind = sync->phase != SYNC_ALONE && sync->phase != SYNC_DONE;
+    stats->remaining_ms = -1;
     stats->target_height = fetching->proof != NULL ? fetching->tip.height : 0;
     stats->proven_height = stats->target_height;
     stats->fetched_height = fetching->fetched_height;

@@ -87,6 +87,9 @@ struct sync_stats {
     uint32_t target_height; // of the chain being proven or fetched; 0: none
     uint32_t proven_height;
     uint32_t fetched_height;
+    bool is_behind;         // the node is catching up, or most peers have a proven better chain
+    uint32_t done_permille; // of catching up
+    int64_t remaining_ms;   // estimate; -1: not known
     uint64_t links_fetched;
     uint64_t shares_fetched;
     uint64_t bytes_fetched;

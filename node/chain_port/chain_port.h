@@ -51,6 +51,9 @@ struct chain_port_stats {
     size_t held_bytes;
     uint64_t ignored; // shares too far from the tip or ahead of the clock
     uint64_t deep_forks_refused;
+    uint64_t replacements; // of the own chain by one that does not continue it
+    uint64_t deep_forks;   // followed forks of more than CHAIN_PORT_FORK_MAX links
+    uint32_t links_left;   // of the own chain, at the last of these two
 };
 void chain_port_stats(const struct chain_port *port, struct chain_port_stats *stats);
 
