@@ -1,14 +1,15 @@
 #include "tests/sim/full_node.h"
 
-#include <math.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/chain_port/chain_port_state.h"
+#include "sharechain/state.h"
+#include "tests/sim/miner.h"
 
-#define GRAINS_PER_LINK 4
-#define LINKS_PER_BLOCK 10
-#define STARTS_MS       200
-#define DAEMON_US       2000000 // all daemons have a new block within this time
+#define STARTS_MS     200
+#define DAEMON_US     2000000 // all daemons have a new block within this time
+#define SMALL_BLOCK_S 120
+#define EASIEST_PART  10 // as in `shoal pool new`: the easiest target fits a tenth of the hashrate
 
 static void *or_abort(void *memory)
 {
@@ -17,7 +18,34 @@ static void *or_abort(void *memory)
     return memory;
 }
 
-// ---- Other duties of a node
+// ---- The daemons
+
+static void follow_daemon(void *context)
+{
+    struct full_node *node = context;
+    const struct coin_model *coin = &node->net->coin;
+    struct hash256 id;
+    if (node->chain == NULL)
+        return;
+    while (node->headers_count < coin->count)
+        sharechain_add_header(node->chain, coin->headers[node->headers_count++]);
+    header_id(coin_model_header(coin, coin->count), &id);
+    chain_port_set_daemon_tip(node->port, &id);
+    miner_renew(node);
+    host_wake(node->swarm_node->host);
+}
+
+static void spread_block(void *context)
+{
+    struct full_net *net = context;
+    struct world *world = net->swarm.world;
+    for (size_t i = 0; i < net->count; i++) {
+        int64_t wait_us = net->is_skipping ? 0 : (int64_t)random_below(&world->random, DAEMON_US);
+        world_at(world, world->now_us + wait_us, follow_daemon, net->nodes[i]);
+    }
+}
+
+// ---- The net
 
 static void tick_port(struct swarm_node *swarm_node, struct now now)
 {
@@ -31,53 +59,90 @@ static struct mono_time port_deadline(const struct swarm_node *swarm_node)
     return chain_port_next_deadline(node->port);
 }
 
-static void make_pool(struct pool *pool, uint32_t link_spacing)
+static void make_pool(struct pool *pool, const struct coin_model *coin,
+                      const struct full_options *options)
 {
+    struct pool old;
     struct pool_error error;
-    maker_pool(pool, link_spacing, GRAINS_PER_LINK);
-    pool->half_life = 20 * link_spacing;
-    pool->window_multiple = 4000000; // here, blocks are as easy as shares
-    pool->horizon = 40;
+    pool_defaults(&old);
+    pool_defaults_new(pool, &coin->params);
+    if (options->version != 0)
+        pool->version = options->version;
+    if (options->version != 0 || options->has_120_grains) {
+        pool->grains_per_link = old.grains_per_link;
+        pool->body_grains_max = old.body_grains_max;
+    }
+    if (options->link_spacing != 0) {
+        pool->half_life = pool->half_life / pool->link_spacing * options->link_spacing;
+        pool->link_spacing = options->link_spacing;
+    }
+    memcpy(pool->name, "sim", sizeof "sim");
+    pool->easiest_bits = coin_model_bits(FULL_HASHRATE / EASIEST_PART * pool->link_spacing);
+    pool->genesis_time = WORLD_START_SECS + options->genesis_after_s;
+    pool->anchor_height = COIN_ANCHOR_HEIGHT;
+    memcpy(pool->anchor_header, coin->anchor, HEADER_SIZE);
     if (!pool_finish(pool, &error))
         abort();
 }
 
-void full_net_init(struct full_net *net, struct world *world, uint32_t link_spacing)
+struct full_net *full_net_new(const struct scenario_run *run, const struct full_options *options)
 {
-    memset(net, 0, sizeof *net);
-    make_pool(&net->pool, link_spacing);
+    struct full_net *net = or_abort(calloc(1, sizeof *net));
+    struct world *world = scenario_world(run);
+    struct full_options set = options == NULL ? (struct full_options){0} : *options;
+    if (set.block_spacing_s == 0)
+        set.block_spacing_s = chain_params_by_code(CHAIN_BITCOIN)->spacing;
+    coin_model_init(&net->coin, world,
+                    set.coin_hashrate > 0 ? set.coin_hashrate : FULL_COIN_HASHRATE,
+                    set.block_spacing_s);
+    net->coin.block_found = spread_block;
+    net->coin.context = net;
+    make_pool(&net->pool, &net->coin, &set);
     swarm_init(&net->swarm, world, &net->pool.id);
     net->swarm.tick = tick_port;
     net->swarm.next_deadline = port_deadline;
     net->made = or_abort(calloc(FULL_MADE_MAX, sizeof net->made[0]));
+    return net;
+}
+
+struct full_net *full_net_new_long(const struct scenario_run *run, struct full_options options)
+{
+    if (run->is_small)
+        options.block_spacing_s = SMALL_BLOCK_S;
+    struct full_net *net = full_net_new(run, &options);
+    while (run->is_small && net->pool.grains_per_link >> net->grain_shift > 1)
+        net->grain_shift++;
+    return net;
 }
 
 static void free_chain(struct full_node *node)
 {
+    mint_release(node->miner.job);
     chain_port_free(node->port);
     sharechain_free(node->chain);
+    node->miner.job = NULL;
     node->port = NULL;
     node->chain = NULL;
 }
 
-void full_net_clear(struct full_net *net)
+void full_net_free(struct full_net *net, const struct scenario_run *run)
 {
+    // The engines go first: they use the chains, and the chains use the hosts.
+    for (size_t i = 0; i < net->count; i++)
+        full_node_stop(net->nodes[i]);
+    scenario_world_done(run, net->swarm.world);
     swarm_clear(&net->swarm);
     for (size_t i = 0; i < net->count; i++) {
-        free_chain(net->nodes[i]);
         store_close(net->nodes[i]->store);
         free(net->nodes[i]);
     }
+    coin_model_clear(&net->coin);
     free(net->nodes);
     free(net->made);
+    free(net);
 }
 
 // ---- Events of the share-chain
-
-static struct now now_of(const struct full_node *node)
-{
-    return world_now(node->swarm_node->host);
-}
 
 static void on_share(void *context, const struct new_share *news)
 {
@@ -90,26 +155,17 @@ static void on_tip(void *context, const struct new_tip *tip)
 {
     struct full_node *node = context;
     (void)tip;
+    if (node->port == NULL)
+        return;
     chain_port_tip_changed(node->port);
     if (node->swarm_node->network != NULL)
         network_chain_moved(node->swarm_node->network);
+    miner_renew(node);
 }
 
-void full_node_open(struct full_node *node)
+struct full_node *full_node_of_port(void *port)
 {
-    const struct env *env = &node->swarm_node->host->env;
-    struct sharechain_events events = {node, on_share, on_tip};
-    char error[256];
-    node->chain = or_abort(sharechain_new(env, &node->net->pool, node->store, &events));
-    if (!sharechain_load(node->chain, error, sizeof error))
-        abort();
-    node->port = or_abort(chain_port_new(env, node->chain));
-    chain_port_table(node->port, &node->honest);
-    node->table = node->honest;
-    if (node->twist != NULL)
-        node->twist(node, &node->table);
-    for (size_t i = 0; i < node->net->headers_count; i++)
-        sharechain_add_header(node->chain, node->net->headers[i]);
+    return ((const struct chain_port *)port)->chain->events.context;
 }
 
 // ---- Nodes
@@ -122,23 +178,45 @@ struct full_node *full_net_add(struct full_net *net, const struct host_options *
         net->nodes = or_abort(realloc(net->nodes, net->capacity * sizeof net->nodes[0]));
     }
     node->net = net;
+    node->pool = &net->pool;
     node->store = or_abort(store_memory_new());
-    node->swarm_node = swarm_add(&net->swarm, options);
+    node->swarm_node = swarm_add(&net->swarm, options ? options : &(struct host_options){0});
     node->swarm_node->owner = node;
     node->swarm_node->chain = &node->table;
     net->nodes[net->count++] = node;
     return node;
 }
 
+void full_node_open(struct full_node *node)
+{
+    const struct env *env = &node->swarm_node->host->env;
+    struct sharechain_events events = {
+        .context = node, .share_became_valid = on_share, .tip_changed = on_tip};
+    char error[256];
+    node->chain = or_abort(sharechain_new(env, node->pool, node->store, &events));
+    if (!sharechain_load(node->chain, error, sizeof error))
+        abort();
+    node->port = or_abort(chain_port_new(env, node->chain));
+    chain_port_table(node->port, &node->honest);
+    node->table = node->honest;
+    if (node->twist != NULL) {
+        node->swarm_node->is_hostile = true;
+        node->twist(node, &node->table);
+    }
+    follow_daemon(node);
+}
+
 void full_node_start(struct full_node *node)
 {
-    full_node_open(node);
+    if (node->chain == NULL)
+        full_node_open(node);
     swarm_node_start(node->swarm_node);
 }
 
 void full_node_stop(struct full_node *node)
 {
-    swarm_node_stop(node->swarm_node, HOST_CRASHES);
+    if (node->swarm_node->network != NULL)
+        swarm_node_stop(node->swarm_node, HOST_CRASHES);
     free_chain(node);
 }
 
@@ -153,207 +231,79 @@ void full_net_fill(struct full_net *net, size_t count)
     }
 }
 
-// ---- Mining
+// ---- Skipping
 
-bool full_node_mine(struct full_node *node, enum maker_want want)
-{
-    struct full_net *net = node->net;
-    struct made_share made;
-    struct random *random = &net->swarm.world->random;
-    struct maker_spec spec = {
-        .prev = header_chain_best(sharechain_headers(node->chain))->id,
-        .now = now_of(node).wall,
-        .script = maker_script((uint32_t)random_below(random, 50)),
-        .want = want,
-        .salt = random_u64(random),
-    };
-    if (net->made_count == FULL_MADE_MAX || !maker_share(node->chain, &spec, &made))
-        return false;
-    enum verdict verdict = maker_add(node->chain, &made, SHARECHAIN_OWN);
-    host_wake(node->swarm_node->host);
-    if (verdict == VERDICT_VALID)
-        net->made[net->made_count++] =
-            (struct made){made.id, want == MAKER_LINK, node->swarm_node->host->partition};
-    made_share_clear(&made);
-    return verdict == VERDICT_VALID;
-}
-
-struct news {
-    struct full_node *node;
-    size_t header;
-};
-
-static void hear_of_block(void *context)
-{
-    struct news news = *(struct news *)context;
-    free(context);
-    if (news.node->chain == NULL)
-        return;
-    sharechain_add_header(news.node->chain, news.node->net->headers[news.header]);
-    host_wake(news.node->swarm_node->host);
-}
-
-void full_net_block(struct full_net *net, struct full_node *node)
+static void skip(struct full_net *net, int64_t ms, size_t blocks)
 {
     struct world *world = net->swarm.world;
-    if (net->headers_count == FULL_HEADERS_MAX)
-        return;
-    const struct header_node *best = header_chain_best(sharechain_headers(node->chain));
-    maker_header(node->chain, best, (uint32_t)wall_seconds(now_of(node).wall),
-                 random_u64(&world->random), net->headers[net->headers_count]);
+    bool *was_up = or_abort(calloc(net->count + 1, sizeof *was_up));
+    size_t count = net->coin.count + blocks;
+    // Shares that are under way arrive first: later ones are built on them.
+    miners_pause(net, 2000);
     for (size_t i = 0; i < net->count; i++) {
-        struct news *news = or_abort(malloc(sizeof *news));
-        *news = (struct news){net->nodes[i], net->headers_count};
-        int64_t at_us = world->now_us + (int64_t)random_below(&world->random, DAEMON_US);
-        world_at(world, at_us, hear_of_block, news);
+        was_up[i] = net->nodes[i]->swarm_node->network != NULL;
+        if (was_up[i])
+            swarm_node_stop(net->nodes[i]->swarm_node, HOST_CRASHES);
     }
-    net->headers_count++;
-}
-
-// A random honest node that is synced, or NULL after many tries.
-static struct full_node *pick_miner(struct full_net *net)
-{
-    for (unsigned i = 0; i < 1000; i++) {
-        struct full_node *node = net->nodes[random_below(&net->swarm.world->random, net->count)];
-        if (node->chain != NULL && node->twist == NULL &&
-            network_is_synced(node->swarm_node->network))
-            return node;
-    }
-    return NULL;
-}
-
-static void mine_somewhere(struct full_net *net, enum maker_want want)
-{
-    struct full_node *node = pick_miner(net);
-    if (node == NULL)
-        return;
-    full_node_mine(node, want);
-    if (want == MAKER_LINK && random_below(&net->swarm.world->random, LINKS_PER_BLOCK) == 0)
-        full_net_block(net, node);
-}
-
-static int64_t chance_us(struct random *random, double mean_us)
-{
-    return (int64_t)(-mean_us * log(1 - random_unit(random)));
-}
-
-static void run_mining(struct full_net *net, int64_t ms, double link_us, unsigned grains_per_link)
-{
-    struct world *world = net->swarm.world;
-    struct random *random = &world->random;
-    int64_t end_us = world->now_us + 1000 * ms;
-    double mean_us = link_us / (1 + (double)grains_per_link);
-    for (;;) {
-        int64_t at_us = world->now_us + chance_us(random, mean_us);
-        if (at_us >= end_us)
-            break;
-        world_run_until(world, at_us);
-        bool is_link = random_below(random, 1 + grains_per_link) == 0;
-        mine_somewhere(net, is_link ? MAKER_LINK : MAKER_GRAIN);
-    }
-    world_run_until(world, end_us);
-}
-
-void full_net_run(struct full_net *net, int64_t ms, unsigned grains_per_link)
-{
-    run_mining(net, ms, 1e6 * net->pool.link_spacing, grains_per_link);
-}
-
-void full_net_warm_up(struct full_net *net)
-{
-    double link_us = 1e6 * net->pool.link_spacing / 20;
-    run_mining(net, (int64_t)(link_us * FULL_WARM_LINKS / 1000), link_us, 0);
-}
-
-// ---- Comparison
-
-size_t full_net_agreeing(const struct full_net *net, const struct full_node *with)
-{
-    struct link_view tip;
-    size_t count = 0;
-    sharechain_tip(with->chain, &tip);
+    net->is_skipping = true;
+    world_run_ms(world, ms);
+    while (net->coin.count < count)
+        world_run_until(world, net->coin.due_us);
+    net->is_skipping = false;
     for (size_t i = 0; i < net->count; i++) {
-        struct link_view other;
-        if (net->nodes[i]->chain == NULL || net->nodes[i]->twist != NULL)
-            continue;
-        sharechain_tip(net->nodes[i]->chain, &other);
-        count += hash_equal(&other.id, &tip.id);
+        if (was_up[i])
+            swarm_node_start(net->nodes[i]->swarm_node);
     }
-    return count;
+    free(was_up);
 }
 
-// A sum of hashes, so that the order of the parts does not matter.
-struct sum {
-    struct hash256 hash;
-};
-
-static void sum_add(struct sum *sum, const void *part, size_t size)
+void full_net_skip(struct full_net *net, int64_t ms)
 {
-    uint8_t hash[32];
-    crypto_generichash(hash, sizeof hash, part, size, NULL, 0);
-    for (unsigned i = 0; i < 32; i++)
-        sum->hash.bytes[i] ^= hash[i];
+    skip(net, ms, 0);
 }
 
-struct credit {
-    uint8_t what;
-    uint32_t height;
-    struct script script;
-    struct u256 weight;
-};
-
-static void add_credit(struct sum *sum, uint32_t height, const struct script *script,
-                       const struct u256 *weight)
+void full_net_skip_blocks(struct full_net *net, size_t blocks)
 {
-    struct credit credit;
-    memset(&credit, 0, sizeof credit); // padding is hashed, too
-    credit.what = 1;
-    credit.height = height;
-    credit.script.size = script->size;
-    memcpy(credit.script.bytes, script->bytes, script->size);
-    credit.weight = *weight;
-    sum_add(sum, &credit, sizeof credit);
+    skip(net, 0, blocks);
 }
 
-struct crediting {
-    struct sum *sum;
-    uint32_t height;
-};
+// ---- Status
 
-static void visit_credit(void *context, const struct script *script, const struct u256 *weight)
+bool full_node_is_synced(const struct full_node *node)
 {
-    const struct crediting *crediting = context;
-    add_credit(crediting->sum, crediting->height, script, weight);
+    return node->swarm_node->network != NULL && network_is_synced(node->swarm_node->network);
 }
 
-static void visit_loose(void *context, const struct share_view *view)
+struct network_stats full_node_stats(const struct full_node *node)
 {
-    sum_add(context, view->id.bytes, sizeof view->id.bytes);
+    struct network_stats stats;
+    network_stats(node->swarm_node->network, &stats);
+    return stats;
 }
 
-struct hash256 full_window_state(struct sharechain *chain)
+static bool add_size(void *context, const void *key, size_t key_size, const void *value,
+                     size_t value_size)
 {
-    struct sum sum = {{{0}}};
-    struct link_view tip;
-    struct crediting window = {&sum, UINT32_MAX};
-    sharechain_tip(chain, &tip);
-    sharechain_window_weights(chain, &tip.id, COIN_OWN, visit_credit, &window);
-    return sum.hash;
+    (void)key;
+    (void)value;
+    *(size_t *)context += key_size + value_size;
+    return true;
 }
 
-struct hash256 full_chain_state(struct sharechain *chain)
+size_t full_node_stored(const struct full_node *node)
 {
-    struct sum sum = {{{0}}};
-    struct link_view link;
-    uint32_t height = 0;
-    for (; sharechain_link_at(chain, height, &link); height++) {
-        struct crediting crediting = {&sum, height};
-        sum_add(&sum, &height, sizeof height);
-        sum_add(&sum, link.id.bytes, sizeof link.id.bytes);
-        sharechain_link_credits(chain, &link.id, COIN_OWN, visit_credit, &crediting);
+    size_t size = 0;
+    for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
+        if (table != STORE_HEADERS)
+            store_each(node->store, table, NULL, 0, add_size, &size);
     }
-    struct hash256 window = full_window_state(chain);
-    sum_add(&sum, window.bytes, sizeof window.bytes);
-    sharechain_each_loose(chain, visit_loose, &sum);
-    return sum.hash;
+    return size;
+}
+
+size_t full_net_honest_banned(const struct full_net *net)
+{
+    size_t banned = 0;
+    for (size_t i = 0; i < net->count; i++)
+        banned += net->nodes[i]->twist == NULL ? net->nodes[i]->swarm_node->banned_honest : 0;
+    return banned;
 }

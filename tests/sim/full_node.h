@@ -1,6 +1,7 @@
-// Hosts that run a whole node without miners and daemon: the network engine, the real share-chain
-// with a store in memory, and node/chain_port between them. The scenarios mine. Each node gets
-// block headers as if from a daemon of its own.
+// Hosts that run a whole node: the network engine, the real share-chain with a store in memory, and
+// node/chain_port between them. The pool has the parameters that `shoal pool new` writes for
+// Bitcoin. Each node gets the blocks of coin_model.h as if from a daemon of its own, and may have a
+// miner (miner.h).
 #ifndef SHOAL_TESTS_SIM_FULL_NODE_H
 #define SHOAL_TESTS_SIM_FULL_NODE_H
 
@@ -9,74 +10,107 @@
 #include <stdint.h>
 #include "node/chain_port/chain_port.h"
 #include "sharechain/sharechain.h"
+#include "tests/sim/coin_model.h"
+#include "tests/sim/scenario.h"
 #include "tests/sim/swarm.h"
 #include "tests/support/share_maker.h"
 
-#define FULL_HEADERS_MAX 1024
-#define FULL_MADE_MAX    16384
-#define FULL_WARM_LINKS  40 // fast links at the start, until they are harder than grains
+#define FULL_MADE_MAX      16384
+#define FULL_HASHRATE      1e12 // that the pool file expects
+#define FULL_COIN_HASHRATE 1e21
+#define FULL_SCRIPTS       50 // payout scripts of a miner
+
+#define MINUTE_MS 60000ll
+#define HOUR_MS   (60 * MINUTE_MS)
+#define DAY_MS    (24 * HOUR_MS)
 
 struct full_net;
 
+struct miner {
+    double hashrate;       // per second
+    uint32_t script_first; // of its FULL_SCRIPTS
+    struct mint *job;      // NULL: a new one is due
+    int64_t job_us;
+    int64_t due_us; // of its next share, or of the next job
+    uint64_t found; // valid shares
+};
+
 struct full_node {
     struct full_net *net;
+    const struct pool *pool; // that of the net, unless it is set before the first start
     struct swarm_node *swarm_node;
     struct store *store;
     struct sharechain *chain; // NULL: down
     struct chain_port *port;
     struct network_chain table;
+    struct miner miner;
+    size_t headers_count; // that its daemon has given to the chain
     // Makes the node hostile by changing its table; NULL: honest.
     void (*twist)(struct full_node *node, struct network_chain *table);
     struct network_chain honest; // the original table, for `twist`
+    void *twist_data;
 };
 
 // A share mined in this world.
 struct made {
     struct hash256 id;
-    bool is_link;
     unsigned side; // partition of its miner
 };
 
 struct full_net {
     struct swarm swarm;
+    struct coin_model coin;
     struct pool pool;
     struct full_node **nodes;
     size_t count;
     size_t capacity;
-    uint8_t headers[FULL_HEADERS_MAX][HEADER_SIZE];
-    size_t headers_count;
-    struct made *made;
+    struct made *made; // the first FULL_MADE_MAX outside full_net_skip
     size_t made_count;
+    bool is_skipping;
+    uint8_t grain_shift; // of all miners; grains take most of the time of a long history
 };
 
-// Sets up a pool with this spacing of links, and a short window and horizon.
-void full_net_init(struct full_net *net, struct world *world, uint32_t link_spacing);
-void full_net_clear(struct full_net *net);
+// Differences from a new pool on Bitcoin. 0: none.
+struct full_options {
+    uint8_t version; // 1 and 2 come with the number of grains of their time
+    bool has_120_grains;
+    uint32_t link_spacing; // the half-life grows with it
+    uint32_t genesis_after_s;
+    uint32_t block_spacing_s;
+    double coin_hashrate;
+};
+// options may be NULL.
+struct full_net *full_net_new(const struct scenario_run *run, const struct full_options *options);
+// The same for scenarios with weeks of history. In a small run, blocks come every two minutes, so
+// that a window has a fifth of the links, and miners use a grain_shift that leaves one or two
+// shares a link.
+struct full_net *full_net_new_long(const struct scenario_run *run, struct full_options options);
+void full_net_free(struct full_net *net, const struct scenario_run *run);
 
+// Adds a node that is down. options may be NULL.
 struct full_node *full_net_add(struct full_net *net, const struct host_options *options);
-// Opens only the node's chain, for scenarios that feed it directly.
+// Opens only the node's chain.
 void full_node_open(struct full_node *node);
+// Starts the network, and opens the chain if needed.
 void full_node_start(struct full_node *node);
 // Keeps its store and the saved state of the network.
 void full_node_stop(struct full_node *node);
 // Adds and starts honest nodes until there are `count`.
 void full_net_fill(struct full_net *net, size_t count);
+// The node of a table's context, for `twist`.
+struct full_node *full_node_of_port(void *port);
 
-// Mines a share at this node. False if none could be made.
-bool full_node_mine(struct full_node *node, enum maker_want want);
-// Finds a block on the best header of this node. All nodes learn of it from their daemons.
-void full_net_block(struct full_net *net, struct full_node *node);
-// For this time, links arrive at random at the pool's spacing, with grains between them, each at a
-// random node that is up and synced.
-void full_net_run(struct full_net *net, int64_t ms, unsigned grains_per_link);
-// The same at twenty times the speed, for the start.
-void full_net_warm_up(struct full_net *net);
+// Lets time pass cheaply. The network engines are stopped meanwhile, and miners add their shares
+// directly to the open chains of their partition.
+void full_net_skip(struct full_net *net, int64_t ms);
+// The same until the coin has this number of further blocks.
+void full_net_skip_blocks(struct full_net *net, size_t blocks);
 
-// Number of honest running nodes with this node's tip.
-size_t full_net_agreeing(const struct full_net *net, const struct full_node *with);
-// Hash of links, credits, window and uncredited shares.
-struct hash256 full_chain_state(struct sharechain *chain);
-// Hash of the window that pays the next shares.
-struct hash256 full_window_state(struct sharechain *chain);
+bool full_node_is_synced(const struct full_node *node);
+struct network_stats full_node_stats(const struct full_node *node);
+// Bytes in the store, without the coin's headers.
+size_t full_node_stored(const struct full_node *node);
+// Bans of honest nodes by honest ones, since the world began.
+size_t full_net_honest_banned(const struct full_net *net);
 
 #endif

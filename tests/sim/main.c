@@ -11,20 +11,23 @@
 #include "tests/sim/scenario.h"
 
 static const char usage[] =
-    "Usage: sim --scenario NAME [--nodes N] [--seed S] [--trace FILE]\n"
+    "Usage: sim --scenario NAME [--nodes N] [--seed S] [--small] [--trace FILE] [--log]\n"
     "           [--crypto model|real] [--json | --markdown]\n"
     "       sim --selection | --all [--seed S] [--json | --markdown]\n"
     "       sim --list\n"
     "\n"
     "Runs the network engines of shoal with a virtual clock and compares the measurements with\n"
     "the limits of docs/performance.md. --all uses the network sizes of these limits, --selection\n"
-    "small ones (about a minute). The same seed gives the same run, with the same trace hash.\n"
+    "small ones and cheaper histories (about two minutes), and --small does so for one scenario.\n"
+    "The same seed gives the same run, with the same trace hash. --log prints the nodes' logs.\n"
     "Encryption is replaced by fast functions without security, unless --crypto real is given.\n";
 
 struct settings {
     const char *scenario;
     bool is_all;
     bool is_selection;
+    bool is_small;
+    bool has_log;
     bool is_list;
     bool is_real_crypto;
     size_t nodes; // 0: default of the scenario
@@ -49,9 +52,15 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
     struct report report = {.scenario = scenario->name,
                             .seed = settings->seed,
                             .has_real_crypto = settings->is_real_crypto};
-    report.nodes = settings->is_selection ? scenario->nodes_small : scenario->nodes;
+    bool is_small = settings->is_selection || settings->is_small;
+    report.nodes = is_small && scenario->nodes_small != 0 ? scenario->nodes_small : scenario->nodes;
     report.nodes = settings->nodes != 0 ? settings->nodes : report.nodes;
-    struct scenario_run run = {report.nodes, settings->seed, trace_file, &report};
+    struct scenario_run run = {.nodes = report.nodes,
+                               .is_small = is_small,
+                               .has_log = settings->has_log,
+                               .seed = settings->seed,
+                               .trace_file = trace_file,
+                               .report = &report};
     double start = cpu_seconds();
     scenario->run(&run);
     report.cpu_seconds = cpu_seconds() - start;
@@ -94,6 +103,7 @@ static struct settings read_settings(int count, char **arguments)
         {"crypto", required_argument, NULL, 'k'},   {"all", no_argument, NULL, 'a'},
         {"selection", no_argument, NULL, 'e'},      {"list", no_argument, NULL, 'l'},
         {"json", no_argument, NULL, 'j'},           {"markdown", no_argument, NULL, 'm'},
+        {"small", no_argument, NULL, 'x'},          {"log", no_argument, NULL, 'g'},
         {"help", no_argument, NULL, 'h'},           {NULL, 0, NULL, 0},
     };
     struct settings settings = {.seed = 1, .format = REPORT_TEXT};
@@ -115,6 +125,10 @@ static struct settings read_settings(int count, char **arguments)
             settings.is_all = true;
         else if (option == 'e')
             settings.is_selection = true;
+        else if (option == 'x')
+            settings.is_small = true;
+        else if (option == 'g')
+            settings.has_log = true;
         else if (option == 'l')
             settings.is_list = true;
         else if (option == 'j')

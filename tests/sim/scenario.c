@@ -22,7 +22,24 @@ const struct scenario scenarios[] = {
     {"low-work", "peers claim much work and prove little", 20, 10, scenario_low_work},
     {"serve", "ten new nodes sync from a few with slow up-links", 3, 3, scenario_serve},
     {"churn", "nodes leave and return, with sessions of an hour", 2000, 200, scenario_churn},
-    {"month", "a node returns after a month offline", 6, 6, scenario_month},
+    {"catch-up", "nodes join, or return after 40 links and three weeks", 5, 0, scenario_catch_up},
+    {"catch-up-120", "the same with 120 grains a link", 5, 0, scenario_catch_up_120},
+    {"catch-up-v2", "the same in version 2", 5, 0, scenario_catch_up_v2},
+    {"catch-up-v1", "the same in version 1", 5, 0, scenario_catch_up_v1},
+    {"genesis", "two nodes begin a pool 40 days after its genesis", 2, 2, scenario_genesis},
+    {"departure", "a miner 1,000 or 10,000 times the pool leaves", 3, 3, scenario_departure},
+    {"pause", "no node mines for longer than a window", 3, 3, scenario_pause},
+    {"private-chain", "a heavier private chain of 28 blocks appears", 3, 0, scenario_private_chain},
+    {"reunion", "two groups meet after pruning; a new node has synced the lighter chain", 5, 0,
+     scenario_reunion},
+    {"reunion-equal", "two groups with the same hashrate meet after pruning", 4, 0,
+     scenario_reunion_equal},
+    {"withheld", "no peer serves the bodies of a heavier chain", 7, 0, scenario_withheld},
+    {"foreign-pool", "a peer replays the chain of a heavier pool", 4, 0, scenario_foreign_pool},
+    {"old-anchors", "a peer sends detached links on old anchors", 5, 0, scenario_old_anchors},
+    {"retarget", "nodes join after a fourfold retarget, and after ten windows", 3, 0,
+     scenario_retarget},
+    {"decade", "ten years with outages, retargets and halvings", 3, 0, scenario_decade},
     {"replay", "the same seed gives the same run", 60, 40, scenario_replay},
 };
 const size_t scenarios_count = sizeof scenarios / sizeof scenarios[0];
@@ -33,6 +50,7 @@ struct world *scenario_world(const struct scenario_run *run)
                                     .loss_permille = 2,
                                     .reorder_permille = 5,
                                     .duplicate_permille = 1,
+                                    .has_log = run->has_log,
                                     .trace = run->trace_file};
     return world_new(&options);
 }

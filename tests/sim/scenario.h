@@ -11,6 +11,8 @@
 
 struct scenario_run {
     size_t nodes;
+    bool is_small; // as in --selection: scenarios with a long history make a cheaper one
+    bool has_log;
     uint64_t seed;
     FILE *trace_file; // or NULL
     struct report *report;
@@ -49,6 +51,20 @@ void scenario_lying_sync(const struct scenario_run *run);
 void scenario_low_work(const struct scenario_run *run);
 void scenario_serve(const struct scenario_run *run);
 void scenario_churn(const struct scenario_run *run);
-void scenario_month(const struct scenario_run *run);
+void scenario_catch_up(const struct scenario_run *run);
+void scenario_catch_up_120(const struct scenario_run *run);
+void scenario_catch_up_v1(const struct scenario_run *run);
+void scenario_catch_up_v2(const struct scenario_run *run);
+void scenario_genesis(const struct scenario_run *run);
+void scenario_departure(const struct scenario_run *run);
+void scenario_pause(const struct scenario_run *run);
+void scenario_private_chain(const struct scenario_run *run);
+void scenario_reunion(const struct scenario_run *run);
+void scenario_reunion_equal(const struct scenario_run *run);
+void scenario_withheld(const struct scenario_run *run);
+void scenario_foreign_pool(const struct scenario_run *run);
+void scenario_old_anchors(const struct scenario_run *run);
+void scenario_retarget(const struct scenario_run *run);
+void scenario_decade(const struct scenario_run *run);
 
 #endif

@@ -1,14 +1,10 @@
-// The share-chain under bad conditions: partitions, long absences, any order of arrival.
+// The share-chain under bad conditions: partitions, and any order of arrival.
 #include <stdlib.h>
 #include "tests/sim/chain_compare.h"
+#include "tests/sim/miner.h"
 
-#define SPACING_S     30
-#define GRAINS        6 // between two links
-#define PARTITION_MS  120000
-#define CONVERGE_MS   120000
-#define MONTH_SPACING 3600
-#define MONTH_MS      (30ll * 86400 * 1000)
-#define MONTH_AWAKE   3 // nodes that are always online
+#define PARTITION_MS 120000
+#define CONVERGE_MS  120000
 
 static const struct unit ms = {"ms", 0};
 static const struct unit each = {"", 0};
@@ -22,30 +18,30 @@ static void end_tie(struct full_net *net)
     sharechain_tip(net->nodes[0]->chain, &first);
     sharechain_tip(net->nodes[2]->chain, &other);
     if (u256_compare(&first.work, &other.work) == 0)
-        full_node_mine(net->nodes[0], MAKER_LINK);
+        miner_find(net->nodes[0], MAKER_LINK);
 }
 
 void scenario_partition(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = chain_net_new(run, SPACING_S);
+    struct full_net *net = full_net_new(run, NULL);
     full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, 30000);
-    full_net_warm_up(net);
-    full_net_run(net, 300000, GRAINS);
+    miners_warm_up(net);
+    world_run_ms(net->swarm.world, 300000);
     size_t first = net->made_count;
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->swarm_node->host->partition = i % 5 < 2;
-    full_net_run(net, PARTITION_MS, GRAINS);
+    world_run_ms(net->swarm.world, PARTITION_MS);
     size_t last = net->made_count;
     size_t third = net->count / 3;
-    size_t split = net->count - full_net_agreeing(net, net->nodes[2]);
+    size_t split = net->count - chain_count_agreeing(net, net->nodes[2]);
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->swarm_node->host->partition = 0;
     end_tie(net);
     double healed_ms = chain_converge_ms(net, net->nodes[0], net->count, CONVERGE_MS);
-    full_net_run(net, 600000, GRAINS);
+    world_run_ms(net->swarm.world, 600000);
     double settled_ms = chain_converge_ms(net, net->nodes[0], net->count, CONVERGE_MS);
+    miners_spread(net, 0);
     world_run_ms(net->swarm.world, 2000); // wait for the last share to arrive
     net->made_count = last;
     report_at_least(report, "nodes with another tip at the end of the partition", (double)split,
@@ -59,44 +55,7 @@ void scenario_partition(const struct scenario_run *run)
                     chain_credited(net, first, 1), percent, 99);
     report_at_least(report, "nodes with the same credits and windows",
                     (double)chain_count_states(net, net->nodes[0]), each, (double)net->count);
-    chain_net_free(net, run);
-}
-
-// ---- month
-
-void scenario_month(const struct scenario_run *run)
-{
-    struct report *report = run->report;
-    struct full_net *net = chain_net_new(run, MONTH_SPACING);
-    struct link_view tip;
-    full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, 30000);
-    full_net_warm_up(net);
-    full_net_run(net, 20 * MONTH_SPACING * 1000, GRAINS);
-    for (size_t i = MONTH_AWAKE; i < net->count; i++)
-        full_node_stop(net->nodes[i]);
-    full_net_run(net, MONTH_MS, GRAINS);
-    struct full_node *late = net->nodes[net->count - 1];
-    full_node_start(late);
-    sharechain_tip(late->chain, &tip);
-    uint32_t behind = tip.height;
-    double back_ms = chain_converge_ms(net, net->nodes[0], MONTH_AWAKE + 1, 300000);
-    sharechain_tip(net->nodes[0]->chain, &tip);
-    report_value(report, "links that it missed", (double)(tip.height - behind), each);
-    report_at_most(report, "until it has the tip again", back_ms, ms, 60000);
-    // Links older than two windows are stored as skeletons, without credits.
-    struct window_view window;
-    if (!sharechain_window(net->nodes[0]->chain, &tip.id, &window))
-        abort();
-    report_value(report, "links of the window", window.links_count, each);
-    report_at_least(report, "of these, equal links with equal credits",
-                    (double)chain_count_same(net->nodes[0], late, window.links_count), each,
-                    window.links_count);
-    struct hash256 weights = full_window_state(net->nodes[0]->chain);
-    struct hash256 late_weights = full_window_state(late->chain);
-    report_holds(report, "the same weights of the window", hash_equal(&weights, &late_weights));
-    report_holds(report, "it can mine again", network_is_synced(late->swarm_node->network));
-    chain_net_free(net, run);
+    full_net_free(net, run);
 }
 
 // ---- orders
@@ -151,21 +110,20 @@ static struct full_node *feed(struct full_net *net, const struct delivery *deliv
 {
     const struct host_options options = {0};
     struct full_node *node = full_net_add(net, &options);
-    size_t count = net->made_count + net->headers_count;
-    size_t headers_count = net->headers_count;
+    size_t headers_count = net->coin.count;
+    size_t count = net->made_count + headers_count;
     size_t *places = calloc(count, sizeof *places);
     if (places == NULL)
         abort();
-    net->headers_count = 0; // its daemon gets headers late, too
+    node->headers_count = headers_count; // its daemon gets headers late, too
     full_node_open(node);
-    net->headers_count = headers_count;
     for (size_t i = 0; i < count; i++)
         places[i] = order == ORDER_BACKWARD ? count - 1 - i : i;
     if (order == ORDER_SHUFFLED)
         shuffle(places, count, &net->swarm.world->random);
     for (size_t i = 0; i < count; i++) {
         if (places[i] < headers_count)
-            sharechain_add_header(node->chain, net->headers[places[i]]);
+            sharechain_add_header(node->chain, net->coin.headers[places[i]]);
         else
             deliver(node, &deliveries[places[i] - headers_count], 1 + (uint32_t)(i % 8));
     }
@@ -176,20 +134,20 @@ static struct full_node *feed(struct full_net *net, const struct delivery *deliv
 void scenario_orders(const struct scenario_run *run)
 {
     struct report *report = run->report;
-    struct full_net *net = chain_net_new(run, SPACING_S);
+    struct full_net *net = full_net_new(run, NULL);
     full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, 30000);
-    full_net_warm_up(net);
-    full_net_run(net, 3600000, GRAINS);
+    miners_warm_up(net);
+    world_run_ms(net->swarm.world, 3600000);
+    miners_spread(net, 0);
     world_run_ms(net->swarm.world, 30000);
     struct delivery *deliveries = collect(net);
     static const enum order orders[] = {ORDER_FORWARD,  ORDER_BACKWARD, ORDER_SHUFFLED,
                                         ORDER_SHUFFLED, ORDER_SHUFFLED, ORDER_SHUFFLED};
-    struct hash256 state = full_chain_state(net->nodes[0]->chain);
+    struct hash256 state = chain_state(net->nodes[0]->chain);
     size_t same = 0;
     for (size_t i = 0; i < sizeof orders / sizeof orders[0]; i++) {
         struct full_node *node = feed(net, deliveries, orders[i]);
-        struct hash256 other = full_chain_state(node->chain);
+        struct hash256 other = chain_state(node->chain);
         same += hash_equal(&state, &other);
     }
     struct link_view tip;
@@ -203,5 +161,5 @@ void scenario_orders(const struct scenario_run *run)
         buffer_clear(&deliveries[i].body);
     }
     free(deliveries);
-    chain_net_free(net, run);
+    full_net_free(net, run);
 }

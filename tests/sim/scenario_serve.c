@@ -1,11 +1,10 @@
 // The cost of syncing nodes for the peers that serve them: home nodes with slow up-links.
 #include <stdlib.h>
 #include "tests/sim/chain_compare.h"
+#include "tests/sim/miner.h"
 #include "tests/sim/histogram.h"
 
-#define SPACING_S   30
-#define GRAINS      60
-#define GROW_MS     6000000
+#define GROW_MS     (4 * HOUR_MS)
 #define UPLINK_BITS 8000000
 #define JOINING     10
 #define QUIET_MS    20000
@@ -37,7 +36,7 @@ static void time_share(struct full_net *net, size_t settled, struct histogram *t
 {
     struct world *world = net->swarm.world;
     struct full_node *miner = net->nodes[random_below(&world->random, settled)];
-    if (full_node_mine(miner, MAKER_GRAIN)) {
+    if (miner_find(miner, MAKER_GRAIN)) {
         struct spreading spreading = {net, settled, net->made[net->made_count - 1].id};
         int64_t start_us = world->now_us;
         world_run_while(world, 60000, is_spreading, &spreading);
@@ -74,16 +73,17 @@ void scenario_serve(const struct scenario_run *run)
 {
     const struct host_options options = {0};
     struct report *report = run->report;
-    struct full_net *net = chain_net_new(run, SPACING_S);
+    struct full_net *net = full_net_new(run, NULL);
     struct world *world = net->swarm.world;
     struct histogram quiet;
     struct histogram busy;
     histogram_init(&quiet);
     histogram_init(&busy);
     full_net_fill(net, run->nodes);
+    miners_warm_up(net);
+    full_net_skip(net, GROW_MS);
+    miners_spread(net, 0);
     world_run_ms(world, 30000);
-    full_net_warm_up(net);
-    full_net_run(net, GROW_MS, GRAINS);
     world->options.uplink_bits = UPLINK_BITS;
     int64_t start_us = world->now_us;
     while (world->now_us < start_us + 1000 * QUIET_MS)
@@ -103,5 +103,5 @@ void scenario_serve(const struct scenario_run *run)
     report_at_most(report, "share to all others meanwhile, p90", percentile(&busy, 90), ms,
                    percentile(&quiet, 90) + 200);
     report_value(report, "share to all others meanwhile, most", percentile(&busy, 100), ms);
-    chain_net_free(net, run);
+    full_net_free(net, run);
 }

@@ -1,12 +1,9 @@
 // Peers with false chains: claims without work, altered skeletons, missing bodies, and long chains
 // of little work.
 #include <stdlib.h>
-#include "node/chain_port/chain_port_state.h"
-#include "sharechain/state.h"
 #include "tests/sim/chain_compare.h"
+#include "tests/sim/miner.h"
 
-#define SPACING_S   30
-#define GRAINS      6
 #define GROW_MS     1800000
 #define NEW_NODES   3
 #define SYNC_MS     300000
@@ -14,24 +11,18 @@
 #define LOW_NODES   3
 #define SKELETON_KB 0.7 // each false chain may be fetched once
 #define ATTACK_MS   600000
-#define CLAIMED_BIT 40 // claims exceed the truth by this many bits
+#define CLAIMED_BIT 62 // claims exceed the truth by 2^62 hashes, the work of two months
 
 static const struct unit ms = {"ms", 0};
 static const struct unit each = {"", 0};
 static const struct unit kilobytes = {"KB", 0};
 static const struct unit percent = {"%", 2};
 
-// ---- False data. The context of the table is the port; its share-chain identifies the node.
-
-static struct full_node *owner_of(void *context)
-{
-    const struct chain_port *port = context;
-    return port->chain->events.context;
-}
+// ---- False data
 
 static void claim_tip(void *context, struct chain_tip *tip)
 {
-    struct full_node *node = owner_of(context);
+    struct full_node *node = full_node_of_port(context);
     node->honest.tip(context, tip);
     struct u256 more = u256_from_u64(1ull << CLAIMED_BIT);
     tip->work = u256_add(&tip->work, &more);
@@ -42,7 +33,7 @@ static void claim_tip(void *context, struct chain_tip *tip)
 static size_t alter_links(void *context, const struct locator *locator, size_t count_max,
                           struct hash256 *from, struct buffer *out)
 {
-    struct full_node *node = owner_of(context);
+    struct full_node *node = full_node_of_port(context);
     size_t start = out->size;
     size_t count = node->honest.links_after(context, locator, count_max, from, out);
     // Changes the header of a link in the middle, so that the next ones do not connect.
@@ -89,27 +80,12 @@ static size_t count_bans(const struct full_net *net)
     return bans;
 }
 
-static size_t count_honest_banned(const struct full_net *net)
-{
-    size_t banned = 0;
-    for (size_t i = 0; i < net->count; i++) {
-        const struct full_node *judge = net->nodes[i];
-        for (size_t k = 0; judge->twist == NULL && k < net->count; k++) {
-            const struct host *host = net->nodes[k]->swarm_node->host;
-            banned += net->nodes[k]->twist == NULL && k != i &&
-                      peers_is_banned(network_peers(judge->swarm_node->network),
-                                      &host->endpoint.address, world_now(host));
-        }
-    }
-    return banned;
-}
-
 static void report_bans(const struct full_net *net, struct report *report)
 {
     report_at_least(report, "connections of malicious nodes ended by a ban",
                     (double)count_bans(net), each, 1);
-    report_at_most(report, "honest nodes banned by honest ones", (double)count_honest_banned(net),
-                   each, 0);
+    report_at_most(report, "honest nodes banned by honest ones",
+                   (double)full_net_honest_banned(net), each, 0);
 }
 
 // ---- lying-sync
@@ -132,14 +108,13 @@ void scenario_lying_sync(const struct scenario_run *run)
 {
     const struct host_options options = {0};
     struct report *report = run->report;
-    struct full_net *net = chain_net_new(run, SPACING_S);
+    struct full_net *net = full_net_new(run, NULL);
     size_t liars = run->nodes * 2 / 5;
     full_net_fill(net, run->nodes - liars);
-    world_run_ms(net->swarm.world, 30000);
-    full_net_warm_up(net);
-    full_net_run(net, GROW_MS, GRAINS);
+    miners_warm_up(net);
+    world_run_ms(net->swarm.world, GROW_MS);
     add_liars(net, liars);
-    full_net_run(net, 120000, GRAINS);
+    world_run_ms(net->swarm.world, 120000);
     double slowest_ms = 0;
     for (unsigned i = 0; i < NEW_NODES; i++) {
         struct full_node *node = full_net_add(net, &options);
@@ -153,8 +128,8 @@ void scenario_lying_sync(const struct scenario_run *run)
     report_bans(net, report);
     size_t honest = run->nodes - liars + NEW_NODES;
     report_at_least(report, "honest nodes with the same tip",
-                    (double)full_net_agreeing(net, net->nodes[0]), each, (double)honest);
-    chain_net_free(net, run);
+                    (double)chain_count_agreeing(net, net->nodes[0]), each, (double)honest);
+    full_net_free(net, run);
 }
 
 // ---- low-work
@@ -196,8 +171,8 @@ static void mine_low_work(struct full_net *net, struct full_node *const *attacke
 {
     struct world *world = net->swarm.world;
     for (unsigned i = 0; i < LOW_LINKS; i++) {
-        full_node_mine(attackers[0], MAKER_LINK);
-        full_net_run(net, 1000 * SPACING_S, GRAINS);
+        miner_find(attackers[0], MAKER_LINK);
+        world_run_ms(net->swarm.world, 1000 * (int64_t)net->pool.link_spacing);
     }
     world_run_ms(world, 60000);
 }
@@ -207,11 +182,10 @@ void scenario_low_work(const struct scenario_run *run)
     const struct host_options options = {0};
     struct full_node *attackers[LOW_NODES];
     struct report *report = run->report;
-    struct full_net *net = chain_net_new(run, SPACING_S);
+    struct full_net *net = full_net_new(run, NULL);
     struct link_view tip;
     full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, 30000);
-    full_net_warm_up(net);
+    miners_warm_up(net);
     for (unsigned i = 0; i < LOW_NODES; i++) {
         attackers[i] = full_net_add(net, &options);
         attackers[i]->twist = twist_claims;
@@ -226,10 +200,10 @@ void scenario_low_work(const struct scenario_run *run)
     size_t first = net->made_count;
     for (unsigned i = 0; i < LOW_NODES; i++)
         attackers[i]->swarm_node->host->partition = 0;
-    full_net_run(net, ATTACK_MS, GRAINS);
+    world_run_ms(net->swarm.world, ATTACK_MS);
     double agree_ms = chain_converge_ms(net, net->nodes[0], run->nodes, 60000);
     size_t last = net->made_count;
-    full_net_run(net, 300000, GRAINS);
+    world_run_ms(net->swarm.world, 300000);
     net->made_count = last;
     struct fetched after = count_fetched(net);
     double nodes = (double)run->nodes;
@@ -245,5 +219,5 @@ void scenario_low_work(const struct scenario_run *run)
     report_at_most(report, "memory of sync, most of a node", (double)sync_memory(net) / 1024,
                    kilobytes, 1024);
     report_bans(net, report);
-    chain_net_free(net, run);
+    full_net_free(net, run);
 }

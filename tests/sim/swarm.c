@@ -45,6 +45,7 @@ struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *opt
     node->swarm = swarm;
     node->host = world_add_host(swarm->world, options);
     node->met_us = -1;
+    node->is_first = node->host->index == 0;
     buffer_init(&node->saved, SAVED_MAX);
     identity_begin(&node->identity, &node->host->env);
     if (!identity_search(&node->identity, swarm->membership.puzzle_bits, IDENTITY_TRIES))
@@ -107,13 +108,25 @@ static void note_closed(void *context, uint32_t peer, const char *reason, struct
     node->closed++;
 }
 
+static bool has_banned_honest(const struct swarm_node *node, struct now now)
+{
+    const struct swarm *swarm = node->swarm;
+    for (size_t i = 0; i < swarm->count; i++) {
+        const struct swarm_node *other = swarm->nodes[i];
+        if (!other->is_hostile &&
+            peers_is_banned(network_peers(node->network), &other->host->endpoint.address, now))
+            return true;
+    }
+    return false;
+}
+
 static void note_banned(void *context, uint32_t peer, const char *reason, struct now now)
 {
     struct swarm_node *node = context;
     (void)peer;
     (void)reason;
-    (void)now;
     node->banned++;
+    node->banned_honest += has_banned_honest(node, now);
 }
 
 static void note_sync(void *context, enum sync_phase phase, struct now now)
@@ -255,7 +268,7 @@ void swarm_node_start(struct swarm_node *node)
                                     .port = WORLD_PORT,
                                     .has_ipv4 = true,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
-                                    .is_found = node->host->index == 0,
+                                    .is_found = node->is_first,
                                     .gossip_seen_max = SEEN_MAX,
                                     .records_max = RECORDS_MAX};
     for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count; i++) {

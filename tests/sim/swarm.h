@@ -25,9 +25,11 @@ struct swarm_node {
     int64_t met_us; // first connected peer; -1: none yet
     size_t peers;   // connected peers
     uint64_t closed;
-    uint64_t banned;  // peers banned by this node
-    int64_t block_us; // arrival of a whole block; 0: never
+    uint64_t banned;        // peers banned by this node
+    uint64_t banned_honest; // bans after which an honest node was among the banned
+    int64_t block_us;       // arrival of a whole block; 0: never
     bool is_hostile;
+    bool is_first;                 // as with --first-node
     const struct swarm_node *seed; // its only seed, or NULL
     bool is_learning;              // the node must find out its public address
 };

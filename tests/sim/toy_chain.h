@@ -1,5 +1,5 @@
 // A simple chain for networks of thousands, where only the spreading of messages is measured:
-// shares of 400 bytes that become valid two milliseconds after arrival, and no links. All nodes
+// shares of 636 bytes that become valid two milliseconds after arrival, and no links. All nodes
 // share one list of shares; each stores two bits per share. Implements struct network_chain.
 #ifndef SHOAL_TESTS_SIM_TOY_CHAIN_H
 #define SHOAL_TESTS_SIM_TOY_CHAIN_H
@@ -11,7 +11,7 @@
 #include "dht/gossip/gossip.h"
 #include "tests/sim/world.h"
 
-#define TOY_SHARE_SIZE 400
+#define TOY_SHARE_SIZE 636 // with the merkle branch of a full block
 #define TOY_SHARES_MAX 1024
 #define TOY_CHECK_US   2000
 

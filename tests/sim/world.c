@@ -73,6 +73,8 @@ void world_free(struct world *world)
     }
     events_clear(&world->events);
     for (size_t i = 0; i < world->hosts_count; i++) {
+        if (world->options.has_log)
+            log_free(world->hosts[i]->env.log);
         free(world->hosts[i]->streams);
         free(world->hosts[i]->nat_entries);
         free(world->hosts[i]);
@@ -149,6 +151,18 @@ static struct address address_of(size_t index)
     return address_ipv4(bytes);
 }
 
+static void print_line(void *context, enum log_level level, const char *line, size_t size)
+{
+    const struct host *host = context;
+    (void)level;
+    fprintf(stderr, "%u %.*s", host->index, (int)size, line);
+}
+
+static struct wall_time wall_of(void *context)
+{
+    return world_now(context).wall;
+}
+
 struct host *world_add_host(struct world *world, const struct host_options *options)
 {
     struct host *host = or_abort(calloc(1, sizeof *host));
@@ -163,6 +177,8 @@ struct host *world_add_host(struct world *world, const struct host_options *opti
     random_init(&host->random, world->options.seed, WORLD_STREAMS + 1 + host->index);
     host->place = geography_place(&host->random);
     host->env = (struct env){random_fill, &host->random, world->log};
+    if (world->options.has_log)
+        host->env.log = log_new(LOG_DEBUG, LOG_FORM_TEXT, print_line, wall_of, host);
     grow(world);
     world->hosts[world->hosts_count++] = host;
     index_host(world, host);

@@ -100,6 +100,7 @@ struct world_options {
     unsigned reorder_permille;
     unsigned duplicate_permille;
     int64_t uplink_bits; // per second; 0: 20 Mbit/s
+    bool has_log;        // the hosts log to standard error
     FILE *trace;         // one line per delivery, or NULL
 };
 

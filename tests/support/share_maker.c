@@ -83,11 +83,11 @@ struct script maker_aux_script(uint32_t i)
     return script;
 }
 
-static void fill_share(const struct mint *mint, const struct maker_spec *spec, struct share *share)
+void maker_fill(const struct mint *mint, const struct maker_spec *spec, struct share *share)
 {
     struct payee payee = {.payout = spec->script, .aux = spec->aux_script};
     struct share_info info;
-    mint_share_info(mint, &payee, 0, &info);
+    mint_share_info(mint, &payee, spec->grain_shift, &info);
     team_to_tag(&spec->team, info.node_tag);
     mint_share(mint, &info, share);
     share->is_early = spec->is_early;
@@ -132,17 +132,17 @@ static bool has_grains(const struct mint *mint)
            u256_bit_length(&between) > 256 - RARE_BITS;
 }
 
-static bool find_nonce(const struct mint *mint, const struct maker_spec *spec, struct share *share,
-                       struct hash256 *pow)
+static bool find_nonce(const struct mint *mint, const struct maker_spec *spec, struct share *share)
 {
     if (spec->want == MAKER_GRAIN && !has_grains(mint))
         return false;
     struct header header;
+    struct hash256 pow;
     header_decode(share->header, &header);
     for (header.nonce = 0; header.nonce < NONCES_MAX; header.nonce++) {
         header_encode(&header, share->header);
-        header_id(share->header, pow);
-        if (is_wanted(mint, spec->want, pow) && !(spec->is_no_block && is_block(mint, pow)))
+        header_id(share->header, &pow);
+        if (is_wanted(mint, spec->want, &pow) && !(spec->is_no_block && is_block(mint, &pow)))
             return true;
     }
     return false;
@@ -159,20 +159,26 @@ struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec)
     return sharechain_mint(chain, &mint_spec, &mint) == MINT_OK ? mint : NULL;
 }
 
-bool maker_share_of(const struct mint *mint, const struct maker_spec *spec, struct made_share *made)
+void maker_encode(const struct mint *mint, const struct share *share, struct made_share *made)
 {
-    struct share share;
-    fill_share(mint, spec, &share);
-    bool is_found = find_nonce(mint, spec, &share, &made->pow);
     struct buffer bytes;
     buffer_init_fixed(&bytes, made->bytes, sizeof(made->bytes));
-    share_encode(&share, &bytes);
-    header_id(share.header, &made->id);
+    share_encode(share, &bytes);
+    header_id(share->header, &made->id);
+    made->pow = made->id;
     made->size = bytes.size;
     made->body_size = mint->body_size;
     made->body = malloc(mint->body_size);
     assert(made->body != NULL);
     memcpy(made->body, mint->body, mint->body_size);
+}
+
+bool maker_share_of(const struct mint *mint, const struct maker_spec *spec, struct made_share *made)
+{
+    struct share share;
+    maker_fill(mint, spec, &share);
+    bool is_found = find_nonce(mint, spec, &share);
+    maker_encode(mint, &share, made);
     if (!is_found)
         made_share_clear(made);
     return is_found;

@@ -41,6 +41,7 @@ struct maker_spec {
     bool is_early;                   // the extranonce stands in the scriptSig
     const struct aux_work *aux_work; // NULL: none is known
     bool is_no_block;                // its hash must not meet the target of a block
+    uint8_t grain_shift;             // only for maker_fill
 };
 
 struct made_share {
@@ -60,6 +61,9 @@ bool maker_share(struct sharechain *chain, const struct maker_spec *spec, struct
 struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec);
 bool maker_share_of(const struct mint *mint, const struct maker_spec *spec,
                     struct made_share *made);
+// The steps before and after the search for a nonce, for callers with a search of their own.
+void maker_fill(const struct mint *mint, const struct maker_spec *spec, struct share *share);
+void maker_encode(const struct mint *mint, const struct share *share, struct made_share *made);
 void made_share_clear(struct made_share *made);
 // Adds a share like the sync does, with the higher limit for pending data of a source with proven
 // work.

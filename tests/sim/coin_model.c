@@ -1,0 +1,105 @@
+#include "tests/sim/coin_model.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include "node/pow/target.h"
+#include "tests/sim/work_model.h"
+
+#define WAIT_MAX_US 1e17
+
+uint32_t coin_model_bits(double hashes)
+{
+    struct u256 all = u256_max();
+    struct u256 work = u256_from_u128((u128)hashes);
+    struct u256 rest;
+    struct u256 target = u256_divide(&all, &work, &rest);
+    return target_compact(&target);
+}
+
+int64_t coin_model_wait_us(struct random *random, double hashrate, const struct u256 *target)
+{
+    double mean_us = 1e6 * 0x1p256 / u256_to_double(target) / hashrate;
+    return 1 + (int64_t)fmin(-mean_us * log(1 - random_unit(random)), WAIT_MAX_US);
+}
+
+const uint8_t *coin_model_header(const struct coin_model *coin, size_t count)
+{
+    return count == 0 ? coin->anchor : coin->headers[count - 1];
+}
+
+static uint32_t seconds_now(const struct coin_model *coin)
+{
+    return (uint32_t)(WORLD_START_SECS + coin->world->now_us / 1000000);
+}
+
+// The next header, without its nonce.
+static struct header next_header(const struct coin_model *coin, struct u256 *target)
+{
+    const uint8_t *bytes = coin_model_header(coin, coin->count);
+    struct header last;
+    header_decode(bytes, &last);
+    struct header next = {.time = seconds_now(coin), .bits = last.bits};
+    header_id(bytes, &next.prev);
+    if (next.time <= last.time)
+        next.time = last.time + 1;
+    if ((coin->count + 1) % COIN_PERIOD == 0)
+        next.bits = chain_retarget_bits(&coin->params, last.bits, coin->period_time, last.time);
+    if (!target_expand(next.bits, target))
+        abort();
+    return next;
+}
+
+static void find_block(void *context)
+{
+    struct coin_model *coin = context;
+    if (coin->due_us == coin->world->now_us)
+        coin_model_add_block(coin);
+}
+
+void coin_model_set_hashrate(struct coin_model *coin, double hashrate)
+{
+    struct world *world = coin->world;
+    struct u256 target;
+    coin->hashrate = hashrate;
+    coin->due_us = -1;
+    if (hashrate <= 0)
+        return;
+    next_header(coin, &target);
+    coin->due_us = world->now_us + coin_model_wait_us(&world->random, hashrate, &target);
+    world_at(world, coin->due_us, find_block, coin);
+}
+
+void coin_model_add_block(struct coin_model *coin)
+{
+    if (coin->count == coin->capacity) {
+        coin->capacity = coin->capacity == 0 ? 1024 : 2 * coin->capacity;
+        coin->headers = realloc(coin->headers, coin->capacity * HEADER_SIZE);
+        if (coin->headers == NULL)
+            abort();
+    }
+    struct u256 target;
+    struct header header = next_header(coin, &target);
+    header_encode(&header, coin->headers[coin->count]);
+    work_model_solve(coin->headers[coin->count], &target, NULL);
+    if (++coin->count % COIN_PERIOD == 0)
+        coin->period_time = header.time;
+    coin_model_set_hashrate(coin, coin->hashrate);
+    coin->block_found(coin->context);
+}
+
+void coin_model_init(struct coin_model *coin, struct world *world, double hashrate,
+                     uint32_t spacing_s)
+{
+    *coin = (struct coin_model){.world = world, .params = *chain_params_by_code(CHAIN_BITCOIN)};
+    coin->params.spacing = spacing_s;
+    coin->period_time = seconds_now(coin);
+    struct header anchor = {
+        .version = 1, .time = coin->period_time, .bits = coin_model_bits(hashrate * spacing_s)};
+    header_encode(&anchor, coin->anchor);
+    coin_model_set_hashrate(coin, hashrate);
+}
+
+void coin_model_clear(struct coin_model *coin)
+{
+    free(coin->headers);
+}

@@ -1,0 +1,42 @@
+// The coin's chain of block headers, with the rules of Bitcoin: blocks arrive at random, as the
+// coin's hashrate and target imply, and the target changes every 2016 blocks. It has no forks, and
+// none of its blocks is a share of the pool.
+#ifndef SHOAL_TESTS_SIM_COIN_MODEL_H
+#define SHOAL_TESTS_SIM_COIN_MODEL_H
+
+#include "node/bitcoin/chain_params.h"
+#include "node/bitcoin/header.h"
+#include "tests/sim/world.h"
+
+#define COIN_PERIOD        2016
+#define COIN_ANCHOR_HEIGHT (416 * COIN_PERIOD) // 1,344 blocks before a halving
+
+struct coin_model {
+    struct world *world;
+    struct chain_params params;
+    double hashrate; // per second; 0: blocks come only from coin_model_add_block
+    uint8_t anchor[HEADER_SIZE];
+    uint8_t (*headers)[HEADER_SIZE]; // after the anchor
+    size_t count;
+    size_t capacity;
+    uint32_t period_time; // of the first block of this period
+    int64_t due_us;       // of the next block
+    void (*block_found)(void *context);
+    void *context;
+};
+
+// Makes an anchor whose target fits this hashrate and spacing. The caller sets block_found.
+void coin_model_init(struct coin_model *coin, struct world *world, double hashrate,
+                     uint32_t spacing_s);
+void coin_model_clear(struct coin_model *coin);
+void coin_model_set_hashrate(struct coin_model *coin, double hashrate);
+void coin_model_add_block(struct coin_model *coin);
+// The header at the end of the first `count` blocks; the anchor for 0.
+const uint8_t *coin_model_header(const struct coin_model *coin, size_t count);
+
+// The target that takes this number of hashes on average, in compact form.
+uint32_t coin_model_bits(double hashes);
+// Random time until the next hash that meets the target, at least a microsecond.
+int64_t coin_model_wait_us(struct random *random, double hashrate, const struct u256 *target);
+
+#endif

@@ -1,0 +1,28 @@
+// The miners of a full node. They find shares at random, as their hashrate and the targets of the
+// node's mint imply, while the node is synced. Jobs change with each link and block, and after
+// 30 s, as in a real node.
+#ifndef SHOAL_TESTS_SIM_MINER_H
+#define SHOAL_TESTS_SIM_MINER_H
+
+#include "tests/sim/full_node.h"
+
+void miner_set_hashrate(struct full_node *node, double hashrate);
+// The node has a new link or block. May be called from a callback of the share-chain.
+void miner_renew(struct full_node *node);
+// A mint on the node's best link and block, or NULL; the caller releases it.
+struct mint *miner_mint(struct full_node *node);
+// Finds a share at once, whatever the hashrate. False if it is not valid, or there is no mint.
+bool miner_find(struct full_node *node, enum maker_want want);
+// A share of this mint, without a nonce; and the same, finished.
+void miner_fill(struct full_node *node, const struct mint *mint, struct share *share);
+void miner_solve(const struct mint *mint, enum maker_want want, struct share *share,
+                 struct made_share *made);
+
+// Divides this hashrate evenly among the honest nodes with an open chain.
+void miners_spread(struct full_net *net, double hashrate);
+// Lets the nodes connect, spreads FULL_HASHRATE, and waits until the target fits it.
+void miners_warm_up(struct full_net *net);
+// Lets time pass without mining.
+void miners_pause(struct full_net *net, int64_t ms);
+
+#endif

@@ -1,0 +1,224 @@
+// Pools whose hashrate begins late, falls by orders of magnitude, or stops for longer than a
+// window.
+#include <math.h>
+#include "node/pow/target.h"
+#include "tests/sim/chain_compare.h"
+#include "tests/sim/miner.h"
+
+#define ANCHOR_BLOCKS 30000
+#define GENESIS_DAYS  40
+#define VISITS        4 // of each size; the time to recover varies widely
+#define VISIT_MS      (2 * HOUR_MS)
+#define RECOVER_MS    (48 * HOUR_MS)
+#define ATTACHED      5 // blocks without a link before shares are detached
+#define PAUSE_BLOCKS  1100
+#define PAYS_OLD      6 // blocks
+#define NEW_SCRIPTS   1000
+
+static const struct unit ms = {"ms", 0};
+static const struct unit minutes = {"min", 1};
+static const struct unit hours = {"h", 1};
+static const struct unit each = {"", 0};
+static const struct unit percent = {"%", 1};
+
+static void report_banned(const struct full_net *net, struct report *report)
+{
+    report_at_most(report, "honest nodes banned by honest ones",
+                   (double)full_net_honest_banned(net), each, 0);
+}
+
+// ---- genesis
+
+void scenario_genesis(const struct scenario_run *run)
+{
+    const uint32_t spacing_s = chain_params_by_code(CHAIN_BITCOIN)->spacing;
+    const struct full_options options = {.genesis_after_s =
+                                             ANCHOR_BLOCKS * spacing_s - GENESIS_DAYS * 86400};
+    struct report *report = run->report;
+    struct full_net *net = full_net_new(run, &options);
+    struct link_view first;
+    full_net_skip_blocks(net, ANCHOR_BLOCKS);
+    full_net_fill(net, run->nodes);
+    world_run_ms(net->swarm.world, 10000);
+    size_t miners = 0;
+    // All find link 1 at the same moment.
+    for (size_t i = 0; i < net->count; i++)
+        miners += full_node_is_synced(net->nodes[i]) && miner_find(net->nodes[i], MAKER_LINK);
+    report_at_least(report, "nodes that mine", (double)miners, each, (double)net->count);
+    report_at_most(report, "one chain after",
+                   chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
+    report_holds(report, "link 1 is detached",
+                 sharechain_link_at(net->nodes[0]->chain, 1, &first) && first.is_detached);
+    size_t from = net->made_count;
+    miners_spread(net, FULL_HASHRATE);
+    world_run_ms(net->swarm.world, 10 * MINUTE_MS);
+    size_t to = net->made_count;
+    world_run_ms(net->swarm.world, 10 * MINUTE_MS);
+    net->made_count = to;
+    report_at_least(report, "work of the next ten minutes that is credited",
+                    chain_credited(net, from, 0), percent, 99);
+    report_banned(net, report);
+    full_net_free(net, run);
+}
+
+// ---- departure
+
+struct easing {
+    struct hash256 anchor;
+    struct u256 target; // of shares on it that are not detached
+    size_t checked;     // mints of detached shares
+    size_t wrong;
+};
+
+// The status takes the time to the next link from the target of this mint.
+static void check_easing(struct easing *easing, struct full_node *node, const struct mint *mint)
+{
+    struct link_view anchor;
+    struct u256 easiest;
+    if (!sharechain_link(node->chain, &mint->info.anchor, &anchor) ||
+        !target_expand(node->pool->easiest_bits, &easiest))
+        return;
+    int64_t late = mint->height - 1 - anchor.tip_height - ATTACHED;
+    if (late <= 0) {
+        easing->anchor = anchor.id;
+        easing->target = mint->link_target;
+    } else if (hash_equal(&easing->anchor, &anchor.id)) {
+        double wanted =
+            fmin(ldexp(u256_to_double(&easing->target), (int)late), u256_to_double(&easiest));
+        easing->checked++;
+        easing->wrong += fabs(u256_to_double(&mint->link_target) / wanted - 1) > 0.001;
+    }
+}
+
+// True while the pool's hashrate needs more than four spacings for a link that is credited.
+static bool is_slow(struct full_node *node, struct easing *easing)
+{
+    struct mint *mint = miner_mint(node);
+    if (mint == NULL)
+        return true;
+    check_easing(easing, node, mint);
+    double link_s = 0x1p256 / u256_to_double(&mint->link_target) / FULL_HASHRATE;
+    bool is_slow = mint->is_detached || link_s > 4.0 * node->pool->link_spacing;
+    mint_release(mint);
+    return is_slow;
+}
+
+// The mean number of hours until links recover after a large miner has left.
+static double visit(struct full_net *net, double times, struct easing *easing)
+{
+    struct world *world = net->swarm.world;
+    int64_t slow_us = 0;
+    for (unsigned i = 0; i < VISITS; i++) {
+        miner_set_hashrate(net->nodes[1], times * FULL_HASHRATE);
+        full_net_skip(net, VISIT_MS);
+        miners_spread(net, FULL_HASHRATE);
+        int64_t left_us = world->now_us;
+        while (is_slow(net->nodes[0], easing) && world->now_us < left_us + 1000 * RECOVER_MS)
+            world_run_ms(world, 10000);
+        slow_us += world->now_us - left_us;
+    }
+    return (double)slow_us / VISITS / 1000 / HOUR_MS;
+}
+
+void scenario_departure(const struct scenario_run *run)
+{
+    struct report *report = run->report;
+    struct full_net *net = full_net_new(run, NULL);
+    struct easing easing = {0};
+    full_net_fill(net, run->nodes);
+    miners_warm_up(net);
+    // After five blocks, each block doubles the target: 10 and 13 doublings are needed in all.
+    report_at_most(report, "1,000 times the pool: links recover after, mean",
+                   visit(net, 1000, &easing), hours, 3);
+    report_at_most(report, "10,000 times the pool: links recover after, mean",
+                   visit(net, 10000, &easing), hours, 4);
+    report_at_least(report, "mints of detached shares", (double)easing.checked, each, 1);
+    report_at_most(report, "of these, without the eased target", (double)easing.wrong, each, 0);
+    report_at_most(report, "one chain after",
+                   chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
+    report_banned(net, report);
+    full_net_free(net, run);
+}
+
+// ---- pause
+
+// The percentage of the next block's reward that goes to the miners from before the pause.
+static double paid_to_old(struct full_node *node)
+{
+    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
+    const struct payee payee = {.payout = maker_script(NEW_SCRIPTS)};
+    struct mint *mint = miner_mint(node);
+    if (mint == NULL)
+        return 0;
+    size_t count = mint_outputs(mint, COIN_OWN, &payee, outputs);
+    uint64_t paid = 0;
+    for (size_t i = 0; i < count; i++) {
+        for (uint32_t k = 0; k < FULL_SCRIPTS; k++) {
+            struct script old = maker_script(k);
+            paid += script_equal(&outputs[i].script, &old) ? outputs[i].amount : 0;
+        }
+    }
+    double part = 100.0 * (double)paid / (double)mint->coinbase_value;
+    mint_release(mint);
+    return part;
+}
+
+static void sleep_and_wake(struct full_net *net)
+{
+    miners_spread(net, 0);
+    full_net_skip_blocks(net, PAUSE_BLOCKS);
+    world_run_ms(net->swarm.world, MINUTE_MS);
+}
+
+// New miners wake the pool, while blocks come exactly every ten minutes.
+static void report_payouts(struct full_net *net, struct report *report)
+{
+    struct world *world = net->swarm.world;
+    size_t old_blocks = 0;
+    coin_model_set_hashrate(&net->coin, 0);
+    for (size_t i = 0; i < net->count; i++)
+        net->nodes[i]->miner.script_first = NEW_SCRIPTS;
+    miners_spread(net, FULL_HASHRATE);
+    for (unsigned i = 0; i < PAYS_OLD; i++) {
+        world_run_ms(world, 10 * MINUTE_MS);
+        old_blocks += paid_to_old(net->nodes[0]) >= 100;
+        coin_model_add_block(&net->coin);
+    }
+    world_run_ms(world, 10000);
+    report_at_least(report, "blocks after the pause that pay the old window", (double)old_blocks,
+                    each, PAYS_OLD);
+    // The first link credits the last grains from before the pause.
+    report_at_most(report, "part of the next block for the old miners", paid_to_old(net->nodes[0]),
+                   percent, 25);
+    coin_model_set_hashrate(&net->coin, FULL_COIN_HASHRATE);
+}
+
+void scenario_pause(const struct scenario_run *run)
+{
+    struct report *report = run->report;
+    struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    full_net_fill(net, run->nodes - 1);
+    miners_warm_up(net);
+    full_net_skip_blocks(net, 2600);
+    sleep_and_wake(net);
+    report_payouts(net, report);
+    report_at_most(report, "one chain after",
+                   chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
+    sleep_and_wake(net);
+    full_net_fill(net, run->nodes);
+    world_run_ms(net->swarm.world, MINUTE_MS);
+    miners_spread(net, FULL_HASHRATE);
+    world_run_ms(net->swarm.world, 10000);
+    report_at_most(report, "after another pause, with a new node: one chain after",
+                   chain_converge_ms(net, net->nodes[0], net->count, 2 * HOUR_MS) / MINUTE_MS,
+                   minutes, 15);
+    world_run_ms(net->swarm.world, 10 * MINUTE_MS);
+    size_t mining = 0;
+    for (size_t i = 0; i < net->count; i++)
+        mining += full_node_is_synced(net->nodes[i]) && miner_find(net->nodes[i], MAKER_LINK);
+    report_at_least(report, "nodes that mine", (double)mining, each, (double)net->count);
+    report_at_most(report, "still one chain, after",
+                   chain_converge_ms(net, net->nodes[0], net->count, 5 * MINUTE_MS), ms, 5000);
+    report_banned(net, report);
+    full_net_free(net, run);
+}

@@ -1,0 +1,17 @@
+// Replaces the hash of block headers, by the linker's --wrap, so that targets of the real Bitcoin
+// take about two hashes. The top byte of the nonce names a number of bits by which the hash is
+// shifted right. Nodes check this hash with their own code; the time to find it is the miner's
+// business (miner.h).
+#ifndef SHOAL_TESTS_SIM_WORK_MODEL_H
+#define SHOAL_TESTS_SIM_WORK_MODEL_H
+
+#include <stdint.h>
+#include "node/base/u256.h"
+#include "node/bitcoin/header.h"
+
+// Sets version and nonce so that the hash meets `target`, and is uniform within it. If `missed` is
+// not NULL, the hash does not meet this smaller target.
+void work_model_solve(uint8_t header[HEADER_SIZE], const struct u256 *target,
+                      const struct u256 *missed);
+
+#endif
