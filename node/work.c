@@ -38,6 +38,8 @@
 // instead of the miner's team.
 #define JOBS_PER_PROOF 8
 
+#define LOST_HEADER_EVERY_MS 60000
+
 static void on_timer(void *context, struct now now)
 {
     (void)now;
@@ -153,9 +155,7 @@ void work_tip_changed(void *context, const struct hash256 *tip)
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 {
     struct node_work *work = context;
-    enum verdict verdict = VERDICT_VALID;
-    for (size_t i = 0; i < count && verdict != VERDICT_INVALID; i++)
-        verdict = sharechain_add_header(work->sharechain, headers + i * HEADER_SIZE);
+    enum verdict verdict = sharechain_add_daemon_headers(work->sharechain, headers, count);
     if (verdict == VERDICT_INVALID &&
         log_take_turn(&work->chain_log_again_at, net_loop_now(work->loop)))
         log_event(work->log, LOG_ERROR, "work",
@@ -169,7 +169,20 @@ void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 bool work_has_header(void *context, const struct hash256 *id)
 {
     struct node_work *work = context;
-    return header_chain_find(sharechain_headers(work->sharechain), id) != NULL;
+    return header_chain_recall(sharechain_headers(work->sharechain), id) != NULL;
+}
+
+// Asks the daemon, once a minute, for a stored header that is damaged.
+static void fetch_lost_header(struct node_work *work, struct now now)
+{
+    struct hash256 id;
+    if (work->is_fetching_headers ||
+        !header_chain_lost(sharechain_headers(work->sharechain), &id) ||
+        now.mono.ms < work->lost_header_due.ms)
+        return;
+    work->lost_header_due = mono_after(now.mono, LOST_HEADER_EVERY_MS);
+    work->is_fetching_headers = true;
+    backend_fetch_headers(work->daemons->backend, &id);
 }
 
 void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result)
@@ -458,6 +471,7 @@ void work_make(struct node_work *work)
     work->is_wanted = false;
     struct now now = net_loop_now(work->loop);
     net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
+    fetch_lost_header(work, now);
     const char *refusal = operate_refuses_work(work->operate);
     if (refusal != NULL) {
         work_stop(work, refusal);

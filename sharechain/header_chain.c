@@ -8,8 +8,9 @@
 #include "sharechain/header_state.h"
 
 #define RETARGET_PERIOD 2016
-#define MEDIAN_SPAN     11
 #define TIME_WARP_MAX_S 600
+
+const struct hash256 header_pow_checked = {{0}};
 
 // A header whose parent is not checked yet. It is in three places: the map by id, the ring of
 // headers with the same missing parent, and the queue of all waiting headers by age.
@@ -76,12 +77,28 @@ static const struct header_node *skip_of(const struct header_node *parent)
 
 const struct header_node *header_node_ancestor(const struct header_node *node, int64_t height)
 {
-    while (node->height > height) {
-        assert(node->parent != NULL);
-        node = node->skip->height >= height ? node->skip : node->parent;
-    }
-    assert(node->height == height);
+    while (node != NULL && node->height > height)
+        node = node->skip != NULL && node->skip->height >= height ? node->skip : node->parent;
+    assert(node == NULL || node->height == height);
     return node;
+}
+
+// Sets what a node keeps of its retarget period, so that no rule needs ancestors.
+static void set_period(const struct pool *pool, struct header_node *node)
+{
+    const struct header_node *parent = node->parent;
+    if (parent != NULL && node->height % RETARGET_PERIOD != 0) {
+        node->period_bits = parent->period_bits;
+        node->period_time = parent->period_time;
+        node->usual_bits = node->bits == pool->chain->bits_limit ? parent->usual_bits : node->bits;
+        return;
+    }
+    node->period_bits = node->bits;
+    node->usual_bits = node->bits;
+    node->period_time = node->time;
+    // The very first period has no header before it and is one interval shorter.
+    if (pool->chain->retarget_reaches_before && node->height > 0)
+        node->period_time = parent != NULL ? parent->time : pool->anchor_prev_time;
 }
 
 static struct header_node *node_new(const uint8_t bytes[HEADER_SIZE], const struct hash256 *id)
@@ -102,6 +119,7 @@ static struct header_node *anchor_new(const struct pool *pool)
     header_id(pool->anchor_header, &id);
     struct header_node *anchor = node_new(pool->anchor_header, &id);
     anchor->height = pool->anchor_height;
+    set_period(pool, anchor);
     anchor->median_time = median_time_of(pool, anchor);
     anchor->child_subsidy = chain_subsidy(pool->chain, anchor->height + 1);
     return anchor;
@@ -116,13 +134,15 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
     chain->pool = pool;
     if (events != NULL)
         chain->events = *events;
-    chain->good = map_new(env);
+    chain->cache = header_cache_new(env);
     chain->waiting = map_new(env);
     chain->children = map_new(env);
     hash_set_init(&chain->invalid, env, HEADER_CHAIN_INVALID_MAX);
     chain->anchor = anchor_new(pool);
     chain->best = chain->anchor;
-    map_set(chain->good, &chain->anchor->id, chain->anchor);
+    header_cache_add(chain, chain->anchor);
+    struct header_place anchor = header_place_of(chain->anchor);
+    chain->index = header_index_new(env, &anchor);
     return chain;
 }
 
@@ -130,17 +150,13 @@ void header_chain_free(struct header_chain *chain)
 {
     if (chain == NULL)
         return;
-    size_t cursor = 0;
-    struct hash256 id;
-    void *node;
-    while (map_next(chain->good, &cursor, &id, &node))
-        free(node);
     while (chain->oldest != NULL) {
         struct waiting_header *waiting = chain->oldest;
         chain->oldest = waiting->newer;
         free(waiting);
     }
-    map_free(chain->good);
+    header_cache_free(chain->cache);
+    header_index_free(chain->index);
     map_free(chain->waiting);
     map_free(chain->children);
     hash_set_clear(&chain->invalid);
@@ -148,28 +164,15 @@ void header_chain_free(struct header_chain *chain)
     free(chain);
 }
 
-// The time from which a retarget measures: that of the period's first header, or of the header
-// before it on coins whose retarget reaches there. The very first period has no header before it
-// and is one interval shorter.
-static int64_t retarget_first_time(const struct header_chain *chain,
-                                   const struct header_node *first)
-{
-    if (!chain->pool->chain->retarget_reaches_before || first->height == 0)
-        return first->time;
-    return first->parent != NULL ? first->parent->time : chain->pool->anchor_prev_time;
-}
-
-// parent must be the last header of a period. Its first header is present, because the anchor
-// begins a period.
+// parent must be the last header of a period.
 static uint32_t retarget_after(const struct header_chain *chain, const struct header_node *parent)
 {
     const struct chain_params *params = chain->pool->chain;
-    const struct header_node *first =
-        header_node_ancestor(parent, parent->height - (RETARGET_PERIOD - 1));
     // BIP 94: use the first header of the period. It is never a minimum-difficulty exception; the
     // last one may be.
-    uint32_t scaled = params->bits_rule == BITS_RETARGET_TESTNET4 ? first->bits : parent->bits;
-    return chain_retarget_bits(params, scaled, retarget_first_time(chain, first), parent->time);
+    uint32_t scaled =
+        params->bits_rule == BITS_RETARGET_TESTNET4 ? parent->period_bits : parent->bits;
+    return chain_retarget_bits(params, scaled, parent->period_time, parent->time);
 }
 
 // Bits within a period on testnet4: the limit if the header is more than 20 minutes after its
@@ -179,10 +182,7 @@ static uint32_t testnet4_bits(const struct chain_params *params, const struct he
 {
     if ((int64_t)time > (int64_t)parent->time + 2 * (int64_t)params->spacing)
         return params->bits_limit;
-    while (parent->parent != NULL && parent->height % RETARGET_PERIOD != 0 &&
-           parent->bits == params->bits_limit)
-        parent = parent->parent;
-    return parent->bits;
+    return parent->usual_bits;
 }
 
 uint32_t header_chain_required_bits(const struct header_chain *chain,
@@ -219,51 +219,13 @@ uint32_t header_chain_plain_bits(const struct header_chain *chain, const struct 
     switch (params->bits_rule) {
     case BITS_RETARGET:
     case BITS_RETARGET_TESTNET4:
-        return header_node_ancestor(node, node->height - node->height % RETARGET_PERIOD)->bits;
+        return node->period_bits;
     case BITS_CONSTANT:
         return params->bits_limit;
     case BITS_OF_ANCHOR:
         return chain->anchor->bits;
     }
     abort();
-}
-
-const struct header_node *header_chain_find(const struct header_chain *chain,
-                                            const struct hash256 *id)
-{
-    return map_find(chain->good, id);
-}
-
-const struct header_node *header_chain_recall(struct header_chain *chain, const struct hash256 *id)
-{
-    return header_chain_find(chain, id);
-}
-
-bool header_chain_has(const struct header_chain *chain, const struct hash256 *id)
-{
-    return header_chain_find(chain, id) != NULL;
-}
-
-bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
-                        int64_t height, struct hash256 *id)
-{
-    if (height > tip->height || height < chain->anchor->height)
-        return false;
-    *id = header_node_ancestor(tip, height)->id;
-    return true;
-}
-
-bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
-                               int64_t height, const struct hash256 *id)
-{
-    struct hash256 there;
-    return header_chain_id_at(chain, tip, height, &there) && hash_equal(&there, id);
-}
-
-void header_chain_keep_from(struct header_chain *chain, int64_t height)
-{
-    (void)chain;
-    (void)height;
 }
 
 const struct header_node *header_chain_anchor(const struct header_chain *chain)
@@ -278,7 +240,7 @@ const struct header_node *header_chain_best(const struct header_chain *chain)
 
 size_t header_chain_count(const struct header_chain *chain)
 {
-    return map_count(chain->good);
+    return header_index_count(chain->index);
 }
 
 size_t header_chain_waiting_count(const struct header_chain *chain)
@@ -288,7 +250,7 @@ size_t header_chain_waiting_count(const struct header_chain *chain)
 
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id)
 {
-    if (map_find(chain->good, id) != NULL)
+    if (header_chain_find(chain, id) != NULL)
         return VERDICT_VALID;
     return hash_set_has(&chain->invalid, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
@@ -325,10 +287,16 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
     node->chainwork = u256_add(&parent->chainwork, &work);
     node->median_time = median_time_of(chain->pool, node);
     node->child_subsidy = chain_subsidy(chain->pool->chain, node->height + 1);
-    map_set(chain->good, &node->id, node);
-    if (u256_compare(&node->chainwork, &chain->best->chainwork) > 0)
-        chain->best = node;
+    set_period(chain->pool, node);
+    struct header_place place = header_place_of(node);
+    const struct header_node *best = chain->best;
+    header_cache_add(chain, node);
+    header_index_add(chain->index, &place);
     header_store_put(chain, node);
+    if (u256_compare(&node->chainwork, &best->chainwork) > 0) {
+        chain->best = node;
+        header_branch_switch(chain, best);
+    }
     if (chain->events.header_became_good != NULL)
         chain->events.header_became_good(chain->events.context, node);
 }
@@ -342,11 +310,13 @@ static void refuse(struct header_chain *chain, const struct hash256 *id)
 
 static void check(struct header_chain *chain, const struct waiting_header *waiting)
 {
-    const struct header_node *parent = header_chain_find(chain, &waiting->prev);
+    const struct header_node *parent = map_find(chain->cache->nodes, &waiting->prev);
     if (parent == NULL) {
         refuse(chain, &waiting->id); // its parent is not good
         return;
     }
+    if (map_find(chain->cache->nodes, &waiting->id) != NULL)
+        return; // its record could be read after all
     struct header_node *node = node_new(waiting->bytes, &waiting->id);
     if (is_good(chain, parent, node, waiting)) {
         attach(chain, parent, node);
@@ -417,24 +387,40 @@ static void settle(struct header_chain *chain, struct waiting_header *first)
     }
 }
 
+// A new header usually has its parent in memory, which saves a search of the whole index.
+static bool is_known(const struct header_chain *chain, const struct hash256 *id,
+                     const struct hash256 *prev)
+{
+    const struct header_node *parent = map_find(chain->cache->nodes, prev);
+    struct header_place place = {.id = *id};
+    return header_index_find(chain->index, parent != NULL ? parent->height + 1 : 0, &place) &&
+           (!header_index_is_lost(chain->index, &place) ||
+            map_find(chain->cache->nodes, id) != NULL);
+}
+
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
                               const struct hash256 *pow)
 {
     struct hash256 id;
+    struct hash256 prev = header_prev_of(bytes);
     header_id(bytes, &id);
-    enum verdict known = header_chain_verdict(chain, &id);
-    if (known != VERDICT_UNKNOWN || map_find(chain->waiting, &id) != NULL)
-        return known;
-    struct header header;
-    header_decode(bytes, &header);
-    struct waiting_header *waiting = memory_new(1, sizeof(*waiting));
-    waiting->id = id;
-    waiting->prev = header.prev;
+    if (is_known(chain, &id, &prev))
+        return VERDICT_VALID;
+    if (hash_set_has(&chain->invalid, &id))
+        return VERDICT_INVALID;
+    bool can_check = hash_set_has(&chain->invalid, &prev) || header_cache_fill(chain, &prev);
+    struct waiting_header *waiting = map_find(chain->waiting, &id);
+    if (!can_check && (waiting != NULL || header_chain_has(chain, &prev)))
+        return VERDICT_UNKNOWN;
+    if (waiting != NULL)
+        stop_waiting(chain, waiting);
+    else
+        waiting = memory_new(1, sizeof(*waiting));
+    *waiting = (struct waiting_header){.id = id, .prev = prev, .has_pow = pow != NULL};
     memcpy(waiting->bytes, bytes, HEADER_SIZE);
-    waiting->has_pow = pow != NULL;
     if (pow != NULL)
         waiting->pow = *pow;
-    if (header_chain_verdict(chain, &header.prev) == VERDICT_UNKNOWN) {
+    if (!can_check) {
         start_waiting(chain, waiting);
         return VERDICT_UNKNOWN;
     }

@@ -2,7 +2,10 @@
 //
 // Headers prove themselves and may arrive in any order. At most HEADER_CHAIN_WAITING_MAX wait for
 // their parent; above that, the oldest is dropped and must arrive again. Ids of invalid headers are
-// remembered within a limit; a forgotten one is checked again. Good headers are never dropped.
+// remembered within a limit; a forgotten one is checked again.
+//
+// Good headers stay in the store for good. Old ones leave memory, except for 8 bytes of an index,
+// and are read again on demand.
 #ifndef SHOAL_SHARECHAIN_HEADER_CHAIN_H
 #define SHOAL_SHARECHAIN_HEADER_CHAIN_H
 
@@ -17,21 +20,30 @@
 #include "sharechain/pool.h"
 #include "sharechain/store.h"
 
-#define HEADER_CHAIN_WAITING_MAX 4096
-#define HEADER_CHAIN_INVALID_MAX 8192
+#define HEADER_CHAIN_WAITING_MAX  4096
+#define HEADER_CHAIN_INVALID_MAX  8192
+#define HEADER_CHAIN_RECENT       2016  // heights below the best header that stay in memory
+#define HEADER_CHAIN_RECALLED_MAX 65536 // nodes in memory below the kept height
+
+// A proof-of-work hash that meets every target, for headers that were checked before.
+extern const struct hash256 header_pow_checked;
 
 struct header_chain;
 
-// A good header. The chain owns it; it exists as long as the chain and is read-only for callers.
+// A good header. The chain owns it; it exists until header_chain_keep_from frees it and is
+// read-only for callers.
 struct header_node {
     struct hash256 id;
-    const struct header_node *parent; // NULL for the anchor header
-    const struct header_node *skip;   // an ancestor, for logarithmic walks
+    const struct header_node *parent; // NULL for the anchor header; may be NULL if not recent
+    const struct header_node *skip;   // an ancestor, for logarithmic walks; may be NULL
     struct u256 chainwork;            // cumulative work; 0 for the anchor header
     int64_t height;                   // block height
     uint32_t time;
     uint32_t median_time; // a child's time must be above it (section 6)
     uint32_t bits;
+    uint32_t period_bits;   // of the first header of its retarget period
+    uint32_t period_time;   // from which the retarget at the end of this period measures
+    uint32_t usual_bits;    // of the period's last header up to it that is no exception of testnet4
     uint64_t child_subsidy; // of the next block
     uint8_t bytes[HEADER_SIZE];
 };
@@ -61,10 +73,12 @@ void header_chain_keep_from(struct header_chain *chain, int64_t height);
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
                               const struct hash256 *pow);
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id);
-// Returns the good header with this id, or NULL.
+// Returns the good header with this id, or NULL. Reads it from the store if it is not below the
+// kept height; if that read is given up, store_reads_refused grows.
 const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id);
-// The same, also below the kept height. The node stays until the next header_chain_keep_from.
+// The same, also below the kept height. Until the next header_chain_keep_from, the node stays and
+// header_chain_find reaches down to it.
 const struct header_node *header_chain_recall(struct header_chain *chain, const struct hash256 *id);
 // True if the header is good, in memory or in the store. Does not read the disk.
 bool header_chain_has(const struct header_chain *chain, const struct hash256 *id);
@@ -75,14 +89,22 @@ bool header_chain_id_at(const struct header_chain *chain, const struct header_no
 // True if tip or one of its ancestors has this height and id.
 bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
                                int64_t height, const struct hash256 *id);
+// The id of a header that was needed and whose record is damaged. It counts as unknown until it is
+// added again. Returns false if there is none.
+bool header_chain_lost(const struct header_chain *chain, struct hash256 *id);
+// See sharechain_header_locator and sharechain_headers_after.
+size_t header_chain_locator(const struct header_chain *chain, struct hash256 *ids, size_t ids_max);
+size_t header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,
+                          const struct locator *locator, size_t count_max, struct buffer *out);
 const struct header_node *header_chain_anchor(const struct header_chain *chain);
 // The good header with most work; on a tie, the one received first.
 const struct header_node *header_chain_best(const struct header_chain *chain);
-size_t header_chain_count(const struct header_chain *chain); // good headers
+size_t header_chain_count(const struct header_chain *chain);        // good headers
+size_t header_chain_memory_count(const struct header_chain *chain); // those in memory
 size_t header_chain_waiting_count(const struct header_chain *chain);
 
 // The ancestor of node, or node itself, at this height. It must be between the heights of anchor
-// and node.
+// and node. NULL if a header on the way is not in memory; the recent ones always are.
 const struct header_node *header_node_ancestor(const struct header_node *node, int64_t height);
 // The bits required of a child of parent with this time (rules of the coin, section 1).
 uint32_t header_chain_required_bits(const struct header_chain *chain,

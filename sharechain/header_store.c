@@ -1,59 +1,181 @@
-// Writes good headers to the store and restores the header chain from it.
+// The records of coin headers and of their index.
+//
+// STORE_HEADERS: be32 height || id -> header || u32 median_time, period_bits, period_time,
+// usual_bits || chainwork, little-endian without its highest zero bytes. A record so restores its
+// node without any ancestor. Older releases wrote only the header; header_load.c completes those.
+//
+// STORE_META: "headers" || be32 number -> a page of the index.
+#include <string.h>
 #include "sharechain/header_state.h"
 
-#define HEADER_KEY_SIZE (4 + 32)
-
-// Headers of lower blocks do not arrive any more, except after a reorganisation of the coin that is
-// deeper than any in the last decade.
-#define HEADERS_AGAIN 144
+#define RECORD_SIZE_MAX (HEADER_SIZE + 4 * 4 + 32)
+#define PAGE_KEY_NAME   "headers"
+#define PAGE_KEY_SIZE   (sizeof(PAGE_KEY_NAME) - 1 + 4)
 
 void header_chain_use_store(struct header_chain *chain, struct store *store)
 {
     chain->store = store;
 }
 
-void header_store_put(struct header_chain *chain, const struct header_node *node)
+void header_store_key(const struct header_place *place, uint8_t key[HEADER_KEY_SIZE])
 {
-    if (chain->store == NULL || chain->is_loading)
-        return;
-    uint8_t key[HEADER_KEY_SIZE];
     struct buffer buffer;
-    buffer_init_fixed(&buffer, key, sizeof(key));
-    write_u32_be(&buffer, (uint32_t)node->height);
-    write_bytes(&buffer, node->id.bytes, 32);
-    store_put(chain->store, STORE_HEADERS, key, sizeof(key), node->bytes, HEADER_SIZE);
+    buffer_init_fixed(&buffer, key, HEADER_KEY_SIZE);
+    write_u32_be(&buffer, (uint32_t)place->height);
+    write_bytes(&buffer, place->id.bytes, sizeof(place->id.bytes));
 }
 
-static bool load_header(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
+void header_store_put(const struct header_chain *chain, const struct header_node *node)
 {
-    // Headers were checked before they were written. A hash of zero meets every target.
-    static const struct hash256 trusted = {{0}};
-    (void)key;
-    (void)key_size;
-    if (value_size == HEADER_SIZE)
-        header_chain_add(context, value, &trusted);
-    return true;
+    if (chain->store == NULL || chain->is_restoring)
+        return;
+    uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX], work[32];
+    struct header_place place = header_place_of(node);
+    struct buffer record;
+    header_store_key(&place, key);
+    u256_to_bytes_le(&node->chainwork, work);
+    buffer_init_fixed(&record, bytes, sizeof(bytes));
+    write_bytes(&record, node->bytes, HEADER_SIZE);
+    write_u32(&record, node->median_time);
+    write_u32(&record, node->period_bits);
+    write_u32(&record, node->period_time);
+    write_u32(&record, node->usual_bits);
+    write_bytes(&record, work, (u256_bit_length(&node->chainwork) + 7) / 8);
+    store_put(chain->store, STORE_HEADERS, key, sizeof(key), bytes, record.size);
 }
 
-static bool load_from(struct header_chain *chain, int64_t height)
+// Returns false if the record is not that of this header.
+static bool decode(const struct header_chain *chain, const struct header_place *place,
+                   struct bytes_view record, struct header_node *node)
 {
-    uint8_t key[4];
-    struct buffer from;
-    buffer_init_fixed(&from, key, sizeof(key));
-    write_u32_be(&from, height > 0 ? (uint32_t)height : 0);
-    chain->is_loading = true;
-    bool is_read = store_each(chain->store, STORE_HEADERS, key, sizeof(key), load_header, chain);
-    chain->is_loading = false;
-    return is_read;
+    struct reader reader = reader_init(record.data, record.size);
+    uint8_t work[32] = {0};
+    struct header header;
+    *node = (struct header_node){.height = place->height};
+    read_bytes(&reader, node->bytes, HEADER_SIZE);
+    node->median_time = read_u32(&reader);
+    node->period_bits = read_u32(&reader);
+    node->period_time = read_u32(&reader);
+    node->usual_bits = read_u32(&reader);
+    if (reader.failed || reader.left > sizeof(work))
+        return false;
+    read_bytes(&reader, work, reader.left);
+    header_decode(node->bytes, &header);
+    header_id(node->bytes, &node->id);
+    node->chainwork = u256_from_bytes_le(work);
+    node->time = header.time;
+    node->bits = header.bits;
+    node->child_subsidy = chain_subsidy(chain->pool->chain, place->height + 1);
+    return hash_equal(&node->id, &place->id);
 }
 
-bool header_chain_load(struct header_chain *chain)
+static void note_lost(const struct header_chain *chain, const struct header_place *place)
 {
-    return load_from(chain, 0);
+    header_index_set_lost(chain->index, place);
+    chain->cache->lost = place->id;
+    if (chain->cache->is_damage_logged)
+        return;
+    chain->cache->is_damage_logged = true;
+    log_event(chain->env->log, LOG_WARN, "sharechain",
+              "stored coin header is damaged, fetching it again", LOG_I64("height", place->height));
 }
 
-bool header_chain_load_newer(struct header_chain *chain)
+bool header_store_get(const struct header_chain *chain, const struct header_place *place,
+                      struct header_node *node)
 {
-    return load_from(chain, chain->best->height - HEADERS_AGAIN);
+    if (chain->store == NULL)
+        return false;
+    uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX];
+    struct buffer record;
+    uint64_t refused = store_reads_refused(chain->store);
+    header_store_key(place, key);
+    buffer_init_fixed(&record, bytes, sizeof(bytes));
+    if (!header_index_is_lost(chain->index, place) &&
+        store_get(chain->store, STORE_HEADERS, key, sizeof(key), &record) && !record.failed &&
+        decode(chain, place, (struct bytes_view){bytes, record.size}, node))
+        return true;
+    if (store_reads_refused(chain->store) == refused)
+        note_lost(chain, place);
+    return false;
+}
+
+struct best_walk {
+    const struct header_chain *chain;
+    int64_t next, end;
+    struct buffer *out;
+};
+
+static bool visit_best(void *context, const void *key, size_t key_size, const void *value,
+                       size_t value_size)
+{
+    struct best_walk *walk = context;
+    struct reader reader = reader_init(key, key_size);
+    struct header_place place = {.height = read_u32_be(&reader)};
+    struct header_node node;
+    read_bytes(&reader, place.id.bytes, sizeof(place.id.bytes));
+    if (!header_index_is_best(walk->chain->index, &place) ||
+        !decode(walk->chain, &place, (struct bytes_view){value, value_size}, &node))
+        return true;
+    if (place.height > walk->next) { // a gap, whose last header this one names
+        note_lost(walk->chain,
+                  &(struct header_place){place.height - 1, header_prev_of(node.bytes)});
+        return false;
+    }
+    write_bytes(walk->out, node.bytes, HEADER_SIZE);
+    return ++walk->next < walk->end;
+}
+
+size_t header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,
+                              struct buffer *out)
+{
+    uint8_t key[HEADER_KEY_SIZE];
+    struct best_walk walk = {chain, height, height + (int64_t)count, out};
+    header_store_key(&(struct header_place){.height = height}, key);
+    if (chain->store != NULL && count > 0)
+        store_each(chain->store, STORE_HEADERS, key, sizeof(key), visit_best, &walk);
+    return (size_t)(walk.next - height);
+}
+
+// ---- The index
+
+static void make_page_key(uint32_t number, uint8_t key[PAGE_KEY_SIZE])
+{
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, key, PAGE_KEY_SIZE);
+    write_text(&buffer, PAGE_KEY_NAME);
+    write_u32_be(&buffer, number);
+}
+
+void header_store_save_index(struct header_chain *chain)
+{
+    if (chain->store == NULL || chain->unmarked.height != 0)
+        return;
+    uint8_t key[PAGE_KEY_SIZE];
+    uint32_t number;
+    struct buffer page;
+    buffer_init(&page, SIZE_MAX);
+    while (header_index_take_changed(chain->index, chain->best->height - HEADER_CHAIN_RECENT,
+                                     &number, &page)) {
+        make_page_key(number, key);
+        store_put(chain->store, STORE_META, key, sizeof(key), page.data, page.size);
+        buffer_reset(&page);
+    }
+    buffer_clear(&page);
+}
+
+size_t header_store_load_index(struct header_chain *chain)
+{
+    uint32_t number = 0;
+    struct buffer page;
+    buffer_init(&page, SIZE_MAX);
+    for (;; number++) {
+        uint8_t key[PAGE_KEY_SIZE];
+        make_page_key(number, key);
+        buffer_reset(&page);
+        if (!store_get(chain->store, STORE_META, key, sizeof(key), &page) ||
+            !header_index_restore(chain->index, number, (struct bytes_view){page.data, page.size}))
+            break;
+    }
+    buffer_clear(&page);
+    return number;
 }

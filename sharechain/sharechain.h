@@ -63,6 +63,10 @@ enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes
 enum verdict sharechain_add_hashed_header(struct sharechain *chain,
                                           const uint8_t bytes[HEADER_SIZE],
                                           const struct hash256 *pow);
+// Adds consecutive headers from the node's own daemon, up to an invalid one, and returns the last
+// verdict. Of more than a few scrypt headers, it hashes only the last.
+enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
+                                           size_t count);
 // Frees the coin headers that are old and below this height: the lowest to which a link other than
 // link 0, a share or an open proof points, or INT64_MAX. See header_chain_keep_from.
 void sharechain_headers_keep_from(struct sharechain *chain, int64_t height);
@@ -278,9 +282,9 @@ size_t sharechain_link_locator(const struct sharechain *chain, struct hash256 *i
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,
                                  size_t ids_max);
 // Appends up to count_max headers, oldest first, of the branch that ends in `wanted` (NULL: the
-// best chain). They start after the first locator id on that branch, or after the anchor header if
-// there is none. Headers that do not fit into out are left out. Returns their number; 0 if `wanted`
-// is not present.
+// best chain). They start after the last header that the locator shows to be common, or after the
+// anchor header, but not after `wanted`. Headers that do not fit into out are left out. Returns
+// their number; 0 if `wanted` is not present.
 size_t sharechain_headers_after(const struct sharechain *chain, const struct hash256 *wanted,
                                 const struct locator *locator, size_t count_max,
                                 struct buffer *out);

@@ -401,6 +401,8 @@ size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, stru
         add_missing(&search, WAIT_BODY, false);
         break;
     case MISSING_HEADER:
+        if (count_max > 0 && header_chain_lost(chain->headers, &ids[0]))
+            sources[search.count++] = SHARECHAIN_OWN;
         add_missing(&search, WAIT_HEADER, false);
         break;
     case MISSING_KINDS:

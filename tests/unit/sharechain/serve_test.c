@@ -148,13 +148,12 @@ static void headers_of_a_branch_that_lost_are_served(void **state)
     struct locator locator = {&won->id, 1}; // the requesting node has only the other branch
     struct buffer out;
     buffer_init(&out, 10 * HEADER_SIZE);
-    assert_int_equal(sharechain_headers_after(scene.chain, &lost->id, &locator, 9, &out), 2);
-    assert_memory_equal(out.data + HEADER_SIZE, lost->bytes, HEADER_SIZE);
-    struct hash256 ids[2] = {won->id, common->id};
-    locator = (struct locator){ids, 2};
-    buffer_reset(&out);
     assert_int_equal(sharechain_headers_after(scene.chain, &lost->id, &locator, 9, &out), 1);
     assert_memory_equal(out.data, lost->bytes, HEADER_SIZE);
+    locator = (struct locator){NULL, 0};
+    buffer_reset(&out);
+    assert_int_equal(sharechain_headers_after(scene.chain, &lost->id, &locator, 9, &out), 2);
+    assert_memory_equal(out.data + HEADER_SIZE, lost->bytes, HEADER_SIZE);
     struct hash256 unknown = {{9}};
     assert_int_equal(sharechain_headers_after(scene.chain, &unknown, &locator, 9, &out), 0);
     buffer_clear(&out);

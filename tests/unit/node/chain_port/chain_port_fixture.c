@@ -174,7 +174,7 @@ static bool give_header(void *context, const void *key, size_t key_size, const v
 {
     (void)key;
     (void)key_size;
-    assert_int_equal(value_size, HEADER_SIZE);
+    assert_true(value_size >= HEADER_SIZE);
     assert_int_equal(sharechain_add_header(context, value), VERDICT_VALID);
     return true;
 }

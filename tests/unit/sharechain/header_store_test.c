@@ -1,0 +1,298 @@
+// Old coin headers: they leave memory, come back on demand, are served, and are repaired.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <cmocka.h>
+#include "node/base/memory.h"
+#include "tests/unit/sharechain/header_fixture.h"
+
+#define ANCHOR     2016
+#define LENGTH     9000
+#define BITS       0x1c0fffff
+#define MEMORY_MAX (HEADER_CHAIN_RECENT + 300)
+
+// A Litecoin chain of LENGTH headers above the anchor, with copies of its nodes.
+struct scene {
+    struct fixture f;
+    struct store *store;
+    struct header_node *nodes; // by height above the anchor
+};
+
+static struct scene *scene_new(void)
+{
+    struct scene *scene = memory_new(1, sizeof(*scene));
+    open_chain(&scene->f, "litecoin", ANCHOR, BITS);
+    scene->store = store_memory_new();
+    header_chain_use_store(scene->f.chain, scene->store);
+    scene->nodes = memory_new(LENGTH + 1, sizeof(struct header_node));
+    const struct header_node *node = header_chain_anchor(scene->f.chain);
+    scene->nodes[0] = *node;
+    for (uint32_t i = 1; i <= LENGTH; i++) {
+        node = extend(&scene->f, node, node->time + 100 + i % 50);
+        scene->nodes[i] = *node;
+        header_chain_keep_from(scene->f.chain, INT64_MAX);
+        assert_in_range(header_chain_memory_count(scene->f.chain), 1, MEMORY_MAX);
+    }
+    return scene;
+}
+
+static void scene_free(struct scene *scene)
+{
+    close_chain(&scene->f);
+    store_close(scene->store);
+    free(scene->nodes);
+    free(scene);
+}
+
+static void restart(struct scene *scene)
+{
+    struct header_chain_events events = {&scene->f, count_good, count_invalid};
+    header_chain_free(scene->f.chain);
+    scene->f.good_count = 0;
+    scene->f.chain = header_chain_new(&scene->f.env, &scene->f.pool, &events);
+    header_chain_use_store(scene->f.chain, scene->store);
+    assert_true(header_chain_load(scene->f.chain));
+    header_chain_keep_from(scene->f.chain, INT64_MAX);
+}
+
+static void rewrite(struct scene *scene, size_t i, size_t size)
+{
+    uint8_t key[36];
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, key, sizeof(key));
+    write_u32_be(&buffer, (uint32_t)scene->nodes[i].height);
+    write_bytes(&buffer, scene->nodes[i].id.bytes, 32);
+    if (size == 0)
+        store_remove(scene->store, STORE_HEADERS, key, sizeof(key));
+    else
+        store_put(scene->store, STORE_HEADERS, key, sizeof(key), scene->nodes[i].bytes, size);
+}
+
+static void assert_recalled(struct scene *scene, size_t i)
+{
+    struct header_chain *chain = scene->f.chain;
+    const struct header_node *expected = &scene->nodes[i];
+    const struct header_node *node = header_chain_recall(chain, &expected->id);
+    assert_non_null(node);
+    assert_int_equal(node->height, expected->height);
+    assert_int_equal(node->median_time, expected->median_time);
+    assert_int_equal(node->child_subsidy, expected->child_subsidy);
+    assert_int_equal(u256_compare(&node->chainwork, &expected->chainwork), 0);
+    assert_int_equal(header_chain_plain_bits(chain, node), scene->nodes[i - i % 2016].bits);
+    assert_int_equal(header_chain_required_bits(chain, node, 0), scene->nodes[i + 1].bits);
+}
+
+// The number of headers that a peer with header `has` gets. They must be the following ones.
+static size_t serve(struct scene *scene, const struct hash256 *wanted, size_t has, size_t first)
+{
+    struct hash256 ids[2] = {{{9}}, scene->nodes[has].id};
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    size_t count =
+        header_chain_after(scene->f.chain, wanted, &(struct locator){ids, 2}, 2000, &out);
+    assert_int_equal(out.size, count * HEADER_SIZE);
+    for (size_t i = 0; i < count; i++)
+        assert_memory_equal(out.data + i * HEADER_SIZE, scene->nodes[first + i].bytes, HEADER_SIZE);
+    buffer_clear(&out);
+    return count;
+}
+
+static void assert_whole(struct scene *scene)
+{
+    assert_true(hash_equal(&header_chain_best(scene->f.chain)->id, &scene->nodes[LENGTH].id));
+    size_t has = 0;
+    for (size_t count = 1; count > 0; has += count)
+        count = serve(scene, NULL, has, has + 1);
+    assert_int_equal(has, LENGTH);
+}
+
+static void old_header_returns_only_on_demand(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct header_chain *chain = scene->f.chain;
+    const struct hash256 *old = &scene->nodes[100].id;
+    assert_int_equal(header_chain_count(chain), LENGTH + 1);
+    assert_true(header_chain_has(chain, old));
+    assert_null(header_chain_find(chain, old));
+    assert_int_equal(header_chain_add(chain, scene->nodes[100].bytes, NULL), VERDICT_VALID);
+    for (size_t i = 1; i < LENGTH; i++)
+        assert_recalled(scene, i);
+    const struct header_node *kept = header_chain_find(chain, &scene->nodes[3000].id);
+    header_chain_keep_from(chain, kept->height);
+    assert_ptr_equal(header_chain_find(chain, &scene->nodes[3000].id), kept);
+    assert_null(header_chain_find(chain, old));
+    header_chain_keep_from(chain, ANCHOR + 100);
+    assert_non_null(header_chain_find(chain, old));
+    header_chain_keep_from(chain, INT64_MAX);
+    assert_in_range(header_chain_memory_count(chain), 1, MEMORY_MAX);
+    scene_free(scene);
+}
+
+static void id_that_resembles_an_old_one_is_no_damage(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct hash256 id = scene->nodes[100].id;
+    id.bytes[20] ^= 1;
+    assert_false(header_chain_has(scene->f.chain, &id));
+    assert_null(header_chain_recall(scene->f.chain, &id));
+    assert_false(header_chain_lost(scene->f.chain, &id));
+    scene_free(scene);
+}
+
+static void restart_reads_only_recent_headers_and_serves_all(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    restart(scene);
+    struct header_chain *chain = scene->f.chain;
+    const struct header_node *best = header_chain_best(chain);
+    assert_in_range(scene->f.good_count, HEADER_CHAIN_RECENT, 2 * HEADER_CHAIN_RECENT + 1);
+    assert_int_equal(header_chain_count(chain), LENGTH + 1);
+    assert_whole(scene);
+    assert_true(header_chain_is_on_branch(chain, best, ANCHOR + 7, &scene->nodes[7].id));
+    assert_false(header_chain_is_on_branch(chain, best, ANCHOR + 7, &scene->nodes[8].id));
+    struct hash256 ids[64];
+    size_t count = header_chain_locator(chain, ids, 64);
+    assert_memory_equal(&ids[count - 2], &scene->nodes[LENGTH - 8199].id, 32);
+    assert_memory_equal(&ids[count - 1], &scene->nodes[0].id, 32);
+    assert_in_range(header_chain_memory_count(chain), 1, MEMORY_MAX);
+    scene_free(scene);
+}
+
+static void remove_page(struct scene *scene, uint8_t number)
+{
+    uint8_t key[] = {'h', 'e', 'a', 'd', 'e', 'r', 's', 0, 0, 0, number};
+    store_remove(scene->store, STORE_META, key, sizeof(key));
+}
+
+static void records_of_older_releases_are_completed_once(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    for (size_t i = 1; i <= LENGTH; i++)
+        rewrite(scene, i, HEADER_SIZE);
+    for (uint8_t i = 0; i < 3; i++)
+        remove_page(scene, i);
+    restart(scene);
+    assert_int_equal(scene->f.good_count, LENGTH);
+    restart(scene);
+    assert_in_range(scene->f.good_count, 1, 2 * HEADER_CHAIN_RECENT + 1);
+    assert_recalled(scene, 2015);
+    assert_whole(scene);
+    scene_free(scene);
+}
+
+static void missing_page_of_the_index_is_rebuilt(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    remove_page(scene, 1);
+    restart(scene);
+    assert_whole(scene);
+    restart(scene);
+    assert_in_range(scene->f.good_count, 1, 2 * HEADER_CHAIN_RECENT + 1);
+    assert_recalled(scene, 3000);
+    scene_free(scene);
+}
+
+static void damaged_old_headers_are_requested_and_repaired(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct scene *peer = scene_new();
+    struct hash256 id;
+    rewrite(scene, 500, 5);
+    for (size_t i = 501; i <= 520; i++)
+        rewrite(scene, i, 0);
+    restart(scene);
+    assert_int_equal(serve(scene, NULL, 0, 1), 499);
+    for (size_t i = 520; i >= 500; i--) {
+        assert_true(header_chain_lost(scene->f.chain, &id));
+        assert_memory_equal(&id, &scene->nodes[i].id, 32);
+        assert_false(header_chain_has(scene->f.chain, &id));
+        assert_int_equal(serve(peer, &id, LENGTH, i), 1);
+        header_chain_add(scene->f.chain, scene->nodes[i].bytes, &best_pow);
+    }
+    assert_false(header_chain_lost(scene->f.chain, &id));
+    restart(scene);
+    assert_whole(scene);
+    assert_recalled(scene, 510);
+    scene_free(peer);
+    scene_free(scene);
+}
+
+static void chain_ends_before_a_damaged_header_that_a_restart_needs(void **state)
+{
+    (void)state;
+    static const size_t damaged[] = {3 * 2016 - 5, 3 * 2016 - 1, 3 * 2016, 8000};
+    for (size_t n = 0; n < sizeof(damaged) / sizeof(damaged[0]); n++) {
+        struct scene *scene = scene_new();
+        rewrite(scene, damaged[n], 0);
+        restart(scene);
+        assert_int_equal(header_chain_best(scene->f.chain)->height, ANCHOR + damaged[n] - 1);
+        assert_int_equal(header_chain_waiting_count(scene->f.chain), 0);
+        for (size_t i = damaged[n]; i <= LENGTH; i++)
+            header_chain_add(scene->f.chain, scene->nodes[i].bytes, &best_pow);
+        restart(scene);
+        assert_whole(scene);
+        scene_free(scene);
+    }
+}
+
+static void stale_header_that_arrives_late_is_kept_and_served(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    const struct header_node *parent = header_chain_recall(scene->f.chain, &scene->nodes[50].id);
+    struct header_node stale = *extend(&scene->f, parent, parent->time + 7);
+    assert_int_equal(stale.median_time, scene->nodes[51].median_time);
+    assert_whole(scene);
+    extend_by(&scene->f, header_chain_best(scene->f.chain), 1, 150);
+    restart(scene);
+    const struct header_node *best = header_chain_best(scene->f.chain);
+    assert_false(header_chain_is_on_branch(scene->f.chain, best, stale.height, &stale.id));
+    scene->nodes[51] = stale;
+    assert_int_equal(serve(scene, &stale.id, LENGTH, 51), 1);
+    assert_int_equal(serve(scene, &stale.id, 40, 41), 11);
+    scene_free(scene);
+}
+
+static void fork_far_below_the_memory_becomes_the_best_chain(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct header_chain *chain = scene->f.chain;
+    struct hash256 old_id = scene->nodes[200].id;
+    for (size_t i = 101; i <= LENGTH; i++) { // faster blocks, so higher difficulty
+        const struct header_node *parent = header_chain_recall(chain, &scene->nodes[i - 1].id);
+        scene->nodes[i] = *extend(&scene->f, parent, parent->time + 60);
+        header_chain_keep_from(chain, INT64_MAX);
+    }
+    assert_whole(scene);
+    restart(scene);
+    assert_whole(scene);
+    const struct header_node *best = header_chain_best(scene->f.chain);
+    assert_false(header_chain_is_on_branch(scene->f.chain, best, ANCHOR + 200, &old_id));
+    assert_true(header_chain_has(scene->f.chain, &old_id));
+    scene_free(scene);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(old_header_returns_only_on_demand),
+        cmocka_unit_test(id_that_resembles_an_old_one_is_no_damage),
+        cmocka_unit_test(restart_reads_only_recent_headers_and_serves_all),
+        cmocka_unit_test(records_of_older_releases_are_completed_once),
+        cmocka_unit_test(missing_page_of_the_index_is_rebuilt),
+        cmocka_unit_test(damaged_old_headers_are_requested_and_repaired),
+        cmocka_unit_test(chain_ends_before_a_damaged_header_that_a_restart_needs),
+        cmocka_unit_test(stale_header_that_arrives_late_is_kept_and_served),
+        cmocka_unit_test(fork_far_below_the_memory_becomes_the_best_chain),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
