@@ -21,8 +21,8 @@ static const struct command_option pool_new_options[] = {
      false},
     {"daemon", "URL",
      "running coin daemon that provides --anchor-height, --anchor-header and --anchor-prev-time: "
-     "the last block at a multiple of 2016 that is at least 144 blocks deep and whose successors "
-     "have times that a pool can start from",
+     "the last block at a multiple of 2016 that is at least 144 blocks deep and that the pool "
+     "can start from",
      false},
     POOL_DAEMON_OPTIONS,
     {0},
