@@ -31,8 +31,11 @@ static void try_body(const uint8_t *data, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const struct pool forms[] = {
-        {.version = 1}, {.version = 2}, {.version = 2, .aux_chain = aux_chain_row(0)}};
+    const struct pool forms[] = {{.version = 1},
+                                 {.version = 2},
+                                 {.version = 2, .aux_chain = aux_chain_row(0)},
+                                 {.version = 3, .id = {{1}}},
+                                 {.version = 3, .id = {{2}}, .aux_chain = aux_chain_row(0)}};
     for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
         try_share(&forms[i], data, size);
     try_body(data, size);

@@ -11,6 +11,8 @@ int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 #define STEPS          220 // of the small pool's life
+#define PAUSE_STEP     150 // here begin blocks without links, which detach and ease the next shares
+#define PAUSE_BLOCKS   14
 #define OPERATIONS_MAX 300
 #define FLOODS_MAX     24
 #define FLOOD_COPIES   300
@@ -40,10 +42,11 @@ struct trial {
     uint32_t flood_serial;
 };
 
-static struct world *the_world(void)
+// One pool has version 1, the other version 3.
+static struct world *the_world(size_t i)
 {
-    static struct world world;
-    return &world;
+    static struct world worlds[2];
+    return &worlds[i % 2];
 }
 
 // ---- The small pool
@@ -87,7 +90,8 @@ static void make_world(struct world *world)
     for (size_t step = 0; step < STEPS; step++) {
         struct sharechain *chain = chains[env_random_below(&world->env, 2)];
         clock_s += (int64_t)env_random_below(&world->env, 4);
-        if (env_random_below(&world->env, 9) == 0)
+        bool is_paused = step >= PAUSE_STEP && step < PAUSE_STEP + PAUSE_BLOCKS;
+        if (env_random_below(&world->env, 9) == 0 || is_paused)
             make_block(world, chain, header_chain_best(sharechain_headers(chain)),
                        (uint32_t)clock_s);
         else
@@ -120,13 +124,14 @@ static struct sharechain *chain_new(const struct world *world, struct store *sto
     return chain;
 }
 
-int LLVMFuzzerInitialize(int *argc, char ***argv)
+static void world_init(struct world *world, uint8_t version)
 {
-    (void)argc;
-    (void)argv;
-    struct world *world = the_world();
+    struct pool_error error;
     maker_env_init(&world->env, &world->random, 2024);
     maker_pool(&world->pool, 10, 4);
+    world->pool.version = version;
+    bool is_good = pool_finish(&world->pool, &error);
+    assert(is_good);
     make_world(world);
     struct sharechain *chain = chain_new(world, NULL);
     for (size_t i = 0; i < world->count; i++)
@@ -136,6 +141,14 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     assert(tip.height > 20);
     world->work = tip.work;
     sharechain_free(chain);
+}
+
+int LLVMFuzzerInitialize(int *argc, char ***argv)
+{
+    (void)argc;
+    (void)argv;
+    world_init(the_world(0), 1);
+    world_init(the_world(1), 3);
     return 0;
 }
 
@@ -381,7 +394,7 @@ static void check_world(const struct trial *trial, const struct world *world)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const struct world *world = the_world();
+    const struct world *world = the_world(size);
     struct trial trial = {.store = store_memory_new()};
     trial.chain = chain_new(world, trial.store);
     for (size_t i = 0; size > 0 && i < OPERATIONS_MAX; i++) {
