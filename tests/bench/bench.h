@@ -15,6 +15,7 @@ enum { BENCH_ROUNDS_MAX = 1000 };
 struct bench {
     size_t rounds;
     size_t missed; // rows that missed their bar
+    void *context; // see struct supervised
 };
 
 // One side of a contest. A call of `run` does `count` operations; it returns false where this

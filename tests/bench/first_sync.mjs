@@ -2,9 +2,9 @@
 // starts without any and with the first one as its fall-back pool, and a miner connects at once.
 // Prints how long the miner waits for work.
 //
-// Usage: node tests/bench/first_sync.mjs. Needs the targets shoal and network_bench_sync in build/,
+// Usage: node tests/bench/first_sync.mjs. Needs the targets shoal and grow_pool in build/,
 // or in the build that E2E_BUILD names.
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { Devchain } from '../e2e/lib/daemons.mjs';
 import { BIN, folder, freePort, runCommand } from '../e2e/lib/processes.mjs';
@@ -26,13 +26,14 @@ const FLAGS = { 'stratum-difficulty-min': 1e-9, 'stratum-difficulty': 1e-9,
 /** @returns {Promise<{ place: string, coin: Devchain }>} */
 async function makeChain() {
     const place = folder('long-chain');
-    const made = await runCommand(join(BIN, '../tests/bench/network_bench_sync'),
-                                  ['--make', place], { timeoutMs: 1000 * SYNC_MAX_S });
+    const made = await runCommand(join(BIN, '../tests/bench/grow_pool'),
+                                  [place, '--links', '20000'], { timeoutMs: 1000 * SYNC_MAX_S });
     if (made.code !== 0)
-        throw new Error(`network_bench_sync --make: ${made.error}`);
-    const { genesis_time: genesis, bits } = JSON.parse(made.out);
-    const coin = await Devchain.make('coin', ['--data', join(place, 'coin'), '--genesis-time',
-        String(genesis), '--bits', bits, '--transactions', '0']);
+        throw new Error(`grow_pool: ${made.error}`);
+    mkdirSync(join(place, 'node-1'));
+    renameSync(join(place, 'chain'), join(place, 'node-1', 'chain'));
+    const flags = made.out.trim().split(' ').slice(1); // of the command line of devchain
+    const coin = await Devchain.make('coin', [...flags, '--transactions', '0']);
     await coin.start();
     return { place, coin };
 }

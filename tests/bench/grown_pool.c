@@ -1,9 +1,11 @@
 #include "tests/bench/grown_pool.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/pow/target.h"
@@ -24,6 +26,7 @@
 #define PENDING_MAX     (32u << 20)
 #define SETTLE_MS       600000
 #define WINDOW_MULTIPLE 1000000000
+#define DAY_AFTER_LINKS (16 * GROWN_LINKS_A_DAY)
 
 // A link takes 256 hashes and a block 4,096. Scrypt is slow: 16 and 32.
 #define LINK_BITS         0x20010000
@@ -295,7 +298,7 @@ static void grow_link(struct growth *growth)
     buffer_clear(&job.prefix_bytes);
     standings_follow(growth->standings);
     uint32_t links = sharechain_tip_height(growth->chain);
-    while (links % PRUNED_AT_ONCE == 0 && sharechain_prune(growth->chain, PRUNED_AT_ONCE) > 0)
+    while (sharechain_prune(growth->chain, PRUNED_AT_ONCE) > 0)
         continue;
     if (store_pending_bytes(growth->store) > PENDING_MAX)
         settle(growth);
@@ -305,13 +308,41 @@ static void grow_link(struct growth *growth)
     }
 }
 
+// Commits after each link, as a node does every 30 s, and notes the bytes written.
+static void grow_last_day(struct growth *growth)
+{
+    char path[PROCESS_PATH_SIZE];
+    settle(growth);
+    double before = process_written(getpid());
+    for (uint32_t i = 0; i < GROWN_LINKS_A_DAY; i++) {
+        grow_link(growth);
+        settle(growth);
+    }
+    path_of(growth->folder, "day", path);
+    FILE *file = fopen(path, "w");
+    if (file == NULL || fprintf(file, "%.0f\n", process_written(getpid()) - before) < 0 ||
+        fclose(file) != 0)
+        process_fail("cannot write %s", path);
+}
+
+double grown_pool_day_mb(const char *folder)
+{
+    char path[PROCESS_PATH_SIZE], text[32];
+    path_of(folder, "day", path);
+    FILE *file = fopen(path, "r");
+    if (file == NULL || fgets(text, sizeof text, file) == NULL)
+        process_fail("cannot read %s", path);
+    fclose(file);
+    return strtod(text, NULL) / 1e6;
+}
+
 static void open_chain(struct growth *growth)
 {
     char path[PROCESS_PATH_SIZE], error[512];
     path_of(growth->folder, "chain", path);
     maker_env_init(&growth->env, &growth->random, 3);
-    growth->store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof error);
+    growth->store = store_lmdb_open(
+        &(struct store_lmdb_options){.path = path, .delay_ms = UINT_MAX}, error, sizeof error);
     if (growth->store == NULL)
         process_fail("%s", error);
     growth->chain = sharechain_new(&growth->env, &growth->pool, growth->store, NULL);
@@ -332,8 +363,11 @@ void grown_pool_make(const struct grown_spec *spec, const char *folder)
     write_pool(&growth);
     open_chain(&growth);
     growth.clock_s = growth.pool.genesis_time;
-    for (uint32_t i = 0; i < spec->links; i++)
+    bool has_last_day = spec->links > DAY_AFTER_LINKS + GROWN_LINKS_A_DAY;
+    for (uint32_t i = has_last_day ? GROWN_LINKS_A_DAY : 0; i < spec->links; i++)
         grow_link(&growth);
+    if (has_last_day)
+        grow_last_day(&growth);
     if (sharechain_tip_height(growth.chain) != spec->links)
         process_fail("the chain has %u links, not %u", sharechain_tip_height(growth.chain),
                      spec->links);

@@ -28,5 +28,8 @@ struct grown_spec {
 void grown_pool_make(const struct grown_spec *spec, const char *folder);
 // Reads the pool file of such a folder.
 void grown_pool_read(const char *folder, struct pool *pool);
+// What the store wrote to disk on the last day, with a commit every 30 s. Only for pools of more
+// than 17 days, which have reached their steady state.
+double grown_pool_day_mb(const char *folder);
 
 #endif

@@ -7,12 +7,16 @@ shoal_bench(network_bench
 add_dependencies(network_bench shoal devchain bad_peer)
 
 shoal_program(dated_coin SOURCES dated_coin.c LINKS devchain_core)
-shoal_bench(network_bench_sync
-  SOURCES network_bench_sync.c network_bench_chain.c ${network_bench_parts}
-  LINKS share_maker testnet_common)
-add_dependencies(network_bench_sync shoal devchain dated_coin)
-
 shoal_bench(grow_pool
   SOURCES grow_pool.c grown_pool.c node_bench_process.c
   LINKS share_maker shoal_standings testnet_common)
 add_dependencies(grow_pool dated_coin)
+
+add_library(life_probe MODULE life_probe.c)
+set_target_properties(life_probe PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+foreach(name life_bench network_bench_sync)
+  shoal_bench(${name}
+    SOURCES ${name}.c grown_pool.c life_nodes.c ${network_bench_parts}
+    LINKS share_maker shoal_standings testnet_common)
+  add_dependencies(${name} shoal devchain miner dated_coin life_probe)
+endforeach()

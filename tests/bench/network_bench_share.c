@@ -9,11 +9,10 @@
 #include "tests/bench/network_bench_watch.h"
 #include "tests/bench/node_bench_echo.h"
 
-#define COIN_BITS       "1d00ffff" // nobody here ever finds a block
-#define EASIEST_BITS    "1f0fffff"
-#define GRAINS_PER_LINK "1000"
-#define TEXT_SIZE       65536
-#define TOKENS_MAX      64
+#define COIN_BITS    "1d00ffff" // nobody here ever finds a block
+#define EASIEST_BITS "1f0fffff"
+#define TEXT_SIZE    65536
+#define TOKENS_MAX   64
 
 #define NODES 5
 #define WAYS  3
@@ -50,24 +49,14 @@ static void make_pool(struct node_set *set)
     char *anchor = strdup(text);
     process_path("shoal", program);
     snprintf(file, sizeof file, "%s/pool", set->folder);
-    const char *argv[] = {program,
-                          "pool",
-                          "new",
-                          "--name",
-                          "bench",
-                          "--chain",
-                          "devchain",
-                          "--link-spacing",
-                          "1",
-                          "--easiest-bits",
-                          EASIEST_BITS,
-                          "--grains-per-link",
-                          GRAINS_PER_LINK,
-                          "--half-life",
-                          "86400",
-                          "--anchor-header",
-                          anchor,
-                          file,
+    const char *argv[] = {program,      "pool",
+                          "new",        "--name",
+                          "bench",      "--chain",
+                          "devchain",   "--link-spacing",
+                          "1",          "--easiest-bits",
+                          EASIEST_BITS, "--half-life",
+                          "86400",      "--anchor-header",
+                          anchor,       file,
                           NULL};
     process_output(argv, text, TEXT_SIZE);
     free(anchor);

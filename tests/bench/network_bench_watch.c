@@ -17,7 +17,7 @@
 // small movements matters.
 #define LINK_BITS  0x1f0fffffu // of the easiest link
 #define LINK_MORE  4           // bits: a link of ours is this much better
-#define GRAIN_LESS 6           // and a grain this much easier than the easiest link
+#define GRAIN_LESS 2           // and a grain this much easier than the easiest link
 
 #define SCAN_COUNT   2048
 #define LINE_SIZE    512

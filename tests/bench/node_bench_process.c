@@ -168,22 +168,32 @@ double process_loop_cpu_ns(pid_t pid)
     return (double)strtoull(text, NULL, 10);
 }
 
-double process_memory_of(pid_t pid, const char *field)
+static double read_field(pid_t pid, const char *name, const char *field)
 {
     char path[64], text[128];
-    snprintf(path, sizeof path, "/proc/%d/status", (int)pid);
+    snprintf(path, sizeof path, "/proc/%d/%s", (int)pid, name);
     FILE *file = fopen(path, "r");
     size_t size = strlen(field);
-    double bytes = -1;
+    double value = -1;
     while (file != NULL && fgets(text, sizeof text, file) != NULL) {
         if (strncmp(text, field, size) == 0 && text[size] == ':')
-            bytes = strtod(text + size + 1, NULL) * 1024;
+            value = strtod(text + size + 1, NULL);
     }
     if (file != NULL)
         fclose(file);
-    if (bytes < 0)
+    if (value < 0)
         process_fail("%s says nothing of %s: is the process gone?", path, field);
-    return bytes;
+    return value;
+}
+
+double process_memory_of(pid_t pid, const char *field)
+{
+    return read_field(pid, "status", field) * 1024;
+}
+
+double process_written(pid_t pid)
+{
+    return read_field(pid, "io", "write_bytes");
 }
 
 double process_memory(pid_t pid)

@@ -8,8 +8,9 @@
 #include "node/pow/target.h"
 
 #define BLOCK_BITS      0x1e0fffffu
-#define LINK_BITS       0x1e400000u
-#define GRAINS_PER_LINK 1000
+#define LINK_BITS       0x1f200000u
+#define GRAINS_PER_LINK 8    // the default
+#define BODY_GRAINS     64   // the default
 #define DIFFICULTY      1e-9 // what the connections ask for
 #define TEXT_SIZE       65536
 #define PAYEES          64
@@ -73,15 +74,10 @@ static void make_pool(const struct scene *scene, const char *anchor)
     char program[PROCESS_PATH_SIZE], file[PROCESS_PATH_SIZE], text[TEXT_SIZE];
     process_path("shoal", program);
     scene_path(scene, "pool", file);
-    const char *argv[] = {program,    "pool",
-                          "new",      "--name",
-                          "bench",    "--chain",
-                          "devchain", "--easiest-bits",
-                          "1e400000", "--grains-per-link",
-                          "1000",     "--half-life",
-                          "86400",    "--anchor-header",
-                          anchor,     file,
-                          NULL};
+    const char *argv[] = {program,    "pool",        "new",      "--name",
+                          "bench",    "--chain",     "devchain", "--easiest-bits",
+                          "1f200000", "--half-life", "86400",    "--anchor-header",
+                          anchor,     file,          NULL};
     process_output(argv, text, sizeof text);
 }
 
@@ -234,7 +230,8 @@ void scene_fill_window(struct scene *scene)
     load_close(&scene->node, 0); // those that keep no jobs
     load_open(&scene->node, PAYEES, true, PATIENCE_MS);
     find_grains(scene);
-    scene_find_link(scene);
+    for (size_t i = 0; i < PAYEES * GRAINS_EACH / BODY_GRAINS; i++)
+        scene_find_link(scene);
     for (size_t i = 0; i < BLOCKS_LATE; i++)
         scene_find_block(scene, PAYEES);
 }

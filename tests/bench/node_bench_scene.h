@@ -1,7 +1,7 @@
 // The scene of node_bench: a coin daemon, a node and the echo server as processes in a temporary
 // folder, connections to both servers, and a pool whose targets are chosen so that single shares
-// cost nothing to find: a share of the easiest difficulty takes 4 hashes, a grain 262, a link a
-// quarter of a million, a block a million. What a hash is worth is therefore ours to choose.
+// cost nothing to find: a share of the easiest difficulty takes 4 hashes, a grain 256, a link
+// 2,048, a block a million. What a hash is worth is therefore ours to choose.
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_SCENE_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_SCENE_H
 

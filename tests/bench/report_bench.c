@@ -1,5 +1,5 @@
-// What the documents of a node cost over a long share-chain: 1 000 000 grains in a store on disk,
-// all of them in the window, 2 000 miners, and a book of 4 096 addresses. Each round a link comes
+// What the documents of a node cost over a long share-chain: 340 000 grains in a store on disk,
+// as in a default pool, 2 000 miners, and a book of 4 096 addresses. Each round a link comes
 // in and then every document is made once, so that nothing of it is remembered from the round
 // before. First, what a farm of 20 000 workers with one address costs beside one of 2 000.
 #include <stdio.h>
@@ -11,13 +11,13 @@
 #include "node/report/report.h"
 #include "node/standings/standings.h"
 #include "node/state.h"
+#include "tests/bench/default_pool.h"
 #include "tests/bench/report_bench_farm.h"
 #include "tests/support/idle_node.h"
 #include "tests/support/share_maker.h"
 
-#define GRAINS          1000000
-#define GRAINS_PER_LINK 120
-#define EARLY_LINKS     150 // come faster, until a link is worth enough
+#define GRAINS          340000 // the history of a default pool
+#define EARLY_LINKS     150    // come faster, until a link is worth enough
 #define EARLY_S         4
 #define SPACING_S       30
 #define LINKS_PER_BLOCK 20
@@ -105,8 +105,9 @@ static void grow_link(struct scene *scene)
     if (mint == NULL)
         fail("nothing can be mined");
     bool is_early = scene->links < EARLY_LINKS;
-    for (uint32_t i = is_early ? GRAINS_PER_LINK : 0; i <= GRAINS_PER_LINK; i++) {
-        spec.want = i < GRAINS_PER_LINK ? MAKER_GRAIN : MAKER_LINK;
+    uint32_t grains = scene->node.pool->grains_per_link;
+    for (uint32_t i = is_early ? grains : 0; i <= grains; i++) {
+        spec.want = i < grains ? MAKER_GRAIN : MAKER_LINK;
         spec.salt = ++scene->salt;
         spec.script = maker_script(choose_miner(scene));
         add_share(scene, mint, &spec, &made);
@@ -140,16 +141,6 @@ static void mint_work(struct scene *scene)
 }
 
 // ---- The node around it
-
-static void make_pool(struct pool *pool)
-{
-    struct pool_error error;
-    maker_pool(pool, SPACING_S, GRAINS_PER_LINK);
-    pool->window_multiple = 1000000000; // all of the chain is in the window
-    pool->window_blocks = 100000;
-    if (!pool_finish(pool, &error))
-        fail(error.text);
-}
 
 static void open_daemons(struct scene *scene)
 {
@@ -213,7 +204,7 @@ static void scene_open(struct scene *scene, const char *folder)
     struct node *node = &scene->node;
     const struct store_lmdb_options options = {.path = folder};
     memset(scene, 0, sizeof(*scene));
-    make_pool(&scene->pool);
+    default_pool(&scene->pool);
     maker_env_init(&node->env, &scene->random, 5);
     scene->clock_s = scene->pool.genesis_time + 10;
     buffer_init(&scene->out, REPORT_SIZE_MAX);

@@ -7,6 +7,7 @@
 #include "node/report/report.h"
 #include "node/report/report_notify.h"
 #include "node/state.h"
+#include "tests/bench/default_pool.h"
 #include "tests/support/idle_node.h"
 #include "tests/support/share_maker.h"
 
@@ -79,7 +80,7 @@ static struct farm *farm_new(size_t count)
     if (farm == NULL)
         fail("out of memory");
     struct node *node = &farm->node;
-    maker_pool(&farm->pool, 30, 100);
+    default_pool(&farm->pool);
     maker_env_init(&node->env, &farm->random, 5);
     node->config = &farm->config;
     node->pool = &farm->pool;

@@ -10,6 +10,7 @@
 #include "node/bitcoin/header.h"
 #include "node/standings/standings.h"
 #include "tests/bench/bench.h"
+#include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"
 
 #define MINERS       200
@@ -18,7 +19,7 @@
 #define ROUNDS       5
 #define BRANCH_COUNT 12
 #define LINKS        10000
-#define GRAINS       100000
+#define GRAINS       70000
 
 struct fixture {
     struct pool pool;
@@ -30,19 +31,10 @@ struct fixture {
     uint64_t salt;
 };
 
-static void fixture_pool(struct pool *pool)
-{
-    maker_pool(pool, 30, 16);
-    pool->window_multiple = 1000000000; // all of the chain is in the window
-    struct pool_error error;
-    if (!pool_finish(pool, &error))
-        abort();
-}
-
 static void fixture_open(struct fixture *fixture, struct store *store)
 {
     memset(fixture, 0, sizeof(*fixture));
-    fixture_pool(&fixture->pool);
+    default_pool(&fixture->pool);
     maker_env_init(&fixture->env, &fixture->random, 1);
     fixture->store = store;
     fixture->chain = sharechain_new(&fixture->env, &fixture->pool, store, NULL);
@@ -194,13 +186,12 @@ static void bench_check(struct bench *bench, bool is_cold)
     fixture_close(&fixture);
 }
 
-// The same share with an auxiliary chain, compared with one of version 1.
-static void bench_version_2(struct bench *bench, bool is_early)
+// The same share with an auxiliary chain, compared with one without.
+static void bench_merged(struct bench *bench, bool is_early)
 {
     struct fixture old, new;
     fixture_open(&old, NULL);
     fixture_open(&new, NULL);
-    new.pool.version = 2;
     new.pool.aux_chain = aux_chain_by_name("devchain-aux"); // a pool file would need scrypt for it
     grow_chain(&old, 400, 4);
     grow_chain(&new, 400, 4);
@@ -214,11 +205,11 @@ static void bench_version_2(struct bench *bench, bool is_early)
         free(made);
     }
     struct bench_row row = {
-        .what = is_early ? "version 2 with an auxiliary chain, extranonce early"
-                         : "version 2 with an auxiliary chain, extranonce late",
+        .what = is_early ? "share with an auxiliary chain, extranonce early"
+                         : "share with an auxiliary chain, extranonce late",
         .unit = "us",
         .ours = bench_median(ours, bench->rounds),
-        .baseline_name = "version 1",
+        .baseline_name = "without one",
         .baseline = bench_median(baseline, bench->rounds),
     };
     row.most = row.baseline + 1.2;
@@ -294,7 +285,7 @@ static void bench_standings(struct bench *bench, struct fixture *fixture)
 static void print_reopening(struct bench *bench, double ours_ns, double baseline_ns)
 {
     struct bench_row time = {
-        .what = "reopening 10 000 links, 100 000 grains",
+        .what = "reopening 10 000 links, 70 000 grains",
         .unit = "s",
         .ours = ours_ns / 1e9,
         .baseline_name = "reading and copying it",
@@ -391,8 +382,8 @@ int main(int argc, char **argv)
         return 2;
     bench_check(&bench, false);
     bench_check(&bench, true);
-    bench_version_2(&bench, false);
-    bench_version_2(&bench, true);
+    bench_merged(&bench, false);
+    bench_merged(&bench, true);
     bench_large_chain(&bench);
     return bench_finish(&bench);
 }

@@ -115,7 +115,7 @@ static void make_engine(struct world *world)
     config.lines_per_second = 0;
     config.difficulty_fixed = config.difficulty_min = 1e-10; // every hash is a share
     config.connections_burst = config.sessions_per_address_max = 1000000;
-    config.pool_version = 2;
+    config.pool_version = 3;
     world->log = log_new_silent();
     world->env = (struct env){.random = fixed_random, .log = world->log};
     world->stratum = stratum_new(&world->env, &events, &config);

@@ -80,6 +80,7 @@ int supervise(const struct supervised *what, int argc, char **argv)
                 what->rounds_max);
         return 2;
     }
+    bench.context = what->context;
     sigemptyset(&signals);
     sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGTERM);

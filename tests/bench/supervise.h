@@ -11,6 +11,7 @@ struct supervised {
     int seconds_max;
     // Gets an empty folder and returns the exit status.
     int (*run)(struct bench *bench, const char *folder);
+    void *context; // becomes bench->context
 };
 
 // All that main does. Returns the exit status of `run`; 2 for a wrong command line, or if it was
