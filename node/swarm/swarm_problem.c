@@ -13,9 +13,9 @@ void swarm_problem_init(struct swarm *swarm)
 {
     char id[2 * POOL_ID_SHOWN + 1];
     const char *upgraded =
-        swarm->parts->pool->version > 1
-            ? ""
-            : " This file has version 1: the pool may have moved to a successor with version 2.";
+        swarm->parts->pool->version < POOL_VERSION_MAX
+            ? " This file has an old version: the pool may have moved to a successor."
+            : "";
     bool is_private = swarm->membership.is_private;
     hex_encode(swarm->membership.pool_id.bytes, POOL_ID_SHOWN, id);
     snprintf(swarm->other_pool_advice, sizeof(swarm->other_pool_advice),
