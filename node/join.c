@@ -19,6 +19,7 @@ static void join_work(struct node *node)
     work->pool = node->pool;
     work->loop = node->loop;
     work->log = node->log;
+    work->env = &node->env;
     work->store = node->store;
     work->sharechain = node->sharechain;
     work->stratum = node->stratum;

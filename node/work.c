@@ -30,9 +30,6 @@
 // Two blocks in quick succession are normal. A daemon that lacks them for this long follows another
 // chain.
 #define SHORT_CHAIN_MS 600000
-// Grains per miner and link. The grain shift of a faster miner rises: it finds fewer, heavier
-// grains.
-#define GRAINS_PER_MINER  30.0
 #define STORE_PENDING_MAX (256u << 20)
 // While this node needs a share that proves its work, one job in this many carries the node tag
 // instead of the miner's team.
@@ -57,6 +54,7 @@ void work_close(struct node_work *work)
 {
     mint_release(work->mint);
     block_template_release(work->block_template);
+    address_parts_clear(&work->parts);
     net_timer_free(work->timer);
 }
 
@@ -96,6 +94,7 @@ void work_continue(struct node_work *work, const struct node_workbase *base)
     work->mint = mint_hold(base->mint);
     work->block_template = block_template_hold(base->block_template);
     work->prev = base->mint->prev;
+    address_parts_update(&work->parts, work->env, work->sharechain, base->mint);
     backend_continue(work->daemons->backend, base->block_template);
     work_want(work);
 }
@@ -405,6 +404,8 @@ static void serve(struct node_work *work, struct mint *mint)
     feeds_work_served(work->feeds);
     meter_work_sent(work->meter);
     web_events_job(work->dashboard->events, mint, stratum_work.is_clean);
+    // After the jobs, which must not wait for it: the parts change slowly.
+    address_parts_update(&work->parts, work->env, work->sharechain, mint);
 }
 
 // Headers also arrive from peers. Their proof of work does not show that the blocks are valid; only
@@ -495,25 +496,18 @@ void work_make(struct node_work *work)
 
 // ---- Jobs
 
-static double grain_difficulty(const struct pool *pool, const struct mint *mint, uint8_t shift)
+// A job that proves this node's work ignores the rest of its address: a small node beside large
+// ones would wait too long for a share.
+static uint8_t choose_shift(const struct node_work *work, const struct mint *mint,
+                            const struct stratum_job_request *request, bool is_proof)
 {
-    struct u256 target;
-    mint_grain_target(mint, shift, &target);
-    return target_to_difficulty(&target, pow_algorithm(pool->chain->pow));
-}
-
-static uint8_t choose_shift(const struct pool *pool, const struct mint *mint,
-                            const struct stratum_job_request *request)
-{
-    struct u256 work = target_work(&mint->grain_target);
-    double grains = request->hashrate * pool->link_spacing / u256_to_double(&work);
-    double wanted = grains > GRAINS_PER_MINER ? ceil(log2(grains / GRAINS_PER_MINER)) : 0;
-    uint8_t shift = wanted < mint->grain_shift_max ? (uint8_t)wanted : mint->grain_shift_max;
-    // Grains below the miner's minimum difficulty would not be submitted, so there must be none.
-    while (shift < mint->grain_shift_max &&
-           grain_difficulty(pool, mint, shift) < request->difficulty_min)
-        shift++;
-    return shift;
+    struct grain_wish wish = {.hashrate = request->hashrate,
+                              .difficulty_min = request->difficulty_min};
+    if (!is_proof) {
+        wish.part = address_parts_get(&work->parts, &request->payee->payout);
+        wish.window_links = work->parts.window_links;
+    }
+    return grain_shift_choose(work->pool, mint, &wish);
 }
 
 struct payee work_payee(const struct node_workbase *base, const struct payee *payee)
@@ -551,7 +545,7 @@ bool work_job_commitment(struct node_work *work, const struct stratum_job_reques
     // Shares with a team tag do not identify the node, so some jobs carry the node tag as proof.
     bool is_proof = swarm_wants_proof(work->swarm) && ++work->jobs_made % JOBS_PER_PROOF == 0;
     commitment->tag = is_proof ? 0 : team_to_number(request->team);
-    commitment->grain_shift = choose_shift(work->pool, mint, request);
+    commitment->grain_shift = choose_shift(work, mint, request, is_proof);
     work_share_info(base, request->payee, commitment, &info);
     share_info_hash(&info, &commitment->share_info_hash);
     mint_grain_target(mint, commitment->grain_shift, &commitment->grain_target);

@@ -5,6 +5,7 @@
 #define SHOAL_NODE_WORK_H
 
 #include "node/backend/backend.h"
+#include "node/grain_shift.h"
 #include "sharechain/sharechain.h"
 #include "stratum/stratum.h"
 
@@ -33,6 +34,7 @@ struct node_work {
     const struct pool *pool;
     struct net_loop *loop;
     struct log *log;
+    const struct env *env;
     struct store *store;
     struct sharechain *sharechain;
     struct stratum *stratum;
@@ -49,6 +51,7 @@ struct node_work {
     struct block_template *block_template; // the newest; NULL before the first
     struct hash256 new_tip;                // of the daemon, while its header is fetched; zero: none
     struct mint *mint;                     // the newest; NULL before the first
+    struct address_parts parts;            // for the grain shift
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
     struct net_timer *timer; // next renewal or retry

@@ -310,6 +310,73 @@ static void grains_are_as_hard_as_a_miners_least_difficulty(void **state)
     assert_true(hardest > link / 2 && hardest <= link);
 }
 
+static double link_hashes(const struct mint *mint)
+{
+    struct u256 work = target_work(&mint->link_target);
+    return u256_to_double(&work);
+}
+
+// The grains that an address with this part finds per link.
+static double grains_per_link(const struct node *node, double part, struct grain_wish wish)
+{
+    struct u256 target;
+    const struct mint *mint = node->work.mint;
+    mint_grain_target(mint, grain_shift_choose(node->pool, mint, &wish), &target);
+    struct u256 work = target_work(&target);
+    return part * link_hashes(mint) / u256_to_double(&work);
+}
+
+static void address_gets_a_grain_in_twenty_links_once_the_window_is_long(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    node_fixture_grow(fixture, 60, 20);
+    bring_template(fixture, best_header(node)->bits);
+    work_make(&node->work);
+    const struct mint *mint = node->work.mint;
+    const struct grain_wish many_devices = {.part = 0.045, .window_links = 20000, .hashrate = 1e-9};
+    assert_true(grain_shift_choose(node->pool, mint, &many_devices) > 0);
+    double grains = grains_per_link(node, 0.045, many_devices);
+    assert_true(grains >= 0.05 && grains < 0.1);
+
+    struct grain_wish newcomer = many_devices;
+    newcomer.part = 0;
+    assert_int_equal(grain_shift_choose(node->pool, mint, &newcomer), 0);
+    newcomer.hashrate = 0.045 * link_hashes(mint) / node->pool->link_spacing;
+    assert_true(grains_per_link(node, 0.045, newcomer) == grains);
+
+    struct grain_wish small = many_devices, young = many_devices, whole = many_devices;
+    small.part = 0.001;
+    young.window_links = 60;
+    whole.part = 1;
+    assert_int_equal(grain_shift_choose(node->pool, mint, &small), 0);
+    assert_int_equal(grain_shift_choose(node->pool, mint, &young), 0);
+    assert_int_equal(grain_shift_choose(node->pool, mint, &whole), mint->grain_shift_max);
+}
+
+static void jobs_follow_the_part_of_their_address(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    const struct script miner = maker_script(1), stranger = maker_script(9);
+    double difficulty;
+    node_fixture_grow(fixture, 60, 20);
+    bring_template(fixture, best_header(node)->bits);
+    work_make(&node->work);
+    // No credit is in the window yet, but the newest links show the part.
+    assert_true(node->work.mint->is_solo);
+    assert_float_equal(address_parts_get(&node->work.parts, &miner), 1.0 / 3, 0.05);
+    assert_int_equal(grain_shift(node, 0, &difficulty), 0);
+
+    node_fixture_grow(fixture, 300, 20);
+    bring_template(fixture, best_header(node)->bits);
+    work_make(&node->work);
+    assert_true(node->work.parts.window_links > 200);
+    assert_float_equal(address_parts_get(&node->work.parts, &miner), 1.0 / 3, 0.05);
+    assert_true(address_parts_get(&node->work.parts, &stranger) == 0);
+    assert_true(grain_shift(node, 0, &difficulty) > 0);
+}
+
 static void short_wait_for_a_fall_back_pool_needs_frequent_polls(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -350,6 +417,11 @@ int main(void)
         cmocka_unit_test_setup_teardown(link_that_is_a_block_brings_no_new_work, set_up,
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(grains_are_as_hard_as_a_miners_least_difficulty, set_up,
+                                        node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(
+            address_gets_a_grain_in_twenty_links_once_the_window_is_long, set_up,
+            node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(jobs_follow_the_part_of_their_address, set_up,
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(daemon_whose_clock_is_hours_ahead_does_not_date_the_jobs,
                                         set_up, node_fixture_tear_down),
