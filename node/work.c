@@ -29,7 +29,7 @@
 #define NEXT_BLOCK_MS 1000
 // Two blocks in quick succession are normal. A daemon that lacks them for this long follows another
 // chain.
-#define SHORT_CHAIN_MS 600000
+#define SHORT_CHAIN_MS    600000
 #define STORE_PENDING_MAX (256u << 20)
 // While this node needs a share that proves its work, one job in this many carries the node tag
 // instead of the miner's team.

@@ -360,6 +360,7 @@ static void jobs_follow_the_part_of_their_address(void **state)
     struct node *node = &fixture->node;
     const struct script miner = maker_script(1), stranger = maker_script(9);
     double difficulty;
+    fixture->pool.window_multiple = UINT32_MAX; // the window holds all links
     node_fixture_grow(fixture, 60, 20);
     bring_template(fixture, best_header(node)->bits);
     work_make(&node->work);
