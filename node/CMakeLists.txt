@@ -17,8 +17,9 @@ add_subdirectory(upstream)
 
 # The composition root and the folders that use its state are one library.
 shoal_library(shoal_node
-  SOURCES authority_file.c blocks.c clock.c daemons.c grain_shift.c handshakes.c hasher.c join.c
-    merged.c miners.c miners_reports.c miners_tls.c node.c own_shares.c solo.c work.c
+  SOURCES authority_file.c blocks.c chain_watch.c clock.c daemons.c grain_shift.c handshakes.c
+    hasher.c join.c merged.c miners.c miners_reports.c miners_tls.c node.c own_shares.c solo.c
+    work.c
   LINKS shoal_config shoal_chain_port shoal_devices shoal_notify shoal_standings shoal_upstream
     shoal_dht shoal_sharechain shoal_stratum shoal_net shoal_backend shoal_web shoal_api m)
 add_subdirectory(swarm)

@@ -221,6 +221,8 @@ static void join_sources(struct node *node)
 
 void node_join(struct node *node)
 {
+    node->chain_watch.log = node->log;
+    node->chain_watch.notify = node->notify;
     join_work(node);
     join_merged(node);
     join_coin(node, COIN_OWN, &node->daemons, &node->blocks);

@@ -17,6 +17,8 @@
 #include "node/upgrade/takeover.h"
 
 #define STOP_WAIT_MS 1500
+// Between two steps of books that have many links to read.
+#define BOOKS_STEP_MS 5
 // A signal sent to a process group may arrive twice, once directly and once forwarded by the group
 // leader. A repeat within this time is not a second request to stop.
 #define STOP_AGAIN_MS 200
@@ -38,20 +40,11 @@ static void log_store_health(struct node *node)
                   LOG_U64("pending_bytes", store_pending_bytes(node->store)));
 }
 
-// Events of one turn of the loop lead to one new job at most.
-static void on_turn_ended(void *context, struct now now)
+// The books that are computed from the share-chain each take one short step.
+static void follow_chain(struct node *node, struct now now)
 {
-    struct node *node = context;
-    log_store_health(node);
-    if (node->work.is_wanted && !node->is_stopping)
-        work_make(&node->work);
-    standings_follow(node->standings);
-    miners_deadline(&node->miners);
-    miners_count_shares(&node->miners);
-    web_events_turn_ended(node->dashboard.events);
-    miner_book_tick(node->miner_book, now);
-    work_days_tick(node->work_days, now);
-    payout_book_follow(node->payout_book);
+    bool has_more = standings_follow(node->standings, node->chain_watch.seen.is_behind);
+    has_more = payout_book_follow(node->payout_book) || has_more;
     if (node->work.mint != NULL)
         payout_book_record(node->payout_book, &node->work.mint->prev);
     const struct block_template *aux = node->merged.block_template;
@@ -60,6 +53,31 @@ static void on_turn_ended(void *context, struct now now)
         aux_paid_record(&node->aux_paid, node->store);
         aux_paid_watch(&node->aux_paid, node->aux_daemons.backend);
     }
+    if (has_more || aux_book_has_more(node->aux_book))
+        net_timer_start(node->books_timer, mono_after(now.mono, BOOKS_STEP_MS));
+}
+
+// The end of the turn takes the step.
+static void on_books_timer(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+}
+
+// Events of one turn of the loop lead to one new job at most.
+static void on_turn_ended(void *context, struct now now)
+{
+    struct node *node = context;
+    log_store_health(node);
+    if (node->work.is_wanted && !node->is_stopping)
+        work_make(&node->work);
+    chain_watch_turn_ended(&node->chain_watch, node->swarm, now);
+    miners_deadline(&node->miners);
+    miners_count_shares(&node->miners);
+    web_events_turn_ended(node->dashboard.events);
+    miner_book_tick(node->miner_book, now);
+    work_days_tick(node->work_days, now);
+    follow_chain(node, now);
     blocks_turn_ended(&node->blocks);
     blocks_turn_ended(&node->aux_blocks);
     daemons_turn_ended(&node->daemons, now);
@@ -178,7 +196,7 @@ static bool make_sharechain(struct node *node, char error[NODE_ERROR_SIZE])
               LOG_U64("shares", counts.shares), LOG_U64("headers", counts.headers),
               LOG_U64("height", tip.height));
     node->standings = standings_new(&node->env, node->sharechain, node->store);
-    standings_follow(node->standings);
+    standings_follow(node->standings, false);
     return true;
 }
 
@@ -281,6 +299,7 @@ struct node *node_new(const struct node_options *options, char error[NODE_ERROR_
     }
     node_join(node);
     store_limit_reads(node->store);
+    node->books_timer = net_timer_new(node->loop, on_books_timer, node);
     net_loop_each_turn(node->loop, on_turn_ended, node);
     return node;
 }
@@ -351,6 +370,7 @@ void node_free(struct node *node)
             node->log, LOG_ERROR, "store", "stopped with unsaved data", LOG_TEXT("reason", reason),
             LOG_TEXT("what_to_do", "free disk space or repair the disk before the next start; the "
                                    "node then downloads missing shares from its peers"));
+    net_timer_free(node->books_timer);
     net_timer_free(node->stop_timer);
     net_wake_free(node->store_wake);
     meter_free(node->meter);

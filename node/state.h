@@ -4,6 +4,7 @@
 #define SHOAL_NODE_STATE_H
 
 #include "node/blocks.h"
+#include "node/chain_watch.h"
 #include "node/clock.h"
 #include "node/daemons.h"
 #include "node/dashboard/dashboard.h"
@@ -59,6 +60,7 @@ struct node {
     struct node_own_shares own_shares;
     struct node_blocks blocks, aux_blocks;
     struct node_clock clock;
+    struct chain_watch chain_watch;
     struct node_operate operate;
     struct node_dashboard dashboard;
     struct node_upgrade upgrade;
@@ -69,6 +71,7 @@ struct node {
     // State of node.c
     struct net_wake *store_wake;
     enum store_health store_health;
+    struct net_timer *books_timer; // causes a turn while a book has more to read
     struct net_timer *stop_timer;
     bool is_stopping;
     struct mono_time stop_at_once_from; // a second request to stop counts from here on

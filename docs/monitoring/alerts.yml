@@ -65,7 +65,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.instance }} is not synced with the pool"
-          description: "Miners are not served until sync is complete. Run `shoal chain` to see the progress, and check the connection to the peers."
+          description: "The node is behind the pool and may serve no miners. Run `shoal chain` to see the progress, and check the connection to the peers."
 
       - alert: ShoalTipOld
         expr: shoal_chain_tip_age_seconds > 20 * shoal_chain_spacing_seconds

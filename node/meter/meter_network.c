@@ -75,6 +75,22 @@ static void write_sync(const struct sync_stats *stats, struct metrics_text *text
                   (double)stats->lacking);
 }
 
+static void write_progress(const struct swarm_progress *progress, struct metrics_text *text)
+{
+    metrics_write(text, "shoal_sync_done_ratio",
+                  "Progress of catching up, from 0 to 1; 1 if the node is not behind.",
+                  (double)progress->done_percent / 100);
+    metrics_write(text, "shoal_sync_remaining_seconds",
+                  "Estimated time to catch up; 0 if the node is not behind, -1 if unknown.",
+                  (double)progress->remaining_s);
+    metrics_write(text, "shoal_chain_replacements_total",
+                  "Times that the chain of peers replaced the node's own.",
+                  (double)progress->replacements);
+    metrics_write(text, "shoal_chain_deep_forks_total",
+                  "Forks of more than 360 links that the node has followed.",
+                  (double)progress->deep_forks);
+}
+
 static void write_dht(const struct dht_stats *stats, const struct net_udp_stats *datagrams,
                       struct metrics_text *text)
 {
@@ -102,6 +118,8 @@ void meter_write_network(const struct report_sources *sources, struct metrics_te
 {
     struct swarm_view view = {.network = NULL};
     struct network_stats stats = {.inbound = 0};
+    struct swarm_progress progress = swarm_progress(sources->swarm);
+    bool may_mint = sources->swarm != NULL && swarm_refuses_work(sources->swarm) == NULL;
     struct clock_view clock;
     clock_view(sources->clock, &clock);
     if (sources->swarm != NULL)
@@ -116,14 +134,15 @@ void meter_write_network(const struct report_sources *sources, struct metrics_te
     metrics_begin(text, "shoal_sync_phase", "1 for the current phase of sync, 0 for the others.",
                   "phase");
     for (unsigned i = 0; i <= SYNC_DONE; i++)
-        metrics_add(text, sync_phase_text((enum sync_phase)i), i == stats.sync.phase ? 1 : 0);
+        metrics_add(text, sync_phase_text((enum sync_phase)i), i == progress.phase ? 1 : 0);
     metrics_write(text, "shoal_synced",
                   "1 if the node is synced with its peers and may create work.",
-                  sources->swarm != NULL && swarm_refuses_work(sources->swarm) == NULL ? 1 : 0);
+                  may_mint && !progress.is_behind ? 1 : 0);
     metrics_write(text, "shoal_clock_ahead_seconds",
                   "Offset of this machine's clock from other nodes and blocks; 0 if below 30.",
                   (double)clock.ahead_s);
     write_sync(&stats.sync, text);
+    write_progress(&progress, text);
     write_dht(&stats.dht, &view.datagrams, text);
     metrics_write(text, "shoal_reachable", "1 if other nodes can connect to this node.",
                   stats.is_reachable ? 1 : 0);

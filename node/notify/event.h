@@ -19,6 +19,8 @@ enum notify_kind {
     NOTIFY_BEST_SHARE,
     NOTIFY_SUMMARY,
     NOTIFY_TEST,
+    NOTIFY_CHAIN_REPLACED, // the outbox stores these numbers: add new kinds at the end
+    NOTIFY_DEEP_FORK,
     NOTIFY_KINDS_COUNT
 };
 
@@ -35,7 +37,8 @@ struct notify_fact {
     double value, usual;
     uint64_t sats;
     int64_t height;
-    bool is_solo; // a block that pays its miner alone
+    uint64_t links_left; // of the old share-chain
+    bool is_solo;        // a block that pays its miner alone
     char coin[12];
     // Of a summary
     uint64_t workers, mining, payments;

@@ -381,6 +381,23 @@ static void write_summary(const struct draft *draft)
     add_text(draft, " in %" PRIu64 " payment%s.", payments, plural((size_t)payments));
 }
 
+static void write_chain_replaced(const struct draft *draft)
+{
+    set_title(draft, "Share-chain replaced");
+    add_text(draft, "The node has replaced its chain by that of its peers, which has more work. "
+                    "This follows a long outage or a separation from the pool. Work that only the "
+                    "old chain credits is not paid; past payments stay.");
+}
+
+static void write_deep_fork(const struct draft *draft)
+{
+    set_title(draft, "Deep fork of the share-chain");
+    add_text(draft,
+             "The node has left %" PRIu64 " links for a branch with more work. Work that only "
+             "these links credit is not paid. Check the node's connection to its peers.",
+             draft->facts[0]->links_left);
+}
+
 // ---- The message
 
 static void write_test(const struct draft *draft)
@@ -407,6 +424,8 @@ static const struct {
     [NOTIFY_BEST_SHARE] = {"best_share", MESSAGE_INFO, write_best_share},
     [NOTIFY_SUMMARY] = {"summary", MESSAGE_INFO, write_summary},
     [NOTIFY_TEST] = {"test", MESSAGE_INFO, write_test},
+    [NOTIFY_CHAIN_REPLACED] = {"chain_replaced", MESSAGE_BAD, write_chain_replaced},
+    [NOTIFY_DEEP_FORK] = {"deep_fork", MESSAGE_BAD, write_deep_fork},
 };
 
 const char *message_event_text(enum notify_kind kind)

@@ -175,6 +175,15 @@ static void on_event(void *context, const struct notify_event *event)
     }
 }
 
+void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t links_left)
+{
+    const struct notify_fact fact = {.links_left = links_left};
+    const struct notify_event event = {
+        .kind = kind, .at = now_of(notify).wall, .facts = &fact, .count = 1};
+    if (notify->to_count > 0)
+        on_event(notify, &event);
+}
+
 // ---- State over a restart
 
 static void save_state(struct notify *notify)

@@ -12,6 +12,7 @@
 #include "node/base/json.h"
 #include "node/config/config.h"
 #include "node/net/loop.h"
+#include "node/notify/event.h"
 #include "node/notify/source.h"
 #include "sharechain/store.h"
 
@@ -45,6 +46,9 @@ bool notify_has(const struct notify *notify, const char *id);
 // Sends a test message at once. Returns the number of answers so far, so that the next one can be
 // recognised; -1: no receiver has this id.
 int64_t notify_test(struct notify *notify, const char *id);
+
+// Sends NOTIFY_CHAIN_REPLACED or NOTIFY_DEEP_FORK to the operator's receivers.
+void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t links_left);
 
 // Writes an object for each receiver, without secrets.
 void notify_write(const struct notify *notify, struct json_writer *writer);

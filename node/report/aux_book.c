@@ -42,6 +42,7 @@ struct aux_book {
     struct hash256 aux_tips[TIPS_MAX]; // of the own daemon, a ring
     size_t aux_tips_count;             // of all times
     uint32_t aux_tips_from;            // the first link that is compared with them
+    bool has_more;
 };
 
 // ---- Pairs
@@ -244,9 +245,13 @@ bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
             book->aux_tips_from = tip.height + TIPS_DELAY;
         book->aux_tips[book->aux_tips_count++ % TIPS_MAX] = *aux_tip;
     }
+    book->has_more = false;
     if (sharechain_pool(book->chain)->aux_chain == NULL || hash_equal(&tip.id, &book->tip))
         return is_new_tip;
     uint32_t first = first_height(book, &tip);
+    struct link_view known;
+    if (book->newest != NULL && !sharechain_link(book->chain, &book->newest->id, &known))
+        book->aux_tips_from = tip.height + TIPS_DELAY; // the chain was replaced, and its heights
     drop_links(book, first);
     uint64_t reads_refused = sharechain_reads_refused(book->chain);
     for (unsigned i = 0; i < LINKS_AT_ONCE; i++) {
@@ -254,9 +259,15 @@ bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
             continue;
         if (sharechain_reads_refused(book->chain) == reads_refused)
             book->tip = tip.id;
-        break; // without the tip: the next call continues
+        return is_new_tip; // without the tip: the next call continues
     }
+    book->has_more = true;
     return is_new_tip;
+}
+
+bool aux_book_has_more(const struct aux_book *book)
+{
+    return book->has_more;
 }
 
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor)

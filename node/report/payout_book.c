@@ -25,13 +25,13 @@ struct payout_book {
     struct store *store;
     struct paid_block **blocks; // by height
     size_t count, capacity;
-    const struct header_node *best; // the tip at the last call
-    struct hash256 tip;
-    const struct header_node *walked; // checked up to here; NULL: none
-    struct hash256 link;              // the newest link at the last call
-    int64_t link_tip_height;          // the newest block that it refers to
-    struct hash256 recorded_tip;      // of the last payout_book_record
-    size_t unrecorded;                // blocks below this index are not checked with this tip yet
+    struct hash256 best, tip; // header and link when nothing was left to check
+    int64_t walked_height;    // headers are checked up to here; -1: none
+    struct hash256 walked;
+    struct hash256 link;         // the newest link at the last call
+    int64_t link_tip_height;     // the newest block that it refers to
+    struct hash256 recorded_tip; // of the last payout_book_record
+    size_t unrecorded;           // blocks below this index are not checked with this tip yet
 };
 
 // ---- In the store
@@ -182,6 +182,7 @@ struct payout_book *payout_book_new(struct sharechain *chain, struct store *stor
     struct payout_book *book = memory_new(1, sizeof(*book));
     book->chain = chain;
     book->store = store;
+    book->walked_height = -1;
     if (store != NULL)
         store_each(store, STORE_META, KEY_NAME, KEY_NAME_SIZE, load_block, book);
     return book;
@@ -222,15 +223,16 @@ const struct paid_block *payout_book_find(const struct payout_book *book, const 
 // ---- Following
 
 // The work credited by the pool since its previous block on this branch; below 0 if unknown.
-static double work_since_last(const struct payout_book *book, const struct header_node *node,
+static double work_since_last(const struct payout_book *book, const struct header_node *best,
                               const struct pool_block *block)
 {
-    for (size_t i = lower_bound(book, node->height); i > 0; i--) {
+    const struct header_chain *headers = sharechain_headers(book->chain);
+    for (size_t i = lower_bound(book, block->height); i > 0; i--) {
         const struct paid_block *last = book->blocks[i - 1];
         struct pool_block there;
-        if (last->height < header_chain_anchor(sharechain_headers(book->chain))->height)
+        if (last->height < header_chain_anchor(headers)->height)
             return -1;
-        if (!hash_equal(&header_node_ancestor(node, last->height)->id, &last->id))
+        if (!header_chain_is_on_branch(headers, best, last->height, &last->id))
             continue;
         if (!sharechain_block(book->chain, &last->id, &there) ||
             u256_compare(&there.credits_before, &block->credits_before) > 0)
@@ -251,11 +253,11 @@ double payout_block_work(uint32_t bits)
 }
 
 // True if the block was new. It is not taken if the disk does not return its payouts in time.
-static bool take_header(struct payout_book *book, const struct header_node *node)
+static bool take_header(struct payout_book *book, const struct header_node *best,
+                        const struct hash256 *id)
 {
     struct pool_block found;
-    if (!sharechain_block(book->chain, &node->id, &found) ||
-        find_at(book, &node->id, node->height) != NULL)
+    if (!sharechain_block(book->chain, id, &found) || find_at(book, id, found.height) != NULL)
         return false;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t count = 0;
@@ -274,7 +276,7 @@ static bool take_header(struct payout_book *book, const struct header_node *node
         .link_height = found.link_height,
         .is_link = found.is_link,
         .work_expected = payout_block_work(found.bits),
-        .work_done = work_since_last(book, node, &found),
+        .work_done = work_since_last(book, best, &found),
         .outputs = has_outputs ? memory_copy(outputs, count * sizeof(outputs[0])) : NULL,
         .outputs_count = has_outputs ? count : 0,
     };
@@ -294,9 +296,9 @@ static bool take_header(struct payout_book *book, const struct header_node *node
     return true;
 }
 
-// The header to continue from: a few before the last one checked (their shares may have arrived
-// since), or where the branches separate.
-static int64_t next_height(const struct payout_book *book, const struct header_node *best)
+// The header to continue from: a few before the last one checked, because their shares may have
+// arrived since.
+static int64_t next_height(const struct payout_book *book)
 {
     struct link_view root;
     int64_t lowest = header_chain_anchor(sharechain_headers(book->chain))->height;
@@ -304,59 +306,83 @@ static int64_t next_height(const struct payout_book *book, const struct header_n
     if (root_height > 0 && sharechain_link_at(book->chain, root_height, &root) &&
         root.tip_height > lowest)
         lowest = root.tip_height;
-    const struct header_node *walked = book->walked;
-    while (walked != NULL &&
-           (walked->height > best->height || header_node_ancestor(best, walked->height) != walked))
-        walked = walked->parent;
-    int64_t height = walked == NULL ? lowest : walked->height - LOOK_BACK;
+    int64_t height = book->walked_height - LOOK_BACK;
     return height > lowest ? height : lowest;
 }
 
-// New links contain shares of blocks above the one that the last link refers to. After an outage
-// these blocks are far below the newest header, because headers arrive first.
-static void walk_back(struct payout_book *book, const struct link_view *tip)
+static void return_to(struct payout_book *book, const struct header_node *best, int64_t height)
 {
-    int64_t lowest = header_chain_anchor(sharechain_headers(book->chain))->height;
-    int64_t height = book->link_tip_height > lowest ? book->link_tip_height : lowest;
+    bool is_known =
+        header_chain_id_at(sharechain_headers(book->chain), best, height, &book->walked);
+    book->walked_height = is_known ? height : -1;
+}
+
+// Returns to the header at which the coin's branches separate.
+static void follow_headers(struct payout_book *book, const struct header_node *best)
+{
+    const struct header_chain *headers = sharechain_headers(book->chain);
+    if (book->walked_height < 0 ||
+        header_chain_is_on_branch(headers, best, book->walked_height, &book->walked))
+        return;
+    const struct header_node *node = header_chain_find(headers, &book->walked);
+    while (node != NULL && !header_chain_is_on_branch(headers, best, node->height, &node->id))
+        node = node->parent;
+    return_to(book, best, node == NULL ? -1 : node->height);
+}
+
+// New links contain shares of blocks above the one that the last common link refers to. After an
+// outage or a deep fork these blocks are far below the newest header. A chain that replaces the own
+// one has no common link, so all its blocks are checked.
+static void follow_links(struct payout_book *book, const struct header_node *best,
+                         const struct link_view *tip)
+{
+    struct link_view common;
     if (hash_equal(&tip->id, &book->link))
         return;
-    if (book->walked != NULL && book->walked->height > height)
-        book->walked = header_node_ancestor(book->walked, height);
+    uint32_t fork = sharechain_fork_height(book->chain, &book->link);
+    if (fork == 0 || !sharechain_link_at(book->chain, fork, &common))
+        book->walked_height = -1;
+    else if (book->walked_height > common.tip_height)
+        return_to(book, best, common.tip_height);
     book->link = tip->id;
     book->link_tip_height = tip->tip_height;
 }
 
-void payout_book_follow(struct payout_book *book)
+bool payout_book_follow(struct payout_book *book)
 {
-    const struct header_node *best = header_chain_best(sharechain_headers(book->chain));
+    const struct header_chain *headers = sharechain_headers(book->chain);
+    const struct header_node *best = header_chain_best(headers);
     struct link_view tip;
     sharechain_tip(book->chain, &tip);
-    if (best == book->best && hash_equal(&tip.id, &book->tip))
-        return;
-    walk_back(book, &tip);
-    int64_t height = next_height(book, best);
+    if (hash_equal(&best->id, &book->best) && hash_equal(&tip.id, &book->tip))
+        return false;
+    follow_headers(book, best);
+    follow_links(book, best, &tip);
+    int64_t height = next_height(book);
     uint64_t reads_refused = sharechain_reads_refused(book->chain);
     size_t taken = 0;
     for (size_t i = 0; i < HEADERS_AT_ONCE && taken < BLOCKS_AT_ONCE && height <= best->height;
-         i++) {
-        book->walked = header_node_ancestor(best, height);
-        taken += take_header(book, book->walked) ? 1 : 0;
+         i++, height++) {
+        struct hash256 id;
+        if (header_chain_id_at(headers, best, height, &id)) {
+            book->walked = id;
+            book->walked_height = height;
+            taken += take_header(book, best, &id) ? 1 : 0;
+        }
         if (sharechain_reads_refused(book->chain) != reads_refused)
-            return;
-        height++;
+            return false;
     }
     if (height <= best->height)
-        return; // continue in the next call
-    book->best = best;
+        return true;
+    book->best = best->id;
     book->tip = tip.id;
+    return false;
 }
 
 int64_t payout_book_height(const struct payout_book *book)
 {
-    if (book->walked == NULL)
-        return -1;
-    return book->walked->height < book->link_tip_height ? book->walked->height
-                                                        : book->link_tip_height;
+    return book->walked_height < book->link_tip_height ? book->walked_height
+                                                       : book->link_tip_height;
 }
 
 // ---- Recording payments
@@ -365,10 +391,12 @@ int64_t payout_book_height(const struct payout_book *book)
 static bool record(const struct payout_book *book, const struct header_node *tip,
                    struct paid_block *block)
 {
-    int64_t lowest = header_chain_anchor(sharechain_headers(book->chain))->height;
-    bool is_in_chain = block->height <= tip->height && block->height >= lowest &&
-                       hash_equal(&header_node_ancestor(tip, block->height)->id, &block->id);
-    if (block->is_checked && block->is_recorded == is_in_chain)
+    uint64_t reads_refused = sharechain_reads_refused(book->chain);
+    bool is_in_chain =
+        header_chain_is_on_branch(sharechain_headers(book->chain), tip, block->height, &block->id);
+    // A block whose header cannot be read now is checked again with the next tip.
+    if (sharechain_reads_refused(book->chain) != reads_refused ||
+        (block->is_checked && block->is_recorded == is_in_chain))
         return false;
     payments_set(book->store,
                  &(struct paying_block){.coin = COIN_OWN,

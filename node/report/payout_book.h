@@ -33,8 +33,8 @@ struct paid_block {
 struct payout_book *payout_book_new(struct sharechain *chain, struct store *store);
 void payout_book_free(struct payout_book *book); // NULL is allowed
 // Adds new blocks, a limited number per call. Call it at every turn of the event loop; it is cheap
-// if there is nothing new.
-void payout_book_follow(struct payout_book *book);
+// if there is nothing new. Returns true if it stopped at that limit.
+bool payout_book_follow(struct payout_book *book);
 // The height up to which the book has all blocks of the pool; below 0 if that is unknown. After an
 // outage it follows the share-chain, not the headers.
 int64_t payout_book_height(const struct payout_book *book);

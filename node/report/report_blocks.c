@@ -23,10 +23,7 @@ static int64_t count_confirmations(const struct report_sources *sources, const s
 {
     struct header_chain *headers = sharechain_headers(sources->sharechain);
     const struct header_node *tip = find_tip(sources);
-    if (height > tip->height || height < header_chain_anchor(headers)->height)
-        return 0;
-    const struct header_node *there = header_node_ancestor(tip, height);
-    return hash_equal(&there->id, id) ? tip->height - height + 1 : 0;
+    return header_chain_is_on_branch(headers, tip, height, id) ? tip->height - height + 1 : 0;
 }
 
 int64_t report_spacing(const struct report_sources *sources, enum coin coin)

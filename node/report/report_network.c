@@ -1,10 +1,10 @@
 // The documents "peers", "dht" and "chain": connected peers, peer discovery, and the state of
 // share-chain sync.
 #include <arpa/inet.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include "node/report/report_parts.h"
 #include "node/swarm/swarm.h"
+#include "node/text/units.h"
 
 // ---- Shared by the documents
 
@@ -37,17 +37,35 @@ static bool get_stats(const struct report_sources *sources, struct swarm_view *v
 
 static const char *phase_text(const struct swarm_view *view, const struct network_stats *stats)
 {
-    return view->network == NULL ? "not begun" : sync_phase_text(stats->sync.phase);
+    return view->network == NULL ? "not begun"
+                                 : sync_phase_text(swarm_progress_of(&stats->sync).phase);
 }
 
 void report_sync_progress(const struct sync_stats *sync, char text[REPORT_PROGRESS_SIZE])
 {
-    bool is_proven = sync->proven_height >= sync->target_height;
+    char words[UNITS_PROGRESS_SIZE];
+    struct swarm_progress progress = swarm_progress_of(sync);
     text[0] = '\0';
-    if (sync->target_height > 0 && sync->phase != SYNC_DONE)
-        snprintf(text, REPORT_PROGRESS_SIZE, "%s to link %" PRIu32 " of %" PRIu32 ". ",
-                 is_proven ? "Fetched" : "Verified",
-                 is_proven ? sync->fetched_height : sync->proven_height, sync->target_height);
+    if (!progress.is_behind)
+        return;
+    units_progress(progress.done_percent, progress.remaining_s, words);
+    snprintf(text, REPORT_PROGRESS_SIZE, "%s. ", words);
+}
+
+static void write_progress(const struct sync_stats *sync, struct json_writer *writer)
+{
+    struct swarm_progress progress = swarm_progress_of(sync);
+    if (!progress.is_behind) {
+        json_write_null(writer, "catching_up");
+        return;
+    }
+    json_begin_object(writer, "catching_up");
+    json_write_i64(writer, "done_percent", progress.done_percent);
+    if (progress.remaining_s < 0)
+        json_write_null(writer, "remaining_s");
+    else
+        json_write_i64(writer, "remaining_s", progress.remaining_s);
+    json_end_object(writer);
 }
 
 void report_write_network(const struct report_sources *sources, struct json_writer *writer)
@@ -64,6 +82,7 @@ void report_write_network(const struct report_sources *sources, struct json_writ
     json_write_u64(writer, "peers", stats.inbound + stats.outbound);
     json_write_u64(writer, "inbound", stats.inbound);
     json_write_text(writer, "sync", phase_text(&view, &stats));
+    write_progress(&stats.sync, writer);
     json_write_bool(writer, "may_mint", !problem.stops_work);
     json_write_bool(writer, "is_alone", view.is_alone);
     json_write_bool(writer, "is_first", view.is_first);
@@ -234,6 +253,7 @@ static void write_sync(const struct swarm_view *view, const struct network_stats
     const struct sync_stats *sync = &stats->sync;
     json_begin_object(writer, "sync");
     json_write_text(writer, "phase", phase_text(view, stats));
+    write_progress(sync, writer);
     json_write_u64(writer, "target_height", sync->target_height);
     json_write_u64(writer, "proven_height", sync->proven_height);
     json_write_u64(writer, "fetched_height", sync->fetched_height);
@@ -299,8 +319,9 @@ void report_chain(const struct report_sources *sources, struct report_call *call
     json_end_object(writer);
     json_write_u64(writer, "links", counts.links);
     // Links that are not on the best chain.
-    json_write_u64(writer, "links_aside",
-                   counts.links > tip.height ? counts.links - tip.height : 0);
+    uint32_t root = sharechain_root_height(sources->sharechain);
+    uint32_t on_chain = root == 0 ? tip.height : tip.height - root + 1;
+    json_write_u64(writer, "links_aside", counts.links > on_chain ? counts.links - on_chain : 0);
     json_write_u64(writer, "shares", counts.shares);
     json_write_u64(writer, "loose", counts.loose);
     json_write_u64(writer, "headers", counts.headers);
@@ -310,6 +331,8 @@ void report_chain(const struct report_sources *sources, struct report_call *call
     json_write_u64(writer, "held_bytes", port.held_bytes);
     json_write_u64(writer, "ignored", port.ignored);
     json_write_u64(writer, "deep_forks_refused", port.deep_forks_refused);
+    json_write_u64(writer, "deep_forks", port.deep_forks);
+    json_write_u64(writer, "replacements", port.replacements);
     write_problem(sources, writer);
     write_sync(&view, &stats, writer);
     write_gossip(&view, &stats, writer);

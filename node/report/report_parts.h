@@ -46,9 +46,9 @@ bool report_worker_power(const struct report_sources *sources, const struct scri
                          const struct worker_view *worker, struct report_power *power);
 // Member "network" of the document "status"; null if the peer network is off.
 void report_write_network(const struct report_sources *sources, struct json_writer *writer);
-#define REPORT_PROGRESS_SIZE 64
+#define REPORT_PROGRESS_SIZE 100
 struct sync_stats;
-// How far the sync with the pool is, as a sentence with a space behind it; "" if it does not run.
+// How far the sync with the pool is, as a sentence with a space behind it; "" unless it is behind.
 void report_sync_progress(const struct sync_stats *sync, char text[REPORT_PROGRESS_SIZE]);
 // The hashrate of the whole pool in hashes per second, from the credits of the newest links; 0
 // while there are too few.

@@ -156,6 +156,9 @@ static void show_sync(struct json_value document, struct show_out *out)
     int64_t target = show_get_number(sync, "target_height");
     show_line(out, "sync", "%s%s%s", show_get_text(sync, "phase").value,
               problem.value[0] != '\0' ? ": " : "", problem.value);
+    struct show_text progress = show_get_progress(sync);
+    if (progress.value[0] != '\0')
+        show_line(out, "", "%s", progress.value);
     if (target > 0)
         show_line(out, "", "verified to link %" PRId64 ", fetched to link %" PRId64 " of %" PRId64,
                   show_get_number(sync, "proven_height"), show_get_number(sync, "fetched_height"),

@@ -53,6 +53,20 @@ struct show_text show_get_amount(struct json_value object, const char *name,
     return amount;
 }
 
+struct show_text show_get_progress(struct json_value object)
+{
+    struct show_text text = {.value = ""};
+    char words[UNITS_PROGRESS_SIZE];
+    struct json_value progress = json_get(object, "catching_up");
+    if (!json_is_object(progress))
+        return text;
+    bool is_known = !json_is_null(json_get(progress, "remaining_s"));
+    units_progress(show_get_number(progress, "done_percent"),
+                   is_known ? show_get_number(progress, "remaining_s") : -1, words);
+    snprintf(text.value, sizeof(text.value), "catching up, %s", words);
+    return text;
+}
+
 struct show_text show_get_hashrate(struct json_value object, const char *name)
 {
     struct show_text text;

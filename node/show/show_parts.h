@@ -23,6 +23,8 @@ bool show_get_bool(struct json_value object, const char *name);
 struct show_text show_get_coins(struct json_value object, const char *name);
 struct show_text show_get_amount(struct json_value object, const char *name,
                                  const struct show_out *out);
+// Member "catching_up" as "catching up, 42 % done, about 3 min left"; empty if it is null.
+struct show_text show_get_progress(struct json_value object);
 struct show_text show_get_hashrate(struct json_value object, const char *name);
 struct show_text show_get_ago(struct json_value object, const char *name, int64_t now);
 // The age of a link. Its miner sets "time", which may be ahead of `now`: then the age is 0.

@@ -124,14 +124,15 @@ static void show_nodes(struct json_value document, struct show_out *out)
     struct json_value network = json_get(document, "network");
     if (!json_is_object(network))
         return;
-    struct show_text sync = show_get_text(network, "sync");
+    struct show_text sync = show_get_text(network, "sync"), progress = show_get_progress(network);
     show_line(out, "nodes", "%" PRId64 " connected (%" PRId64 " inbound); %s",
               show_get_number(network, "peers"), show_get_number(network, "inbound"),
-              show_get_bool(network, "is_first") ? "first node of the pool: to join, others need "
-                                                   "its pool file and the seed line of "
-                                                   "\"shoal dht\""
-              : strcmp(sync.value, "done") == 0  ? "synced with the pool"
-                                                 : sync.value);
+              progress.value[0] != '\0'            ? progress.value
+              : show_get_bool(network, "is_first") ? "first node of the pool: to join, others need "
+                                                     "its pool file and the seed line of "
+                                                     "\"shoal dht\""
+              : strcmp(sync.value, "done") == 0    ? "synced with the pool"
+                                                   : sync.value);
     if (!is_in_banner(document, network, "problem"))
         show_problem_of(out, "", "", network, "problem");
 }

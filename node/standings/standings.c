@@ -1,40 +1,38 @@
-// Follows the best chain link by link, and after a reorganisation from the newest saved state on
-// it. The newest links stay in memory, so that short reorganisations read nothing again.
+// Follows the best chain with two states. The settled one stays some links behind the tip and is
+// the one that is saved. The current one continues it up to the tip, and is made from it again
+// after a reorganisation. The links between them stay in memory.
 #include "node/standings/standings.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/standings/standings_state.h"
 
-#define KEEP_EVERY 60u // links: half an hour
-#define KEPT_COUNT 4u
-#define READ_COUNT 128u // of the newest links: more than two times KEEP_EVERY
-// While counting a long chain, save states only near its end.
-#define KEEP_NEAR      (KEPT_COUNT * KEEP_EVERY)
-#define STATE_SIZE_MAX (128u << 20)
-
-// A state saved in the store.
-struct kept_state {
-    bool is_there;
-    uint32_t height;
-    struct hash256 id;
-};
+#define SETTLED_LINKS  240u // between the settled state and the tip: two hours
+#define READ_COUNT     256u // of the newest links: more than SETTLED_LINKS
+#define SAVE_LINKS     720u // between two saves: six hours
+#define SAVE_LINKS_MIN 15u
+// The effort of one step, in shares that are counted. Reading one from the store costs more.
+#define STEP_EFFORT 4096u
+#define READ_EFFORT 8u
 
 struct standings {
     const struct env *env;
     struct sharechain *chain;
-    struct store *store;
-    struct standings_state state;
-    struct kept_state kept[KEPT_COUNT];
+    struct standings_state settled;
+    struct standings_state current; // not known while the settled one is far behind
+    struct saved_states saved;
+    uint32_t links_unsaved; // of the settled state
+    bool is_save_wanted;
+    struct hash256 followed;               // the tip when nothing was left to count
+    size_t effort;                         // of this step so far
     struct counted_link *read[READ_COUNT]; // by height
     uint64_t rebuilds;
 };
 
 const struct standings_state *standings_state(const struct standings *standings)
 {
-    return &standings->state;
+    return standings->current.at.is_known ? &standings->current : &standings->settled;
 }
 
 const char *milestone_kind_text(enum milestone_kind kind)
@@ -47,73 +45,6 @@ const char *milestone_kind_text(enum milestone_kind kind)
         [MILESTONE_STREAK] = "streak",
     };
     return texts[kind];
-}
-
-// ---- Saved states
-
-static size_t kept_key(size_t slot, char key[16])
-{
-    return (size_t)snprintf(key, 16, "standings%zu", slot);
-}
-
-static void keep(struct standings *standings)
-{
-    const struct standings_view *at = &standings->state.at;
-    size_t slot = (at->height / KEEP_EVERY) % KEPT_COUNT;
-    char key[16];
-    struct buffer bytes;
-    if (standings->store == NULL)
-        return;
-    buffer_init(&bytes, STATE_SIZE_MAX);
-    state_encode(&standings->state, &bytes);
-    if (!bytes.failed) {
-        store_put(standings->store, STORE_META, key, kept_key(slot, key), bytes.data, bytes.size);
-        standings->kept[slot] = (struct kept_state){true, at->height, at->id};
-    }
-    buffer_clear(&bytes);
-}
-
-static bool kept_read(struct standings *standings, size_t slot)
-{
-    char key[16];
-    struct buffer bytes;
-    buffer_init(&bytes, STATE_SIZE_MAX);
-    bool is_read = store_get(standings->store, STORE_META, key, kept_key(slot, key), &bytes) &&
-                   state_decode(&standings->state, bytes.data, bytes.size);
-    buffer_clear(&bytes);
-    return is_read;
-}
-
-static bool is_on_chain(const struct standings *standings, uint32_t height,
-                        const struct hash256 *id)
-{
-    struct link_view link;
-    return sharechain_link_at(standings->chain, height, &link) && hash_equal(&link.id, id);
-}
-
-// The newest saved state on the best chain from which the following links are still available.
-static bool kept_restore(struct standings *standings)
-{
-    uint64_t reads_refused = sharechain_reads_refused(standings->chain);
-    uint32_t whole_from = sharechain_whole_from(standings->chain);
-    for (;;) {
-        struct kept_state *newest = NULL;
-        for (size_t i = 0; i < KEPT_COUNT; i++) {
-            struct kept_state *kept = &standings->kept[i];
-            if (kept->is_there && kept->height >= whole_from &&
-                is_on_chain(standings, kept->height, &kept->id) &&
-                (newest == NULL || kept->height > newest->height))
-                newest = kept;
-        }
-        if (newest == NULL)
-            return false;
-        if (kept_read(standings, (size_t)(newest - standings->kept)) &&
-            hash_equal(&standings->state.at.id, &newest->id))
-            return true;
-        if (sharechain_reads_refused(standings->chain) != reads_refused)
-            return false;
-        newest->is_there = false; // damaged, or of another version
-    }
 }
 
 // ---- Links
@@ -158,23 +89,23 @@ static const struct counted_link *link_read(struct standings *standings, uint32_
         counted_link_free(link);
         return NULL;
     }
+    standings->effort += READ_EFFORT * link->shares_count;
     counted_link_free(*place);
     *place = link;
     return link;
 }
 
-// ---- Following the chain
+// ---- A new place on the chain
 
-// Counting starts after the last link with unknown credits; false while that link is missing.
-static bool begin(struct standings *standings)
+// Counting starts after this link; false while it is missing.
+static bool begin(struct standings *standings, uint32_t height)
 {
-    struct standings_state *state = &standings->state;
     struct link_view below;
-    uint32_t whole_from = sharechain_whole_from(standings->chain);
-    state_reset(state);
-    if (!sharechain_link_at(standings->chain, whole_from, &below))
+    if (!sharechain_link_at(standings->chain, height, &below))
         return false;
-    state->at = (struct standings_view){
+    state_clear(&standings->current);
+    state_reset(&standings->settled);
+    standings->settled.at = (struct standings_view){
         .is_known = true,
         .height = below.height,
         .id = below.id,
@@ -185,39 +116,147 @@ static bool begin(struct standings *standings)
     return true;
 }
 
-// False if it cannot begin yet: links are missing, or the disk does not respond in time.
-static bool rebuild(struct standings *standings)
+// True if the counted links are now a side branch of a chain that is known from the same beginning.
+static bool can_count_again(const struct standings *standings)
 {
-    uint64_t reads_refused = sharechain_reads_refused(standings->chain);
-    bool is_restored = kept_restore(standings);
-    if (!is_restored &&
-        (sharechain_reads_refused(standings->chain) != reads_refused || !begin(standings)))
+    const struct standings_view *at = &standings->settled.at;
+    struct link_view link;
+    return sharechain_link(standings->chain, &at->id, &link) &&
+           at->since > sharechain_whole_from(standings->chain) &&
+           sharechain_link_at(standings->chain, at->since - 1, &link) &&
+           link.time == at->since_time;
+}
+
+static void settle_current(struct standings *standings)
+{
+    if (!standings->current.at.is_known)
+        return;
+    standings->links_unsaved += standings->current.at.height - standings->settled.at.height;
+    state_move(&standings->settled, &standings->current);
+}
+
+// Keeps all counts and continues with the first link that is later than the last one counted.
+// Heights of two chains cannot be compared, but times can. False while there is no such link.
+static bool carry_over(struct standings *standings, const struct link_view *tip)
+{
+    struct link_view link;
+    uint32_t time = standings_state(standings)->at.time;
+    uint32_t low = sharechain_whole_from(standings->chain), high = tip->height;
+    if (tip->time <= time || low >= high)
         return false;
-    standings->rebuilds++;
-    log_event(standings->env->log, LOG_DEBUG, "standings", "counting continues",
-              LOG_U64("height", standings->state.at.height),
-              LOG_U64("since", standings->state.at.since), LOG_BOOL("was_kept", is_restored));
+    while (high - low > 1) {
+        uint32_t middle = low + (high - low) / 2;
+        if (sharechain_link_at(standings->chain, middle, &link) && link.time > time)
+            high = middle;
+        else
+            low = middle;
+    }
+    if (!sharechain_link_at(standings->chain, low, &link))
+        return false;
+    settle_current(standings);
+    standings->settled.at.height = link.height;
+    standings->settled.at.id = link.id;
+    standings->is_save_wanted = true;
     return true;
 }
 
-void standings_follow(struct standings *standings)
+// For a settled state that cannot continue. False if the chain has no place for it yet.
+static bool rebuild(struct standings *standings, const struct link_view *tip)
 {
-    struct standings_state *state = &standings->state;
-    struct link_view tip;
-    sharechain_tip(standings->chain, &tip);
-    if (state->at.is_known && hash_equal(&state->at.id, &tip.id))
-        return;
-    bool is_behind = state->at.is_known && is_on_chain(standings, state->at.height, &state->at.id);
-    if (!is_behind && !rebuild(standings))
-        return;
-    while (state->at.height < tip.height) {
+    const struct standings_view *at = &standings->settled.at;
+    bool is_placed = standings_state(standings)->rows_count == 0
+                         ? begin(standings, sharechain_whole_from(standings->chain))
+                     : can_count_again(standings) ? begin(standings, at->since - 1)
+                                                  : carry_over(standings, tip);
+    if (!is_placed)
+        return false;
+    standings->rebuilds++;
+    log_event(standings->env->log, LOG_DEBUG, "standings", "counting continues",
+              LOG_U64("height", at->height), LOG_U64("since", at->since),
+              LOG_BOOL("was_kept", standings->settled.rows_count > 0));
+    return true;
+}
+
+// ---- Following the chain
+
+// False if the step ends below this height: its effort is spent, or the store failed.
+static bool count_to(struct standings *standings, struct standings_state *state, uint32_t height)
+{
+    while (state->at.height < height && standings->effort < STEP_EFFORT) {
         const struct counted_link *link = link_read(standings, state->at.height + 1);
         if (link == NULL)
-            return; // the store failed: try again at the next tip
+            return false;
         state_count(state, link);
-        if (link->height % KEEP_EVERY == 0 && tip.height - link->height < KEEP_NEAR)
-            keep(standings);
+        standings->effort += link->shares_count;
+        standings->links_unsaved += state == &standings->settled ? 1 : 0;
     }
+    return state->at.height >= height;
+}
+
+// The links whose credits are known. The saved state must stay among them, also in a pool with a
+// short history.
+static uint32_t known_links(const struct standings *standings, const struct link_view *tip)
+{
+    return tip->height - sharechain_whole_from(standings->chain);
+}
+
+static bool count_step(struct standings *standings, const struct link_view *tip)
+{
+    struct standings_state *current = &standings->current;
+    uint32_t lag = known_links(standings, tip) / 4;
+    uint32_t settled_height = tip->height - (lag < SETTLED_LINKS ? lag : SETTLED_LINKS);
+    if (current->at.is_known && !state_can_continue(current, standings->chain)) {
+        state_clear(current);
+        standings->rebuilds++;
+    }
+    if (!standings->saved.is_saving) {
+        if (current->at.height < settled_height) // far behind: count each link once
+            settle_current(standings);
+        if (!count_to(standings, &standings->settled, settled_height))
+            return false;
+    }
+    if (!current->at.is_known)
+        state_copy(current, &standings->settled);
+    return count_to(standings, current, tip->height);
+}
+
+static bool is_save_due(const struct standings *standings, const struct link_view *tip,
+                        bool is_catching_up)
+{
+    uint32_t known = known_links(standings, tip);
+    if (standings->is_save_wanted)
+        return true;
+    if (standings->links_unsaved < SAVE_LINKS_MIN)
+        return false;
+    if (is_catching_up)
+        return known < tip->height && standings->links_unsaved >= known / 2;
+    return standings->links_unsaved >= SAVE_LINKS || standings->links_unsaved >= known / 4;
+}
+
+bool standings_follow(struct standings *standings, bool is_catching_up)
+{
+    struct saved_states *saved = &standings->saved;
+    struct link_view tip;
+    sharechain_tip(standings->chain, &tip);
+    if (saved->is_saving)
+        saved_step(saved, &standings->settled);
+    if (!hash_equal(&standings->followed, &tip.id)) {
+        standings->followed = (struct hash256){{0}};
+        standings->effort = 0;
+        if (!state_can_continue(&standings->settled, standings->chain) &&
+            (saved->is_saving || !rebuild(standings, &tip)))
+            return saved->is_saving;
+        // A disk that does not respond is asked again at the next call, without haste.
+        if (!count_step(standings, &tip))
+            return saved->is_saving || standings->effort >= STEP_EFFORT;
+        standings->followed = tip.id;
+    }
+    if (!saved->is_saving && is_save_due(standings, &tip, is_catching_up)) {
+        standings->is_save_wanted = false;
+        standings->links_unsaved = 0;
+        saved_begin(saved);
+    }
+    return saved->is_saving;
 }
 
 // ---- Creation
@@ -228,15 +267,10 @@ struct standings *standings_new(const struct env *env, struct sharechain *chain,
     struct standings *standings = memory_new(1, sizeof(*standings));
     standings->env = env;
     standings->chain = chain;
-    standings->store = store;
-    standings->state.env = env;
-    // Finds the states that were saved before a restart.
-    for (size_t i = 0; store != NULL && i < KEPT_COUNT; i++) {
-        const struct standings_view *at = &standings->state.at;
-        if (kept_read(standings, i))
-            standings->kept[i] = (struct kept_state){true, at->height, at->id};
-    }
-    state_reset(&standings->state);
+    standings->saved.store = store;
+    standings->settled.env = standings->current.env = env;
+    state_reset(&standings->settled);
+    saved_load(&standings->saved, chain, &standings->settled);
     return standings;
 }
 
@@ -246,7 +280,8 @@ void standings_free(struct standings *standings)
         return;
     for (size_t i = 0; i < READ_COUNT; i++)
         counted_link_free(standings->read[i]);
-    state_clear(&standings->state);
+    state_clear(&standings->settled);
+    state_clear(&standings->current);
     free(standings);
 }
 
@@ -254,26 +289,32 @@ void standings_free(struct standings *standings)
 
 void standings_view(const struct standings *standings, struct standings_view *view)
 {
-    *view = standings->state.at;
+    *view = standings_state(standings)->at;
 }
 
 bool standings_milestone(const struct standings *standings, size_t i, struct milestone *milestone)
 {
-    const struct standings_state *state = &standings->state;
+    const struct standings_state *state = standings_state(standings);
     if (i >= state->milestones_count || i >= STANDINGS_MILESTONES_MAX)
         return false;
     *milestone = state->milestones[state->milestones_count - 1 - i];
     return true;
 }
 
+static size_t state_bytes(const struct standings_state *state)
+{
+    return state->rows_count * sizeof(struct standings_row) +
+           state->rows_capacity * sizeof(struct standings_row *) +
+           state->milestones_capacity * sizeof(struct milestone);
+}
+
 void standings_stats(const struct standings *standings, struct standings_stats *stats)
 {
-    const struct standings_state *state = &standings->state;
+    const struct standings_state *state = standings_state(standings);
     *stats = (struct standings_stats){
         .milestones = state->milestones_count,
-        .bytes = sizeof(*standings) + state->rows_count * sizeof(struct standings_row) +
-                 state->rows_capacity * sizeof(struct standings_row *) +
-                 state->milestones_capacity * sizeof(struct milestone),
+        .bytes = sizeof(*standings) + state_bytes(&standings->settled) +
+                 state_bytes(&standings->current),
         .rebuilds = standings->rebuilds,
     };
     memcpy(stats->rows, state->counts, sizeof(stats->rows));

@@ -1,9 +1,9 @@
 // Standings and milestones of addresses and teams, computed from the share-chain. Nodes that follow
 // the same chain from the same link get the same results. docs/standings.md defines each number.
 //
-// The module counts the best chain link by link. After a reorganisation it returns to a saved state
-// and counts again from there. States are also in the store, so they survive restarts and the
-// pruning of old links. The only I/O is through the store, and the only times are those of links.
+// The module counts the best chain link by link, in short steps. After a reorganisation it returns
+// to an older state and counts again from there. That state is also in the store, so the counts
+// survive restarts, pruning and a replacement of the chain. The only times are those of links.
 #ifndef SHOAL_NODE_STANDINGS_STANDINGS_H
 #define SHOAL_NODE_STANDINGS_STANDINGS_H
 
@@ -21,14 +21,15 @@
 
 struct standings;
 
-// env and chain are borrowed. store: that of the chain, or NULL to save no states. Call
-// standings_follow once the chain is loaded.
+// env and chain are borrowed; the chain is loaded. store: that of the chain, or NULL to save no
+// states.
 struct standings *standings_new(const struct env *env, struct sharechain *chain,
                                 struct store *store);
 void standings_free(struct standings *standings);
-// Counts up to the tip of the best chain. Call it whenever the chain may have changed (it is cheap
-// otherwise), but not from an event of the chain.
-void standings_follow(struct standings *standings);
+// Counts towards the tip of the best chain, and saves, for a few milliseconds. Returns true if it
+// should be called again soon. Call it whenever the chain may have changed (it is cheap otherwise),
+// but not from an event of the chain. While the node catches up, it saves only to outrun pruning.
+bool standings_follow(struct standings *standings, bool is_catching_up);
 
 enum standings_kind {
     STANDINGS_HASHRATE, // by credited work
@@ -120,7 +121,7 @@ struct standings_stats {
     size_t rows[STANDINGS_SUBJECTS_COUNT];
     size_t milestones;
     size_t bytes;
-    uint64_t rebuilds; // returns to a saved state, including the start
+    uint64_t rebuilds; // returns to an older state, and new beginnings
 };
 void standings_stats(const struct standings *standings, struct standings_stats *stats);
 

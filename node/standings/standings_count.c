@@ -72,6 +72,38 @@ struct standings_row *state_row(struct standings_state *state, enum standings_su
     return row;
 }
 
+void state_copy(struct standings_state *to, const struct standings_state *from)
+{
+    state_reset(to);
+    for (size_t i = 0; i < from->rows_count; i++) {
+        const struct standings_row *row = from->rows[i];
+        *state_row(to, row->subject, &row->script, &row->team) = *row;
+    }
+    if (from->milestones_count > 0)
+        to->milestones =
+            memory_copy(from->milestones, from->milestones_count * sizeof(struct milestone));
+    to->milestones_count = to->milestones_capacity = from->milestones_count;
+    to->milestones_made = from->milestones_made;
+    to->records = from->records;
+    to->best = from->best;
+    to->at = from->at;
+}
+
+void state_move(struct standings_state *to, struct standings_state *from)
+{
+    state_clear(to);
+    *to = *from;
+    *from = (struct standings_state){.env = from->env};
+}
+
+bool state_can_continue(const struct standings_state *state, const struct sharechain *chain)
+{
+    struct link_view link;
+    return state->at.is_known && state->at.height >= sharechain_whole_from(chain) &&
+           sharechain_link_at(chain, state->at.height, &link) &&
+           hash_equal(&link.id, &state->at.id);
+}
+
 // ---- Bounds
 
 // Sorts the rows to keep first.

@@ -74,7 +74,7 @@ static void write_milestone(struct buffer *out, const struct milestone *mileston
     write_u32(out, milestone->time);
 }
 
-void state_encode(const struct standings_state *state, struct buffer *out)
+static void write_beginning(const struct standings_state *state, struct buffer *out)
 {
     const struct standings_view *at = &state->at;
     write_u8(out, STATE_VERSION);
@@ -86,15 +86,32 @@ void state_encode(const struct standings_state *state, struct buffer *out)
     write_u64(out, state->records);
     write_bytes(out, state->best.bytes, sizeof(state->best.bytes));
     write_u32(out, (uint32_t)state->rows_count);
-    for (size_t i = 0; i < state->rows_count; i++)
-        write_row(out, state->rows[i], at->time);
-    write_u64(out, state->milestones_made);
-    write_u32(out, (uint32_t)state->milestones_count);
-    for (size_t i = 0; i < state->milestones_count; i++)
-        write_milestone(out, &state->milestones[i]);
-    struct hash256 sum;
-    sha256_once(out->data, out->size, &sum);
-    write_bytes(out, sum.bytes, sizeof(sum.bytes));
+}
+
+bool state_encode_next(const struct standings_state *state, struct state_encoder *encoder,
+                       struct buffer *out)
+{
+    size_t part = encoder->parts_done++, before = out->size;
+    size_t first_milestone = state->rows_count + 2;
+    if (part == first_milestone + state->milestones_count) {
+        struct hash256 sum;
+        sha256_final(&encoder->sum, &sum);
+        write_bytes(out, sum.bytes, sizeof(sum.bytes));
+        return false;
+    }
+    if (part == 0) {
+        sha256_init(&encoder->sum);
+        write_beginning(state, out);
+    } else if (part <= state->rows_count) {
+        write_row(out, state->rows[part - 1], state->at.time);
+    } else if (part < first_milestone) {
+        write_u64(out, state->milestones_made);
+        write_u32(out, (uint32_t)state->milestones_count);
+    } else {
+        write_milestone(out, &state->milestones[part - first_milestone]);
+    }
+    sha256_update(&encoder->sum, out->data + before, out->size - before);
+    return true;
 }
 
 // ---- Decode

@@ -1,9 +1,11 @@
 // Internal to node/standings: standings.c (follows the chain), standings_count.c (counts links in
-// rows), standings_save.c (encodes states), standings_rank.c (ranked lists).
+// rows), standings_save.c (encodes states), standings_store.c (keeps them in the store),
+// standings_rank.c (ranked lists).
 #ifndef SHOAL_NODE_STANDINGS_STANDINGS_STATE_H
 #define SHOAL_NODE_STANDINGS_STANDINGS_STATE_H
 
 #include "node/base/map.h"
+#include "node/pow/sha256.h"
 #include "node/standings/standings.h"
 
 #define HOUR_S      3600u
@@ -73,6 +75,11 @@ struct standings_state {
 void state_clear(struct standings_state *state);
 // Clears all counts. Call it before the first use, too, with state->env set.
 void state_reset(struct standings_state *state);
+// Both replace `to`. state_move leaves `from` cleared.
+void state_copy(struct standings_state *to, const struct standings_state *from);
+void state_move(struct standings_state *to, struct standings_state *from);
+// True if the state's last link is on the best chain, and the credits after it are known.
+bool state_can_continue(const struct standings_state *state, const struct sharechain *chain);
 struct standings_row *state_find(const struct standings_state *state,
                                  enum standings_subject subject, const struct script *script,
                                  const struct team *team);
@@ -86,10 +93,31 @@ void state_count(struct standings_state *state, const struct counted_link *link)
 bool hash_is_lower(const struct hash256 *a, const struct hash256 *b);
 
 // standings_save.c
-// out: must be empty.
-void state_encode(const struct standings_state *state, struct buffer *out);
+struct state_encoder {
+    size_t parts_done; // 0 at the beginning
+    struct sha256 sum;
+};
+// Appends the next part of the encoding, a few kilobytes at most. False if it was the last one.
+bool state_encode_next(const struct standings_state *state, struct state_encoder *encoder,
+                       struct buffer *out);
 // False if the bytes are invalid; the state is then invalid.
 bool state_decode(struct standings_state *state, const uint8_t *bytes, size_t size);
+
+// standings_store.c
+struct saved_states {
+    struct store *store; // NULL: nothing is saved
+    unsigned slot;       // of the next save, or of the one in progress
+    bool has_wholes;     // the store has states of an earlier release
+    bool is_saving;
+    uint32_t pieces_count; // written so far
+    struct state_encoder encoder;
+};
+// Replaces a cleared state by the newest saved one, preferring those that can continue.
+void saved_load(struct saved_states *saved, const struct sharechain *chain,
+                struct standings_state *state);
+void saved_begin(struct saved_states *saved);
+// Writes the next pieces while is_saving. The state must not change until then.
+void saved_step(struct saved_states *saved, const struct standings_state *state);
 
 // standings.c
 const struct standings_state *standings_state(const struct standings *standings);

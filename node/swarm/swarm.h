@@ -69,6 +69,19 @@ const char *swarm_refuses_work(const struct swarm *swarm);
 // True while a sync lacks so many links that mining starts later than after an ordinary outage.
 bool swarm_lacks_many_links(const struct swarm *swarm);
 
+// Catching up, as every report shows it.
+struct swarm_progress {
+    enum sync_phase phase; // never SYNC_DONE while is_behind
+    bool is_behind;
+    int64_t done_percent; // 0 to 99 while is_behind, else 100
+    int64_t remaining_s;  // -1: unknown
+    // Since the start; see struct chain_port_stats.
+    uint64_t replacements, deep_forks, links_left;
+};
+// `swarm` may be NULL.
+struct swarm_progress swarm_progress(const struct swarm *swarm);
+struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
+
 #define SWARM_HOST_SIZE 46
 // Address of a random known node that gives work to miners of others (stratum-public). False if
 // there is none.

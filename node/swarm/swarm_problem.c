@@ -8,6 +8,7 @@
 #define POOL_ID_SHOWN  4     // bytes of the pool id, enough to compare by eye
 #define KNOWN_PEERS_MS 10000 // a first node mines without its known peers after this time
 #define LINKS_MANY     2000  // a sync takes at least five seconds then
+#define SYNC_LONG_MS   20000
 
 void swarm_problem_init(struct swarm *swarm)
 {
@@ -37,6 +38,33 @@ static const char lost_advice[] =
     "Check the internet connection of this machine, and that the seeds run. \"shoal dht\" on "
     "another node prints its seed line.";
 
+struct swarm_progress swarm_progress_of(const struct sync_stats *sync)
+{
+    if (!sync->is_behind)
+        return (struct swarm_progress){.phase = sync->phase, .done_percent = 100};
+    return (struct swarm_progress){
+        .phase = sync->phase == SYNC_DONE ? SYNC_COMPARING : sync->phase,
+        .is_behind = true,
+        .done_percent = sync->done_permille < 1000 ? sync->done_permille / 10 : 99,
+        .remaining_s = sync->remaining_ms < 0 ? -1 : (sync->remaining_ms + 999) / 1000,
+    };
+}
+
+struct swarm_progress swarm_progress(const struct swarm *swarm)
+{
+    struct network_stats stats = {.book = 0};
+    struct chain_port_stats port = {.held = 0};
+    if (swarm != NULL && swarm->network != NULL) {
+        network_stats(swarm->network, &stats);
+        chain_port_stats(swarm->port, &port);
+    }
+    struct swarm_progress progress = swarm_progress_of(&stats.sync);
+    progress.replacements = port.replacements;
+    progress.deep_forks = port.deep_forks;
+    progress.links_left = port.links_left;
+    return progress;
+}
+
 bool swarm_lacks_many_links(const struct swarm *swarm)
 {
     struct network_stats stats;
@@ -45,7 +73,9 @@ bool swarm_lacks_many_links(const struct swarm *swarm)
         return false;
     network_stats(swarm->network, &stats);
     sharechain_tip(swarm->parts->sharechain, &tip);
-    return stats.sync.target_height > tip.height + LINKS_MANY;
+    // The estimate also covers another chain, whose heights say nothing about the own ones.
+    return stats.sync.target_height > (uint64_t)tip.height + LINKS_MANY ||
+           (stats.sync.is_behind && stats.sync.remaining_ms > SYNC_LONG_MS);
 }
 
 static struct swarm_problem find_no_peer(const struct swarm *swarm,
@@ -100,6 +130,12 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         return (struct swarm_problem){
             "the node connects to the peers that it knows",
             "Mining starts when it has synced with one, or after ten seconds without any.", true};
+    if (network_is_synced(swarm->network) && stats.sync.is_behind)
+        return (struct swarm_problem){
+            "the node is behind the pool",
+            "Mining continues while it fetches the chain of its peers; \"shoal chain\" shows the "
+            "progress.",
+            false};
     if (network_is_synced(swarm->network))
         return swarm->is_alone && !swarm_is_first(swarm)
                    ? (struct swarm_problem){"no peer has been connected for two minutes",

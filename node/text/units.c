@@ -59,6 +59,18 @@ void units_duration(int64_t seconds, char out[UNITS_TEXT_SIZE])
                  seconds / 3600 % 24);
 }
 
+void units_progress(int64_t done_percent, int64_t remaining_s, char out[UNITS_PROGRESS_SIZE])
+{
+    char duration[UNITS_TEXT_SIZE];
+    if (remaining_s < 0) {
+        snprintf(out, UNITS_PROGRESS_SIZE, "%" PRId64 " %% done", done_percent);
+        return;
+    }
+    units_duration(remaining_s, duration);
+    snprintf(out, UNITS_PROGRESS_SIZE, "%" PRId64 " %% done, about %s left", done_percent,
+             duration);
+}
+
 void units_ago(int64_t now_s, int64_t then_s, char out[UNITS_TEXT_SIZE])
 {
     char duration[UNITS_TEXT_SIZE];

@@ -13,6 +13,9 @@ void units_hashrate(double hashes_per_second, char out[UNITS_TEXT_SIZE]);
 void units_count(double count, char out[UNITS_TEXT_SIZE]);
 // "45 s", "12 min", "3 h 20 min", "5 d 3 h".
 void units_duration(int64_t seconds, char out[UNITS_TEXT_SIZE]);
+// "42 % done, about 3 min left"; without the estimate if remaining_s is negative.
+#define UNITS_PROGRESS_SIZE 96
+void units_progress(int64_t done_percent, int64_t remaining_s, char out[UNITS_PROGRESS_SIZE]);
 // "45 s ago"; "never" if then_s is 0; "in 5 s" for future times.
 void units_ago(int64_t now_s, int64_t then_s, char out[UNITS_TEXT_SIZE]);
 // Satoshi as coins with all eight digits: "0.00050000".

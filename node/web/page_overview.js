@@ -9,8 +9,8 @@ import { blockColumns, blockColumnsOf, fillFacts, fillFigures, keptAddress, make
          makeFacts, makeFigures, makeLookup, makePair, markChoice, minerLink, nameOf,
          namesByAddress, payeeCell, setLead, setTitle, titleOf, troubleOf } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, average, AUX_MONEY, bytes, count, counted, hashrate, latency, OWN_MONEY, percent,
-         roughly, sentence, since } from './units.js';
+import { ago, average, AUX_MONEY, bytes, count, counted, duration, hashrate, latency, OWN_MONEY,
+         percent, roughly, sentence, since } from './units.js';
 
 const PAYEES_SHOWN = 6;
 const SLOW_MS = 200; // response time of a daemon worth showing
@@ -270,7 +270,12 @@ function auxRows({ pool, aux_tips: tips }) {
 const SYNC_WORDS = { alone: 'this node mines alone', done: 'synced with the pool' };
 
 /** @param {NonNullable<Api['Status']['network']>} network */
-function syncWords({ sync, peers }) {
+function syncWords({ sync, peers, catching_up: progress }) {
+    if (progress !== null) {
+        const left = progress.remaining_s === null ? '' :
+            `, about ${duration(progress.remaining_s)} left`;
+        return `catching up: ${progress.done_percent} % done${left}`;
+    }
     if (sync === 'done' && peers === 0)
         return 'synced until the last one disconnected';
     return SYNC_WORDS[sync] ?? `syncing: ${sync}`;

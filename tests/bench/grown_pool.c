@@ -296,7 +296,8 @@ static void grow_link(struct growth *growth)
     mine(growth, &job);
     mint_release(job.mint);
     buffer_clear(&job.prefix_bytes);
-    standings_follow(growth->standings);
+    while (standings_follow(growth->standings, false)) {
+    }
     uint32_t links = sharechain_tip_height(growth->chain);
     while (sharechain_prune(growth->chain, PRUNED_AT_ONCE) > 0)
         continue;

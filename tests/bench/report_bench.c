@@ -118,7 +118,8 @@ static void grow_link(struct scene *scene)
     }
     mint_release(mint);
     scene->links++;
-    standings_follow(scene->node.standings);
+    while (standings_follow(scene->node.standings, false)) {
+    }
     scene->clock_s += is_early ? EARLY_S : SPACING_S;
     if (scene->links % SETTLE_LINKS == 0 && !store_settle(scene->node.store, 20000))
         fail("the disk is too slow");

@@ -259,7 +259,8 @@ static void bench_standings(struct bench *bench, struct fixture *fixture)
     size_t count;
     double start = bench_now_ns();
     struct standings *standings = standings_new(&fixture->env, fixture->chain, fixture->store);
-    standings_follow(standings);
+    while (standings_follow(standings, false)) {
+    }
     double counted = bench_now_ns();
     free(standings_rank(standings, &query, &count));
     double ranked = bench_now_ns();

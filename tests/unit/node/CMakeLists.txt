@@ -20,7 +20,7 @@ add_library(node_fixture STATIC
   node_fixture.c stratum_era.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
   ${CMAKE_SOURCE_DIR}/tests/support/deaf_stratum.c)
 target_link_libraries(node_fixture PUBLIC shoal_node share_maker PkgConfig::CMOCKA)
-foreach(part authority_file blocks clock handshakes hasher merged miners solo work)
+foreach(part authority_file blocks chain_watch clock handshakes hasher merged miners solo work)
   shoal_test(node_${part}_test SOURCES ${part}_test.c LINKS node_fixture)
 endforeach()
 add_subdirectory(swarm)

@@ -173,7 +173,8 @@ void node_fixture_grow(struct node_fixture *fixture, uint32_t links, uint32_t li
         if (i % links_per_block == 0)
             add_block(fixture);
     }
-    standings_follow(fixture->node.standings);
+    while (standings_follow(fixture->node.standings, false)) {
+    }
 }
 
 struct hash256 node_fixture_find_block(struct node_fixture *fixture)

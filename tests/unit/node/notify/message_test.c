@@ -171,6 +171,23 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
     expect(&message, "Solved: The clock is 3.5 h ahead", "The problem lasted 0 s.");
 }
 
+static void change_of_the_chain_is_for_the_operator_only(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_source source = farm_source(NULL);
+    struct notify_fact fact = {.links_left = 412};
+    struct script owner = maker_script(1);
+    struct notify_event event = {
+        .kind = NOTIFY_DEEP_FORK, .at = {NOW_MS}, .facts = &fact, .count = 1};
+    assert_true(message_make(&event, &source, NULL, &message));
+    assert_non_null(strstr(message.text, "left 412 links"));
+    event.kind = NOTIFY_CHAIN_REPLACED;
+    assert_true(message_make(&event, &source, NULL, &message));
+    assert_string_equal(message.title, "Share-chain replaced");
+    assert_false(message_make(&event, &source, &owner, &message));
+}
+
 static void payments_are_summed_up(void **state)
 {
     (void)state;
@@ -227,6 +244,7 @@ int main(void)
         cmocka_unit_test(each_owner_gets_one_message),
         cmocka_unit_test(names_cannot_change_the_display),
         cmocka_unit_test(problem_is_told_with_the_advice_of_the_dashboard),
+        cmocka_unit_test(change_of_the_chain_is_for_the_operator_only),
         cmocka_unit_test(payments_are_summed_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -7,3 +7,4 @@ shoal_test(node_report_power_test
   SOURCES report_power_test.c report_ask.c ../api/access_fixture.c
     ${CMAKE_SOURCE_DIR}/tests/support/fake_daemon_http.c
   LINKS node_fixture)
+shoal_test(node_payout_book_test SOURCES payout_book_test.c LINKS chain_port_fixture shoal_node)

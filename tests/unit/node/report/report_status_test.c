@@ -105,14 +105,17 @@ static void banner_says_how_far_the_sync_is(void **state)
     (void)state;
     report_sync_progress(&sync, text);
     assert_string_equal(text, "");
-    sync = (struct sync_stats){
-        .phase = SYNC_PROVING, .target_height = UINT32_MAX, .proven_height = UINT32_MAX - 1};
+    sync = (struct sync_stats){.phase = SYNC_PROVING, .is_behind = true, .remaining_ms = -1};
     report_sync_progress(&sync, text);
-    assert_string_equal(text, "Verified to link 4294967294 of 4294967295. ");
+    assert_string_equal(text, "0 % done. ");
     sync = (struct sync_stats){
-        .phase = SYNC_FETCHING, .target_height = 900, .proven_height = 900, .fetched_height = 300};
+        .phase = SYNC_FETCHING, .is_behind = true, .done_permille = 429, .remaining_ms = 44001};
     report_sync_progress(&sync, text);
-    assert_string_equal(text, "Fetched to link 300 of 900. ");
+    assert_string_equal(text, "42 % done, about 45 s left. ");
+    // A node that is behind is never reported as done.
+    sync = (struct sync_stats){.phase = SYNC_DONE, .is_behind = true, .done_permille = 1000};
+    assert_int_not_equal(swarm_progress_of(&sync).phase, SYNC_DONE);
+    assert_int_equal(swarm_progress_of(&sync).done_percent, 99);
 }
 
 // ---- Income

@@ -136,6 +136,12 @@ static void status_is_said_in_words(void **state)
                  "stratum2+tcp://HOST:3333/9a\n");
     assert_shows("status", "{\"network\":{\"peers\":1,\"sync\":\"done\"}}",
                  "1 connected (0 inbound); synced with the pool");
+    assert_shows("status",
+                 "{\"network\":{\"sync\":\"fetching\","
+                 "\"catching_up\":{\"done_percent\":42,\"remaining_s\":45}}}",
+                 "; catching up, 42 % done, about 45 s left");
+    assert_shows("chain", "{\"sync\":{\"catching_up\":{\"done_percent\":7,\"remaining_s\":null}}}",
+                 "catching up, 7 % done\n");
     assert_shows("status", "{\"network\":{\"sync\":\"alone\"}}", "(0 inbound); alone");
     assert_shows("status", "{\"network\":{\"sync\":\"alone\",\"is_first\":true}}",
                  "first node of the pool");

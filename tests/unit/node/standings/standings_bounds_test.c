@@ -124,7 +124,9 @@ static void who_was_forgotten_begins_anew(void **state)
 static void encode(const struct test *test, struct buffer *out)
 {
     buffer_init(out, 1u << 28);
-    state_encode(&test->state, out);
+    struct state_encoder encoder = {.parts_done = 0};
+    while (state_encode_next(&test->state, &encoder, out)) {
+    }
     assert_false(out->failed);
 }
 

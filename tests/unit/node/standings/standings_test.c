@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/standings/standings_state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/unit/node/chain_port/chain_port_fixture.h"
 #include "tests/unit/node/standings/standings_naive.h"
@@ -26,12 +27,29 @@ struct world {
     int64_t clock_s;
 };
 
+static void follow(struct standings *standings)
+{
+    while (standings_follow(standings, false)) {
+    }
+}
+
+// Piece 1 of a slot; NULL removes it.
+static void spoil_slot(const struct follower *follower, uint8_t slot, const char *text)
+{
+    char key[] = "standings/?\0\0\0\1";
+    key[10] = (char)slot;
+    if (text == NULL)
+        store_remove(follower->port.store, STORE_META, key, 15);
+    else
+        store_put(follower->port.store, STORE_META, key, 15, text, strlen(text));
+}
+
 static void follower_start(struct follower *follower)
 {
     follower->standings =
         standings_new(&follower->port.env, follower->port.chain, follower->port.store);
     assert_non_null(follower->standings);
-    standings_follow(follower->standings);
+    follow(follower->standings);
 }
 
 static void follower_restart(struct follower *follower)
@@ -46,7 +64,7 @@ static void harden(struct world *world)
 {
     struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 3};
     port_node_grow(&world->a.port, &fast, &world->clock_s);
-    standings_follow(world->a.standings);
+    follow(world->a.standings);
 }
 
 static void world_open(struct world *world, uint64_t seed)
@@ -77,9 +95,9 @@ static bool learn(struct world *world, struct follower *from, struct follower *t
     struct hanging_store hanging;
     bool is_followed = port_sync_run(&sync);
     hanging_store_hang(&hanging, to->port.store); // makes no difference
-    standings_follow(to->standings);
+    follow(to->standings);
     hanging_store_respond(&hanging, to->port.store);
-    standings_follow(to->standings);
+    follow(to->standings);
     return is_followed;
 }
 
@@ -94,7 +112,7 @@ static void grow(struct world *world, struct follower *follower, uint32_t links,
         .teams = 3,
     };
     port_node_grow(&follower->port, &growth, &world->clock_s);
-    standings_follow(follower->standings);
+    follow(follower->standings);
 }
 
 // ---- Comparing
@@ -241,35 +259,180 @@ static void restart_comes_to_the_same_state(void **state)
         assert_as_of_chain(&world.b, &world.b);
     }
     // As well where no state was kept, or none that can be read.
-    for (size_t slot = 0; slot < 4; slot++) {
-        char key[] = "standings0";
-        key[9] = (char)('0' + slot);
-        if (slot % 2 == 0)
-            store_put(world.b.port.store, STORE_META, key, 10, "\1junk", 5);
-        else
-            store_remove(world.b.port.store, STORE_META, key, 10);
-    }
+    spoil_slot(&world.b, 0, "\1junk");
+    spoil_slot(&world.b, 1, NULL);
     follower_restart(&world.b);
     assert_as_of_chain(&world.b, &world.b);
     world_close(&world);
 }
 
-static void kept_state_of_another_version_is_not_read(void **state)
+static void prune(struct follower *follower)
+{
+    while (sharechain_prune(follower->port.chain, 16) > 0) {
+    }
+}
+
+// Mines until the first links are pruned. `b` has the same chain and prunes; `a` keeps all.
+static void grow_old(struct world *world)
+{
+    learn(world, &world->a, &world->b);
+    for (size_t i = 0; i < 400 && sharechain_root_height(world->b.port.chain) < 30; i++) {
+        grow(world, &world->a, 8, SPACING);
+        learn(world, &world->a, &world->b);
+        prune(&world->b);
+    }
+    assert_true(sharechain_root_height(world->b.port.chain) >= 30);
+}
+
+static uint32_t since_height(const struct follower *follower)
+{
+    struct standings_view view;
+    standings_view(follower->standings, &view);
+    return view.since;
+}
+
+static void state_of_an_earlier_release_is_read_and_then_replaced(void **state)
 {
     (void)state;
     struct world world;
-    world_open(&world, 22);
-    grow(&world, &world.a, 200, SPACING);
     struct buffer bytes;
+    struct state_encoder encoder = {.parts_done = 0};
+    world_open(&world, 22);
+    grow_old(&world);
     buffer_init(&bytes, 1 << 24);
-    assert_true(store_get(world.a.port.store, STORE_META, "standings3", 10, &bytes));
-    bytes.data[0]++;
-    store_put(world.a.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);
-    bytes.data[0]--;
-    store_put(world.a.port.store, STORE_META, "standings2", 10, bytes.data, bytes.size - 1);
+    while (state_encode_next(standings_state(world.b.standings), &encoder, &bytes)) {
+    }
+    store_put(world.b.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);
+    store_put(world.b.port.store, STORE_META, "standings2", 10, bytes.data, bytes.size - 1);
+    spoil_slot(&world.b, 0, NULL);
+    spoil_slot(&world.b, 1, NULL);
+    follower_restart(&world.b);
+    assert_int_equal(since_height(&world.b), 1);
+    assert_as_of_chain(&world.b, &world.a);
+    for (size_t i = 0;
+         i < 400 && store_get(world.b.port.store, STORE_META, "standings3", 10, &bytes); i++) {
+        buffer_reset(&bytes);
+        grow(&world, &world.b, 8, SPACING);
+    }
+    assert_false(store_get(world.b.port.store, STORE_META, "standings3", 10, &bytes));
+    follower_restart(&world.b);
+    assert_int_equal(since_height(&world.b), 1);
     buffer_clear(&bytes);
-    follower_restart(&world.a);
+    world_close(&world);
+}
+
+static void either_slot_is_enough(void **state)
+{
+    (void)state;
+    for (uint8_t slot = 0; slot < 2; slot++) {
+        struct world world;
+        world_open(&world, 23);
+        grow_old(&world);
+        spoil_slot(&world.b, slot, "half of a newer state");
+        follower_restart(&world.b);
+        assert_int_equal(since_height(&world.b), 1);
+        assert_as_of_chain(&world.b, &world.a);
+        world_close(&world);
+    }
+}
+
+static bool note_largest(void *context, const void *key, size_t key_size, const void *value,
+                         size_t value_size)
+{
+    size_t *largest = context;
+    (void)value;
+    if (key_size >= 9 && memcmp(key, "standings", 9) == 0 && value_size > *largest)
+        *largest = value_size;
+    return true;
+}
+
+static void long_chain_is_counted_in_steps_and_saved_once_in_small_records(void **state)
+{
+    (void)state;
+    struct world world;
+    size_t steps = 1, largest = 0;
+    world_open(&world, 24);
+    grow(&world, &world.a, 400, SPACING);
+    struct store *store = store_memory_new();
+    standings_free(world.a.standings);
+    world.a.standings = standings_new(&world.a.port.env, world.a.port.chain, store);
+    while (standings_follow(world.a.standings, true))
+        steps++;
+    assert_true(steps >= 3);
     assert_as_of_chain(&world.a, &world.a);
+    assert_int_equal(store_durable(store), 0); // nothing while the node catches up
+    follow(world.a.standings);
+    store_each(store, STORE_META, NULL, 0, note_largest, &largest);
+    assert_int_equal(largest, 4000);
+    uint64_t puts = store_durable(store);
+    grow(&world, &world.a, 100, SPACING);
+    assert_int_equal(store_durable(store), puts);
+    world_close(&world);
+    store_close(store);
+}
+
+// ---- Other chains
+
+static struct u256 credits_after(const struct follower *follower, uint32_t time)
+{
+    struct u256 sum = u256_from_u64(0);
+    struct link_view link;
+    for (uint32_t height = port_node_height(&follower->port);
+         sharechain_link_at(follower->port.chain, height, &link) && link.time > time; height--)
+        sum = u256_add(&sum, &link.credits);
+    return sum;
+}
+
+// `b` keeps all that it has counted and adds the later links of `a`, also over a restart.
+static void assert_carried_over(struct world *world)
+{
+    struct standings_view before, after;
+    standings_view(world->b.standings, &before);
+    struct u256 expected = standings_work(world->b.standings, STANDINGS_ALL);
+    struct u256 later = credits_after(&world->a, before.time);
+    assert_false(u256_is_zero(&later));
+    expected = u256_add(&expected, &later);
+    port_node_give_headers(&world->b.port, &world->a.port);
+    assert_true(learn(world, &world->a, &world->b));
+    for (size_t i = 0; i < 2; i++) {
+        struct u256 work = standings_work(world->b.standings, STANDINGS_ALL);
+        standings_view(world->b.standings, &after);
+        assert_int_equal(after.height, port_node_height(&world->a.port));
+        assert_int_equal(after.since_time, before.since_time);
+        assert_int_equal(u256_compare(&work, &expected), 0);
+        follower_restart(&world->b);
+    }
+}
+
+static void deep_reorganisation_of_a_pruned_chain_keeps_the_counts(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 25);
+    grow_old(&world);
+    int64_t clock_s = world.clock_s;
+    uint32_t known = port_node_height(&world.b.port) - sharechain_whole_from(world.b.port.chain);
+    uint32_t depth = (known / 2 < 240 ? known / 2 : 240) + 10;
+    const struct port_growth apart = {.links = depth, .seconds = SPACING, .scripts = 9};
+    port_node_grow(&world.b.port, &apart, &clock_s);
+    follow(world.b.standings);
+    grow(&world, &world.a, depth + 30, SPACING);
+    assert_carried_over(&world);
+    world_close(&world);
+}
+
+static void chain_without_a_common_link_keeps_the_counts(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 26);
+    grow(&world, &world.a, 1000, SPACING);
+    int64_t clock_s = world.clock_s - 40 * SPACING;
+    const struct port_growth apart = {.links = 20, .seconds = SPACING, .scripts = 9};
+    port_node_grow(&world.b.port, &apart, &clock_s);
+    follow(world.b.standings);
+    assert_carried_over(&world);
+    assert_true(sharechain_whole_from(world.b.port.chain) > 0);
     world_close(&world);
 }
 
@@ -308,11 +471,8 @@ static void standings_without_kept_states_say_from_where_they_are_known(void **s
     while (sharechain_prune(pruner->port.chain, 16) > 0) {
     }
     assert_true(sharechain_root_height(pruner->port.chain) > 60);
-    for (size_t slot = 0; slot < 4; slot++) {
-        char key[] = "standings0";
-        key[9] = (char)('0' + slot);
-        store_remove(pruner->port.store, STORE_META, key, 10);
-    }
+    spoil_slot(pruner, 0, NULL);
+    spoil_slot(pruner, 1, NULL);
     follower_restart(pruner);
     struct standings_view view;
     standings_view(pruner->standings, &view);
@@ -413,7 +573,11 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(incremental_standings_are_those_of_the_whole_chain),
         cmocka_unit_test(restart_comes_to_the_same_state),
-        cmocka_unit_test(kept_state_of_another_version_is_not_read),
+        cmocka_unit_test(state_of_an_earlier_release_is_read_and_then_replaced),
+        cmocka_unit_test(either_slot_is_enough),
+        cmocka_unit_test(long_chain_is_counted_in_steps_and_saved_once_in_small_records),
+        cmocka_unit_test(deep_reorganisation_of_a_pruned_chain_keeps_the_counts),
+        cmocka_unit_test(chain_without_a_common_link_keeps_the_counts),
         cmocka_unit_test(pruned_links_stay_counted),
         cmocka_unit_test(standings_without_kept_states_say_from_where_they_are_known),
         cmocka_unit_test(pruned_start_counts_from_where_credits_are_known),
