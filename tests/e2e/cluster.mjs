@@ -22,7 +22,7 @@ const MEASURED_MIN = 101; // shares whose way to all nodes is measured
 const CONVERGE_S_MAX = 30;
 
 const POOL = { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '1e200000',
-               'grains-per-link': 20, outputs: 8, 'window-multiple': 3000 };
+               outputs: 8, 'window-multiple': 3000 };
 
 function poolOn(daemon, name) {
     return newPool(name, { chain: daemon.chain, daemon: daemon.url, ...POOL });

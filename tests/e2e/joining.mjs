@@ -136,7 +136,6 @@ async function otherPool(first, pool, daemon) {
         .includes(pool.id.slice(0, 8)));
 }
 
-// A node that was away while its pool moved to version 2.
 // Its chain may have grown while the first node was stopped.
 async function firstReturns(pool, daemon) {
     const first = await makeNode('returning', { pool, daemon });
@@ -159,8 +158,9 @@ async function firstReturns(pool, daemon) {
     check('without them it mines a little later', (await first.report('peers')).peers.length === 0);
 }
 
+// A node that was away while its pool moved to a newer version.
 async function upgradedPool(daemon) {
-    const old = await newPool('old', { chain: 'devchain', daemon: daemon.url, version: 1,
+    const old = await newPool('old', { chain: 'devchain', daemon: daemon.url, version: 2,
                                        'easiest-bits': BITS });
     const path = join(folder('pools'), 'successor');
     const made = await shoal('pool', 'upgrade', old.path, path, '--daemon', daemon.url);

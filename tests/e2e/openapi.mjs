@@ -252,7 +252,8 @@ async function judgeConfiguration(schemas, asker) {
     checkEqual('config is what its schema says', schemas.problems('Config', document), '');
     const source = (key) => document.values.find((row) => row.key === key)?.source;
     check('and says where a value is from', source('pool') === 'flag' &&
-          source('stratum-connections') === 'default', `${source('pool')}, ${source('stratum-connections')}`);
+          source('stratum-connections') === 'default',
+          `${source('pool')}, ${source('stratum-connections')}`);
     const miners = await asker.ask('miners');
     checkEqual('miners with their addresses are, too', schemas.problems('Miners', miners), '');
     check('and those are shown', miners.miners.length > 0 && miners.miners[0].peer !== null);

@@ -26,7 +26,7 @@ const PEER_PORT = 8400;
 const STRATUM_PORT = 3333;
 const HASHRATE = 250000; // of all miners together
 const NOTED_HASHRATE = 20000; // of each recording miner
-const NOTED_PASSWORD = 'd=0.000006'; // a little easier than grains
+const NOTED_PASSWORD = 'd=0.000015'; // a little easier than grains
 // Nodes 1 and 2; 3, 4 and 5.
 const SIDES = ['west', 'west', 'east', 'east', 'east'];
 const FAMILIES = ['both', 'both', 'both', 'ipv4', 'ipv6'];
@@ -36,7 +36,7 @@ const KILLED = 3;
 // A block in 12 s: a partition of two minutes is longer than six blocks.
 const DAEMON = ['--hashrate', '250k', '--spacing', '12', '--transactions', '8'];
 const POOL = { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '1e200000',
-               'grains-per-link': 20, outputs: 8, 'window-multiple': 3000 };
+               outputs: 8, 'window-multiple': 3000 };
 
 // ---- The nodes
 

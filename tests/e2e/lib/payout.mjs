@@ -71,7 +71,7 @@ export function linkBitsAfter(pool, a, b) {
 
 // Eases these bits for a share whose prev is `blocks` above its anchor's tip (section 4).
 export function eased(pool, bits, blocks) {
-    const doublings = blocks - (EPOCH_BLOCKS - 1);
+    const doublings = Math.min(blocks - (EPOCH_BLOCKS - 1), 256); // more change nothing
     if (Number(pool.version) < 3 || doublings < 1)
         return bits;
     return compact(minimum(expand(bits) << BigInt(doublings), expand(pool.easiest_bits)));
