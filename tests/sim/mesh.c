@@ -6,7 +6,7 @@
 #define SETTLE_MS      60000
 #define LIVE_MS        5000 // between two shares while nodes join
 #define WARM_SHARES    48   // three rankings
-#define SPACING_MS     500
+#define SPACING_MS     3750 // a new pool has 8 shares in 30 s
 #define ARRIVE_MS      10000
 
 static void *or_abort(void *memory)
