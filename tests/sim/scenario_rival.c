@@ -201,9 +201,10 @@ void scenario_reunion_equal(const struct scenario_run *run)
 
 static bool withhold(void *context, const struct hash256 *id, struct buffer *out)
 {
-    (void)context;
+    size_t *withheld = full_node_of_port(context)->twist_data;
     (void)id;
     (void)out;
+    ++*withheld;
     return false;
 }
 
@@ -248,6 +249,7 @@ void scenario_withheld(const struct scenario_run *run)
 {
     struct report *report = run->report;
     struct full_net *net = full_net_new_long(run, (struct full_options){0});
+    size_t withheld = 0;
     full_net_fill(net, HONEST);
     miner_set_hashrate(net->nodes[0], FULL_HASHRATE);
     full_net_skip_blocks(net, run->is_small ? PRUNED_BLOCKS / 10 : PRUNED_BLOCKS);
@@ -255,6 +257,7 @@ void scenario_withheld(const struct scenario_run *run)
         struct full_node *rival =
             add_to(net, 1, net->count == HONEST ? PRIVATE_TIMES * FULL_HASHRATE : 0);
         rival->twist = twist_withholds;
+        rival->twist_data = &withheld;
         full_node_open(rival);
     }
     full_net_skip(net, PRIVATE_BLOCKS * 10 * MINUTE_MS);
@@ -268,6 +271,8 @@ void scenario_withheld(const struct scenario_run *run)
     for (size_t i = HONEST + 1; i < net->count; i++)
         full_node_start(net->nodes[i]);
     struct stops stops = watch(net, 6 * STOP_MS);
+    report_at_least(report, "shares and bodies that were requested in vain", (double)withheld, each,
+                    1);
     report_at_most(report, "most peers, for an hour: a node stops minting for",
                    stops.longest_ms / MINUTE_MS, minutes, 11);
     report_at_most(report, "seconds of such a stop in which the status is not behind",

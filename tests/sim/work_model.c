@@ -9,6 +9,7 @@
 // Only headers with this version are shifted; random bytes keep their hash.
 static const uint8_t version[4] = {0x00, 0xe0, 0x51, 0x20};
 
+// The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
 void __real_sha256d_80(const uint8_t data[HEADER_SIZE], struct hash256 *out);
 void __wrap_sha256d_80(const uint8_t data[HEADER_SIZE], struct hash256 *out);
 void __wrap_sha256d_80_many(const uint8_t (*headers)[HEADER_SIZE], size_t count,
@@ -30,6 +31,7 @@ void __wrap_sha256d_80_many(const uint8_t (*headers)[HEADER_SIZE], size_t count,
     for (size_t i = 0; i < count; i++)
         __wrap_sha256d_80(headers[i], &out[i]);
 }
+// NOLINTEND(bugprone-reserved-identifier)
 
 void work_model_solve(uint8_t header[HEADER_SIZE], const struct u256 *target,
                       const struct u256 *missed)
