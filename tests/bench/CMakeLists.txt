@@ -11,6 +11,7 @@ endfunction()
 
 shoal_bench(pow_bench SOURCES pow_bench.c LINKS shoal_pow PkgConfig::CRYPTO PkgConfig::SODIUM)
 shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_standings share_maker)
+shoal_bench(header_bench SOURCES header_bench.c node_bench_process.c supervise.c LINKS share_maker)
 shoal_bench(report_bench
   SOURCES report_bench.c report_bench_farm.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
   LINKS shoal_node share_maker)

@@ -1,6 +1,6 @@
 include(store.cmake)
 shoal_test(sharechain_test SOURCES sharechain_test.c LINKS share_maker)
-foreach(name link_check links mint own_share versions)
+foreach(name coin_headers link_check links mint own_share versions)
   shoal_test(sharechain_${name}_test SOURCES ${name}_test.c LINKS share_maker)
 endforeach()
 foreach(name header_bits header_chain header_store payout pool retarget share skeleton)

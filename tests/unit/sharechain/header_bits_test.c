@@ -148,9 +148,28 @@ static void test_chains_never_change_their_bits(void **state)
     }
 }
 
+static void version_3_has_no_median_near_the_anchor_but_a_time_for_daemons(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_chain(&f, "bitcoin", PERIOD, 0x1c123456);
+    f.pool.version = 3;
+    header_chain_free(f.chain);
+    f.chain = header_chain_new(&f.env, &f.pool, NULL);
+    const struct header_node *node = extend(&f, header_chain_anchor(f.chain), START - 100);
+    assert_int_equal(header_chain_time_min(f.chain, node), START + 1);
+    node = extend_by(&f, node, 8, 600);
+    assert_int_equal(node->median_time, 0);
+    assert_int_equal(header_chain_time_min(f.chain, node), START - 100 + 4 * 600 + 1);
+    node = extend_by(&f, node, 1, 600);
+    assert_int_equal(node->median_time, START - 100 + 4 * 600);
+    close_chain(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(version_3_has_no_median_near_the_anchor_but_a_time_for_daemons),
         cmocka_unit_test(bits_change_every_2016_blocks_by_the_time_they_took),
         cmocka_unit_test(litecoin_retarget_reaches_the_block_before_the_period),
         cmocka_unit_test(litecoin_first_period_measures_from_height_0),
