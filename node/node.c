@@ -40,6 +40,27 @@ static void log_store_health(struct node *node)
                   LOG_U64("pending_bytes", store_pending_bytes(node->store)));
 }
 
+static void log_store_notices(struct node *node)
+{
+    struct store_notice notice;
+    while (store_next_notice(node->store, &notice)) {
+        if (notice.kind != STORE_REPAIRED) {
+            log_event(node->log, LOG_INFO, "store",
+                      notice.kind == STORE_MIGRATED ? "checksums added to all records"
+                                                    : "file compacted",
+                      LOG_U64("file_bytes", notice.file_bytes));
+            continue;
+        }
+        log_event(node->log, LOG_ERROR, "store", "damaged file repaired",
+                  LOG_TEXT("lost", notice.lost),
+                  LOG_TEXT("what_to_do",
+                           notice.may_lack_own
+                               ? "check the disk; the node fetches the share-chain from its peers, "
+                                 "but only a backup has lost payments, found blocks and histories"
+                               : "check the disk; the node fetches lost records from its peers"));
+    }
+}
+
 // The books that are computed from the share-chain each take one short step.
 static void follow_chain(struct node *node, struct now now)
 {
@@ -90,6 +111,7 @@ static void on_store_woken(void *context)
 {
     struct node *node = context;
     meter_store_woken(node->meter);
+    log_store_notices(node);
     if (node->stratum != NULL)
         stratum_release(node->stratum, store_durable(node->store), net_loop_now(node->loop));
     if (node->work.is_paused_for_store)
@@ -177,6 +199,8 @@ static bool open_store(struct node *node, int lock, char error[NODE_ERROR_SIZE])
     struct store_lmdb_options options = {
         .path = path, .wake = wake_loop, .context = node->store_wake, .lock = lock};
     node->store = store_lmdb_open(&options, error, NODE_ERROR_SIZE);
+    if (node->store != NULL)
+        log_store_notices(node);
     return node->store != NULL;
 }
 

@@ -127,6 +127,11 @@ bool store_next_commit(struct store *store, struct store_commit *commit)
     return store->kind->next_commit != NULL && store->kind->next_commit(store, commit);
 }
 
+bool store_next_notice(struct store *store, struct store_notice *notice)
+{
+    return store->kind->next_notice != NULL && store->kind->next_notice(store, notice);
+}
+
 bool store_settle(struct store *store, unsigned timeout_ms)
 {
     return store->kind->settle == NULL || store->kind->settle(store, timeout_ms);

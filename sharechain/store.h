@@ -14,6 +14,10 @@
 // never waits for it. Other reads wait for a limited time once the node serves miners
 // (store_limit_reads), because a disk or network mount may hang.
 //
+// Records have checksums. A damaged record is absent. The store removes it, or moves all intact
+// records to a new file, and reports that once (store_next_notice). Until then, reads of damaged
+// pages count as refused.
+//
 // Shares are keyed by ascending record numbers, so that a commit appends to the file. With hashes
 // as keys, almost every share would rewrite a page of its own.
 #ifndef SHOAL_SHARECHAIN_STORE_H
@@ -54,6 +58,20 @@ struct store_commit {
     uint64_t bytes;
 };
 
+enum store_notice_kind {
+    STORE_REPAIRED,  // the file was damaged and is intact again
+    STORE_MIGRATED,  // all records of an older schema have checksums now
+    STORE_COMPACTED, // free space was returned to the file system
+    STORE_NOTICE_KINDS
+};
+
+struct store_notice {
+    enum store_notice_kind kind;
+    uint64_t file_bytes; // afterwards
+    char lost[288];      // by a repair, such as "shares: 3, found blocks: 1"
+    bool may_lack_own;   // the loss includes tables that no peer can supply
+};
+
 // Key and value are borrowed for the call. Return false to stop the walk.
 typedef bool store_visitor(void *context, const void *key, size_t key_size, const void *value,
                            size_t value_size);
@@ -85,6 +103,7 @@ struct store_kind {
     void (*describe_health)(const struct store *store, char *out, size_t capacity);
     uint64_t (*pending_bytes)(const struct store *store);
     bool (*next_commit)(struct store *store, struct store_commit *commit);
+    bool (*next_notice)(struct store *store, struct store_notice *notice);
     uint64_t (*flush)(struct store *store);
     bool (*settle)(struct store *store, unsigned timeout_ms);
     struct store_copy *(*copy)(struct store *store); // see store_copy.h
@@ -120,8 +139,8 @@ uint64_t store_entry_size(const struct store_entry *entry);
 #define STORE_KEY_SIZE_MAX 200
 
 // Version of the layout of tables and values. STORE_META contains it as a u32 under this key. It
-// can be read, not put.
-#define STORE_SCHEMA     1
+// can be read, not put. The first commit raises an older one.
+#define STORE_SCHEMA     2
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
 
@@ -162,12 +181,14 @@ uint64_t store_pending_bytes(const struct store *store);
 // STORE_COMMITS_KEPT are kept. The memory store has none.
 #define STORE_COMMITS_KEPT 64
 bool store_next_commit(struct store *store, struct store_commit *commit);
+// Returns the latest notice of each kind once; false if there is none.
+bool store_next_notice(struct store *store, struct store_notice *notice);
 // Waits until all puts are on disk, at most timeout_ms. For a clean stop. Returns false on
 // time-out.
 bool store_settle(struct store *store, unsigned timeout_ms);
 // While held, puts stay in memory and the file does not change, so that another process can read it
-// (store_lmdb_options.lock). Returns false while a commit is in progress: try again. Closing a held
-// store discards these puts.
+// (store_lmdb_options.lock). Returns false while a commit is in progress: try again, or wait for it
+// with store_settle. Closing a held store discards these puts.
 bool store_hold(struct store *store, bool is_held);
 // Settles for up to 5 s and frees the store. Returns false if a put is not on disk. If the disk
 // does not respond, the threads and their memory stay until the process ends. Accepts NULL.
@@ -180,8 +201,8 @@ struct store *store_memory_new(void);
 struct store_lmdb_options {
     const char *path;        // directory; created with mode 0700 if missing
     uint64_t map_size_first; // bytes; doubles when full. 0: 64 MiB
-    // Called by the writer thread after each commit and each change of health. It must only wake
-    // the event loop.
+    // Called by the writer thread after each commit, notice and change of health. It must only
+    // wake the event loop.
     void (*wake)(void *context);
     void *context;
     unsigned delay_ms; // for which a put waits for others without store_flush. 0: 30 s
@@ -192,7 +213,7 @@ struct store_lmdb_options {
 };
 
 // Returns NULL with an error message if access is denied, another program uses the store, a newer
-// version created it, or it is damaged.
+// version created it, or its damage cannot be repaired.
 struct store *store_lmdb_open(const struct store_lmdb_options *options, char *error,
                               size_t error_capacity);
 // The descriptor of the lock against other programs, to pass it to the process that continues.

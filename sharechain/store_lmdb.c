@@ -112,6 +112,12 @@ static uint64_t lmdb_add(struct store *store, struct store_entry *entry)
     return lmdb_writer_add(lmdb->writer, entry);
 }
 
+static void pass_on_damage(struct store_lmdb *lmdb)
+{
+    if (lmdb_file_has_new_damage(lmdb->file))
+        lmdb_writer_tend(lmdb->writer);
+}
+
 // Looks at the puts first: a put that has already left them was on disk before, so the file has it.
 static bool lmdb_get(struct store *store, enum store_table table, const void *key, size_t key_size,
                      struct buffer *out)
@@ -121,7 +127,9 @@ static bool lmdb_get(struct store *store, enum store_table table, const void *ke
     const struct store_entry *entry = sorted_map_find(lmdb->puts[table], key, key_size);
     if (entry == NULL) {
         lmdb->has_read = true;
-        return lmdb_reader_get(lmdb->reader, table, key, key_size, out);
+        bool is_found = lmdb_reader_get(lmdb->reader, table, key, key_size, out);
+        pass_on_damage(lmdb);
+        return is_found;
     }
     if (entry->is_removal)
         return false;
@@ -211,6 +219,7 @@ static bool lmdb_each(struct store *store, const struct store_range *range)
     bool is_whole = goes_on && merge.read != NULL;
     lmdb_range_free(merge.read);
     lmdb->walks--;
+    pass_on_damage(lmdb);
     return is_whole;
 }
 
@@ -242,9 +251,25 @@ static void lmdb_describe_health(const struct store *store, char *out, size_t ca
     const struct store_lmdb *lmdb = const_lmdb_of(store);
     int trouble = lmdb_writer_trouble(lmdb->writer);
     unsigned long long bytes = lmdb_writer_pending_bytes(lmdb->writer);
+    unsigned long long rescue_bytes = lmdb_file_rescue_bytes(lmdb->file);
     const char *folder = lmdb_file_folder(lmdb->file);
     if (trouble == 0)
         snprintf(out, capacity, "%s", "");
+    else if (rescue_bytes > 0 && lmdb_env_is_full(trouble))
+        snprintf(
+            out, capacity,
+            "the store in %s is damaged, and its repair needs %llu MB of free space: free some "
+            "space; %llu bytes wait in memory",
+            folder, (rescue_bytes >> 20) + 1, bytes);
+    else if (rescue_bytes > 0 && trouble == ETIMEDOUT)
+        snprintf(out, capacity,
+                 "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
+                 folder, bytes);
+    else if (lmdb_env_is_damage(trouble))
+        snprintf(out, capacity,
+                 "the store in %s is damaged beyond repair: stop the node, move that directory "
+                 "away and start again",
+                 folder);
     else if (lmdb_env_is_full(trouble))
         snprintf(out, capacity,
                  "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
@@ -271,6 +296,11 @@ static uint64_t lmdb_pending_bytes(const struct store *store)
 static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
 {
     return lmdb_writer_next_commit(lmdb_of(store)->writer, commit);
+}
+
+static bool lmdb_next_notice(struct store *store, struct store_notice *notice)
+{
+    return lmdb_file_next_notice(lmdb_of(store)->file, notice);
 }
 
 static uint64_t lmdb_flush(struct store *store)
@@ -340,6 +370,7 @@ static const struct store_kind lmdb_kind = {
     .describe_health = lmdb_describe_health,
     .pending_bytes = lmdb_pending_bytes,
     .next_commit = lmdb_next_commit,
+    .next_notice = lmdb_next_notice,
     .flush = lmdb_flush,
     .settle = lmdb_settle,
     .close = lmdb_close,

@@ -173,7 +173,9 @@ static int import(const struct lmdb_folder *folder, int from)
     int result = copy_bytes(from, to);
     close(to);
     if (result == 0)
-        result = lmdb_folder_adopt_new(folder);
+        result = lmdb_folder_rename_new(folder);
+    if (result == 0)
+        result = lmdb_folder_sync(folder);
     if (result != 0)
         lmdb_folder_remove_new(folder);
     return result;

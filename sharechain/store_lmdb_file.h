@@ -4,7 +4,7 @@
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_FILE_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_FILE_H
 
-#include "sharechain/store.h"
+#include "sharechain/store_lmdb_record.h"
 
 struct lmdb_file;
 
@@ -13,7 +13,7 @@ struct lmdb_file_options {
     uint64_t map_size_first; // bytes; the map doubles when full
     int lock; // as in store_lmdb_options. The file is only read before the first commit
 };
-// Returns NULL with an error message.
+// Repairs a damaged file that no other process uses. Returns NULL with an error message.
 struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *error,
                                  size_t error_capacity);
 // No read or commit may be in progress, except a read of a copy. Accepts NULL.
@@ -28,6 +28,19 @@ bool lmdb_file_reread(struct lmdb_file *file);
 int lmdb_file_commit(struct lmdb_file *file, const struct store_entry *first,
                      const struct store_entry *last);
 
+// Writer thread: see lmdb_disk_has_chore and lmdb_disk_tend.
+bool lmdb_file_has_chore(struct lmdb_file *file);
+void lmdb_file_tend(struct lmdb_file *file);
+
+// Any thread may call the next three functions. They do not wait for the disk.
+//
+// True if a read has found damage of which the writer does not know yet.
+bool lmdb_file_has_new_damage(struct lmdb_file *file);
+// The free space that the rescue of a damaged file needs; 0 if no rescue is due.
+uint64_t lmdb_file_rescue_bytes(struct lmdb_file *file);
+// See store_next_notice.
+bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice);
+
 // A range of a table, and its committed entries.
 struct lmdb_range {
     enum store_table table;
@@ -40,16 +53,10 @@ struct lmdb_range {
     bool has_more;         // without a last key: entries follow
 };
 
-// Reader thread: appends the entries of the range, all from the same snapshot. Returns false if
-// they cannot be read.
+// Reader thread: appends the entries of the range, all from the same snapshot. Leaves out those
+// with a wrong checksum. Returns false if they cannot be read, also before a rescue.
 bool lmdb_file_read(struct lmdb_file *file, struct lmdb_range *range);
 
-struct lmdb_item { // borrowed from the range
-    const uint8_t *key;
-    size_t key_size;
-    const uint8_t *value;
-    size_t value_size;
-};
 // Reads the next entry of a range in key order. Returns false at the end.
 bool lmdb_range_next(struct reader *entries, struct lmdb_item *item);
 

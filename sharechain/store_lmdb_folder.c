@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include "node/base/memory.h"
 
@@ -135,11 +136,21 @@ void lmdb_folder_remove_new(const struct lmdb_folder *folder)
     (void)unlinkat(folder->fd, NEW_NAME, 0);
 }
 
-int lmdb_folder_adopt_new(const struct lmdb_folder *folder)
+int lmdb_folder_rename_new(const struct lmdb_folder *folder)
 {
-    if (renameat(folder->fd, NEW_NAME, folder->fd, DATA_NAME) != 0 || fsync(folder->fd) != 0)
-        return errno;
-    return 0;
+    return renameat(folder->fd, NEW_NAME, folder->fd, DATA_NAME) == 0 ? 0 : errno;
+}
+
+int lmdb_folder_sync(const struct lmdb_folder *folder)
+{
+    return fsync(folder->fd) == 0 ? 0 : errno;
+}
+
+bool lmdb_folder_has_room(const struct lmdb_folder *folder, uint64_t bytes)
+{
+    struct statvfs system;
+    return fstatvfs(folder->fd, &system) != 0 || system.f_blocks == 0 ||
+           (uint64_t)system.f_bavail * system.f_frsize >= bytes;
 }
 
 void lmdb_folder_close(struct lmdb_folder *folder)

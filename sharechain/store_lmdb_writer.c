@@ -37,8 +37,9 @@ struct lmdb_writer {
     uint64_t gathered_us;   // earliest start of the next batch
     bool is_hurried;        // the event loop waits for the disk
     bool is_held;           // no batch may start
+    bool may_have_chore;
     int trouble;
-    uint64_t begun_us;                               // start of the commit in progress; 0: none
+    uint64_t begun_us; // start of the commit or chore in progress; 0: none
     struct store_commit commits[STORE_COMMITS_KEPT]; // ring of commits not yet returned
     size_t commits_first, commits_count;
 };
@@ -71,7 +72,33 @@ static uint64_t batch_due_us(const struct lmdb_writer *writer)
     return writer->is_hurried || writer->pending_bytes >= BATCH_BYTES ? 0 : writer->gathered_us;
 }
 
-// Waits for work. Returns false when the thread must stop.
+static void wake(struct lmdb_writer *writer)
+{
+    if (writer->options.wake == NULL)
+        return;
+    pthread_mutex_unlock(&writer->thread.mutex);
+    writer->options.wake(writer->options.context);
+    pthread_mutex_lock(&writer->thread.mutex);
+}
+
+static void tend(struct lmdb_writer *writer)
+{
+    writer->may_have_chore = false;
+    writer->begun_us = lmdb_thread_clock_us();
+    pthread_mutex_unlock(&writer->thread.mutex);
+    bool has_chore = lmdb_file_has_chore(writer->options.file);
+    if (has_chore)
+        lmdb_file_tend(writer->options.file);
+    pthread_mutex_lock(&writer->thread.mutex);
+    writer->begun_us = 0;
+    pthread_cond_broadcast(&writer->thread.done);
+    if (has_chore) {
+        writer->may_have_chore = true;
+        wake(writer);
+    }
+}
+
+// Does chores until a batch is due. Returns false when the thread must stop.
 static bool wait_for_batch(struct lmdb_writer *writer)
 {
     struct lmdb_thread *thread = &writer->thread;
@@ -79,7 +106,9 @@ static bool wait_for_batch(struct lmdb_writer *writer)
         uint64_t due_us = batch_due_us(writer), now_us = lmdb_thread_clock_us();
         if (due_us <= now_us)
             return true;
-        if (due_us == UINT64_MAX) {
+        if (writer->may_have_chore && !writer->is_held) {
+            tend(writer);
+        } else if (due_us == UINT64_MAX) {
             pthread_cond_wait(&thread->changed, &thread->mutex);
         } else {
             struct timespec until = lmdb_thread_after_us(due_us - now_us);
@@ -142,14 +171,12 @@ static void *run(void *context)
             writer->waiting = batch.last->next;
             writer->durable = batch.last->sequence;
             writer->pending_bytes -= batch.bytes;
+            writer->may_have_chore = true;
             note_commit(writer, &batch);
-            pthread_cond_broadcast(&writer->thread.done);
         }
-        if (is_news && writer->options.wake != NULL) {
-            pthread_mutex_unlock(&writer->thread.mutex);
-            writer->options.wake(writer->options.context);
-            pthread_mutex_lock(&writer->thread.mutex);
-        }
+        pthread_cond_broadcast(&writer->thread.done);
+        if (is_news)
+            wake(writer);
         if (result != 0)
             wait_for_retry(writer);
     }
@@ -236,6 +263,14 @@ uint64_t lmdb_writer_flush(struct lmdb_writer *writer)
     return sequence;
 }
 
+void lmdb_writer_tend(struct lmdb_writer *writer)
+{
+    pthread_mutex_lock(&writer->thread.mutex);
+    writer->may_have_chore = true;
+    pthread_cond_signal(&writer->thread.changed);
+    pthread_mutex_unlock(&writer->thread.mutex);
+}
+
 uint64_t lmdb_writer_durable(struct lmdb_writer *writer)
 {
     pthread_mutex_lock(&writer->thread.mutex);
@@ -291,7 +326,7 @@ bool lmdb_writer_settle(struct lmdb_writer *writer, unsigned timeout_ms)
     writer->is_hurried = true;
     flush(writer);
     pthread_cond_signal(&writer->thread.changed);
-    while (writer->durable < writer->sequence && !writer->is_held &&
+    while ((writer->is_held ? writer->begun_us != 0 : writer->durable < writer->sequence) &&
            pthread_cond_timedwait(&writer->thread.done, &writer->thread.mutex, &until) != ETIMEDOUT)
         continue;
     writer->is_hurried = false;

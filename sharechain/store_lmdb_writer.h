@@ -28,6 +28,8 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry);
 // Returns the oldest entry that is on disk, for the caller to free; NULL if there is none.
 struct store_entry *lmdb_writer_take_done(struct lmdb_writer *writer);
 
+// Makes the thread look for chores. It also does so after each commit.
+void lmdb_writer_tend(struct lmdb_writer *writer);
 // See store_flush.
 uint64_t lmdb_writer_flush(struct lmdb_writer *writer);
 uint64_t lmdb_writer_durable(struct lmdb_writer *writer);
@@ -40,7 +42,7 @@ bool lmdb_writer_next_commit(struct lmdb_writer *writer, struct store_commit *co
 // See store_hold.
 bool lmdb_writer_hold(struct lmdb_writer *writer, bool is_held);
 // Waits until all entries are on disk, at most timeout_ms. Returns false on time-out.
-// While held, returns true at once.
+// While held, waits only for the commit in progress, and returns true.
 bool lmdb_writer_settle(struct lmdb_writer *writer, unsigned timeout_ms);
 
 #endif

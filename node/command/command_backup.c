@@ -95,11 +95,11 @@ static bool read_node(struct backup_source *source, const char *command,
         is_good = read_text(json_get(root, "config"), &source->config) &&
                   read_text(json_get(root, "pool"), &source->pool);
     json_free(json);
-    if (!is_good || schema != STORE_SCHEMA)
+    if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
         snprintf(error, BACKUP_ERROR_SIZE,
                  "the running node has another version than this command: run \"shoal upgrade\" "
                  "first, or restart the node");
-    return is_good && schema == STORE_SCHEMA;
+    return is_good && schema <= STORE_SCHEMA;
 }
 
 // ---- The source: files

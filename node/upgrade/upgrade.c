@@ -215,6 +215,13 @@ static void save_books(struct node_upgrade *upgrade)
     work_days_save(upgrade->work_days);
 }
 
+// The step of a compaction or migration may follow the last commit.
+static bool settle_and_hold(struct store *store)
+{
+    return store_settle(store, SETTLE_MS) &&
+           (store_hold(store, true) || (store_settle(store, SETTLE_MS) && store_hold(store, true)));
+}
+
 static void switch_over(struct node_upgrade *upgrade)
 {
     struct net_successor *successor = &upgrade->attempt->successor;
@@ -223,7 +230,7 @@ static void switch_over(struct node_upgrade *upgrade)
     swarm_flush(upgrade->swarm); // the new process announces no old shares
     save_books(upgrade);
     // Held, because sending the answers can close connections, which changes records.
-    if (!store_settle(upgrade->store, SETTLE_MS) || !store_hold(upgrade->store, true)) {
+    if (!settle_and_hold(upgrade->store)) {
         fail(upgrade, "the disk is too slow: try again when it has less to do");
         return;
     }

@@ -19,7 +19,6 @@ STATIC = re.compile(r"\b(static|_Thread_local)\b")
 STATICS = {
     ("node/pow/cpu.c", "kept"),  # processor features, the same for all threads
     ("node/pow/sha256.c", "chosen"),  # the implementation for this processor, the same
-    ("sharechain/store_lmdb_env.c", "name"),  # a constant; LMDB takes keys as void *
 }
 
 

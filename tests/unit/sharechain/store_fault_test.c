@@ -34,7 +34,8 @@ struct faults {
     atomic_long faults_left;
     atomic_int open_error;     // for opening store.mdb to write
     atomic_int open_all_error; // for opening it at all
-    atomic_long map_size_max;  // larger maps of files fail; 0: none do
+    atomic_int read_error;
+    atomic_long map_size_max; // larger maps of files fail; 0: none do
     atomic_long happened;
 };
 
@@ -51,6 +52,7 @@ static void no_more_faults(void)
     f->faults_left = 0;
     f->open_error = 0;
     f->open_all_error = 0;
+    f->read_error = 0;
     f->map_size_max = 0;
 }
 
@@ -94,6 +96,15 @@ ssize_t pwrite(int fd, const void *data, size_t size, off_t offset)
     if (faults()->kind == FAULT_SHORT_WRITE && size > 1)
         return plain_pwrite(fd, data, size / 2, offset);
     errno = faults()->error;
+    return -1;
+}
+
+ssize_t pread(int fd, void *data, size_t size, off_t offset)
+{
+    int error = faults()->read_error;
+    if (error == 0)
+        return syscall(SYS_pread64, fd, data, size, offset);
+    errno = error;
     return -1;
 }
 
@@ -464,11 +475,10 @@ static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void
     store_put(store, STORE_META, "old", 3, "on disk", 7);
     store_close(store);
     store = open_in(folder);
-    faults()->open_all_error = EIO;
+    faults()->open_all_error = faults()->read_error = EIO;
     fail_writes(FAULT_ROOT, EIO, 0, 1000000000);
     store_put(store, STORE_META, "new", 3, "in memory", 9);
     wait_for_health(store, STORE_DISK_ERROR);
-    (void)store_settle(store, 20); // the file has been closed and could not be reopened
     struct buffer out;
     buffer_init(&out, 100);
     size_t visited = 0;
@@ -482,7 +492,8 @@ static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void
     assert_true(store_get(store, STORE_META, "old", 3, &out));
     visited = 0;
     assert_true(store_each(store, STORE_META, NULL, 0, count_entry, &visited));
-    assert_int_equal(visited, 3); // and the schema
+    assert_int_equal(visited, 3);                                      // and the schema
+    assert_false(store_next_notice(store, &(struct store_notice){0})); // an error is no damage
     buffer_clear(&out);
     store_close(store);
 }

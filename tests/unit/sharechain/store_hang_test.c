@@ -1,82 +1,49 @@
-// The LMDB store on a disk that hangs: every access to a page of the file waits until the disk
-// responds again. What the event loop needs for miners must be there meanwhile, and nothing may be
-// outdated afterwards.
+// The LMDB store on a disk that hangs: every read of the file waits until the disk responds
+// again. This file replaces the C library function for that. What the event loop needs for miners
+// must be there meanwhile, and nothing may be outdated afterwards.
 #include "sharechain/store.h"
 
-#include <inttypes.h>
-#include <signal.h>
+#include <pthread.h>
 #include <stdarg.h>
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
-#include <sys/mman.h>
+#include <sys/syscall.h>
 #include "tests/support/count_entry.h"
 #include "tests/unit/sharechain/store_folder.h"
 
 #define SETTLE_MS  30000
 #define VALUE_SIZE 600
-#define MAPS_MAX   8
 
 struct disk {
     struct store_folder folder;
     struct store *store;
-    struct {
-        void *address;
-        size_t size;
-    } maps[MAPS_MAX]; // of the data file, while the disk hangs
-    size_t maps_count;
 };
 
-// A thread that touches a protected page reads this pipe until the disk responds.
-static int *response(void)
+// Locked while the disk hangs.
+static pthread_mutex_t *gate(void)
 {
-    static int ends[2];
-    return ends;
+    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+    return &mutex;
 }
 
-static void wait_for_disk(int signal)
+// The parameters' names in the system header are reserved.
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+ssize_t pread(int fd, void *data, size_t size, off_t offset)
 {
-    char byte;
-    (void)signal;
-    (void)!read(response()[0], &byte, 1);
+    pthread_mutex_lock(gate());
+    pthread_mutex_unlock(gate());
+    return syscall(SYS_pread64, fd, data, size, offset);
 }
 
-static void protect(const struct disk *disk, int protection)
+static void hang(void)
 {
-    for (size_t i = 0; i < disk->maps_count; i++)
-        assert_int_equal(mprotect(disk->maps[i].address, disk->maps[i].size, protection), 0);
+    pthread_mutex_lock(gate());
 }
 
-static void hang(struct disk *disk)
+static void respond(void)
 {
-    char line[512];
-    FILE *maps = fopen("/proc/self/maps", "r");
-    assert_non_null(maps);
-    disk->maps_count = 0;
-    while (fgets(line, sizeof line, maps) != NULL) {
-        char *end;
-        uintptr_t from = (uintptr_t)strtoull(line, &end, 16);
-        uintptr_t to = (uintptr_t)strtoull(end + 1, NULL, 16);
-        if (strstr(line, disk->folder.path) == NULL || strstr(line, "store.mdb\n") == NULL)
-            continue;
-        assert_true(disk->maps_count < MAPS_MAX);
-        disk->maps[disk->maps_count].address = (void *)from; // NOLINT(performance-no-int-to-ptr)
-        disk->maps[disk->maps_count].size = to - from;
-        disk->maps_count++;
-    }
-    fclose(maps);
-    assert_true(disk->maps_count > 0);
-    // cmocka sets a handler of its own before each test, and removes this one after it.
-    struct sigaction action = {.sa_handler = wait_for_disk};
-    assert_int_equal(sigaction(SIGSEGV, &action, NULL), 0);
-    protect(disk, PROT_NONE);
-}
-
-static void respond(const struct disk *disk)
-{
-    static const char bytes[16] = {0}; // more than there are threads
-    protect(disk, PROT_READ);
-    assert_int_equal(write(response()[1], bytes, sizeof bytes), sizeof bytes);
+    pthread_mutex_unlock(gate());
 }
 
 static void open_store(struct disk *disk)
@@ -125,7 +92,6 @@ static int set_up(void **state)
 {
     struct disk *disk = test_calloc(1, sizeof *disk);
     disk->folder = store_folder_new();
-    assert_int_equal(pipe(response()), 0);
     open_store(disk);
     for (uint8_t i = 1; i <= 200; i++)
         put(disk, i, i);
@@ -140,8 +106,6 @@ static int tear_down(void **state)
 {
     struct disk *disk = *state;
     assert_true(store_close(disk->store));
-    close(response()[0]);
-    close(response()[1]);
     store_folder_remove(&disk->folder);
     test_free(disk);
     return 0;
@@ -152,25 +116,25 @@ static void latest_puts_are_read_while_the_disk_hangs(void **state)
     struct disk *disk = *state;
     put(disk, 201, 201);
     assert_true(store_settle(disk->store, SETTLE_MS));
-    hang(disk);
+    hang();
     put(disk, 202, 202);
     assert_int_equal(get(disk, 201), 201);
     assert_int_equal(get(disk, 202), 202);
     assert_int_equal(store_reads_refused(disk->store), 0);
-    respond(disk);
+    respond();
 }
 
 static void other_reads_are_refused_until_the_disk_responds(void **state)
 {
     struct disk *disk = *state;
     size_t visited = 0;
-    hang(disk);
+    hang();
     assert_int_equal(get(disk, 100), 0);
     assert_int_equal(store_reads_refused(disk->store), 1);
     assert_int_equal(get(disk, 1), 0);
     assert_false(store_each(disk->store, STORE_SHARES, NULL, 0, count_entry, &visited));
     assert_int_equal(store_reads_refused(disk->store), 3);
-    respond(disk);
+    respond();
     assert_int_equal(get_again(disk, 100), 100);
     assert_int_equal(get_again(disk, 1), 1);
     while (!store_each(disk->store, STORE_SHARES, NULL, 0, count_entry, &visited))
@@ -183,11 +147,11 @@ static void neighbours_of_a_record_are_read_with_it(void **state)
 {
     struct disk *disk = *state;
     assert_int_equal(get(disk, 130), 130);
-    hang(disk);
+    hang();
     for (uint8_t i = 128; i < 192; i++)
         assert_int_equal(get(disk, i), i);
     assert_int_equal(store_reads_refused(disk->store), 0);
-    respond(disk);
+    respond();
 }
 
 // A read that began before a put must not hide it, even when memory has dropped the put.
@@ -195,11 +159,11 @@ static void late_read_does_not_hide_a_newer_value(void **state)
 {
     struct disk *disk = *state;
     static const uint8_t other[60000] = {0};
-    hang(disk);
+    hang();
     assert_int_equal(get(disk, 100), 0);
     put(disk, 100, 77);
     assert_int_equal(get(disk, 100), 77);
-    respond(disk);
+    respond();
     assert_true(store_settle(disk->store, SETTLE_MS));
     assert_int_equal(get_again(disk, 101), 101);
     for (uint8_t i = 0; i < 200; i++) { // 12 MB, more than memory keeps

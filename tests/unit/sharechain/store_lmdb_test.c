@@ -1,4 +1,4 @@
-// Tests specific to the LMDB store: files, permissions, locks, schemas, damage, growth.
+// Tests specific to the LMDB store: files, permissions, locks, schemas, batches, growth.
 // store_test.c tests the common behaviour; store_fault_test.c and tests/e2e test failing disks.
 #include "sharechain/store.h"
 
@@ -14,7 +14,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "tests/support/count_entry.h"
-#include "tests/unit/sharechain/seeded.h"
 #include "tests/unit/sharechain/store_folder.h"
 
 #define SETTLE_MS 30000
@@ -179,116 +178,6 @@ static void file_of_something_else_is_refused_and_left_alone(void **state)
     }
 }
 
-static void rewrite(const char *path, const uint8_t *bytes, size_t size)
-{
-    FILE *file = fopen(path, "w");
-    assert_non_null(file);
-    assert_int_equal(fwrite(bytes, 1, size, file), size);
-    assert_int_equal(fclose(file), 0);
-}
-
-// Returns true if the store opened; every entry must then be complete.
-static bool opens_whole(const struct store_folder *folder, unsigned count)
-{
-    char error[400];
-    struct store *store =
-        store_lmdb_open(&(struct store_lmdb_options){.path = folder->path}, error, sizeof error);
-    if (store == NULL) {
-        assert_non_null(strstr(error, "damaged"));
-        return false;
-    }
-    for (unsigned n = 0; n < count; n++)
-        assert_true(has_number(store, STORE_SHARES, n, 700));
-    store_close(store);
-    return true;
-}
-
-// Free pages at the start of the file are reused for the roots of later commits. Truncating the
-// file then keeps the roots and removes the pages that they refer to.
-static void fill_with_roots_in_front(const struct store_folder *folder, unsigned count)
-{
-    struct store *store = open_in(folder);
-    for (unsigned n = 0; n < 100; n++)
-        put_number(store, STORE_BODIES, n, 700);
-    assert_true(store_settle(store, SETTLE_MS));
-    for (unsigned n = 0; n < count; n++)
-        put_number(store, STORE_SHARES, n, 700);
-    assert_true(store_settle(store, SETTLE_MS));
-    for (unsigned n = 0; n < 100; n++) {
-        char key[16];
-        store_remove(store, STORE_BODIES, key, (size_t)snprintf(key, sizeof key, "%08u", n));
-    }
-    for (unsigned n = 0; n < 10; n++) {
-        assert_true(store_settle(store, SETTLE_MS));
-        put_number(store, STORE_META, n, 10);
-    }
-    store_close(store);
-}
-
-static void file_cut_off_at_any_page_is_refused_unless_nothing_is_missing(void **state)
-{
-    const struct store_folder *folder = *state;
-    enum { COUNT = 400, SIZE_MAX_EXPECTED = 1 << 20 };
-    fill_with_roots_in_front(folder, COUNT);
-    char path[300];
-    uint8_t *bytes = test_malloc(SIZE_MAX_EXPECTED);
-    FILE *file = fopen(store_folder_file(folder, "store.mdb", path), "r");
-    assert_non_null(file);
-    size_t size = fread(bytes, 1, SIZE_MAX_EXPECTED, file);
-    fclose(file);
-    assert_true(size > COUNT * 700 && size < SIZE_MAX_EXPECTED);
-    for (size_t cut = 4096; cut < size * 9 / 10; cut += 4096) {
-        rewrite(path, bytes, cut);
-        assert_false(opens_whole(folder, COUNT));
-    }
-    for (size_t cut = size - size % 4096; cut >= size * 9 / 10; cut -= 1000) {
-        rewrite(path, bytes, cut);
-        (void)opens_whole(folder, COUNT);
-    }
-    rewrite(path, bytes, size);
-    assert_true(opens_whole(folder, COUNT));
-    test_free(bytes);
-}
-
-static size_t read_whole(const char *path, uint8_t *bytes, size_t size_max)
-{
-    FILE *file = fopen(path, "r");
-    assert_non_null(file);
-    size_t size = fread(bytes, 1, size_max, file);
-    fclose(file);
-    return size;
-}
-
-// LMDB has no checksums, so following a damaged page can crash the process.
-static void damaged_pages_are_refused_and_end_no_process(void **state)
-{
-    const struct store_folder *folder = *state;
-    enum { COUNT = 100, SIZE_MAX_EXPECTED = 1 << 20, PAGE = 4096, PAGE_HEADER = 16 };
-    struct store *store = open_in(folder);
-    for (unsigned n = 0; n < COUNT; n++)
-        put_number(store, STORE_SHARES, n, 700);
-    store_close(store);
-    char path[300];
-    uint8_t *bytes = test_malloc(SIZE_MAX_EXPECTED), *damaged = test_malloc(SIZE_MAX_EXPECTED);
-    size_t size =
-        read_whole(store_folder_file(folder, "store.mdb", path), bytes, SIZE_MAX_EXPECTED);
-    // After the two root pages: pages with a valid type but wrong offsets.
-    memcpy(damaged, bytes, size);
-    for (size_t page = 2; page < size / PAGE; page++)
-        memset(damaged + page * PAGE + PAGE_HEADER, 0xf0, PAGE - PAGE_HEADER);
-    rewrite(path, damaged, size);
-    assert_refused(folder->path, "damaged", "move it away");
-    // Random bytes only.
-    struct seeded seeded = {5};
-    seeded_bytes(&seeded, damaged + 2 * PAGE, size - 2 * PAGE);
-    rewrite(path, damaged, size);
-    assert_refused(folder->path, "damaged", "move it away");
-    rewrite(path, bytes, size);
-    assert_true(opens_whole(folder, COUNT));
-    test_free(damaged);
-    test_free(bytes);
-}
-
 // A file may be shorter or longer than LMDB's last page. That is not damage.
 static void longer_file_is_no_damage(void **state)
 {
@@ -334,8 +223,8 @@ static void newer_schema_is_refused_and_kept(void **state)
     put_number(store, STORE_SHARES, 1, 700);
     store_close(store);
     set_schema(folder, STORE_SCHEMA + 1, 4);
-    assert_refused(folder->path, "has schema 2 of a newer shoal", "install the newer version");
-    assert_refused(folder->path, "has schema 2",
+    assert_refused(folder->path, "has schema 3 of a newer shoal", "install the newer version");
+    assert_refused(folder->path, "has schema 3",
                    "install the newer version"); // refusing changed nothing
     set_schema(folder, STORE_SCHEMA, 4);
     store = open_in(folder);
@@ -343,18 +232,25 @@ static void newer_schema_is_refused_and_kept(void **state)
     store_close(store);
 }
 
-static void unknown_missing_or_malformed_schema_is_refused(void **state)
+static void missing_or_malformed_schema_is_repaired(void **state)
 {
     const struct store_folder *folder = *state;
-    store_close(open_in(folder));
-    set_schema(folder, 0, 4);
-    assert_refused(folder->path, "format that this version does not support", "move it away");
-    set_schema(folder, STORE_SCHEMA, 3);
-    assert_refused(folder->path, "damaged", "move it away");
-    set_schema(folder, STORE_SCHEMA, 5);
-    assert_refused(folder->path, "damaged", "move it away");
-    set_schema(folder, 0, 0);
-    assert_refused(folder->path, "damaged", "move it away");
+    static const struct {
+        uint32_t schema;
+        size_t size;
+    } cases[] = {{0, 4}, {1, 4}, {STORE_SCHEMA, 3}, {STORE_SCHEMA, 5}, {0, 0}};
+    struct store_notice notice;
+    struct store *store = open_in(folder);
+    put_number(store, STORE_SHARES, 1, 700);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        store_close(store);
+        set_schema(folder, cases[i].schema, cases[i].size);
+        store = open_in(folder);
+        assert_true(store_next_notice(store, &notice));
+        assert_int_equal(notice.kind, STORE_REPAIRED);
+        assert_true(has_number(store, STORE_SHARES, 1, 700));
+    }
+    store_close(store);
 }
 
 static void leftovers_of_an_interrupted_start_do_not_matter(void **state)
@@ -598,11 +494,9 @@ int main(void)
         WITH_FOLDER(folder_that_cannot_be_made_is_named),
         WITH_FOLDER(file_in_place_of_the_folder_is_named),
         WITH_FOLDER(file_of_something_else_is_refused_and_left_alone),
-        WITH_FOLDER(file_cut_off_at_any_page_is_refused_unless_nothing_is_missing),
-        WITH_FOLDER(damaged_pages_are_refused_and_end_no_process),
         WITH_FOLDER(longer_file_is_no_damage),
         WITH_FOLDER(newer_schema_is_refused_and_kept),
-        WITH_FOLDER(unknown_missing_or_malformed_schema_is_refused),
+        WITH_FOLDER(missing_or_malformed_schema_is_repaired),
         WITH_FOLDER(leftovers_of_an_interrupted_start_do_not_matter),
         WITH_FOLDER(map_grows_under_a_reader),
         WITH_FOLDER(what_was_looked_at_does_not_stay_in_memory),
