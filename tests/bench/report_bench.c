@@ -346,6 +346,40 @@ static void print_times(struct bench *bench, struct questions *questions)
     }
 }
 
+// As after a first sync: nothing is saved, and all shares come from the disk by the reader thread.
+static void measure_standings(struct bench *bench, struct scene *scene)
+{
+    struct node *node = &scene->node;
+    struct store *saved = store_memory_new();
+    struct standings *standings = standings_new(&node->env, node->sharechain, saved);
+    struct standings_view view = {.height = 0};
+    double longest = 0, all = 0;
+    store_settle(node->store, 20000);
+    store_limit_reads(node->store);
+    for (bool has_more = true; has_more || view.height < sharechain_tip_height(node->sharechain);) {
+        double begin = bench_cpu_ns();
+        has_more = standings_follow(standings, false);
+        double took = bench_cpu_ns() - begin;
+        longest = took > longest ? took : longest;
+        all += took;
+        standings_view(standings, &view);
+    }
+    struct bench_row rows[] = {
+        {.what = "standings counted anew and saved: CPU",
+         .unit = "s",
+         .ours = all / 1e9,
+         .most = 2},
+        {.what = "standings counted anew and saved: longest step",
+         .unit = "ms",
+         .ours = longest / 1e6,
+         .most = MOST_MS},
+    };
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++)
+        bench_row_print(bench, &rows[i]);
+    standings_free(standings);
+    store_close(saved);
+}
+
 static void measure(struct bench *bench, struct scene *scene)
 {
     static struct questions questions;
@@ -386,6 +420,7 @@ int main(int argc, char **argv)
     printf("report_bench: %u links with %llu grains, made in %.0f s\n", scene.links,
            (unsigned long long)scene.grains, (bench_now_ns() - begin) / 1e9);
     measure(&bench, &scene);
+    measure_standings(&bench, &scene);
     scene_close(&scene);
     char command[128];
     snprintf(command, sizeof(command), "rm -rf %s", path);

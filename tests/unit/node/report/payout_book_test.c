@@ -1,4 +1,5 @@
-// The pool's blocks and payments when the node changes to a chain without a common link.
+// The books of blocks, payments and auxiliary addresses when the node changes to a chain without a
+// common link.
 #include "node/report/payout_book.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -6,6 +7,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
+#include "node/report/aux_book.h"
 #include "node/report/payments.h"
 #include "tests/unit/node/chain_port/chain_port_fixture.h"
 
@@ -87,10 +89,58 @@ static void blocks_of_both_chains_are_known_after_a_replacement(void **state)
     port_node_close(&small);
 }
 
+// Follows the chain to its end. Returns the number of shares in the book.
+static uint64_t follow_aux(struct aux_book *book, size_t *steps)
+{
+    uint64_t shares = 0;
+    size_t cursor = 0;
+    *steps = 0;
+    do {
+        aux_book_follow(book, NULL);
+        ++*steps;
+    } while (aux_book_has_more(book));
+    for (const struct aux_pair *pair; (pair = aux_book_next(book, &cursor)) != NULL;)
+        shares += pair->shares;
+    return shares;
+}
+
+static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct port_node large, small;
+    struct aux_paid paid = {.count = 0};
+    size_t steps;
+    port_pool_aux(&pool);
+    port_node_open(&large, &pool, 3);
+    port_node_open(&small, &pool, 4);
+    int64_t clock_s = pool.genesis_time + 100;
+    const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 2};
+    port_node_grow(&large, &fast, &clock_s);
+    grow(&large, 1000, 9, &clock_s);
+    port_node_give_headers(&small, &large);
+    grow(&small, 5, 0, &clock_s);
+    struct aux_book *theirs = aux_book_new(&large.env, large.chain, &paid);
+    struct aux_book *ours = aux_book_new(&small.env, small.chain, &paid);
+    uint64_t expected = follow_aux(theirs, &steps);
+    assert_int_equal(follow_aux(ours, &steps), 5);
+
+    struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
+    assert_true(port_sync_run(&sync));
+    assert_int_equal(follow_aux(ours, &steps), expected);
+    assert_true(steps > 10);
+    aux_book_free(theirs);
+    aux_book_free(ours);
+    aux_paid_clear(&paid);
+    port_node_close(&large);
+    port_node_close(&small);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(blocks_of_both_chains_are_known_after_a_replacement),
+        cmocka_unit_test(auxiliary_addresses_are_those_of_the_new_chain),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
