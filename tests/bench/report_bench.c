@@ -78,7 +78,7 @@ static void add_block(struct scene *scene, const struct made_share *link)
 {
     struct sharechain *chain = scene->node.sharechain;
     uint8_t header[HEADER_SIZE];
-    memcpy(header, link->bytes + 1, sizeof(header)); // behind the share's version
+    memcpy(header, link->bytes + share_header_at(&scene->pool), sizeof(header));
     if (sharechain_add_header(chain, header) == VERDICT_VALID)
         return;
     maker_header(chain, header_chain_best(sharechain_headers(chain)), (uint32_t)scene->clock_s,
