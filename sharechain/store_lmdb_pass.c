@@ -9,7 +9,7 @@
 #define STEP_BYTES   (1u << 20)
 #define RESCUE_BYTES (4u << 20) // of one commit
 
-struct step {
+struct pass_step {
     struct lmdb_pass *pass;
     bool is_sealed;
     struct lmdb_batch *batch;
@@ -19,7 +19,7 @@ struct step {
 
 static bool take_record(void *context, struct lmdb_item *item)
 {
-    struct step *step = context;
+    struct pass_step *step = context;
     struct lmdb_pass *pass = step->pass;
     step->is_full = step->bytes >= STEP_BYTES;
     if (step->is_full) {
@@ -40,7 +40,7 @@ static bool take_record(void *context, struct lmdb_item *item)
 int lmdb_pass_step(struct lmdb_pass *pass, const struct lmdb_snapshot *snapshot,
                    struct lmdb_batch *batch)
 {
-    struct step step = {.pass = pass, .is_sealed = snapshot->is_sealed, .batch = batch};
+    struct pass_step step = {.pass = pass, .is_sealed = snapshot->is_sealed, .batch = batch};
     for (; pass->table < STORE_TABLES_COUNT; pass->table++, pass->key_size = 0) {
         const struct lmdb_walk walk = {.tree = pass->table,
                                        .from = {pass->key, pass->key_size},

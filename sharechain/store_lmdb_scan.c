@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 
-struct scanner {
+struct file_scanner {
     const struct lmdb_snapshot *snapshot;
     struct lmdb_scan *scan;
     uint8_t *marks; // pages that are in a tree, or free
@@ -13,7 +13,7 @@ struct scanner {
 };
 
 // The value is a count and that many page numbers.
-static void mark_free(struct scanner *scanner, const struct lmdb_item *item)
+static void mark_free(struct file_scanner *scanner, const struct lmdb_item *item)
 {
     size_t slots = item->value_size / sizeof(uint64_t);
     uint64_t count = slots > 0 ? lmdb_number_at(item->value, 8) : 0;
@@ -28,7 +28,7 @@ static void mark_free(struct scanner *scanner, const struct lmdb_item *item)
 
 static bool visit(void *context, struct lmdb_item *item)
 {
-    struct scanner *scanner = context;
+    struct file_scanner *scanner = context;
     struct lmdb_scan *scan = scanner->scan;
     scanner->entries++;
     if (scanner->tree == LMDB_TREE_FREE)
@@ -44,7 +44,7 @@ static bool visit(void *context, struct lmdb_item *item)
     return scanner->result == 0;
 }
 
-static void scan_tree(struct scanner *scanner, unsigned tree)
+static void scan_tree(struct file_scanner *scanner, unsigned tree)
 {
     const struct lmdb_walk walk = {
         .tree = tree, .visitor = visit, .context = scanner, .marks = scanner->marks};
@@ -60,13 +60,13 @@ static void scan_tree(struct scanner *scanner, unsigned tree)
         scanner->scan->is_table_broken[tree] = true;
 }
 
-static bool is_marked(const struct scanner *scanner, uint64_t number)
+static bool is_marked(const struct file_scanner *scanner, uint64_t number)
 {
     return (scanner->marks[number / 8] >> number % 8 & 1) != 0;
 }
 
 // LMDB takes new pages from the free ones, and from behind the last one.
-static bool is_each_page_accounted(const struct scanner *scanner)
+static bool is_each_page_accounted(const struct file_scanner *scanner)
 {
     for (uint64_t number = LMDB_META_PAGES; number < scanner->snapshot->pages.count; number++) {
         if (is_marked(scanner, number) != (number <= scanner->snapshot->last_page))
@@ -76,7 +76,7 @@ static bool is_each_page_accounted(const struct scanner *scanner)
 }
 
 // Only its checksum shows that these bytes are a record, and of which table.
-static int rescue_node(struct scanner *scanner, struct lmdb_node *node, struct buffer *value)
+static int rescue_node(struct file_scanner *scanner, struct lmdb_node *node, struct buffer *value)
 {
     struct lmdb_scan *scan = scanner->scan;
     int result = lmdb_node_read_value(&scanner->snapshot->pages, node, value);
@@ -92,7 +92,7 @@ static int rescue_node(struct scanner *scanner, struct lmdb_node *node, struct b
 
 // Searches the pages that are neither in a tree nor free. If the list of free pages is damaged too,
 // records that were removed or replaced may return.
-static void rescue_unmarked(struct scanner *scanner)
+static void rescue_unmarked(struct file_scanner *scanner)
 {
     const struct lmdb_pages *pages = &scanner->snapshot->pages;
     uint8_t *page = memory_resize(NULL, 1, pages->size);
@@ -116,7 +116,7 @@ static void rescue_unmarked(struct scanner *scanner)
 
 int lmdb_scan(const struct lmdb_snapshot *snapshot, struct lmdb_scan *scan)
 {
-    struct scanner scanner = {
+    struct file_scanner scanner = {
         .snapshot = snapshot, .scan = scan, .marks = memory_new(snapshot->pages.count / 8 + 1, 1)};
     // The free pages come last: a wrong number there must not hide a page of a table.
     for (unsigned tree = 0; tree < LMDB_TREES_COUNT && scanner.result == 0; tree++)
