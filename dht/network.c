@@ -430,7 +430,8 @@ void network_share_became_valid(struct network *network, const struct new_share 
 {
     // Do not announce shares fetched while catching up: other nodes have them. A node without peers
     // has no receiver; peers request its shares later (sync_lack.c).
-    bool is_fetched = !share->is_own && (network->is_quiet || sync_is_catching_up(network->sync));
+    bool is_fetched = !share->is_own && (share->is_fetched || network->is_quiet ||
+                                         sync_is_catching_up(network->sync));
     if (network->is_stopped || is_fetched || !network_has_peer(network))
         return;
     queue_share(network, share, &(struct chain_block){.data = NULL});

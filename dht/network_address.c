@@ -387,7 +387,7 @@ size_t network_witnesses(const struct network *network, network_is_witness *is_w
 
 // A peer's time is void after our clock was set or the machine was suspended. The next HELLO brings
 // a new one.
-static bool is_clock_witness(const struct stream *stream, struct now now)
+bool network_is_clock_witness(const struct stream *stream, struct now now)
 {
     int64_t jumped_ms = now.wall.ms - now.mono.ms - stream->clock_ms;
     return stream->phase == STREAM_OPEN && stream->has_clock && jumped_ms > -DHT_CLOCK_JUMP_MS &&
@@ -405,7 +405,7 @@ int64_t network_clock_ahead_ms(const struct network *network, struct now now)
 {
     struct stream *witnesses[STREAMS_MAX];
     int64_t offsets[STREAMS_MAX]; // how far our clock is ahead of each peer's
-    size_t count = network_witnesses(network, is_clock_witness, now, witnesses);
+    size_t count = network_witnesses(network, network_is_clock_witness, now, witnesses);
     if (count == 0) // a clock that is wrong by hours may prevent all connections
         return dht_clock_ahead_ms(network->dht, now);
     for (size_t i = 0; i < count; i++)

@@ -55,13 +55,24 @@ static void on_phase(void *context, enum sync_phase phase, struct now now)
     network->events.sync_changed(network->events.context, phase, now);
 }
 
+static size_t list_voters(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now)
+{
+    struct stream *witnesses[STREAMS_MAX];
+    size_t count = network_witnesses(context, network_is_clock_witness, now, witnesses);
+    count = count < SYNC_PEERS_MAX ? count : SYNC_PEERS_MAX;
+    for (size_t i = 0; i < count; i++)
+        peers[i] = witnesses[i]->number;
+    return count;
+}
+
 void network_make_sync(struct network *network)
 {
     const struct sync_config config = {.chain = network->config.chain,
                                        .events = {.context = network,
                                                   .send = network_send_shared,
                                                   .fault = network_fault,
-                                                  .phase_changed = on_phase}};
+                                                  .phase_changed = on_phase,
+                                                  .voters = list_voters}};
     network->sync = sync_new(&network->env, &config);
 }
 

@@ -334,6 +334,8 @@ typedef bool network_is_witness(const struct stream *stream, struct now now);
 // enough outbound ones. Returns the number of votes.
 size_t network_witnesses(const struct network *network, network_is_witness *is_witness,
                          struct now now, struct stream *witnesses[STREAMS_MAX]);
+// True for peers whose HELLO stated a time that still counts.
+bool network_is_clock_witness(const struct stream *stream, struct now now);
 
 // Stores the time of the peer's HELLO; 0: not given.
 void network_receive_clock(struct stream *stream, uint32_t seconds, struct now now);

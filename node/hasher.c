@@ -26,7 +26,8 @@ struct header_batch {
 
 struct hasher {
     struct net_loop *loop;
-    struct stratum *stratum;
+    hasher_done *done;
+    void *context;
     struct net_worker *worker;
     struct header_batch batches[BATCHES];
     struct hash_request *queue; // ring buffer
@@ -43,11 +44,13 @@ static void hasher_destroy(struct hasher *hasher)
     free(hasher);
 }
 
-struct hasher *hasher_new(struct net_loop *loop, struct stratum *stratum, enum pow_kind pow)
+struct hasher *hasher_new(struct net_loop *loop, enum pow_kind pow, hasher_done *done,
+                          void *context)
 {
     struct hasher *hasher = memory_new(1, sizeof(*hasher));
     hasher->loop = loop;
-    hasher->stratum = stratum;
+    hasher->done = done;
+    hasher->context = context;
     hasher->queue = memory_new(QUEUE_MAX, sizeof(*hasher->queue));
     hasher->worker = net_worker_new(loop, BATCHES);
     for (size_t i = 0; i < BATCHES; i++) {
@@ -88,7 +91,7 @@ static void batch_done(void *request, bool was_run)
     }
     struct now now = net_loop_now(hasher->loop);
     for (size_t i = 0; was_run && i < batch->count; i++)
-        stratum_hashed(hasher->stratum, batch->tokens[i], &batch->hashes[i], now);
+        hasher->done(hasher->context, batch->tokens[i], &batch->hashes[i], now);
     batch->is_running = false; // only after the results: a result may add the next request
     hasher_start(hasher);
 }

@@ -323,6 +323,12 @@ static void on_hash_wanted(void *context, uint64_t token, const uint8_t header[H
     hasher_add(miners->hasher, token, header);
 }
 
+void miners_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now)
+{
+    const struct node_miners *miners = context;
+    stratum_hashed(miners->stratum, token, pow, now);
+}
+
 static void on_handshake_wanted(void *context, uint64_t session,
                                 const uint8_t hello[V2_NOISE_HELLO_SIZE])
 {
@@ -517,7 +523,7 @@ bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
     miners_fill_events(miners, &events);
     miners->stratum = stratum_new(miners->env, &events, &stratum);
     miners->timer = net_timer_new(miners->loop, on_timer, miners);
-    miners->hasher = hasher_new(miners->loop, miners->stratum, miners->pool->chain->pow);
+    miners->hasher = hasher_new(miners->loop, miners->pool->chain->pow, miners_hashed, miners);
     miners->sockets = map_new(miners->env);
     miners->tls = miners_tls_new(miners->loop, miners->log, miners->config->data);
     if (miners->tls == NULL) {

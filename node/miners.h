@@ -102,5 +102,7 @@ struct feeds *miners_open_feeds(struct node_miners *miners);
 void miners_fill_events(struct node_miners *miners, struct stratum_events *events);
 // miners_reports.c: sets the events that only report what miners do.
 void miners_fill_reports(struct stratum_events *events);
+// Passes a result of the hasher to the Stratum engine.
+void miners_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now);
 
 #endif

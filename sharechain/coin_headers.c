@@ -43,11 +43,6 @@ enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8
     return verdict;
 }
 
-void sharechain_headers_keep_from(struct sharechain *chain, int64_t height)
-{
-    header_chain_keep_from(chain->headers, height);
-}
-
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,
                                  size_t ids_max)
 {

@@ -47,7 +47,7 @@ static bool grain_anchor_is_credited(const struct entry *grain, struct link *anc
 static bool grain_branch_is_recent(const struct sharechain *chain, const struct entry *grain,
                                    struct link *anchor)
 {
-    int64_t lowest = (int64_t)anchor->height + 1 - chain->pool->horizon - SIDE_BRANCH_LINKS;
+    int64_t lowest = (int64_t)anchor->height + 1 - history_margin(chain->pool);
     return link_common_ancestor(grain->anchor, anchor)->height >= lowest;
 }
 
@@ -288,7 +288,6 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
     struct entry *entry = candidate->entry;
     struct link *link = link_new(chain, entry, candidate->time, body);
     entry->link = link;
-    chain->trust.doubts_count = 0;
     record_put(chain, STORE_BODIES, entry, bytes->bytes, bytes->size);
     if (!chain->is_loading)
         persist_skeleton(chain, entry);
@@ -381,7 +380,7 @@ static void add_credited_on(struct sharechain *chain, const struct link *anchor,
 
 void loose_add_credited(struct sharechain *chain, uint32_t height)
 {
-    add_credited_on(chain, &chain->genesis, height);
+    add_credited_on(chain, chain->genesis, height);
     for (size_t i = 0; i < chain->links_count; i++)
         add_credited_on(chain, chain->links[i], height);
 }

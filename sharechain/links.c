@@ -151,7 +151,7 @@ bool link_window_is_whole(const struct sharechain *chain, struct link *epoch)
 {
     if (chain->trust.whole_from == 0)
         return true;
-    if (epoch->height <= chain->trust.whole_from || epoch == &chain->below)
+    if (epoch->height <= chain->trust.whole_from || epoch == chain->below)
         return false;
     struct u256 wanted = sharechain_window_wanted(chain, epoch->tip);
     const struct link *floor = link_ancestor(epoch, chain->trust.whole_from);
@@ -189,6 +189,8 @@ void link_window_sum(struct link *epoch, uint32_t low, struct u256 *sum)
 uint32_t link_required_bits(const struct sharechain *chain, const struct link *anchor,
                             const struct header_node *prev)
 {
+    if (anchor == chain->root && anchor != chain->genesis && chain->below->time == 0)
+        return anchor->child_bits; // those of the proven link, whose easing is not known
     return retarget_ease(chain->pool, anchor->child_bits, prev->height - anchor->tip->height);
 }
 
@@ -203,19 +205,6 @@ struct u256 link_target_of(uint32_t bits)
 const struct hash256 *link_id(const struct sharechain *chain, const struct link *link)
 {
     return link->entry == NULL ? &chain->pool->id : &link->entry->id;
-}
-
-// Section 7, fork choice.
-bool link_is_better(const struct link *a, const struct link *b)
-{
-    int order = u256_compare(&a->work, &b->work);
-    if (order != 0)
-        return order > 0;
-    if (a->entry == NULL || b->entry == NULL)
-        return false; // work 0: link 0
-    struct u256 id_a = u256_from_bytes_le(a->entry->id.bytes);
-    struct u256 id_b = u256_from_bytes_le(b->entry->id.bytes);
-    return u256_compare(&id_a, &id_b) < 0;
 }
 
 // ---- Payout windows
@@ -389,14 +378,14 @@ const struct plan_slot *window_plans(struct sharechain *chain, struct link *epoc
                                      const struct header_node *prev)
 {
     for (size_t i = 0; i < PLAN_SLOTS; i++) {
-        if (chain->plans[i].epoch == epoch && chain->plans[i].prev == prev)
+        if (chain->plans[i].epoch == epoch && hash_equal(&chain->plans[i].prev, &prev->id))
             return &chain->plans[i];
     }
     if (!link_window_is_whole(chain, epoch))
         return NULL;
     window_move(chain, epoch);
     struct plan_slot made = {
-        .epoch = epoch, .prev = prev, .plan = window_make_plan(chain, epoch, prev, COIN_OWN)};
+        .epoch = epoch, .prev = prev->id, .plan = window_make_plan(chain, epoch, prev, COIN_OWN)};
     made.is_solo = payout_plan_branch(made.plan) == PAYOUT_EMPTY;
     if (chain->pool->aux_chain != NULL) {
         made.aux_plan = window_make_plan(chain, epoch, prev, COIN_AUX);

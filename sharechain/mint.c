@@ -46,7 +46,7 @@ static struct link *mint_anchor(struct sharechain *chain, const struct header_no
     struct link *heaviest = chain->root;
     for (size_t i = 0; i < chain->links_count; i++) {
         struct link *link = chain->links[i];
-        if (is_anchor(link, prev, clock) && link_is_better(link, heaviest))
+        if (is_anchor(link, prev, clock) && link_is_better(chain, link, heaviest))
             heaviest = link;
     }
     return heaviest;

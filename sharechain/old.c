@@ -1,10 +1,11 @@
-// Skeletons of links below the root, in the store by height, with an index by id. They use no
-// memory.
+// Skeletons of links up to the root, in the store by height. They use no memory. Versions 1 and 2
+// keep all of them, with an index by id; version 3 keeps none below the root.
 //
 // The skeletons of each proven chain have a serial number in their keys. They can therefore be
 // written while the proof is still being checked, so that a long proof needs no memory, and removed
-// if the chain is not adopted.
+// if no chain needs them. A mark in the store names each serial number until that is decided.
 #include <string.h>
+#include "node/base/memory.h"
 #include "sharechain/state.h"
 
 #define OLD_KEY_SIZE   8
@@ -73,14 +74,14 @@ bool old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
     return true;
 }
 
-// The index may point to a height of a chain that was not adopted.
+// The index may point to a height of another chain.
 bool old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height)
 {
     uint8_t value[4];
     struct buffer buffer;
     struct hash256 there;
     buffer_init_fixed(&buffer, value, sizeof(value));
-    if (chain->root == &chain->genesis ||
+    if (chain->root == chain->genesis || chain->pool->version >= 3 ||
         !store_get(chain->store, STORE_OLD_LINKS, id->bytes, sizeof(id->bytes), &buffer) ||
         buffer.size != sizeof(value))
         return false;
@@ -110,15 +111,19 @@ static void make_proof_key(uint32_t serial, uint8_t key[PROOF_KEY_SIZE])
     write_u32_be(&buffer, serial);
 }
 
+static void mark(struct sharechain *chain, uint32_t serial)
+{
+    uint8_t key[PROOF_KEY_SIZE];
+    make_proof_key(serial, key);
+    chain->sequence = store_put(chain->store, STORE_META, key, sizeof(key), key, 1);
+}
+
 uint32_t sharechain_proof_begin(struct sharechain *chain)
 {
     if (chain->store == NULL)
         return 0;
-    uint8_t key[PROOF_KEY_SIZE];
-    uint32_t serial = ++chain->old_serial_last;
-    make_proof_key(serial, key);
-    chain->sequence = store_put(chain->store, STORE_META, key, sizeof(key), key, 1);
-    return serial;
+    mark(chain, ++chain->home->serial_last);
+    return chain->home->serial_last;
 }
 
 void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t height,
@@ -129,7 +134,10 @@ void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t he
     struct hash256 id;
     struct buffer buffer;
     make_key(serial, height, key);
-    store_put(chain->store, STORE_OLD_LINKS, key, sizeof(key), skeleton->data, skeleton->size);
+    chain->sequence =
+        store_put(chain->store, STORE_OLD_LINKS, key, sizeof(key), skeleton->data, skeleton->size);
+    if (chain->pool->version >= 3)
+        return;
     header_id(skeleton->data + SKELETON_ID_AT, &id);
     buffer_init_fixed(&buffer, value, sizeof(value));
     write_u32_be(&buffer, height);
@@ -137,129 +145,146 @@ void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t he
         store_put(chain->store, STORE_OLD_LINKS, id.bytes, sizeof(id.bytes), value, sizeof(value));
 }
 
-// Keys to remove. They are collected first, because the store must not change during a walk.
-struct removal {
-    uint32_t serial;
-    bool has_serial;    // only keys of this serial number, else all
-    uint64_t refused;   // store_reads_refused at the start
-    struct buffer keys; // u8 size || key
-};
-#define REMOVED_AT_ONCE (1u << 20) // bytes of keys
-
-static bool note_removal(void *context, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+void old_remove(struct sharechain *chain, uint32_t height)
 {
-    struct removal *removal = context;
-    struct reader reader = reader_init(key, key_size);
-    // An id may begin with the same bytes as a serial number and then appears among its keys.
-    bool is_id = key_size == sizeof(struct hash256);
-    if (removal->has_serial && !is_id && read_u32_be(&reader) != removal->serial)
-        return false;
-    if (removal->has_serial && is_id)
-        return true;
-    write_u8(&removal->keys, (uint8_t)key_size);
-    write_bytes(&removal->keys, key, key_size);
-    if (removal->has_serial && value_size >= SKELETON_ID_AT + HEADER_SIZE) {
-        struct hash256 id;
-        header_id((const uint8_t *)value + SKELETON_ID_AT, &id);
-        write_u8(&removal->keys, sizeof(id.bytes));
-        write_bytes(&removal->keys, id.bytes, sizeof(id.bytes));
-    }
-    return removal->keys.size < REMOVED_AT_ONCE;
+    uint8_t key[OLD_KEY_SIZE];
+    make_key(old_serial(chain, height), height, key);
+    chain->sequence = store_remove(chain->store, STORE_OLD_LINKS, key, sizeof(key));
 }
 
-static void remove_noted(struct sharechain *chain, const struct removal *removal)
+// ---- Removing skeletons that no chain needs
+
+static void serial_end(struct chain_home *home, uint32_t serial)
 {
-    struct reader reader = reader_init(removal->keys.data, removal->keys.size);
-    while (reader.left > 0) {
-        size_t size = read_u8(&reader);
-        const uint8_t *key = read_view(&reader, size);
-        uint32_t height;
-        struct hash256 id;
-        if (size == sizeof(id)) {
-            memcpy(id.bytes, key, sizeof(id));
-            // The adopted chain may contain this link too.
-            if (removal->has_serial && (old_height(chain, &id, &height) ||
-                                        store_reads_refused(chain->store) != removal->refused))
-                continue;
-        }
-        chain->sequence = store_remove(chain->store, STORE_OLD_LINKS, key, size);
-    }
+    home->ended_serials = memory_grow(home->ended_serials, home->ended_count, &home->ended_capacity,
+                                      sizeof(*home->ended_serials));
+    home->ended_serials[home->ended_count++] = serial;
 }
 
-// False if the disk did not respond in time: some keys may remain.
-static bool remove_all(struct sharechain *chain, struct removal *removal)
+void sharechain_proof_end(struct sharechain *chain, uint32_t serial)
 {
-    uint8_t from[OLD_KEY_SIZE];
-    removal->refused = store_reads_refused(chain->store);
-    make_key(removal->serial, 0, from);
-    for (bool has_more = true; has_more;) {
-        buffer_init(&removal->keys, 2 * REMOVED_AT_ONCE);
-        store_each(chain->store, STORE_OLD_LINKS, from, sizeof(from), note_removal, removal);
-        has_more = removal->keys.size >= REMOVED_AT_ONCE;
-        remove_noted(chain, removal);
-        buffer_clear(&removal->keys);
-    }
-    return store_reads_refused(chain->store) == removal->refused;
+    if (serial != 0)
+        serial_end(chain->home, serial);
 }
-
-void sharechain_proof_end(struct sharechain *chain, uint32_t serial, bool is_followed)
-{
-    if (chain->store == NULL || serial == 0)
-        return;
-    uint8_t key[PROOF_KEY_SIZE];
-    struct removal removal = {.serial = serial, .has_serial = true};
-    if (!is_followed && !remove_all(chain, &removal))
-        return; // the next start continues
-    make_proof_key(serial, key);
-    chain->sequence = store_remove(chain->store, STORE_META, key, sizeof(key));
-}
-
-struct sweep {
-    uint32_t serials[OLD_SEGMENTS_MAX];
-    size_t count;
-};
 
 static bool note_proof(void *context, const void *key, size_t key_size, const void *value,
                        size_t value_size)
 {
-    struct sweep *sweep = context;
+    struct chain_home *home = context;
     (void)value;
     (void)value_size;
-    if (key_size != PROOF_KEY_SIZE || memcmp(key, proof_prefix, sizeof(proof_prefix) - 1) != 0 ||
-        sweep->count == OLD_SEGMENTS_MAX)
+    if (key_size != PROOF_KEY_SIZE || memcmp(key, proof_prefix, sizeof(proof_prefix) - 1) != 0)
         return false;
     struct reader reader = reader_init(key, key_size);
     read_view(&reader, sizeof(proof_prefix) - 1);
-    sweep->serials[sweep->count] = read_u32_be(&reader);
-    sweep->count++;
+    uint32_t serial = read_u32_be(&reader);
+    if (serial > home->serial_last)
+        home->serial_last = serial;
+    serial_end(home, serial);
     return true;
 }
 
-static bool is_followed(const struct sharechain *chain, uint32_t serial)
+void old_end_proofs(struct sharechain *chain)
+{
+    store_each(chain->store, STORE_META, proof_prefix, sizeof(proof_prefix) - 1, note_proof,
+               chain->home);
+}
+
+void old_release(struct sharechain *chain)
+{
+    for (size_t i = 0; i <= chain->old_segments_count; i++) {
+        uint32_t serial = i == 0 ? 0 : chain->old_segments[i - 1].serial;
+        mark(chain, serial);
+        serial_end(chain->home, serial);
+    }
+}
+
+static bool uses_serial(const struct sharechain *chain, uint32_t serial)
 {
     for (size_t i = 0; i < chain->old_segments_count; i++) {
         if (chain->old_segments[i].serial == serial)
             return true;
     }
+    return serial == 0 && (chain->old_segments_count == 0 || chain->old_segments[0].above > 0);
+}
+
+#define SWEPT_AT_ONCE 256
+
+// Skeletons to remove. They are collected first, because the store must not change during a walk.
+struct sweep {
+    uint32_t serial;
+    uint64_t kept_from; // height
+    uint32_t heights[SWEPT_AT_ONCE];
+    struct hash256 ids[SWEPT_AT_ONCE];
+    size_t count;
+};
+
+static bool note_skeleton(void *context, const void *key, size_t key_size, const void *value,
+                          size_t value_size)
+{
+    struct sweep *sweep = context;
+    struct reader reader = reader_init(key, key_size);
+    if (read_u32_be(&reader) != sweep->serial)
+        return false;
+    uint32_t height = read_u32_be(&reader);
+    // An id may begin with the same bytes as a serial number and then appears among its keys.
+    if (key_size != OLD_KEY_SIZE || value_size < SKELETON_ID_AT + HEADER_SIZE)
+        return true;
+    if (height >= sweep->kept_from)
+        return false;
+    sweep->heights[sweep->count] = height;
+    header_id((const uint8_t *)value + SKELETON_ID_AT, &sweep->ids[sweep->count]);
+    return ++sweep->count < SWEPT_AT_ONCE;
+}
+
+// True if the index may be needed for this link: a chain can have it under another serial number.
+static bool is_indexed(const struct chain_home *home, uint32_t height, const struct hash256 *id)
+{
+    const struct sharechain *chains[] = {home->own, home->other};
+    for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
+        struct hash256 there;
+        if (old_id(chains[i], height, &there) && hash_equal(&there, id))
+            return true;
+    }
     return false;
+}
+
+// Returns false if more skeletons remain, or the disk did not respond in time.
+static bool sweep_some(struct sharechain *chain, struct sweep *sweep)
+{
+    struct chain_home *home = chain->home;
+    uint64_t refused = store_reads_refused(chain->store);
+    uint8_t key[OLD_KEY_SIZE];
+    make_key(sweep->serial, home->swept_to, key);
+    store_each(chain->store, STORE_OLD_LINKS, key, sizeof(key), note_skeleton, sweep);
+    for (size_t i = 0; i < sweep->count; i++) {
+        const struct hash256 *id = &sweep->ids[i];
+        bool drops_index = chain->pool->version < 3 && !is_indexed(home, sweep->heights[i], id);
+        if (store_reads_refused(chain->store) != refused)
+            return false;
+        if (drops_index)
+            store_remove(chain->store, STORE_OLD_LINKS, id->bytes, sizeof(id->bytes));
+        make_key(sweep->serial, sweep->heights[i], key);
+        chain->sequence = store_remove(chain->store, STORE_OLD_LINKS, key, sizeof(key));
+        home->swept_to = sweep->heights[i];
+    }
+    return sweep->count < SWEPT_AT_ONCE && store_reads_refused(chain->store) == refused;
 }
 
 void old_sweep(struct sharechain *chain)
 {
-    struct sweep sweep = {.count = 0};
-    store_each(chain->store, STORE_META, proof_prefix, sizeof(proof_prefix) - 1, note_proof,
-               &sweep);
-    for (size_t i = 0; i < sweep.count; i++) {
-        if (sweep.serials[i] > chain->old_serial_last)
-            chain->old_serial_last = sweep.serials[i];
-        sharechain_proof_end(chain, sweep.serials[i], is_followed(chain, sweep.serials[i]));
-    }
-}
-
-void old_clear(struct sharechain *chain)
-{
-    struct removal removal = {.has_serial = false};
-    (void)remove_all(chain, &removal);
-    chain->old_segments_count = 0;
+    struct chain_home *home = chain->home;
+    struct sweep sweep = {.serial = home->ended_serials[0], .kept_from = UINT64_MAX};
+    // The serial number ends again when the other chain is discarded or replaces the own one.
+    bool is_open = home->other != NULL && uses_serial(home->other, sweep.serial);
+    if (uses_serial(chain, sweep.serial))
+        sweep.kept_from = chain->pool->version >= 3 ? chain->root->height : 0;
+    if (!is_open && sweep.kept_from > 0 && !sweep_some(chain, &sweep))
+        return;
+    uint8_t key[PROOF_KEY_SIZE];
+    make_proof_key(sweep.serial, key);
+    if (!is_open)
+        chain->sequence = store_remove(chain->store, STORE_META, key, sizeof(key));
+    home->swept_to = 0;
+    home->ended_serials[0] = home->ended_serials[--home->ended_count];
 }

@@ -1,19 +1,18 @@
 // Pruning (protocol section 9, History). The root moves up the best chain. Links below it, their
-// side branches and the shares anchored on them are removed from memory and store; skeletons of the
-// best chain remain.
+// side branches and the shares anchored on them are removed from memory and store. In versions 1
+// and 2, the skeletons of the best chain remain.
 //
 // Memory use therefore follows the payout windows, not the age of the pool. The new root is saved
 // before anything is removed, so a crash leaves too much data, never too little.
-//
-// In memory a grain needs about 270 bytes and a link about 1 KB; an old link needs up to 500 bytes
-// of disk.
 #include <stdlib.h>
 #include "sharechain/state.h"
 
 #define PRUNE_LINKS_MIN 64 // fewer are not worth rebuilding the caches
 // Extra links for new nodes. They estimate windows by work, which differs from credits; for a short
 // window they may request up to this many links more.
-#define LUCK_LINKS 96
+#define LUCK_LINKS   96
+#define KEPT_MARGINS 4  // time for a new node to fetch what it has proven
+#define KEPT_WINDOWS 10 // versions 1 and 2
 
 // ---- Choosing the new root
 
@@ -28,13 +27,13 @@ static struct link *oldest_epoch(struct sharechain *chain)
     return link_epoch(anchor, anchor->tip->height);
 }
 
-// The height up to which links can be pruned; 0: none yet. Keeps
+// The highest root that leaves what versions 1 and 2 need; 0: none yet. They need
 //
 //   - two whole windows, that of the tip's epoch and the one before it, and half of another for new
 //     nodes, which estimate windows by work and need time to fetch them;
 //   - the window that pays late grains, and one more. Without it neither a new node nor this one
 //     after a restart could check them.
-static uint32_t wanted_root(struct sharechain *chain)
+static uint32_t highest_root(struct sharechain *chain)
 {
     struct link *epoch = link_epoch(chain->best, chain->best->tip->height);
     if (epoch->parent == NULL || !link_window_is_whole(chain, epoch))
@@ -53,8 +52,49 @@ static uint32_t wanted_root(struct sharechain *chain)
     int64_t wanted = second - window / 2;
     if (wanted > link_window_low(chain, oldest) - window)
         wanted = link_window_low(chain, oldest) - window;
-    wanted -= sharechain_lenient_links(chain) + LUCK_LINKS + 1;
+    wanted -= history_margin(chain->pool) + LUCK_LINKS + 1;
     return wanted > 0 ? (uint32_t)wanted : 0;
+}
+
+// The highest link with the work of KEPT_WINDOWS windows after it; 0 if there is none.
+static uint32_t windows_behind(const struct sharechain *chain)
+{
+    bool overflowed = false;
+    struct u256 wanted = sharechain_window_wanted(chain, chain->best->tip);
+    wanted = u256_multiply_u64(&wanted, KEPT_WINDOWS, &overflowed);
+    if (overflowed || u256_compare(&chain->best->work, &wanted) < 0)
+        return 0;
+    struct u256 bound = u256_subtract(&chain->best->work, &wanted);
+    const struct link *at = chain->best;
+    while (at->parent != NULL && u256_compare(&at->work, &bound) > 0)
+        at = u256_compare(&at->skip->work, &bound) > 0 ? at->skip : at->parent;
+    return at->height;
+}
+
+static int64_t tip_height_at(const void *context, int64_t height)
+{
+    return best_at(context, (uint32_t)height)->tip->height;
+}
+
+static int64_t below(const void *context, int64_t height, int64_t tip_height)
+{
+    return link_last_with_tip_at_most(best_at(context, (uint32_t)height), tip_height)->height;
+}
+
+// The height up to which links can be pruned.
+static int64_t wanted_root(struct sharechain *chain)
+{
+    const struct history history = {chain, chain->root->height, tip_height_at, below};
+    int64_t behind = chain->best->height - (int64_t)KEPT_MARGINS * history_margin(chain->pool);
+    int64_t base = history_base(chain->pool, &history, behind);
+    if (chain->pool->version >= 3)
+        return base;
+    int64_t by_work = windows_behind(chain);
+    if (by_work <= base || by_work == chain->root->height)
+        return base;
+    int64_t highest = highest_root(chain);
+    by_work = by_work < highest ? by_work : highest;
+    return by_work > base ? by_work : base;
 }
 
 // ---- Removing
@@ -63,16 +103,11 @@ static void entry_drop(struct sharechain *chain, struct entry *entry)
 {
     persist_drop(chain, entry);
     loose_remove(chain, entry);
-    inclusions_clear(&entry->inclusions);
-    if (entry->candidate != NULL) {
-        waiting_cancel(chain, &entry->candidate->waiter);
-        free(entry->candidate);
-    }
     map_remove(chain->entries, &entry->id);
     script_release(chain, entry->script);
     if (entry->aux_script != SCRIPT_NONE)
         script_release(chain, entry->aux_script);
-    free(entry);
+    entry_free(chain, entry);
 }
 
 static struct link *bury(struct link *link, struct link *others)
@@ -160,16 +195,27 @@ void caches_forget(struct sharechain *chain)
     window_clear(&chain->window);
 }
 
-// Stores the skeletons of links up to the new root. Must happen before anything is removed. Changes
-// nothing if one is missing or the disk does not respond in time.
+// Summing up a window again takes longer than pruning, so it stays if its links do.
+static void caches_follow_root(struct sharechain *chain)
+{
+    const struct window *window = &chain->window;
+    plans_clear(chain);
+    prefixes_clear(chain);
+    if (window->head != NULL && (window->head->is_dead || window->low <= chain->root->height))
+        window_clear(&chain->window);
+}
+
+// Stores the skeletons that stay, up to that of the new root. Must happen before anything is
+// removed. Changes nothing if one is missing or the disk does not respond in time.
 static bool skeletons_put(struct sharechain *chain, uint32_t height)
 {
-    size_t count = height - chain->root->height;
+    uint32_t first = chain->pool->version >= 3 ? height : chain->root->height + 1;
+    size_t count = height + 1 - first;
     struct buffer all;
     buffer_init(&all, count * (2 + SKELETON_SIZE_MAX));
-    bool is_whole = sharechain_skeletons_from(chain, chain->root->height + 1, count, &all) == count;
+    bool is_whole = sharechain_skeletons_from(chain, first, count, &all) == count;
     struct reader reader = reader_init(all.data, all.size);
-    for (uint32_t h = chain->root->height + 1; is_whole && h <= height; h++) {
+    for (uint32_t h = first; is_whole && h <= height; h++) {
         struct bytes_view skeleton = {.size = read_u16(&reader)};
         skeleton.data = read_view(&reader, skeleton.size);
         sharechain_proof_put(chain, old_serial(chain, h), h, &skeleton);
@@ -179,7 +225,7 @@ static bool skeletons_put(struct sharechain *chain, uint32_t height)
 }
 
 // Copies that wait for links below the root would wait for ever.
-void copies_forget(struct sharechain *chain)
+static void copies_forget(struct sharechain *chain)
 {
     size_t cursor = 0;
     struct hash256 object;
@@ -197,29 +243,31 @@ static bool root_move(struct sharechain *chain, uint32_t height)
     if (!skeletons_put(chain, height))
         return false;
     struct link *old = chain->root;
-    struct link *root = chain->best_chain[height];
+    struct link *root = best_at(chain, height);
     uint32_t anchor_time = root->parent->time;
     chain->root = root;
     root_set_below(chain, anchor_time);
     root_save(chain);
+    for (uint32_t h = old->height; chain->pool->version >= 3 && h < height; h++)
+        old_remove(chain, h);
     struct link *dead = NULL;
     // The old root has an entry without a stored share. Link 0 has neither.
     if (old->entry != NULL)
         entry_drop(chain, old->entry);
-    for (struct link *link = old; link != root; link = chain->best_chain[link->height + 1]) {
-        struct link *next = chain->best_chain[link->height + 1];
+    for (struct link *link = old; link != root; link = best_at(chain, link->height + 1)) {
+        struct link *next = best_at(chain, link->height + 1);
         dead = link_drop(chain, link, next, dead);
         if (next != root)
             entry_drop(chain, next->entry);
     }
     persist_drop(chain, root->entry);
     root->entry->record = 0;
-    root->entry->anchor = &chain->below;
+    root->entry->anchor = chain->below;
     inclusions_clear(&root->entry->inclusions);
     root->parent = NULL;
     root->skip = NULL;
     credits_free(chain, root);
-    caches_forget(chain);
+    caches_follow_root(chain);
     links_compact(chain);
     inclusions_mend(chain, dead);
     trust_follow_root(chain);
@@ -227,7 +275,7 @@ static bool root_move(struct sharechain *chain, uint32_t height)
     while (dead != NULL) {
         struct link *next = dead->dead_next;
         credits_free(chain, dead);
-        if (dead != &chain->genesis)
+        if (dead != chain->genesis)
             free(dead);
         dead = next;
     }
@@ -236,16 +284,16 @@ static bool root_move(struct sharechain *chain, uint32_t height)
 
 void sharechain_keep_root(struct sharechain *chain, bool is_kept)
 {
-    chain->is_root_kept = is_kept;
+    chain->home->is_root_kept = is_kept;
 }
 
 size_t sharechain_prune(struct sharechain *chain, size_t links_max)
 {
-    uint32_t wanted = chain->store == NULL || chain->is_root_kept ? 0 : wanted_root(chain);
+    int64_t wanted = chain->store == NULL || chain->home->is_root_kept ? 0 : wanted_root(chain);
     uint32_t height = chain->root->height;
-    if (wanted < height + PRUNE_LINKS_MIN)
+    if (wanted < (int64_t)height + PRUNE_LINKS_MIN)
         return 0;
-    size_t count = wanted - height;
+    size_t count = (size_t)(wanted - height);
     if (count > links_max)
         count = links_max;
     return root_move(chain, height + (uint32_t)count) ? count : 0;

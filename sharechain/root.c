@@ -1,21 +1,19 @@
 // Saves and restores the root, the oldest complete link. After a restart it is rebuilt from its
-// skeleton. Links below it exist only as skeletons in the store (old.c).
+// skeleton. The same record names the generation of the chain's records, so that one put replaces a
+// chain.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
 
-#define ROOT_SIZE_MAX (4 + 32 + 4 + 32 + 4 + 1 + 4 + 4 + OLD_SEGMENTS_MAX * 8)
+#define UNUSED_SIZE   5 // earlier releases have the state of trust there
+#define ROOT_SIZE_MAX (4 + 32 + 4 + 32 + UNUSED_SIZE + 4 + 4 + OLD_SEGMENTS_MAX * 8 + 4 + 4)
 
 static const char root_key[] = "root";
 
 void root_save(struct sharechain *chain)
 {
-    if (chain->root == &chain->genesis) {
-        chain->sequence = store_remove(chain->store, STORE_META, root_key, sizeof(root_key) - 1);
-        return;
-    }
     uint8_t bytes[ROOT_SIZE_MAX];
     uint8_t work[32];
     struct buffer buffer;
@@ -23,16 +21,17 @@ void root_save(struct sharechain *chain)
     u256_to_bytes_le(&chain->root->work, work);
     write_u32(&buffer, chain->root->height);
     write_bytes(&buffer, work, sizeof(work));
-    write_u32(&buffer, chain->below.time);
+    write_u32(&buffer, chain->below->time);
     write_bytes(&buffer, chain->root->tip->id.bytes, 32);
-    write_u32(&buffer, chain->trust.trusted_to);
-    write_u8(&buffer, chain->trust.is_open ? 1 : 0);
-    write_u32(&buffer, chain->old_serial_last);
+    write_bytes(&buffer, (uint8_t[UNUSED_SIZE]){0}, UNUSED_SIZE);
+    write_u32(&buffer, chain->home->serial_last);
     write_u32(&buffer, (uint32_t)chain->old_segments_count);
     for (size_t i = 0; i < chain->old_segments_count; i++) {
         write_u32(&buffer, chain->old_segments[i].above);
         write_u32(&buffer, chain->old_segments[i].serial);
     }
+    write_u32(&buffer, (uint32_t)(chain->last_record >> GENERATION_SHIFT));
+    write_u32(&buffer, chain->root->child_bits);
     chain->sequence =
         store_put(chain->store, STORE_META, root_key, sizeof(root_key) - 1, bytes, buffer.size);
 }
@@ -45,8 +44,8 @@ static bool root_fill(struct sharechain *chain, const struct root_spec *spec, st
     const struct share_info *info = &spec->skeleton.info;
     header_decode(spec->skeleton.header, &header);
     header_id(spec->skeleton.header, &entry->id);
-    entry->prev = header_chain_find(chain->headers, &header.prev);
-    entry->anchor = &chain->below;
+    entry->prev = header_chain_recall(chain->headers, &header.prev);
+    entry->anchor = chain->below;
     entry->link = link;
     entry->grain_shift = info->grain_shift;
     entry->loose_index = LOOSE_NONE;
@@ -60,15 +59,16 @@ static bool root_fill(struct sharechain *chain, const struct root_spec *spec, st
     if (entry->prev == NULL || link->tip == NULL || link->height != spec->height ||
         !target_expand(link->bits, &target))
         return false;
-    link->child_bits =
-        retarget_link_bits(chain->pool, info->link_bits, info->time, spec->anchor_time);
-    return true;
+    link->child_bits = spec->anchor_time == 0 ? spec->child_bits
+                                              : retarget_link_bits(chain->pool, info->link_bits,
+                                                                   info->time, spec->anchor_time);
+    return target_expand(link->child_bits, &target);
 }
 
 void root_set_below(struct sharechain *chain, uint32_t anchor_time)
 {
     const struct link *root = chain->root;
-    chain->below = (struct link){
+    *chain->below = (struct link){
         .tip = root->tip,
         .skip_tip_min = root->tip->height,
         .height = root->height - 1,
@@ -85,16 +85,14 @@ bool root_make(struct sharechain *chain, const struct root_spec *spec)
         free(entry);
         return false;
     }
-    best_chain_fit(chain, link->height);
     links_append(chain, link);
     entry_set_scripts(chain, entry, &spec->skeleton.info);
     link->skip_tip_min = link->tip->height;
     map_set(chain->entries, &entry->id, entry);
     chain->root = link;
-    chain->best = link;
-    chain->best_chain[link->height] = link;
+    best_reset(chain);
     root_set_below(chain, spec->anchor_time);
-    chain->trust.whole_from = link->height + sharechain_lenient_links(chain);
+    chain->trust.whole_from = link->height + history_margin(chain->pool);
     chain->trust.early = map_new(chain->env);
     return true;
 }
@@ -109,10 +107,9 @@ static bool read_root(struct sharechain *chain, const struct buffer *value, stru
     spec->work = u256_from_bytes_le(work);
     spec->anchor_time = read_u32(&reader);
     read_bytes(&reader, tip.bytes, sizeof(tip.bytes));
-    spec->tip = header_chain_find(chain->headers, &tip);
-    chain->trust.trusted_to = read_u32(&reader);
-    chain->trust.is_open = read_u8(&reader) == 1;
-    chain->old_serial_last = read_u32(&reader);
+    spec->tip = header_chain_recall(chain->headers, &tip);
+    read_view(&reader, UNUSED_SIZE);
+    chain->home->serial_last = read_u32(&reader);
     uint32_t count = read_u32(&reader);
     if (reader.failed || count > OLD_SEGMENTS_MAX)
         return false;
@@ -121,6 +118,11 @@ static bool read_root(struct sharechain *chain, const struct buffer *value, stru
         chain->old_segments[i].serial = read_u32(&reader);
     }
     chain->old_segments_count = count;
+    if (reader.left > 0) { // not in earlier releases
+        chain->home->generation_last = read_u32(&reader);
+        chain->last_record = (uint64_t)chain->home->generation_last << GENERATION_SHIFT;
+        spec->child_bits = read_u32(&reader);
+    }
     return reader_is_done(&reader);
 }
 
@@ -134,8 +136,10 @@ bool root_load(struct sharechain *chain)
     if (!store_get(chain->store, STORE_META, root_key, sizeof(root_key) - 1, &value))
         return true; // the chain starts at link 0
     buffer_init_fixed(&old, skeleton, sizeof(skeleton));
-    return read_root(chain, &value, &spec) &&
-           sharechain_proof_get(chain, old_serial(chain, spec.height), spec.height, &old) &&
-           skeleton_decode(chain->pool, skeleton, old.size, &spec.skeleton) &&
-           root_make(chain, &spec);
+    if (!read_root(chain, &value, &spec))
+        return false;
+    return spec.height == 0 ||
+           (sharechain_proof_get(chain, old_serial(chain, spec.height), spec.height, &old) &&
+            skeleton_decode(chain->pool, skeleton, old.size, &spec.skeleton) &&
+            root_make(chain, &spec));
 }

@@ -4,23 +4,20 @@
 
 // ---- Locators
 
-static bool best_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
-{
-    if (height > 0 && height < chain->root->height)
-        return old_id(chain, height, id);
-    *id = height == 0 ? chain->pool->id : *link_id(chain, chain->best_chain[height]);
-    return true;
-}
-
-size_t sharechain_link_locator(const struct sharechain *chain, struct hash256 *ids, size_t ids_max)
+size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, struct hash256 *ids,
+                               size_t ids_max)
 {
     int64_t heights[LOCATOR_HEIGHTS_MAX];
     size_t max = ids_max < LOCATOR_HEIGHTS_MAX ? ids_max : LOCATOR_HEIGHTS_MAX;
-    size_t count = locator_heights(chain->best->height, 0, heights, max);
-    size_t found = 0;
+    size_t count = 0;
+    lowest = lowest > chain->root->height ? lowest : chain->root->height;
+    if (lowest <= chain->best->height)
+        count = locator_heights(chain->best->height, lowest, heights, lowest > 0 ? max - 1 : max);
     for (size_t i = 0; i < count; i++)
-        found += best_id(chain, (uint32_t)heights[i], &ids[found]) ? 1 : 0;
-    return found;
+        ids[i] = *link_id(chain, best_at(chain, (uint32_t)heights[i]));
+    if (lowest > 0)
+        ids[count++] = chain->pool->id;
+    return count;
 }
 
 // ---- Skeletons
@@ -31,21 +28,34 @@ bool sharechain_skeleton(struct sharechain *chain, const struct hash256 *id, str
     return entry != NULL && entry->link != NULL && skeleton_get(chain, entry, out);
 }
 
-uint32_t sharechain_common_height(const struct sharechain *chain, const struct locator *locator,
+// The root's anchor.
+static uint32_t below_root(struct sharechain *chain, struct hash256 *id)
+{
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer buffer;
+    struct skeleton skeleton;
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    if (skeleton_at(chain, chain->root->height, &buffer) &&
+        skeleton_decode(chain->pool, bytes, buffer.size, &skeleton))
+        *id = skeleton.info.anchor;
+    return chain->root->height - 1;
+}
+
+uint32_t sharechain_common_height(struct sharechain *chain, const struct locator *locator,
                                   struct hash256 *id)
 {
     for (size_t i = 0; i < locator->count; i++) {
         *id = locator->ids[i];
         const struct link *link = find_entry_link(chain, &locator->ids[i]);
         if (link != NULL && link->height <= chain->best->height &&
-            chain->best_chain[link->height] == link)
+            best_at(chain, link->height) == link)
             return link->height;
         uint32_t height;
         if (link == NULL && old_height(chain, &locator->ids[i], &height))
             return height;
     }
     *id = chain->pool->id;
-    return 0;
+    return chain->pool->version >= 3 && chain->root != chain->genesis ? below_root(chain, id) : 0;
 }
 
 uint32_t sharechain_fork_height(const struct sharechain *chain, const struct hash256 *id)
@@ -62,10 +72,7 @@ size_t sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size
     for (; count < count_max && height <= chain->best->height; height++) {
         struct buffer one;
         buffer_init_fixed(&one, bytes, sizeof(bytes));
-        bool is_old = height <= chain->root->height;
-        if (!(is_old ? old_skeleton(chain, height, &one)
-                     : skeleton_get(chain, chain->best_chain[height]->entry, &one)) ||
-            out->size + 2 + one.size > out->size_max)
+        if (!skeleton_at(chain, height, &one) || out->size + 2 + one.size > out->size_max)
             break;
         write_u16(out, (uint16_t)one.size);
         write_bytes(out, bytes, one.size);

@@ -18,7 +18,7 @@ struct link *find_entry_link(const struct sharechain *chain, const struct hash25
 struct link *find_link(struct sharechain *chain, const struct hash256 *id)
 {
     if (hash_equal(id, &chain->pool->id))
-        return chain->root == &chain->genesis ? &chain->genesis : NULL;
+        return chain->root == chain->genesis ? chain->genesis : NULL;
     return find_entry_link(chain, id);
 }
 
@@ -32,7 +32,7 @@ enum verdict share_id_verdict(const struct sharechain *chain, const struct hash2
 enum verdict link_verdict(const struct sharechain *chain, const struct hash256 *id)
 {
     if (hash_equal(id, &chain->pool->id))
-        return chain->root == &chain->genesis ? VERDICT_VALID : VERDICT_UNKNOWN;
+        return chain->root == chain->genesis ? VERDICT_VALID : VERDICT_UNKNOWN;
     const struct entry *entry = map_find(chain->entries, id);
     if (entry == NULL)
         return hash_set_has(&chain->bad_ids, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
@@ -74,8 +74,7 @@ struct coinbase_context {
     bool is_out_of_reach; // the window is incomplete here, so the payout list cannot be checked
 };
 
-// Addresses identify links and headers here: good headers are never freed, and the cache is cleared
-// when a link is freed.
+// Addresses identify links here: the cache is cleared when a link is freed.
 static const struct link *epoch_name(const struct coinbase_context *context)
 {
     return context->plans == NULL ? NULL : context->epoch;
@@ -86,7 +85,7 @@ static bool slot_fits(const struct prefix_slot *slot, const struct share *share,
                       const struct coinbase_context *context)
 {
     const struct share *like = &slot->share;
-    if (slot->prev != context->prev || slot->epoch != epoch_name(context) ||
+    if (slot->epoch != epoch_name(context) || !hash_equal(&slot->prev, &context->prev->id) ||
         like->coinbase_value != share->coinbase_value || like->is_early != share->is_early ||
         like->has_witness != share->has_witness || like->info.has_aux != share->info.has_aux)
         return false;
@@ -151,7 +150,7 @@ static void write_prefix(struct sharechain *chain, const struct share *share,
 static void slot_clear(struct prefix_slot *slot)
 {
     buffer_clear(&slot->bytes);
-    *slot = (struct prefix_slot){.prev = NULL};
+    *slot = (struct prefix_slot){.epoch = NULL};
 }
 
 // The coinbase prefix that all shares of a template have in common.
@@ -169,7 +168,7 @@ static const struct coinbase_prefix *prefix_find(struct sharechain *chain,
     write_prefix(chain, share, context, &slot->bytes);
     chain->prefix_next = (chain->prefix_next + 1) % PREFIX_SLOTS;
     slot->epoch = epoch_name(context);
-    slot->prev = context->prev;
+    slot->prev = context->prev->id;
     slot->share = *share;
     coinbase_prefix_init(&slot->prefix, slot->bytes.data, slot->bytes.size, share->is_early);
     return &slot->prefix;
@@ -304,19 +303,10 @@ static enum verdict check_coinbase(struct sharechain *chain, const struct copy *
     *is_on_trust = context.is_out_of_reach && trusts_coinbase(chain, anchor);
     if (*is_on_trust)
         return VERDICT_VALID;
-    if (context.is_out_of_reach) {
-        // A valid link on trusted data whose window starts before that data: too little was
-        // fetched.
-        if (chain->trust.trusted_to > 0 && has_link_work(chain, copy, anchor, prev) &&
-            follows_rules(chain, copy->share, anchor, prev))
-            chain->trust.doubts_count = DOUBTS_MAX;
+    if (context.is_out_of_reach)
         return VERDICT_UNKNOWN;
-    }
-    if (!coinbase_matches(chain, copy->share, &context)) {
-        if (has_link_work(chain, copy, anchor, prev))
-            trust_doubt(chain, context.epoch, &copy->id);
+    if (!coinbase_matches(chain, copy->share, &context))
         return VERDICT_INVALID; // the copy may be altered, so the id is not marked invalid
-    }
     if (copy->mint != NULL && has_prefix_of(copy->share, prev, copy->mint))
         copy->mint->is_proven = true;
     return VERDICT_VALID;
@@ -338,7 +328,7 @@ static struct entry *entry_new(struct sharechain *chain, const struct copy *copy
 {
     struct entry *entry = memory_new(1, sizeof(*entry));
     entry->id = copy->id;
-    entry->object = copy->object;
+    memcpy(&entry->object, copy->object.bytes, sizeof(entry->object));
     entry->has_object = copy->has_object;
     entry->anchor = anchor;
     entry->prev = prev;
@@ -349,6 +339,10 @@ static struct entry *entry_new(struct sharechain *chain, const struct copy *copy
     entry->loose_index = LOOSE_NONE;
     entry->anchored_next = anchor->anchored;
     anchor->anchored = entry;
+    if (anchor == chain->genesis && prev->height < chain->first_header)
+        chain->first_header = prev->height;
+    if (prev->height < anchor->tip->height && prev->height < chain->fallen_header)
+        chain->fallen_header = prev->height;
     if (chain->trust.early != NULL)
         entry->inclusions = map_remove(chain->trust.early, &entry->id);
     map_set(chain->entries, &entry->id, entry);
@@ -371,6 +365,10 @@ static enum verdict check_in_context(struct sharechain *chain, const struct copy
     }
     if (map_find(chain->entries, &copy->id) != NULL)
         return VERDICT_VALID;
+    if (is_detached(anchor, prev) && is_cheap_share(chain, copy, anchor)) {
+        hash_set_add(&chain->cheap_ids, &copy->id);
+        return VERDICT_IGNORED;
+    }
     *made = entry_new(chain, copy, anchor, prev);
     return VERDICT_VALID;
 }

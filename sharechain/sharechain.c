@@ -6,50 +6,51 @@
 #include "sharechain/state.h"
 
 #define WAITING_IDS_REMEMBERED 16384
+#define CHEAP_IDS_REMEMBERED   4096
 
 // ---- Creation and release
 
+static void wake_for_header(const struct chain_home *home, const struct hash256 *id, bool is_bad)
+{
+    waiting_wake(home->own, WAIT_HEADER, id, is_bad);
+    if (home->other != NULL)
+        waiting_wake(home->other, WAIT_HEADER, id, is_bad);
+}
+
 static void on_header_good(void *context, const struct header_node *node)
 {
-    waiting_wake(context, WAIT_HEADER, &node->id, false);
+    wake_for_header(context, &node->id, false);
 }
 
 static void on_header_invalid(void *context, const struct hash256 *id)
 {
-    waiting_wake(context, WAIT_HEADER, id, true);
+    wake_for_header(context, id, true);
 }
 
 // Link 0 is virtual (section 1).
 static void genesis_init(struct sharechain *chain)
 {
-    struct link *genesis = &chain->genesis;
+    struct link *genesis = memory_new(1, sizeof(*genesis));
+    chain->genesis = genesis;
+    chain->below = memory_new(1, sizeof(*chain->below));
     genesis->tip = header_chain_anchor(chain->headers);
     genesis->skip_tip_min = genesis->tip->height;
     genesis->time = chain->pool->genesis_time;
     genesis->bits = chain->pool->easiest_bits;
     genesis->child_bits = genesis->bits;
     chain->root = genesis;
-    chain->best = genesis;
-    chain->best_capacity = 1024;
-    chain->best_chain = memory_new(chain->best_capacity, sizeof(struct link *));
-    chain->best_chain[0] = genesis;
+    best_reset(chain);
 }
 
-struct sharechain *sharechain_new(const struct env *env, const struct pool *pool,
-                                  struct store *store, const struct sharechain_events *events)
+// Env, pool, store, home and headers are set.
+static void chain_init(struct sharechain *chain)
 {
-    struct sharechain *chain = memory_new(1, sizeof(*chain));
-    struct header_chain_events header_events = {chain, on_header_good, on_header_invalid};
-    chain->env = env;
-    chain->pool = pool;
-    chain->store = store;
-    if (events != NULL)
-        chain->events = *events;
+    const struct env *env = chain->env;
     chain->queue_last = &chain->queue_first;
+    chain->first_header = INT64_MAX;
+    chain->fallen_header = INT64_MAX;
     buffer_init(&chain->scratch, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
-    chain->pow_memory = pow_memory_new(pool->chain->pow);
-    chain->headers = header_chain_new(env, pool, &header_events);
-    header_chain_use_store(chain->headers, store);
+    chain->pow_memory = pow_memory_new(chain->pool->chain->pow);
     chain->entries = map_new(env);
     chain->script_indices = map_new(env);
     chain->copies = map_new(env);
@@ -60,36 +61,62 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
     hash_set_init(&chain->waiting_ids, env, WAITING_IDS_REMEMBERED);
     hash_set_init(&chain->refused_ids, env, LIMIT_VERDICTS_REMEMBERED);
     hash_set_init(&chain->bad_ids, env, LIMIT_VERDICTS_REMEMBERED);
+    hash_set_init(&chain->cheap_ids, env, CHEAP_IDS_REMEMBERED);
     genesis_init(chain);
+}
+
+struct sharechain *sharechain_new(const struct env *env, const struct pool *pool,
+                                  struct store *store, const struct sharechain_events *events)
+{
+    struct sharechain *chain = memory_new(1, sizeof(*chain));
+    struct chain_home *home = memory_new(1, sizeof(*home));
+    struct header_chain_events header_events = {home, on_header_good, on_header_invalid};
+    *home = (struct chain_home){.own = chain, .daemon_height = -1, .tidied_header = -1};
+    chain->env = env;
+    chain->pool = pool;
+    chain->store = store;
+    chain->home = home;
+    if (events != NULL)
+        chain->events = *events;
+    chain->headers = header_chain_new(env, pool, &header_events);
+    header_chain_use_store(chain->headers, store);
+    chain_init(chain);
     return chain;
 }
 
-void entries_clear(struct sharechain *chain)
+struct sharechain *chain_new_beside(const struct sharechain *own)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *value;
-    while (map_next(chain->entries, &cursor, &key, &value)) {
-        map_remove(chain->entries, &key);
-        struct entry *entry = value;
-        inclusions_clear(&entry->inclusions);
-        if (entry->candidate != NULL) {
-            waiting_cancel(chain, &entry->candidate->waiter);
-            free(entry->candidate);
-        }
-        free(entry);
-    }
+    struct sharechain *chain = memory_new(1, sizeof(*chain));
+    chain->env = own->env;
+    chain->pool = own->pool;
+    chain->store = own->store;
+    chain->home = own->home;
+    chain->headers = own->headers;
+    chain_init(chain);
+    return chain;
 }
 
-void sharechain_free(struct sharechain *chain)
+void entry_free(struct sharechain *chain, struct entry *entry)
 {
-    if (chain == NULL)
-        return;
+    inclusions_clear(&entry->inclusions);
+    if (entry->candidate != NULL) {
+        waiting_cancel(chain, &entry->candidate->waiter);
+        free(entry->candidate);
+    }
+    free(entry);
+}
+
+void chain_free(struct sharechain *chain)
+{
+    size_t cursor = 0;
+    struct hash256 id;
+    void *entry;
     while (chain->sources != NULL)
         sharechain_forget_source(chain, chain->sources->number);
     while (chain->recent_oldest != NULL)
         body_entry_free(chain, chain->recent_oldest);
-    entries_clear(chain);
+    while (map_next(chain->entries, &cursor, &id, &entry))
+        entry_free(chain, entry);
     map_free(chain->entries);
     for (size_t i = 0; i < WAIT_KINDS_COUNT; i++)
         map_free(chain->waits[i]);
@@ -100,6 +127,7 @@ void sharechain_free(struct sharechain *chain)
     hash_set_clear(&chain->refused_ids);
     hash_set_clear(&chain->bad_ids);
     hash_set_clear(&chain->waiting_ids);
+    hash_set_clear(&chain->cheap_ids);
     for (size_t i = 0; i < chain->links_count; i++) {
         free(chain->links[i]->credits);
         free(chain->links[i]);
@@ -112,9 +140,30 @@ void sharechain_free(struct sharechain *chain)
     trust_clear(chain);
     caches_forget(chain);
     buffer_clear(&chain->scratch);
-    header_chain_free(chain->headers);
     pow_memory_free(chain->pow_memory);
+    free(chain->genesis);
+    free(chain->below);
     free(chain);
+}
+
+void sharechain_free(struct sharechain *chain)
+{
+    if (chain == NULL)
+        return;
+    struct chain_home *home = chain->home;
+    struct header_chain *headers = chain->headers;
+    if (home->other != NULL)
+        chain_free(home->other);
+    while (home->retired != NULL) {
+        struct sharechain *retired = home->retired;
+        home->retired = retired->retired_next;
+        chain_free(retired);
+    }
+    chain_free(chain);
+    header_chain_free(headers);
+    free(home->lost_records);
+    free(home->ended_serials);
+    free(home);
 }
 
 // ---- Announcing new valid shares
@@ -136,6 +185,7 @@ static void announce_grain(const struct sharechain *chain, const struct copy *co
         .bytes = copy->bytes,
         .size = copy->size,
         .is_own = copy->source == SHARECHAIN_OWN,
+        .is_fetched = copy->is_proven,
     };
     if (is_announcing(chain))
         chain->events.share_became_valid(chain->events.context, &grain);
@@ -161,6 +211,7 @@ void announce_candidate(const struct sharechain *chain, struct candidate *candid
         .body_size = body == NULL ? 0 : body->size,
         .is_own = candidate->source == SHARECHAIN_OWN,
         .is_announced = candidate->is_announced,
+        .is_fetched = candidate->is_fetched,
     };
     candidate->is_announced = true;
     chain->events.share_became_valid(chain->events.context, &link);
@@ -196,6 +247,7 @@ static void candidate_start(struct sharechain *chain, const struct copy *copy, s
     candidate->body_root = copy->share->info.body_root;
     candidate->time = copy->share->info.time;
     candidate->source = copy->source;
+    candidate->is_fetched = copy->is_proven;
     entry->candidate = candidate;
     // The body may be large. It is kept only if an object waits for it.
     waiting_add(chain, &candidate->waiter, WAIT_BODY, &candidate->body_root);
@@ -226,42 +278,7 @@ static enum verdict copy_check(struct sharechain *chain, struct copy *copy)
     return verdict;
 }
 
-// ---- The best link
-
-void best_chain_fit(struct sharechain *chain, uint32_t height)
-{
-    if (height < chain->best_capacity)
-        return;
-    size_t doubled = chain->best_capacity * 2;
-    chain->best_capacity = doubled > height ? doubled : height + 1u;
-    chain->best_chain =
-        memory_resize(chain->best_chain, chain->best_capacity, sizeof(struct link *));
-}
-
-// Switches to the heaviest of the links from index `first` on, if it is better than the best link.
-static void best_update(struct sharechain *chain, size_t first)
-{
-    struct link *old = chain->best;
-    struct link *best = old;
-    for (size_t i = first; i < chain->links_count; i++) {
-        if (link_is_better(chain->links[i], best))
-            best = chain->links[i];
-    }
-    if (best == old)
-        return;
-    best_chain_fit(chain, best->height);
-    struct link *common = link_common_ancestor(old, best);
-    for (struct link *link = best; link != common; link = link->parent)
-        chain->best_chain[link->height] = link;
-    chain->best = best;
-    loose_move(chain, old, best);
-    const struct new_tip tip = {
-        .id = *link_id(chain, best), .depth = old->height - common->height, .is_own = best->is_own};
-    if (!chain->is_loading && chain->events.tip_changed != NULL)
-        chain->events.tip_changed(chain->events.context, &tip);
-}
-
-void sharechain_settle(struct sharechain *chain)
+static void settle(struct sharechain *chain)
 {
     size_t first = chain->links_count;
     struct waiter *waiter;
@@ -279,6 +296,15 @@ void sharechain_settle(struct sharechain *chain)
     }
     best_update(chain, first);
     holding_enforce(chain);
+}
+
+void sharechain_settle(struct sharechain *chain)
+{
+    settle(chain);
+    // A new header wakes objects of both chains.
+    struct sharechain *beside = chain == chain->home->own ? chain->home->other : chain->home->own;
+    if (beside != NULL && beside->queue_first != NULL)
+        settle(beside);
 }
 
 // ---- Adding
@@ -305,24 +331,28 @@ void sharechain_add_body(struct sharechain *chain, const uint8_t *bytes, size_t 
     sharechain_settle(chain);
 }
 
-// The hash of a valid share is computed when another copy of it arrives.
-static const struct hash256 *object_of(const struct sharechain *chain, struct entry *entry)
+// True if the entry has the bytes with this hash. Its own hash is computed when another copy
+// arrives. 64 bits of it suffice: an altered copy with the same ones is neither stored nor relayed.
+static bool is_object_of(const struct sharechain *chain, struct entry *entry,
+                         const struct hash256 *object)
 {
     if (!entry->has_object) {
         uint8_t bytes[SHARE_SIZE_MAX];
         struct buffer buffer;
+        struct hash256 hash;
         buffer_init_fixed(&buffer, bytes, sizeof(bytes));
         entry->has_object = sharechain_share_bytes(chain, &entry->id, &buffer);
-        sha256_once(bytes, buffer.size, &entry->object);
+        sha256_once(bytes, buffer.size, &hash);
+        memcpy(&entry->object, hash.bytes, sizeof(entry->object));
     }
-    return &entry->object;
+    return memcmp(&entry->object, object->bytes, sizeof(entry->object)) == 0;
 }
 
 static enum verdict verdict_of_object(const struct sharechain *chain, const struct hash256 *object,
                                       const struct hash256 *id)
 {
     struct entry *entry = map_find(chain->entries, id);
-    if (entry != NULL && hash_equal(object_of(chain, entry), object))
+    if (entry != NULL && is_object_of(chain, entry, object))
         return VERDICT_VALID;
     return hash_set_has(&chain->refused, object) ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
@@ -350,7 +380,8 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
     else
         pow_hash(chain->pow_memory, copy->share->header, &copy->pow);
     enum verdict verdict = copy_check(chain, copy);
-    if (verdict != VERDICT_UNKNOWN)
+    // The store has every share behind those that it needs, so a stored one would wait for ever.
+    if (verdict != VERDICT_UNKNOWN || chain->is_loading)
         return verdict;
     copy_hash(copy);
     if (map_find(chain->copies, &copy->object) == NULL)
@@ -424,6 +455,11 @@ bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *
 uint64_t sharechain_reads_refused(const struct sharechain *chain)
 {
     return chain->store == NULL ? 0 : store_reads_refused(chain->store);
+}
+
+uint64_t sharechain_pending_bytes(const struct sharechain *chain)
+{
+    return chain->store == NULL ? 0 : store_pending_bytes(chain->store);
 }
 
 const struct pool *sharechain_pool(const struct sharechain *chain)

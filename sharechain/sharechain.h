@@ -24,6 +24,7 @@
 #include "sharechain/share.h"
 #include "sharechain/skeleton.h"
 #include "sharechain/store.h"
+#include "sharechain/trail.h"
 
 struct sharechain;
 
@@ -52,7 +53,8 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
                                   struct store *store, const struct sharechain_events *events);
 void sharechain_free(struct sharechain *chain);
 // Restores the state from the store. Call it once, before anything else. Returns false with an
-// error message if the store belongs to another pool or cannot be read.
+// error message if the store belongs to another pool or cannot be read. Shares that depend on a
+// lost record are dropped.
 bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacity);
 // Adds what another process has stored since then, with sharechain_keep_root. Returns false if the
 // store cannot be read.
@@ -67,9 +69,6 @@ enum verdict sharechain_add_hashed_header(struct sharechain *chain,
 // verdict. Of more than a few scrypt headers, it hashes only the last.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
-// Frees the coin headers that are old and below this height: the lowest to which a link other than
-// link 0, a share or an open proof points, or INT64_MAX. See header_chain_keep_from.
-void sharechain_headers_keep_from(struct sharechain *chain, int64_t height);
 
 enum verdict sharechain_add_share(struct sharechain *chain, const struct share_arrival *arrival);
 // A body without its share. It serves every share whose body_root it matches. A large body is kept
@@ -97,6 +96,8 @@ bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 
 
 // As store_reads_refused; 0 without a store.
 uint64_t sharechain_reads_refused(const struct sharechain *chain);
+// As store_pending_bytes; 0 without a store.
+uint64_t sharechain_pending_bytes(const struct sharechain *chain);
 
 const struct pool *sharechain_pool(const struct sharechain *chain);
 struct header_chain *sharechain_headers(const struct sharechain *chain);
@@ -277,8 +278,10 @@ uint32_t sharechain_tip_height(const struct sharechain *chain);
 // ---- Serving peers (docs/p2p.md)
 
 // Locators for links and headers: ids of the best chain, the newest ten in a row, then at growing
-// distances. The last is that of link 0 or the anchor header. At most ids_max ids (at least 2).
-size_t sharechain_link_locator(const struct sharechain *chain, struct hash256 *ids, size_t ids_max);
+// distances. The last is that of link 0 or the anchor header. At most ids_max ids (at least 3). No
+// other link is below the height `lowest`, nor below the root.
+size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, struct hash256 *ids,
+                               size_t ids_max);
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,
                                  size_t ids_max);
 // Appends up to count_max headers, oldest first, of the branch that ends in `wanted` (NULL: the
@@ -288,9 +291,9 @@ size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 
 size_t sharechain_headers_after(const struct sharechain *chain, const struct hash256 *wanted,
                                 const struct locator *locator, size_t count_max,
                                 struct buffer *out);
-// The height of the first locator id on the best chain of links, which is stored in *id. 0 and the
-// pool id if there is none.
-uint32_t sharechain_common_height(const struct sharechain *chain, const struct locator *locator,
+// The height of the first locator id on the best chain of links, which is stored in *id. If there
+// is none, the anchor of the oldest skeleton: link 0, except in a pruned chain of version 3.
+uint32_t sharechain_common_height(struct sharechain *chain, const struct locator *locator,
                                   struct hash256 *id);
 // The height of the last link that the branch of a valid link shares with the best chain; 0 if the
 // id is not a valid link.
@@ -308,54 +311,91 @@ bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *
 bool sharechain_is_credited(const struct sharechain *chain, const struct hash256 *id,
                             uint32_t links_max);
 
-// ---- Pruning and pruned starts (protocol section 9)
+// ---- History (protocol section 9)
 
-// Reduces the oldest links that section 9 no longer needs to skeletons, at most links_max per call,
-// and returns their number. Needs a store. Must not be called from a callback.
+#define SHARECHAIN_DEEP_FORK 360 // links; deeper forks are reported
+
+// The height of the daemon's best block.
+void sharechain_set_daemon_height(struct sharechain *chain, int64_t height);
+// c: that height, or that of the best header if the daemon is missing or far behind.
+int64_t sharechain_blocks(const struct sharechain *chain);
+// The work by which chains are compared, of a valid link or link 0: recent work at this c in
+// version 3, else cumulative work. Returns false if the cut lies below the links present.
+bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id, int64_t blocks,
+                        struct u256 *work);
+// The lowest height of the best chain from which other branches can be checked; above the best link
+// if there is none.
+uint32_t sharechain_checkable_from(const struct sharechain *chain);
+// From now on, detached shares of peers are dropped unless they help to wake the pool (Relay).
+void sharechain_drop_cheap_shares(struct sharechain *chain);
+
+struct sharechain_changes {
+    uint64_t replacements; // by a chain that does not continue the own one
+    uint64_t deep_forks;   // changes to a branch that forks off more than SHARECHAIN_DEEP_FORK ago
+    uint32_t links_left;   // at the last of these two
+};
+struct sharechain_changes sharechain_changes(const struct sharechain *chain);
+
+// True if the store has lost a record of the best chain. The chain works, but cannot be served
+// whole, and should be fetched again.
+bool sharechain_is_damaged(const struct sharechain *chain);
+// Looks for this share and its body in the store, after a read of them has failed.
+void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id);
+
+// Does a few milliseconds of pending work: pruning, freeing replaced chains and old headers,
+// choosing the best link after a new block. Headers from `header_height` on stay. Must not be
+// called from a callback.
+void sharechain_tidy(struct sharechain *chain, int64_t header_height);
+bool sharechain_is_tidy(const struct sharechain *chain);
+
+// Removes the oldest links that section 9 no longer needs, at most links_max per call, and returns
+// their number. Needs a store. Must not be called from a callback.
 size_t sharechain_prune(struct sharechain *chain, size_t links_max);
-// While the root is kept, nothing is pruned: another process reads the store.
+// While the root is kept, nothing is pruned or replaced: another process reads the store.
 void sharechain_keep_root(struct sharechain *chain, bool is_kept);
-// The oldest complete link; 0 if all are present. Of links below it only the skeletons are kept.
-// Shares anchored on them are removed and not accepted again.
+// The oldest complete link; 0 if all are present. Versions 1 and 2 keep the skeletons of links
+// below it. Shares anchored on them are removed and not accepted again.
 uint32_t sharechain_root_height(const struct sharechain *chain);
 // True for a link of the best chain below the root.
 bool sharechain_is_old_link(const struct sharechain *chain, const struct hash256 *id);
 
 // Skeletons of a chain that is being proven. They are stored under a serial number of their own (0:
-// there is no store). sharechain_proof_end keeps or removes them.
+// there is no store). After sharechain_proof_end, those that no chain needs are removed.
 uint32_t sharechain_proof_begin(struct sharechain *chain);
 void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t height,
                           const struct bytes_view *skeleton);
 bool sharechain_proof_get(const struct sharechain *chain, uint32_t serial, uint32_t height,
                           struct buffer *out);
-void sharechain_proof_end(struct sharechain *chain, uint32_t serial, bool is_followed);
+void sharechain_proof_end(struct sharechain *chain, uint32_t serial);
 
-// Where the local chain starts when it adopts a proven chain.
+// ---- Another chain, fetched beside the own one
+
+// Where it starts.
 struct sharechain_start {
-    uint32_t height;               // of the root
-    struct u256 work;              // cumulative, including the root
-    uint32_t anchor_time;          // of the link below the root
-    const struct header_node *tip; // tip(root)
-    uint32_t trusted_to; // coinbases up to this height may be accepted unchecked while the chain is
-                         // fetched
-    uint32_t serial;     // of the proof's skeletons
-    uint32_t above;      // the skeletons start above this height
-    struct hash256 here; // the local link at that height, or the pool id
+    const struct trail *trail; // of its proof
+    uint32_t height;           // of its root; 0: link 0
+    uint32_t serial;           // of the proof's skeletons
+    // Versions 1 and 2: the own link, or link 0, after which these skeletons begin.
+    struct hash256 from;
 };
-// Discards the present chain and starts at the given root. Returns false if nothing changed.
-bool sharechain_adopt(struct sharechain *chain, const struct sharechain_start *start);
-// Starts again from link 0, because data accepted on trust was wrong.
-void sharechain_abandon(struct sharechain *chain);
-// The proven chain has been fetched: from here on, data that cannot be checked stays unknown.
-void sharechain_trust_end(struct sharechain *chain);
-// True if several links contradict the data accepted on trust and none confirms it.
-bool sharechain_is_doubted(const struct sharechain *chain);
-uint32_t sharechain_trusted_to(const struct sharechain *chain);
+// Creates the other chain, in place of an earlier one. It takes shares and bodies like the own one,
+// shares its headers and store, and reports no events. Returns NULL if the store cannot be read, or
+// has no room for another part of old links (sharechain_can_continue).
+struct sharechain *sharechain_other_begin(struct sharechain *chain,
+                                          const struct sharechain_start *start);
+// False if the skeletons of another chain must begin at link 1.
+bool sharechain_can_continue(const struct sharechain *chain);
+// NULL if there is none. The pointer is valid until the chain is discarded or replaces the own one.
+struct sharechain *sharechain_other(const struct sharechain *chain);
+void sharechain_other_discard(struct sharechain *chain);
+// The number of own links that the other chain lacks, as far as that is known.
+uint32_t sharechain_other_depth(const struct sharechain *chain);
+// Puts the other chain in the place of the own one. Returns false if that has to wait.
+bool sharechain_replace(struct sharechain *chain);
+
 // The minimum total credits of a window whose epoch has this tip, unless window_blocks ends it
 // earlier.
 struct u256 sharechain_window_wanted(const struct sharechain *chain, const struct header_node *tip);
-// The number of links after a new root whose grains are not requested.
-uint32_t sharechain_lenient_links(const struct sharechain *chain);
 
 // ---- Missing objects
 

@@ -6,14 +6,17 @@
 //   link_check.c   validity of links, credits (section 7), grains that the next link can include
 //   links.c        tree of links: ancestors, epochs; payout windows and plans
 //   mint.c         new shares
-//   persist.c      writing to the store and restoring from it
+//   best.c         the best link; recent work
+//   persist.c      writing to the store
+//   load.c         restoring from the store
 //   views.c        queries for reports
-//   serve.c        locators, headers and skeletons for peers
+//   serve.c        locators and skeletons for peers
 //   prune.c        removing old links and moving the root
 //   root.c         saving and restoring the root
 //   old.c          skeletons of links below the root
-//   adopt.c        starting from a proven chain
-//   trust.c        data accepted on trust after such a start
+//   beside.c       another chain that is fetched beside the own one, and replaces it
+//   trust.c        data of such a chain that is accepted on trust
+//   tidy.c         work that is done in steps
 #ifndef SHOAL_SHARECHAIN_STATE_H
 #define SHOAL_SHARECHAIN_STATE_H
 
@@ -22,6 +25,7 @@
 #include "node/pow/pow.h"
 #include "node/pow/target.h"
 #include "sharechain/sharechain.h"
+#include "sharechain/trail.h"
 
 // A payout script in use. Scripts of the auxiliary chain have entries of their own, so that windows
 // hold both sums (section 7).
@@ -67,7 +71,7 @@ struct inclusion {
 // A valid share.
 struct entry {
     struct hash256 id;
-    struct hash256 object;       // hash of its bytes, once has_object
+    uint64_t object;             // beginning of the hash of its bytes, once has_object
     struct link *anchor;         // chain->below for the root's own entry
     struct entry *anchored_next; // next share with the same anchor
     const struct header_node *prev;
@@ -85,9 +89,6 @@ struct entry {
     uint32_t loose_index; // index in the list of loose grains, or LOOSE_NONE
 };
 #define COINBASE_VALUE_MAX (UINT64_C(1) << 53)
-
-// Section 7, rule 6: a side branch may begin this many links before the horizon.
-#define SIDE_BRANCH_LINKS 120
 
 #define LOOSE_NONE  UINT32_MAX
 #define SCRIPT_NONE UINT32_MAX
@@ -180,6 +181,7 @@ struct candidate {
     struct hash256 body_root;
     uint32_t time;   // of the share; becomes the link's
     uint32_t source; // of the share
+    bool is_fetched; // as in struct new_share
     bool is_announced;
 };
 
@@ -187,7 +189,7 @@ struct candidate {
 
 struct plan_slot {
     const struct link *epoch;
-    const struct header_node *prev;
+    struct hash256 prev;
     struct payout_plan *plan;
     struct payout_plan *aux_plan; // NULL without an auxiliary chain
     bool is_solo, is_aux_solo;    // the plan has no payee: the share's own script receives all
@@ -197,9 +199,9 @@ struct plan_slot {
 // A coinbase prefix. Valid for shares with the same plans, values and commitment, and with the same
 // scripts if these receive everything.
 struct prefix_slot {
-    const struct link *epoch;       // NULL for detached shares
-    const struct header_node *prev; // NULL: the slot is free
-    struct share share;             // one with this prefix
+    const struct link *epoch; // NULL for detached shares
+    struct hash256 prev;      // zeros: the slot is free
+    struct share share;       // one with this prefix
     struct coinbase_prefix prefix;
     struct buffer bytes;
 };
@@ -214,7 +216,7 @@ struct window {
 };
 
 // Skeletons above height `above`, up to the start of the next segment, are stored under this serial
-// number. Every adopted chain has a serial number of its own (old.c).
+// number. Every chain fetched beside the own one has a serial number of its own (old.c).
 struct old_segment {
     uint32_t above;
     uint32_t serial;
@@ -222,14 +224,38 @@ struct old_segment {
 #define OLD_SEGMENTS_MAX 64
 
 // Data accepted on trust (trust.c).
-#define DOUBTS_MAX 5
 struct trust {
     uint32_t whole_from; // the credits of links above this height are known; 0: of all links
     uint32_t trusted_to; // coinbases up to this height may be unchecked; 0: none
-    bool is_open;        // the proven chain is being fetched
     struct map *early;   // missing grain's id -> inclusions by links up to whole_from
-    struct hash256 doubted[DOUBTS_MAX]; // links whose coinbase contradicts the trusted data
-    size_t doubts_count;
+};
+
+// The records of each chain have a generation in the upper bits of their numbers.
+#define GENERATION_SHIFT 40
+
+// What the chains of one node have in common. It stays when a chain is replaced.
+struct chain_home {
+    struct sharechain *own;
+    struct sharechain *other;   // fetched beside it, or NULL
+    struct sharechain *retired; // chains that are being freed, by retired_next
+    bool is_root_kept;          // see sharechain_keep_root
+    bool drops_cheap;           // see sharechain_drop_cheap_shares
+    bool wants_prune;           // the best link has changed since the last complete pruning
+    int64_t daemon_height;      // -1: not known
+    int64_t tidied_blocks;      // sharechain_blocks when the best link was last chosen among all
+    int64_t tidied_header;      // height of the best header when old headers were last freed
+    uint32_t generation_last;
+    uint32_t serial_last;
+    // Versions 1 and 2: the other chain continues at this own link, and takes over the skeletons up
+    // to it. Those above `handed_to` are not among the old links yet.
+    struct hash256 common;
+    uint32_t common_height, handed_to;
+    uint64_t *lost_records; // to remove from the store: they belong to no chain
+    size_t lost_count, lost_capacity;
+    uint32_t *ended_serials; // of skeletons that may not be needed any more
+    size_t ended_count, ended_capacity;
+    uint32_t swept_to; // skeletons of the first of them are removed below this height
+    struct sharechain_changes changes;
 };
 
 struct sharechain {
@@ -240,7 +266,9 @@ struct sharechain {
     struct pow_memory *pow_memory;
     struct header_chain *headers;
     bool is_loading;
-    bool is_root_kept; // see sharechain_keep_root
+    bool is_damaged; // see sharechain_is_damaged
+    struct chain_home *home;
+    struct sharechain *retired_next;
     uint64_t sequence;
     uint64_t last_record; // number of the newest share in the store
 
@@ -249,21 +277,24 @@ struct sharechain {
     struct hash_set refused_ids; // their ids
     struct hash_set bad_ids;     // ids that are invalid in their unaltered form
     struct hash_set waiting_ids; // ids of copies that waited recently: a hint for waiting.c
+    struct hash_set cheap_ids;   // shares that were dropped: see sharechain_drop_cheap_shares
     size_t missing_cursors[WAIT_KINDS_COUNT];
-    struct link genesis;
-    // The oldest complete link: link 0, or the root left by pruning or adoption. Of older links,
-    // only the skeletons are in the store.
+    struct link *genesis;
+    // The oldest complete link: link 0, or the root left by pruning or by a start at a base. Of
+    // older links, versions 1 and 2 have the skeletons in the store.
     struct link *root;
-    struct link below; // stands in for the root's anchor, which is not present
+    struct link *below; // stands in for the root's anchor; its time is 0 if that is not known
+    // The lowest prev of shares on link 0, and of shares whose prev is lower than their anchor's
+    // tip.
+    int64_t first_header, fallen_header;
     struct trust trust;
     struct old_segment old_segments[OLD_SEGMENTS_MAX];
     size_t old_segments_count;
-    uint32_t old_serial_last;
     struct link **links; // all valid links except link 0, in the order in which they became valid
     size_t links_count, links_capacity;
     struct link *best;
-    struct link **best_chain; // by height
-    size_t best_capacity;
+    struct link **best_chain; // a ring: see best_at
+    size_t best_capacity;     // a power of two
 
     struct known_script *scripts;
     size_t scripts_count, scripts_capacity;
@@ -293,14 +324,33 @@ struct sharechain {
 };
 
 // sharechain.c
-void best_chain_fit(struct sharechain *chain, uint32_t height);
+// A chain with link 0 only, for the same home.
+struct sharechain *chain_new_beside(const struct sharechain *own);
+// Frees a chain without its home and the headers.
+void chain_free(struct sharechain *chain);
 // Announces a share with the work of a link. body is NULL if it is no link, or not yet.
 void announce_candidate(const struct sharechain *chain, struct candidate *candidate,
                         const struct body_entry *body);
 // Checks queued objects until the queue is empty.
 void sharechain_settle(struct sharechain *chain);
-// Frees all entries.
-void entries_clear(struct sharechain *chain);
+// Frees an entry that is not in the map any more, without regard to links and scripts.
+void entry_free(struct sharechain *chain, struct entry *entry);
+
+// best.c
+// The link of the best chain at a height from that of the root to that of the best link.
+static inline struct link *best_at(const struct sharechain *chain, uint32_t height)
+{
+    return chain->best_chain[height & (chain->best_capacity - 1)];
+}
+// Makes the root the best link.
+void best_reset(struct sharechain *chain);
+// Switches to the best of the links from index `first` on, if it is better than the best link.
+void best_update(struct sharechain *chain, size_t first);
+bool link_is_better(const struct sharechain *chain, struct link *a, struct link *b);
+// Section 9, Relay: true for a detached share that is not worth keeping.
+bool is_cheap_share(struct sharechain *chain, const struct copy *copy, struct link *anchor);
+// Counts a change to another branch or chain.
+void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced);
 
 // waiting.c
 void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind kind,
@@ -342,7 +392,6 @@ uint32_t link_required_bits(const struct sharechain *chain, const struct link *a
                             const struct header_node *prev);
 // Expands link_bits that are known to be valid.
 struct u256 link_target_of(uint32_t bits);
-bool link_is_better(const struct link *a, const struct link *b);
 const struct hash256 *link_id(const struct sharechain *chain, const struct link *link);
 // Adds a link to the tree and sets work, credits_to, skip and tip minima.
 void link_join(const struct sharechain *chain, struct link *link, struct link *parent);
@@ -419,6 +468,12 @@ bool record_get(const struct sharechain *chain, enum store_table table, const st
                 struct buffer *out);
 // Removes them.
 void persist_drop(struct sharechain *chain, const struct entry *entry);
+#define RECORD_KEY_SIZE 8
+void record_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE]);
+void record_drop(struct sharechain *chain, uint64_t record, bool is_link);
+// As skeleton_get, for a link of the best chain or an old one. Marks the chain as damaged if the
+// store has lost it.
+bool skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out);
 
 // views.c
 // Reads the body of a valid link into `bytes`, which the caller clears. Returns false if it is not
@@ -437,20 +492,30 @@ bool old_skeleton_of(const struct sharechain *chain, const struct link *link, st
 bool old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id);
 // The height of a link of the best chain below the root. Returns false for any other id.
 bool old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height);
-// Removes proofs that were interrupted by a stop of the program.
+void old_remove(struct sharechain *chain, uint32_t height);
+// Ends the proofs that were interrupted by a stop of the program.
+void old_end_proofs(struct sharechain *chain);
+// The chain will not need its skeletons any more.
+void old_release(struct sharechain *chain);
+// Removes some skeletons of ended proofs that no chain needs.
 void old_sweep(struct sharechain *chain);
-// Removes all old links.
-void old_clear(struct sharechain *chain);
+
+// beside.c
+// Moves some own skeletons to the old links, for the other chain.
+void beside_hand_over(struct sharechain *chain);
+bool beside_awaits_skeletons(const struct chain_home *home);
 
 // root.c
 // Saves the present root.
 void root_save(struct sharechain *chain);
-// Restores the saved root. Returns false if there is one and it cannot be restored.
+// Restores the saved root. Returns false if there is one and it cannot be restored: the chain then
+// begins at link 0.
 bool root_load(struct sharechain *chain);
 struct root_spec {
     uint32_t height;
     struct u256 work;
-    uint32_t anchor_time;
+    uint32_t anchor_time; // 0: not known; all shares on the root then have child_bits
+    uint32_t child_bits;
     const struct header_node *tip;
     struct skeleton skeleton;
 };
@@ -464,15 +529,11 @@ void trust_clear(struct sharechain *chain);
 // For a share with this anchor.
 bool trusts_body(const struct sharechain *chain, const struct link *anchor);
 bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor);
-// Records that this link's coinbase pays another list than the window of this epoch gives here.
-void trust_doubt(struct sharechain *chain, struct link *epoch, const struct hash256 *id);
 // Call after the root moved up and links below it were marked dead.
 void trust_follow_root(struct sharechain *chain);
 
 // prune.c
-// Drops copies that wait for objects which are no longer accepted.
-void copies_forget(struct sharechain *chain);
-// Clears cached plans, prefixes and the window if they refer to removed links.
+// Clears cached plans, prefixes and the window.
 void caches_forget(struct sharechain *chain);
 
 #endif

@@ -1,39 +1,21 @@
-// Data accepted on trust after starting from a proven chain (adopt.c). Skeletons prove the work of
-// old links but not their credits, and the coinbases above the root depend on those credits. From
-// the root up:
+// Data accepted on trust in a chain that starts at the base of a proven one (beside.c). Skeletons
+// prove the work of old links but not their credits, and the coinbases above the root depend on
+// those credits. From the root up:
 //
 //   links up to whole_from   bodies are read, so that later links cannot credit the same grains
 //                            again. Grains are not requested, so the credits are unknown
 //   links up to trusted_to   fully checked, except coinbases whose window reaches below whole_from.
-//                            Those are accepted only while the proven chain is being fetched
+//                            Those are accepted only while the chain is fetched beside the own one
 //   all later links          fully checked
 //
-// A window is whole if all its credits are known. The first coinbase with a whole window confirms
-// the trusted data. If several links contradict it instead, the node starts again from other peers
-// (sharechain_abandon). Data from the own disk was checked before it was written; after a restart
-// the first links after the root are treated as above.
-//
-// Limit: a new node cannot check a losing branch longer than SIDE_LINKS whose grains are still
-// being credited across the new root. It must start later.
+// A window is whole if all its credits are known. The coinbases with a whole window confirm the
+// trusted data, before the chain replaces the own one. Data from the own disk was checked before it
+// was written; after a restart the first links after the root are treated as above.
 #include "sharechain/state.h"
-
-// Grains can be anchored up to one horizon below their link, and on links that lost, whose own
-// anchors are deeper. This many additional links are kept for them.
-#define SIDE_LINKS 120
-
-uint32_t sharechain_lenient_links(const struct sharechain *chain)
-{
-    return chain->pool->horizon + SIDE_LINKS;
-}
 
 uint32_t sharechain_whole_from(const struct sharechain *chain)
 {
     return chain->trust.whole_from;
-}
-
-uint32_t sharechain_trusted_to(const struct sharechain *chain)
-{
-    return chain->trust.trusted_to;
 }
 
 bool trusts_body(const struct sharechain *chain, const struct link *anchor)
@@ -43,35 +25,34 @@ bool trusts_body(const struct sharechain *chain, const struct link *anchor)
 
 bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor)
 {
-    return chain->is_loading || (chain->trust.is_open && anchor->height < chain->trust.trusted_to);
+    return chain->is_loading || anchor->height < chain->trust.trusted_to;
 }
 
-void sharechain_trust_end(struct sharechain *chain)
+// True if the grains that a link on this one may credit have whole windows.
+static bool is_checkable(const struct sharechain *chain, uint32_t height)
 {
-    if (!chain->trust.is_open || chain->best->height < chain->trust.trusted_to)
-        return;
-    chain->trust.is_open = false;
-    root_save(chain);
+    if (height < (uint64_t)chain->trust.whole_from + chain->pool->horizon)
+        return false;
+    struct link *late = best_at(chain, height - chain->pool->horizon);
+    return link_window_is_whole(chain, link_epoch(late, late->tip->height));
 }
 
-// ---- Contradictions
-
-bool sharechain_is_doubted(const struct sharechain *chain)
+uint32_t sharechain_checkable_from(const struct sharechain *chain)
 {
-    return chain->trust.doubts_count == DOUBTS_MAX;
-}
-
-void trust_doubt(struct sharechain *chain, struct link *epoch, const struct hash256 *id)
-{
-    struct trust *trust = &chain->trust;
-    if (link_window_low(chain, epoch) > trust->trusted_to)
-        return;
-    for (size_t i = 0; i < trust->doubts_count; i++) {
-        if (hash_equal(&trust->doubted[i], id))
-            return;
+    uint32_t low = chain->root->height;
+    uint32_t high = chain->best->height;
+    if (chain->root == chain->genesis)
+        return 0;
+    if (!is_checkable(chain, high))
+        return high + 1;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (is_checkable(chain, middle))
+            high = middle;
+        else
+            low = middle + 1;
     }
-    if (trust->doubts_count < DOUBTS_MAX)
-        trust->doubted[trust->doubts_count++] = *id;
+    return high;
 }
 
 // ---- Credited grains that are not present
@@ -121,7 +102,5 @@ void trust_follow_root(struct sharechain *chain)
     uint32_t height = chain->root->height;
     if (chain->trust.whole_from < height)
         chain->trust.whole_from = height;
-    if (chain->trust.trusted_to < height)
-        chain->trust.trusted_to = 0; // the trusted links have been pruned
     early_forget(chain);
 }

@@ -41,7 +41,7 @@ bool sharechain_link(const struct sharechain *chain, const struct hash256 *id,
                      struct link_view *view)
 {
     if (hash_equal(id, &chain->pool->id)) {
-        view_link(chain, &chain->genesis, view);
+        view_link(chain, chain->genesis, view);
         return true;
     }
     const struct link *link = find_entry_link(chain, id);
@@ -54,7 +54,7 @@ bool sharechain_link_at(const struct sharechain *chain, uint32_t height, struct 
 {
     if (height > chain->best->height || height < chain->root->height)
         return false;
-    view_link(chain, chain->best_chain[height], view);
+    view_link(chain, best_at(chain, height), view);
     return true;
 }
 
@@ -321,7 +321,7 @@ uint64_t sharechain_browse(const struct sharechain *chain, const struct share_br
     if (wanted->from != 0 && from_height < height)
         height = (uint32_t)from_height;
     for (; height >= chain->root->height && height > 0 && has_room; height--) {
-        const struct link *link = chain->best_chain[height];
+        const struct link *link = best_at(chain, height);
         if (wanted->script == NULL || link->entry->script == browse.script ||
             find_credit(link, browse.script) != NULL)
             has_room = browse_link(&browse, link);
@@ -360,7 +360,7 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
     }
     for (uint32_t height = chain->best->height;
          height > link->height && height >= chain->root->height; height--) {
-        const struct credit *credit = find_credit(chain->best_chain[height], index);
+        const struct credit *credit = find_credit(best_at(chain, height), index);
         if (credit != NULL)
             weights->credited_after = u256_add(&weights->credited_after, &credit->weight);
     }

@@ -372,6 +372,7 @@ static void add_missing(struct missing_search *search, enum wait_kind kind, bool
         }
         bool is_share = kind == WAIT_LINK || kind == WAIT_SHARE;
         if (is_share && (map_find(chain->entries, &key) != NULL ||
+                         (kind == WAIT_LINK && hash_set_has(&chain->cheap_ids, &key)) ||
                          hash_set_has(&chain->waiting_ids, &key) != is_waiting))
             continue;
         const struct waiter *waiter = ((const struct wait_list *)value)->first->waiter;

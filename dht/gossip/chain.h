@@ -25,12 +25,25 @@
 #define CHAIN_HEADER_SIZE   80
 #define CHAIN_LACKING_MAX   128 // missing objects requested at once
 
-// A link and the total work of the chain up to it.
+// A link and the work of the chain up to it: recent work in version 3, else cumulative work
+// (docs/protocol.md, section 9).
 struct chain_tip {
     struct hash256 id;
     uint32_t height;
     struct u256 work;
+    uint32_t oldest; // height of the oldest link that the node serves; 0: not stated
+    uint32_t blocks; // the height of the coin at which recent work is counted
+    // Of the own tip only.
+    struct u256 link_work; // of that link alone
+    bool is_damaged;       // the store has lost part of the chain, so an equal one is better
 };
+
+// Whether a chain with this work is better than the own one. Both works count from the same cut.
+static inline bool chain_is_outdone(const struct chain_tip *own, const struct u256 *work,
+                                    const struct u256 *own_work)
+{
+    return u256_compare(work, own_work) >= (own->is_damaged ? 0 : 1);
+}
 
 // A whole block. Of the auxiliary chain only the transactions behind the coinbase, preceded by
 // their number: the share has the rest.
@@ -47,13 +60,30 @@ enum chain_proof_result {
     CHAIN_PROOF_OK,
     CHAIN_PROOF_BAD,          // invalid: a fault of the sender
     CHAIN_PROOF_LACKS_HEADER, // repeat the call once `header` has arrived
-    CHAIN_PROOF_TOO_LONG,     // not an error of the sender
+    CHAIN_PROOF_AGAIN,        // repeat the call: the disk did not respond in time
 };
 
 // State of a proof.
 struct chain_proof_state {
-    struct chain_tip tip;  // the last proven link; at first the starting point
+    struct chain_tip tip;  // the last proven link, with cumulative work; at first the start
     struct hash256 header; // for CHAIN_PROOF_LACKS_HEADER
+};
+
+// How to fetch a proven chain.
+struct chain_plan {
+    // The chain that takes its shares and bodies, if that is not the own one. Valid until
+    // proof_fetched returns neither of its first two results, or the next proof_accept.
+    const struct network_chain *chain;
+    uint32_t height;         // the first link to fetch
+    uint32_t bodies_only_to; // links up to this height need no grains
+};
+
+enum chain_fetch {
+    CHAIN_FETCH_LACKS_LINKS,
+    CHAIN_FETCH_WAITS,        // it is complete; ask again
+    CHAIN_FETCH_DONE,         // the own chain is as good now
+    CHAIN_FETCH_REFUSED,      // it is complete, but not followed
+    CHAIN_FETCH_CONTRADICTED, // some peer has altered a share; all of them were discarded
 };
 
 struct network_chain {
@@ -87,8 +117,9 @@ struct network_chain {
     void (*forget_source)(void *context, uint32_t source);
 
     // Up to CHAIN_LOCATOR_MAX ids of the best chain of links, or of headers: newest first, with
-    // growing distances. The last one is the pool id or the anchor header's id.
-    size_t (*link_locator)(void *context, struct hash256 *ids);
+    // growing distances. The last one is the pool id or the anchor header's id. Links that
+    // are of no use with a peer of this `oldest` are left out.
+    size_t (*link_locator)(void *context, uint32_t oldest, struct hash256 *ids);
     size_t (*header_locator)(void *context, struct hash256 *ids);
     // Headers after the newest locator id on the branch that ends in `wanted`, or on the best chain
     // if it is NULL, oldest first; returns their number. Without a common header, they begin at the
@@ -96,7 +127,7 @@ struct network_chain {
     size_t (*headers_after)(void *context, const struct hash256 *wanted,
                             const struct locator *locator, size_t count_max, struct buffer *out);
     // Skeletons of the best chain after the newest locator link on it, each as u16 size || bytes,
-    // oldest first; returns their number. *from is that link, or the pool id if none is common.
+    // oldest first; returns their number. *from is that link, or the anchor of the oldest one.
     size_t (*links_after)(void *context, const struct locator *locator, size_t count_max,
                           struct hash256 *from, struct buffer *out);
 
@@ -104,18 +135,32 @@ struct network_chain {
     // number. NULL: there are none.
     size_t (*loose)(void *context, struct hash256 *ids, size_t count_max);
 
-    // Begins a proof after one of our valid links or the pool id. NULL if `from` is neither.
+    // Begins a proof after this link, in answer to the last locator. NULL if none can begin there.
     struct chain_proof *(*proof_new)(void *context, const struct hash256 *from);
     enum chain_proof_result (*proof_step)(struct chain_proof *proof, const uint8_t *skeleton,
                                           size_t size, struct chain_proof_state *state);
     void (*proof_free)(struct chain_proof *proof);
     // Accepts a proven chain as the one to follow, if the rules allow it (docs/protocol.md, section
-    // 9, deep forks). From *height on, its links need share, body and grains; older ones are kept
-    // as skeletons. False: do not follow it.
-    bool (*proof_accept)(void *context, const struct chain_proof *proof, uint32_t *height,
+    // 9). False: do not follow it.
+    bool (*proof_accept)(void *context, const struct chain_proof *proof, struct chain_plan *plan,
                          struct now now);
+    // The state of an accepted chain. One that is fetched beside the own chain replaces it in this
+    // call. NULL: it is done when the own tip has its work.
+    enum chain_fetch (*proof_fetched)(struct chain_proof *proof, struct now now);
     // The proven link at a height, from < height <= tip's. False outside this range.
     bool (*proof_link)(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
+
+    // The recent work of an own tip, counted at another height of the coin. NULL: work is
+    // cumulative.
+    void (*work_at)(void *context, const struct chain_tip *tip, uint32_t blocks, struct u256 *work);
+    // The same of the last proven link. False if the proof does not reach back far enough to tell.
+    bool (*proof_work)(const struct chain_proof *proof, uint32_t blocks, struct u256 *work);
+
+    // Starts to compute the proof of work of a header that will be added soon. Returns a number for
+    // is_ready. NULL: neither is needed.
+    uint64_t (*hash_ahead)(void *context, const uint8_t *header);
+    // Whether the hashes up to this number are computed, and the disk keeps up with more data.
+    bool (*is_ready)(void *context, uint64_t hashes);
 
     // Whether the share was credited recently and carries this node_tag, which proves that the node
     // mines (docs/wire.md, Node record). NULL: never.

@@ -9,7 +9,7 @@
 #include "node/pow/sha256.h"
 
 #define HASH_SIZE    sizeof(struct hash256)
-#define ELEMENTS_MAX 7
+#define ELEMENTS_MAX 10
 // Room for the heads of all elements, and for elements of later versions.
 #define ENVELOPE_SIZE_MAX 256
 
@@ -21,7 +21,10 @@ enum element {
     ELEMENT_WORK,
     ELEMENT_CAPABILITIES,
     ELEMENT_PORT,
-    ELEMENT_TIME, // optional
+    ELEMENT_TIME, // optional, like the next three
+    ELEMENT_SWITCH,
+    ELEMENT_OLDEST,
+    ELEMENT_BLOCKS,
     ELEMENT_REQUEST,
     ELEMENT_MAX,
     ELEMENT_FROM,
@@ -48,6 +51,9 @@ static const struct {
     [ELEMENT_CAPABILITIES] = {NUMBER, offsetof(struct peer_message, capabilities)},
     [ELEMENT_PORT] = {PORT, offsetof(struct peer_message, port)},
     [ELEMENT_TIME] = {NUMBER, offsetof(struct peer_message, time)},
+    [ELEMENT_SWITCH] = {NUMBER, offsetof(struct peer_message, switch_height)},
+    [ELEMENT_OLDEST] = {NUMBER, offsetof(struct peer_message, tip.oldest)},
+    [ELEMENT_BLOCKS] = {NUMBER, offsetof(struct peer_message, tip.blocks)},
     [ELEMENT_REQUEST] = {NUMBER, offsetof(struct peer_message, request)},
     [ELEMENT_MAX] = {NUMBER, offsetof(struct peer_message, max)},
     [ELEMENT_FROM] = {HASH, offsetof(struct peer_message, from)},
@@ -78,7 +84,8 @@ struct shape {
 static const struct shape shapes[PEER_TYPES_END] = {
     [PEER_HELLO] = {.label = "hello",
                     .elements = {ELEMENT_VERSION, ELEMENT_HEIGHT, ELEMENT_TIP, ELEMENT_WORK,
-                                 ELEMENT_CAPABILITIES, ELEMENT_PORT, ELEMENT_TIME},
+                                 ELEMENT_CAPABILITIES, ELEMENT_PORT, ELEMENT_TIME, ELEMENT_SWITCH,
+                                 ELEMENT_OLDEST, ELEMENT_BLOCKS},
                     .size_max = 2 * HASH_SIZE},
     [PEER_SHARE] = {.label = "share",
                     .elements = {ELEMENT_SHARE, ELEMENT_STEPS},
@@ -212,14 +219,20 @@ bool peer_answer_is_full(const struct peer_message *answer)
            PEER_ANSWER_BYTES_MAX;
 }
 
+const uint8_t *peer_item_header(enum peer_message_type type, const struct bytes_view *item)
+{
+    // From protocol version 2 on, shares have flags between the version and the header.
+    bool has_flags = type == PEER_SHARES && item->size > 0 && item->data[0] != 1;
+    size_t offset = type == PEER_HEADERS ? 0 : has_flags ? 2 : 1;
+    return item->size < offset + CHAIN_HEADER_SIZE ? NULL : item->data + offset;
+}
+
 bool peer_share_id(const struct bytes_view *share, struct hash256 *id)
 {
-    // From protocol version 2 on, flags stand between the version and the header.
-    size_t offset = share->size > 0 && share->data[0] == 1 ? 1 : 2;
-    if (share->size < offset + CHAIN_HEADER_SIZE)
-        return false;
-    sha256d_80(share->data + offset, id);
-    return true;
+    const uint8_t *header = peer_item_header(PEER_SHARES, share);
+    if (header != NULL)
+        sha256d_80(header, id);
+    return header != NULL;
 }
 
 const char *peer_bye_text(enum peer_bye reason)
@@ -443,8 +456,8 @@ bool peer_message_decode(uint8_t type, const void *data, size_t size, struct pee
     message->type = (enum peer_message_type)type;
     for (size_t i = 0; shape->elements[i] != ELEMENT_END; i++) {
         enum element element = shape->elements[i];
-        bool is_optional =
-            element == ELEMENT_TIME || element == ELEMENT_WANTED || element == ELEMENT_STEPS;
+        bool is_optional = (element >= ELEMENT_TIME && element <= ELEMENT_BLOCKS) ||
+                           element == ELEMENT_WANTED || element == ELEMENT_STEPS;
         if (i < count ? !get_element(&reader, element, shape, message) : !is_optional)
             return false;
     }

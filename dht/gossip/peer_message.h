@@ -5,7 +5,7 @@
 // and allocates nothing.
 //
 //   HELLO       [version, height, bin(32) tip id, bin(32) work little-endian, capabilities, port,
-//                time]
+//                time, switch, oldest, blocks]
 //   SHARE       [bin share, steps]             LINK    [bin share, bin body, steps]
 //   HAVE, WANT  [bin(32 n) ids], 1..PEER_IDS_MAX
 //   GET_LINKS   [request, max, bin(32 n) locator]   LINKS   [request, bin(32) from, bin skeletons]
@@ -101,12 +101,13 @@ enum peer_fault {
 
 struct peer_message {
     enum peer_message_type type;
-    uint32_t request;      // of GET_ and their answers: chosen by the requester
-    uint32_t max;          // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
-    uint32_t version;      // of HELLO, like the next four
-    uint32_t capabilities; // none are defined: 0
-    uint16_t port;         // the sender's listening port; 0: none
-    uint32_t time;         // the sender's clock, see above
+    uint32_t request;       // of GET_ and their answers: chosen by the requester
+    uint32_t max;           // GET_LINKS, GET_HEADERS: 1..CHAIN_SKELETONS_MAX, CHAIN_HEADERS_MAX
+    uint32_t version;       // of HELLO, like the next five
+    uint32_t capabilities;  // none are defined: 0
+    uint16_t port;          // the sender's listening port; 0: none
+    uint32_t time;          // the sender's clock, see above
+    uint32_t switch_height; // of the newest change of rules that the sender knows; 0: none
     struct chain_tip tip;
     enum peer_bye bye;       // of BYE
     struct hash256 from;     // of LINKS
@@ -136,6 +137,8 @@ void peer_id_at(const struct bytes_view *ids, size_t i, struct hash256 *id);
 // 0; false at the end.
 bool peer_item_next(const struct peer_message *message, size_t *offset, struct bytes_view *item);
 size_t peer_items_count(const struct peer_message *message);
+// The block header in an item of HEADERS, LINKS or SHARES; NULL if the item is too short.
+const uint8_t *peer_item_header(enum peer_message_type type, const struct bytes_view *item);
 // The id of a share: the double SHA-256 of its header, on every chain (docs/protocol.md, section
 // 0). False if the share is too short to contain a header.
 bool peer_share_id(const struct bytes_view *share, struct hash256 *id);

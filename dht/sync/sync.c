@@ -77,7 +77,8 @@ static void look_at_claims(struct sync *sync, struct now now)
         if (peer->number == 0 || !peer->has_claim)
             continue;
         claims++;
-        bool is_better = u256_compare(&peer->claim.work, &sync->own.work) > 0;
+        sync_lead_weigh(sync, peer);
+        bool is_better = peer->claims_more;
         peer->is_checked = peer->is_checked || !is_better;
         if (!is_better)
             peer->better_since = MONO_NEVER;
@@ -117,8 +118,8 @@ static enum sync_phase phase_now(struct sync *sync, struct now now)
 {
     if (sync->peers_count == 0)
         return SYNC_ALONE;
-    if (sync_fetch_is_behind(sync))
-        return SYNC_FETCHING;
+    if (sync->lead.stops_minting)
+        return sync->proving.peer != 0 ? SYNC_PROVING : SYNC_FETCHING;
     sync->was_done = sync->was_done || has_caught_up(sync, now);
     if (sync->was_done)
         return SYNC_DONE;
@@ -132,10 +133,11 @@ static struct mono_time deadline(const struct sync *sync, struct now now)
     if (sync->peers_count == 0)
         return MONO_NEVER;
     if (sync_feed_is_busy(sync))
-        return now.mono;
+        return mono_after(now.mono, sync->fetching.is_waiting ? READY_MS : 0);
     struct mono_time earliest = sync_request_deadline(sync);
     earliest = mono_min(earliest, sync_prove_deadline(sync, now));
     earliest = mono_min(earliest, sync_fetch_deadline(sync, now));
+    earliest = mono_min(earliest, sync_lead_deadline(sync, now));
     earliest = mono_min(earliest, sync_lack_deadline(sync, now));
     earliest = mono_min(earliest, sync_loose_deadline(sync, now));
     // What could not be done now is not retried within the same millisecond.
@@ -155,7 +157,7 @@ static void end_request(struct sync *sync, struct sync_peer *peer,
         if (request->number != sync->proving.request)
             return;
         if (message == NULL)
-            sync_prove_give_up(sync, now);
+            sync_prove_pause(sync, now);
         else if (request->purpose == FOR_PROOF_LINKS)
             sync_prove_links(sync, message, now);
         else
@@ -188,13 +190,12 @@ static void step(struct sync *sync, struct now now)
             end_request(sync, peer, &request, NULL, now);
     }
     if (sync->peers_count > 0) {
-        sync_feed_step(sync, now);
-        sync->chain->tip(sync->chain->context, &sync->own);
-        look_at_claims(sync, now);
         sync_fetch_step(sync, now);
+        look_at_claims(sync, now);
         sync_prove_step(sync, now);
         sync_lack_step(sync, now);
     }
+    sync_lead_step(sync, now);
     enum sync_phase phase = phase_now(sync, now);
     if (phase != sync->phase) {
         sync->phase = phase;
@@ -246,7 +247,7 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     if (peer == NULL)
         return;
     if (sync->proving.peer == number)
-        sync_prove_clear(sync);
+        sync_prove_pause(sync, now);
     sync_fetch_forget_peer(sync, peer);
     for (unsigned kind = 0; kind < MISSING_KINDS; kind++)
         sync_lack_give_up(sync, number, (enum missing_kind)kind, now);
@@ -297,8 +298,11 @@ void sync_poke(struct sync *sync, struct now now)
 
 void sync_tick(struct sync *sync, struct now now)
 {
-    if (mono_is_due(sync->deadline, now))
-        step(sync, now);
+    if (!mono_is_due(sync->deadline, now))
+        return;
+    // Only here, because one turn of the caller's loop may bring many answers.
+    sync_feed_step(sync, now);
+    step(sync, now);
 }
 
 struct mono_time sync_next_deadline(const struct sync *sync)
@@ -320,9 +324,7 @@ bool sync_is_catching_up(const struct sync *sync)
 
 bool sync_is_far_behind(const struct sync *sync)
 {
-    const struct fetching *fetching = &sync->fetching;
-    return fetching->proof != NULL &&
-           fetching->tip.height > (uint64_t)sync->own.height + SYNC_BEHIND_LINKS;
+    return sync->lead.stops_minting;
 }
 
 void sync_stats(const struct sync *sync, struct sync_stats *stats)
@@ -331,8 +333,7 @@ void sync_stats(const struct sync *sync, struct sync_stats *stats)
     const struct proving *proving = &sync->proving;
     *stats = sync->stats;
     stats->phase = sync->phase;
-    stats->is_behind = sync->phase != SYNC_ALONE && sync->phase != SYNC_DONE;
-    stats->remaining_ms = -1;
+    sync_progress_stats(sync, stats);
     stats->target_height = fetching->proof != NULL ? fetching->tip.height : 0;
     stats->proven_height = stats->target_height;
     stats->fetched_height = fetching->fetched_height;
@@ -340,7 +341,7 @@ void sync_stats(const struct sync *sync, struct sync_stats *stats)
         stats->target_height = proving->claim.height;
         stats->proven_height = proving->links > 0 ? proving->state.tip.height : 0;
     }
-    stats->memory = sizeof *sync + proving->rest.capacity;
+    stats->memory = sizeof *sync + proving->rest.capacity + proving->headers.capacity;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++)
         stats->lacking += sync->lacks[kind].count;
     for (size_t i = 0; i < fetching->count; i++)

@@ -20,10 +20,11 @@
 #include "node/base/time.h"
 
 #define SYNC_PEERS_MAX         96
-#define SYNC_TIPS_COMPARED     3     // number of tips to compare before a chain is fetched
-#define SYNC_COMPARE_MS        3000  // after this time, fewer are enough
-#define SYNC_DOUBT_MS          60000 // unproven claims can delay mining for this long
-#define SYNC_BEHIND_LINKS      20    // synced: at most this far behind the best proven tip
+#define SYNC_TIPS_COMPARED     3      // number of tips to compare before a chain is fetched
+#define SYNC_COMPARE_MS        3000   // after this time, fewer are enough
+#define SYNC_DOUBT_MS          60000  // unproven claims can delay mining for this long
+#define SYNC_BEHIND_LINKS      20     // synced: at most this far behind the best proven tip
+#define SYNC_STALLED_MS        600000 // then a proven chain without progress may be ignored
 #define SYNC_BATCH_LINKS       32
 #define SYNC_BATCHES_PEER_MAX  10          // requests for bodies, and for shares, to one peer
 #define SYNC_AHEAD_BYTES_MAX   (32u << 20) // downloaded data that waits for earlier batches
@@ -50,6 +51,8 @@ struct sync_events {
                  enum peer_message_type type, struct shared_bytes *bytes);
     void (*fault)(void *context, uint32_t peer, enum peer_fault fault, struct now now);
     void (*phase_changed)(void *context, enum sync_phase phase, struct now now);
+    // Writes the numbers of the peers that have a vote, and returns how many. NULL: all have one.
+    size_t (*voters)(void *context, uint32_t peers[SYNC_PEERS_MAX], struct now now);
 };
 
 struct sync_config {
@@ -79,7 +82,8 @@ enum sync_phase sync_phase(const struct sync *sync);
 // Whether objects that become valid now were fetched by a node that has just joined. They are not
 // relayed, as the other nodes have them.
 bool sync_is_catching_up(const struct sync *sync);
-// True while sync adds a proven chain of many links; gossip is quiet meanwhile.
+// True while a proven chain stops minting (docs/protocol.md, section 9, Synced). Gossip is quiet
+// meanwhile.
 bool sync_is_far_behind(const struct sync *sync);
 
 struct sync_stats {

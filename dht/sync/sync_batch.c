@@ -181,11 +181,13 @@ static size_t links_that_fit(const struct batch *batch, size_t *shares_count)
     return links;
 }
 
-static size_t list_link(struct batch *batch, size_t link, const struct network_chain *chain,
+static size_t list_link(struct batch *batch, size_t link, const struct fetching *fetching,
                         size_t count)
 {
+    const struct network_chain *chain = fetching->chain;
     const uint8_t *ids = NULL;
-    size_t ids_count = body_ids(batch, link, &ids);
+    size_t ids_count =
+        batch->heights[link] > fetching->bodies_only_to ? body_ids(batch, link, &ids) : 0;
     batch->items[count++] = (struct item){.id = batch->bodies[link].id};
     for (size_t i = 0; i < ids_count; i++) {
         struct item item = {.size = 0};
@@ -196,7 +198,7 @@ static size_t list_link(struct batch *batch, size_t link, const struct network_c
     return count;
 }
 
-void sync_batch_list_shares(struct batch *batch, const struct network_chain *chain)
+void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching)
 {
     size_t shares_max;
     size_t count = 0;
@@ -204,7 +206,7 @@ void sync_batch_list_shares(struct batch *batch, const struct network_chain *cha
     batch->links_now = links_that_fit(batch, &shares_max);
     batch->items = memory_new(shares_max, sizeof *batch->items);
     for (size_t i = 0; i < batch->links_now; i++)
-        count = list_link(batch, i, chain, count);
+        count = list_link(batch, i, fetching, count);
     qsort(batch->items, count, sizeof *batch->items, compare_items);
     for (size_t i = 0; i < count; i++) {
         size_t last = batch->items_count;
@@ -281,6 +283,7 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain)
     batch->link = 0;
     batch->grain = 0;
     batch->is_fed = false;
+    batch->is_hashing = false;
 }
 
 // ---- Adding to the share-chain
@@ -290,8 +293,9 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain)
 // body is in no batch, are requested as missing objects. The batch is kept until its links are
 // valid, so that nothing has to be fetched twice.
 
-#define SHARES_STEP 256   // added at once, before the event loop continues
-#define PENDING_MS  30000 // to wait for missing objects
+#define SHARES_STEP    256   // added at once, before the event loop continues
+#define HASHED_BATCHES 4     // the first ones are hashed ahead
+#define PENDING_MS     30000 // to wait for missing objects
 
 bool sync_feed_is_busy(const struct sync *sync)
 {
@@ -311,7 +315,7 @@ static enum verdict feed(struct sync *sync, const struct batch *batch, const str
         .body_size = body == NULL ? 0 : body->size,
         .is_sync = true,
     };
-    return sync->chain->add_share(sync->chain->context, &arrival, now);
+    return sync->fetching.chain->add_share(sync->fetching.chain->context, &arrival, now);
 }
 
 static void has_failed(struct sync *sync, struct batch *batch, uint32_t peer, struct now now)
@@ -366,7 +370,7 @@ static size_t first_pending(const struct sync *sync, const struct batch *batch)
 {
     size_t i = 0;
     while (i < batch->links_now &&
-           sync->chain->has_link(sync->chain->context, &batch->bodies[i].id))
+           sync->fetching.chain->has_link(sync->fetching.chain->context, &batch->bodies[i].id))
         i++;
     return i;
 }
@@ -378,8 +382,8 @@ static bool lacks_body(struct sync *sync, const struct batch *batch, const struc
 {
     if (!sync_lack_has(sync, MISSING_BODY, &body->id))
         return false;
-    sync->chain->add_body(sync->chain->context, body->peer, batch->bytes.data + body->offset,
-                          body->size);
+    sync->fetching.chain->add_body(sync->fetching.chain->context, body->peer,
+                                   batch->bytes.data + body->offset, body->size);
     sync_lack_update(sync, now);
     return sync_lack_has(sync, MISSING_BODY, &body->id);
 }
@@ -398,11 +402,29 @@ static void check_batch(struct sync *sync, struct batch *batch, struct now now)
         sync_fetch_suspect_body(sync, batch, pending, now);
 }
 
+static void hash_ahead(struct sync *sync, struct batch *batch)
+{
+    if (batch->stage != BATCH_IS_HERE || batch->is_hashing)
+        return;
+    batch->is_hashing = true;
+    for (size_t i = 0; i < batch->items_count; i++) {
+        const struct item *item = &batch->items[i];
+        const struct bytes_view share = {batch->bytes.data + item->offset, item->size};
+        batch->hashes = sync_hash_ahead(sync, PEER_SHARES, &share, batch->hashes);
+    }
+}
+
 void sync_feed_step(struct sync *sync, struct now now)
 {
-    if (sync->fetching.count == 0 || sync->fetching.batches[0]->stage != BATCH_IS_HERE)
+    struct fetching *fetching = &sync->fetching;
+    if (!sync_fetch_lacks_links(sync, now) || fetching->count == 0)
         return;
-    struct batch *batch = sync->fetching.batches[0];
+    for (size_t i = 0; i < fetching->count && i < HASHED_BATCHES; i++)
+        hash_ahead(sync, fetching->batches[i]);
+    struct batch *batch = fetching->batches[0];
+    fetching->is_waiting = batch->stage == BATCH_IS_HERE && !sync_is_ready(sync, batch->hashes);
+    if (batch->stage != BATCH_IS_HERE || fetching->is_waiting)
+        return;
     for (size_t i = 0; i < SHARES_STEP && batch->link < batch->links_now; i++) {
         if (!feed_next(sync, batch, now))
             return;

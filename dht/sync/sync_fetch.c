@@ -12,48 +12,43 @@
 
 // ---- Start and end
 
-// The peer kept mining: its links now show more work than its HELLO did.
-static void raise_claim(struct sync *sync, uint32_t number, const struct chain_tip *tip)
+// The peer kept mining: its links now show more than its HELLO did.
+static void raise_claim(struct sync *sync)
 {
-    struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer != NULL && peer->has_claim && u256_compare(&peer->claim.work, &tip->work) < 0)
-        peer->claim = *tip;
+    const struct chain_tip *tip = &sync->proving.state.tip;
+    struct sync_peer *peer = sync_find_peer(sync, sync->proving.peer);
+    struct u256 work;
+    sync_proven_work(sync, peer->claim.blocks, &work);
+    if (u256_compare(&peer->claim.work, &work) >= 0)
+        return;
+    peer->claim.id = tip->id;
+    peer->claim.height = tip->height;
+    peer->claim.work = work;
 }
 
 void sync_fetch_begin(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     const struct chain_tip *tip = &proving->state.tip;
-    raise_claim(sync, proving->peer, tip);
-    uint32_t first = tip->height - proving->links + 1;
-    uint32_t height = first;
-    if (!sync->chain->proof_accept(sync->chain->context, proving->proof, &height, now)) {
+    struct chain_plan plan = {.height = tip->height - proving->links + 1};
+    raise_claim(sync);
+    if (!sync->chain->proof_accept(sync->chain->context, proving->proof, &plan, now)) {
         sync_prove_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
         return;
     }
     sync->fetching = (struct fetching){
         .proof = proving->proof,
+        .chain = plan.chain != NULL ? plan.chain : sync->chain,
         .tip = *tip,
-        .last_work = u256_max(),
         .peer = proving->peer,
-        .next_height = height > first ? height : first,
+        .first_height = plan.height,
+        .next_height = plan.height,
+        .bodies_only_to = plan.bodies_only_to,
         .share_size = SHARE_SIZE_GUESSED,
         .body_size = BODY_SIZE_GUESSED,
     };
-    if (proving->links > SYNC_BEHIND_LINKS) {
-        uint32_t at = (tip->height - SYNC_BEHIND_LINKS) % (SYNC_BEHIND_LINKS + 1);
-        sync->fetching.last_work = u256_subtract(&tip->work, &proving->ring.works[at]);
-    }
     proving->proof = NULL;
-}
-
-bool sync_fetch_is_behind(const struct sync *sync)
-{
-    const struct fetching *fetching = &sync->fetching;
-    if (fetching->proof == NULL || u256_compare(&fetching->tip.work, &sync->own.work) <= 0)
-        return false;
-    struct u256 missing = u256_subtract(&fetching->tip.work, &sync->own.work);
-    return u256_compare(&missing, &fetching->last_work) > 0;
+    sync_progress_set(sync, 0, tip->height >= plan.height ? tip->height + 1 - plan.height : 0, now);
 }
 
 // The share-chain drops waiting objects of a peer when it disconnects. This drops those that were
@@ -83,6 +78,7 @@ void sync_fetch_clear(struct sync *sync)
     if (fetching->proof != NULL)
         sync->chain->proof_free(fetching->proof);
     *fetching = (struct fetching){0};
+    sync->lacks_are_stale = true;
 }
 
 // The chain is incomplete or invalid: look at other ones.
@@ -104,7 +100,7 @@ static void forget_requests(struct sync *sync, struct batch *batch)
 static void restart(struct sync *sync, struct batch *batch)
 {
     forget_gone_sources(sync, batch);
-    sync_batch_reset(batch, sync->chain);
+    sync_batch_reset(batch, sync->fetching.chain);
     forget_requests(sync, batch);
     batch->tried = (struct peer_set){{0}};
 }
@@ -151,6 +147,9 @@ void sync_fetch_batch_done(struct sync *sync, struct now now)
     }
     batch->suspects_count = 0;
     fetching->fetched_height = batch->heights[batch->links_now - 1];
+    sync->lead.progress_at = now.mono;
+    sync_progress_set(sync, fetching->fetched_height + 1 - fetching->first_height,
+                      sync->progress.total, now);
     sync->stats.links_fetched += batch->links_now;
     bool has_more = batch->links_now < batch->links_count;
     restart(sync, batch);
@@ -200,12 +199,19 @@ static bool has_room(const struct fetching *fetching, const struct batch *batch,
 // Of all peers that may have a batch, the least busy one is asked for it. Peers with unanswered
 // requests or without a result are asked last.
 
+// Whether the peer may serve the links of these heights, by its HELLO.
+static bool serves(const struct sync *sync, const struct sync_peer *peer, uint32_t first,
+                   uint32_t last)
+{
+    return peer->number != 0 && peer->has_claim && peer->claim.height >= last &&
+           peer->claim.oldest <= first && (!sync->is_single || peer->number == sync->fetching.peer);
+}
+
 static bool may_have(const struct sync *sync, const struct sync_peer *peer,
                      const struct batch *batch)
 {
     unsigned place = sync_place(sync, peer);
-    return peer->number != 0 && peer->has_claim &&
-           peer->claim.height >= batch->heights[batch->links_count - 1] &&
+    return serves(sync, peer, batch->heights[0], batch->heights[batch->links_count - 1]) &&
            !peer_set_has(&batch->tried, place) && !peer_set_has(&batch->failed, place) &&
            !peer_set_has(&batch->requested, place);
 }
@@ -271,8 +277,9 @@ static bool has_free_peer(const struct sync *sync, struct now now)
 {
     for (size_t i = 0; i < sync->places_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
-        if (is_free(peer, BATCH_WANTS_BODIES, now) && peer->has_claim &&
-            peer->claim.height >= sync->fetching.next_height && !sync_request_is_silent(peer, now))
+        if (is_free(peer, BATCH_WANTS_BODIES, now) &&
+            serves(sync, peer, sync->fetching.next_height, sync->fetching.next_height) &&
+            !sync_request_is_silent(peer, now))
             return true;
     }
     return false;
@@ -354,7 +361,7 @@ static struct batch *next_batch(struct sync *sync)
     struct hash256 id;
     while (batch->links_count < links && fetching->next_height <= fetching->tip.height &&
            sync->chain->proof_link(fetching->proof, fetching->next_height, &id)) {
-        if (!sync->chain->has_link(sync->chain->context, &id)) {
+        if (!fetching->chain->has_link(fetching->chain->context, &id)) {
             batch->bodies[batch->links_count].id = id;
             batch->heights[batch->links_count] = fetching->next_height;
             batch->links_count++;
@@ -378,10 +385,50 @@ static bool may_begin_batch(const struct sync *sync, struct now now)
            (bytes <= SYNC_AHEAD_BYTES_MAX - BATCH_BYTES_MAX && has_free_peer(sync, now));
 }
 
+static enum chain_fetch fetch_state(struct sync *sync, struct now now)
+{
+    const struct network_chain *chain = sync->chain;
+    if (chain->proof_fetched == NULL)
+        return u256_compare(&sync->own.work, &sync->fetching.tip.work) >= 0
+                   ? CHAIN_FETCH_DONE
+                   : CHAIN_FETCH_LACKS_LINKS;
+    return chain->proof_fetched(sync->fetching.proof, now);
+}
+
+bool sync_fetch_lacks_links(struct sync *sync, struct now now)
+{
+    if (sync->fetching.proof == NULL)
+        return false;
+    struct sync_peer *peer = sync_find_peer(sync, sync->fetching.peer);
+    switch (fetch_state(sync, now)) {
+    case CHAIN_FETCH_LACKS_LINKS:
+        return true;
+    case CHAIN_FETCH_WAITS:
+        break;
+    case CHAIN_FETCH_DONE:
+        sync_fetch_clear(sync);
+        sync->is_single = false;
+        sync->chain->tip(sync->chain->context, &sync->own); // the chain may have been replaced
+        break;
+    case CHAIN_FETCH_REFUSED:
+        give_up(sync, REFUSED_MISSING, now);
+        break;
+    case CHAIN_FETCH_CONTRADICTED:
+        sync_fetch_clear(sync);
+        if (peer != NULL && sync->is_single) {
+            peer->contradictions++;
+            peer->retry_at = mono_after(now.mono, (int64_t)ROUND_MS * peer->contradictions);
+        }
+        sync->is_single = true;
+        break;
+    }
+    return false;
+}
+
 void sync_fetch_step(struct sync *sync, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
-    if (fetching->proof == NULL)
+    if (!sync_fetch_lacks_links(sync, now))
         return;
     drop_empty_batches(fetching);
     for (size_t i = 0; i < fetching->count; i++) {
@@ -399,11 +446,7 @@ void sync_fetch_step(struct sync *sync, struct now now)
         if (batch->requests == 0)
             break;
     }
-    bool is_reached = u256_compare(&sync->own.work, &fetching->tip.work) >= 0;
-    bool is_over = fetching->count == 0 && fetching->next_height > fetching->tip.height;
-    if (is_reached)
-        sync_fetch_clear(sync);
-    else if (is_over)
+    if (fetching->count == 0 && fetching->next_height > fetching->tip.height)
         give_up(sync, REFUSED_MISSING, now); // the chain is complete, but is not followed
 }
 
@@ -443,7 +486,8 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        const struct sync_request *request, const struct peer_message *message,
                        struct now now)
 {
-    struct batch *batch = find_batch(sync, request->batch);
+    struct batch *batch =
+        sync_fetch_lacks_links(sync, now) ? find_batch(sync, request->batch) : NULL;
     bool is_bodies = request->purpose == FOR_BATCH_BODIES;
     if (batch == NULL)
         return;
@@ -472,7 +516,7 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
     size_t missing = sync_batch_missing(batch, sync->ids);
     if (is_bodies && missing == 0) {
         forget_requests(sync, batch);
-        sync_batch_list_shares(batch, sync->chain);
+        sync_batch_list_shares(batch, &sync->fetching);
     }
 }
 

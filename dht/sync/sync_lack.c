@@ -35,9 +35,26 @@ bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct
     return lack != NULL && lack->is_listed;
 }
 
-static bool has_come(const struct sync *sync, enum missing_kind kind, const struct hash256 *id)
+// The chain that lacks the object; NULL if it is not fetched any more.
+static const struct network_chain *chain_of(const struct sync *sync, const struct lack *lack)
 {
-    const struct network_chain *chain = sync->chain;
+    const struct network_chain *fetched = sync->fetching.chain;
+    return !lack->is_beside ? sync->chain : fetched != sync->chain ? fetched : NULL;
+}
+
+// A chain beside the own one gets the lists while its first batch waits for something.
+static bool lists_beside(const struct sync *sync)
+{
+    const struct fetching *fetching = &sync->fetching;
+    return fetching->count > 0 && fetching->chain != sync->chain && fetching->batches[0]->is_fed;
+}
+
+static bool has_come(const struct sync *sync, enum missing_kind kind, const struct lack *lack)
+{
+    const struct network_chain *chain = chain_of(sync, lack);
+    const struct hash256 *id = &lack->id;
+    if (chain == NULL)
+        return true;
     switch (kind) {
     case MISSING_SHARE:
         return chain->has_share(chain->context, id);
@@ -62,16 +79,17 @@ static void carry_over(const struct sync *sync, enum missing_kind kind, struct l
         const struct lack *lack = &old->lacks[i];
         struct lack *same = bsearch(lack, fresh->lacks, listed, sizeof *lack, compare_lacks);
         if (same == NULL) {
-            bool is_kept = lack->requested != 0 || (is_full && !has_come(sync, kind, &lack->id));
+            bool is_kept = lack->requested != 0 || (is_full && !has_come(sync, kind, lack));
             if (is_kept) {
                 merged.lacks[merged.count] = *lack;
                 merged.lacks[merged.count++].is_listed = false;
             }
             continue;
         }
-        uint32_t source = same->source;
+        struct lack listed_now = *same;
         *same = *lack;
-        same->source = source;
+        same->source = listed_now.source;
+        same->is_beside = listed_now.is_beside;
         same->is_listed = true;
     }
     for (size_t i = 0; i < fresh->count && merged.count < LACKS_MAX; i++)
@@ -84,11 +102,14 @@ static void update_kind(struct sync *sync, enum missing_kind kind, struct now no
     struct hash256 ids[LACKS_MAX];
     uint32_t sources[LACKS_MAX];
     struct lack_list fresh = {.count = 0};
-    size_t count = sync->chain->lacking(sync->chain->context, kind, ids, sources, LACKS_MAX);
+    bool is_beside = lists_beside(sync);
+    const struct network_chain *chain = is_beside ? sync->fetching.chain : sync->chain;
+    size_t count = chain->lacking(chain->context, kind, ids, sources, LACKS_MAX);
     for (size_t i = 0; i < count; i++) {
         struct lack *lack = &fresh.lacks[fresh.count++];
         *lack = (struct lack){.id = ids[i],
                               .source = sources[i],
+                              .is_beside = is_beside,
                               .is_listed = true,
                               .retry_at = now.mono,
                               .retry_ms = SYNC_LACK_RETRY_MS};
@@ -122,6 +143,8 @@ void sync_lack_update(struct sync *sync, struct now now)
 static struct sync_peer *choose(struct sync *sync, const struct lack *lack, struct now now)
 {
     struct sync_peer *source = sync_find_peer(sync, lack->source);
+    if (lack->is_beside && sync->is_single)
+        return sync_find_peer(sync, sync->fetching.peer);
     size_t start = source == NULL ? 0 : sync_place(sync, source);
     struct sync_peer *peers[SYNC_PEERS_MAX];
     struct sync_peer *silent = NULL;
@@ -249,11 +272,12 @@ void sync_lack_give_up(struct sync *sync, uint32_t peer, enum missing_kind kind,
     }
 }
 
-static bool was_requested(const struct sync *sync, enum missing_kind kind, const struct hash256 *id,
-                          uint32_t peer)
+// NULL if the object was not requested from this peer.
+static const struct lack *find_requested(const struct sync *sync, enum missing_kind kind,
+                                         const struct hash256 *id, uint32_t peer)
 {
     const struct lack *lack = find_lack(sync, kind, id);
-    return lack != NULL && lack->requested == peer;
+    return lack != NULL && lack->requested == peer ? lack : NULL;
 }
 
 static int compare_ids(const void *a, const void *b)
@@ -275,17 +299,20 @@ static bool add_shares(struct sync *sync, uint32_t peer, const struct sync_reque
     size_t offset = 0;
     while (peer_item_next(message, &offset, &bytes)) {
         struct hash256 id;
-        struct share_arrival arrival = {
+        if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id))
+            return false;
+        const struct lack *lack = is_loose ? NULL : find_requested(sync, MISSING_SHARE, &id, peer);
+        if (is_loose ? !was_loose_asked(&sync->loose, &id) : lack == NULL)
+            return false;
+        const struct network_chain *chain = is_loose ? sync->chain : chain_of(sync, lack);
+        const struct share_arrival arrival = {
             .source = peer,
             .bytes = bytes.data,
             .size = bytes.size,
-            .is_sync = !is_loose && sync->fetching.proof != NULL,
+            .is_sync = !is_loose && chain == sync->fetching.chain,
             .id = &id,
         };
-        if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id) ||
-            !(is_loose ? was_loose_asked(&sync->loose, &id)
-                       : was_requested(sync, MISSING_SHARE, &id, peer)) ||
-            sync->chain->add_share(sync->chain->context, &arrival, now) == VERDICT_INVALID)
+        if (chain != NULL && chain->add_share(chain->context, &arrival, now) == VERDICT_INVALID)
             return false;
         sync->stats.shares_fetched++;
     }
@@ -302,12 +329,14 @@ static void add_bodies(struct sync *sync, uint32_t peer, const struct peer_messa
         bool is_named = i < peer_ids_count(&message->ids);
         if (is_named)
             peer_id_at(&message->ids, i, &id);
-        if (!is_named || bytes.size > CHAIN_BODY_MAX ||
-            !was_requested(sync, MISSING_BODY, &id, peer)) {
+        const struct lack *lack = is_named ? find_requested(sync, MISSING_BODY, &id, peer) : NULL;
+        if (lack == NULL || bytes.size > CHAIN_BODY_MAX) {
             sync_blame(sync, peer, PEER_FAULT_BAD_ANSWER, now);
             return;
         }
-        sync->chain->add_body(sync->chain->context, peer, bytes.data, bytes.size);
+        const struct network_chain *chain = chain_of(sync, lack);
+        if (chain != NULL)
+            chain->add_body(chain->context, peer, bytes.data, bytes.size);
     }
 }
 
@@ -331,6 +360,7 @@ void sync_lack_answer(struct sync *sync, const struct sync_peer *peer,
         sync_lack_give_up(sync, number, kind, now);
         return;
     }
+    (void)sync_fetch_lacks_links(sync, now); // the chain beside the own one may be gone
     switch (kind) {
     case MISSING_SHARE:
         if (!add_shares(sync, number, request, message, now))
@@ -381,10 +411,9 @@ static void end_turn(struct sync *sync)
     sync->loose = (struct loose){0};
 }
 
-static bool may_begin(const struct sync *sync, const struct sync_peer *peer)
+static bool may_begin(const struct sync_peer *peer)
 {
-    return peer->number != 0 && !peer->has_announced_loose && peer->has_claim &&
-           u256_compare(&peer->claim.work, &sync->own.work) <= 0;
+    return peer->number != 0 && !peer->has_announced_loose && peer->has_claim && !peer->claims_more;
 }
 
 static bool is_idle(const struct sync *sync)
@@ -399,7 +428,7 @@ static void begin_turn(struct sync *sync, struct now now)
         struct sync_peer *peer = &sync->peers[(sync->loose_place + i) % sync->places_used];
         struct request_spec spec = {.purpose = FOR_LOOSE_IDS,
                                     .bytes_expected = PEER_LOOSE_IDS_MAX * sizeof(struct hash256)};
-        if (!may_begin(sync, peer) || !sync_request_can(peer, now))
+        if (!may_begin(peer) || !sync_request_can(peer, now))
             continue;
         if (sync_request_send(sync, peer, &spec, now))
             sync->loose = (struct loose){.peer = peer->number, .request = sync->last_request};
@@ -466,7 +495,7 @@ struct mono_time sync_loose_deadline(const struct sync *sync, struct now now)
         return loose->next == loose->count ? now.mono : loose->next_at;
     for (size_t i = 0; i < sync->places_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
-        if (may_begin(sync, peer))
+        if (may_begin(peer))
             earliest =
                 mono_min(earliest, sync_request_can(peer, now) ? now.mono : peer->full_until);
     }

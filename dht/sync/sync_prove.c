@@ -8,14 +8,15 @@
 // peers come first, then those waiting longest, then the highest claims; so attackers that claim,
 // stay silent and reconnect cannot block honest peers.
 
-#define SETTLE_MS         2000 // gossip delivers one or two links sooner than a proof
-#define RETRY_MIN_MS      10000
-#define RETRY_MAX_MS      3600000
-#define POLICY_REFUSED_MS 60000
-#define MOVES_MAX         3
-#define SHORT_ANSWERS_MAX 3
-#define HEADER_ROUNDS_MAX 1000
-// A chain of this length with less work than ours is an attack, not a chain.
+#define SETTLE_MS           2000 // gossip delivers one or two links sooner than a proof
+#define RETRY_MIN_MS        10000
+#define RETRY_MAX_MS        3600000
+#define POLICY_REFUSED_MS   60000
+#define MOVES_MAX           3
+#define ANSWERS_OF_PROGRESS 8
+#define SHORT_ANSWERS_MAX   3
+#define HEADER_ROUNDS_MAX   1000
+// With cumulative work, a chain of this length with less work than ours is an attack.
 #define LINKS_FREE   100000
 #define LINKS_FACTOR 4
 #define ANSWER_MS    2000  // average, if other peers could be asked instead
@@ -38,12 +39,6 @@ static bool is_refused(const struct sync *sync, const struct hash256 *id, struct
     return false;
 }
 
-static bool claims_more(const struct sync *sync, const struct sync_peer *peer)
-{
-    return peer->number != 0 && peer->has_claim &&
-           u256_compare(&peer->claim.work, &sync->own.work) > 0;
-}
-
 // Earliest time to check the peer's claim.
 static struct mono_time claim_time(const struct sync *sync, const struct sync_peer *peer)
 {
@@ -55,13 +50,15 @@ static struct mono_time claim_time(const struct sync *sync, const struct sync_pe
 
 static bool is_candidate(const struct sync *sync, const struct sync_peer *peer, struct now now)
 {
-    return claims_more(sync, peer) && mono_is_due(claim_time(sync, peer), now) &&
+    return peer->claims_more && mono_is_due(claim_time(sync, peer), now) &&
            peer->number != sync->proving.peer && !is_refused(sync, &peer->claim.id, now);
 }
 
 static bool is_before(const struct sync_peer *a, const struct sync_peer *b, struct now now)
 {
     struct mono_time first = mono_min(a->better_since, b->better_since);
+    if (a->contradictions != b->contradictions)
+        return a->contradictions < b->contradictions;
     if (a->is_chosen != b->is_chosen)
         return a->is_chosen;
     if (now.mono.ms - first.ms >= WAITED_MS && a->better_since.ms != b->better_since.ms)
@@ -81,8 +78,9 @@ bool sync_prove_has_candidate(const struct sync *sync, struct now now)
 bool sync_prove_is_promising(const struct sync *sync)
 {
     const struct proving *proving = &sync->proving;
-    bool has_more = u256_compare(&proving->state.tip.work, &sync->own.work) > 0;
-    return proving->lacks_header || (proving->links > 0 && has_more);
+    // Recent work shows only in the last part of a proof.
+    return proving->peer != 0 &&
+           (proving->lacks_header || proving->is_better || sync->lead.has_majority);
 }
 
 static struct mono_time claim_deadline(const struct sync *sync, const struct sync_peer *peer)
@@ -110,11 +108,13 @@ struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
     if (!sync->is_compared)
         return mono_is_due(sync->compare_until, now) ? MONO_NEVER : sync->compare_until;
     if (proving->peer != 0 && proving->request == 0)
-        return mono_after(now.mono, FULL_MS);
-    if (proving->peer != 0)
-        return mono_after(proving->started, allowed_ms(proving) + 1);
+        return mono_after(now.mono, proving->is_waiting ? READY_MS : FULL_MS);
+    if (proving->peer != 0) {
+        struct mono_time slow_at = mono_after(proving->started, allowed_ms(proving) + 1);
+        return mono_is_due(slow_at, now) ? mono_after(now.mono, FULL_MS) : slow_at;
+    }
     for (size_t i = 0; sync->fetching.proof == NULL && i < sync->places_used; i++) {
-        if (claims_more(sync, &sync->peers[i]))
+        if (sync->peers[i].claims_more)
             earliest = mono_min(earliest, claim_deadline(sync, &sync->peers[i]));
     }
     return earliest;
@@ -128,13 +128,13 @@ void sync_prove_clear(struct sync *sync)
     if (proving->proof != NULL)
         sync->chain->proof_free(proving->proof);
     buffer_clear(&proving->rest);
+    buffer_clear(&proving->headers);
     *proving = (struct proving){0};
 }
 
-void sync_prove_give_up(struct sync *sync, struct now now)
+static void delay(struct sync *sync, uint32_t number, struct now now)
 {
-    struct sync_peer *peer = sync_find_peer(sync, sync->proving.peer);
-    sync_prove_clear(sync);
+    struct sync_peer *peer = sync_find_peer(sync, number);
     if (peer == NULL)
         return;
     peer->better_since = now.mono;
@@ -142,12 +142,43 @@ void sync_prove_give_up(struct sync *sync, struct now now)
     peer->retry_ms = peer->retry_ms * 2 < RETRY_MAX_MS ? peer->retry_ms * 2 : RETRY_MAX_MS;
 }
 
+static void give_up(struct sync *sync, struct now now)
+{
+    delay(sync, sync->proving.peer, now);
+    sync_prove_clear(sync);
+}
+
+void sync_prove_pause(struct sync *sync, struct now now)
+{
+    struct proving *proving = &sync->proving;
+    struct sync_peer *peer = sync_find_peer(sync, proving->peer);
+    if (proving->links == 0) {
+        give_up(sync, now);
+        return;
+    }
+    // A long proof meets many late answers. Only silence without progress makes the delay grow.
+    if (proving->answers > ANSWERS_OF_PROGRESS)
+        peer->retry_ms = RETRY_MIN_MS;
+    delay(sync, proving->peer, now);
+    buffer_clear(&proving->rest);
+    buffer_clear(&proving->headers);
+    *proving = (struct proving){
+        .proof = proving->proof,
+        .state = proving->state,
+        .from = proving->from,
+        .links = proving->links,
+        .first_height = proving->first_height,
+        .is_better = proving->is_better,
+        .is_inherited = true,
+    };
+}
+
 static void refute(struct sync *sync, enum peer_fault fault, struct now now)
 {
     uint32_t number = sync->proving.peer;
     struct sync_peer *peer = sync_find_peer(sync, number);
     peer->is_checked = true;
-    sync_prove_give_up(sync, now);
+    give_up(sync, now);
     sync_blame(sync, number, fault, now);
 }
 
@@ -164,26 +195,40 @@ static void has_moved(struct sync *sync, struct now now)
     sync_prove_clear(sync);
 }
 
+// Whether the proof shows the claimed work, counted as the peer does. *is_known: it can tell.
+static bool shows_claim(const struct sync *sync, bool *is_known)
+{
+    const struct chain_tip *claim = &sync->proving.claim;
+    struct u256 work;
+    *is_known = sync_proven_work(sync, claim->blocks, &work);
+    return u256_compare(&work, &claim->work) >= 0;
+}
+
 static void finish(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     struct sync_peer *peer = sync_find_peer(sync, proving->peer);
-    const struct u256 *proven = &proving->state.tip.work;
-    bool is_better = proving->links > 0 && u256_compare(proven, &sync->own.work) > 0;
+    struct u256 own = sync_own_work(sync, proving->claim.blocks);
+    bool is_known;
+    bool is_shown = shows_claim(sync, &is_known);
     // Claims that we have overtaken in the meantime need no proof.
-    bool is_kept = (is_better && u256_compare(proven, &proving->claim.work) >= 0) ||
-                   u256_compare(&sync->own.work, &proving->claim.work) >= 0;
+    bool is_overtaken = u256_compare(&own, &proving->claim.work) >= 0;
+    sync_lead_proven(sync, now);
     // Proven work counts even if the claim was higher; otherwise a false claim would make us repeat
     // the whole proof.
-    if (is_better)
+    if (proving->is_better)
         sync_fetch_begin(sync, now);
-    if (!is_kept) {
+    if (!is_overtaken && !is_shown && is_known) {
         refute(sync, PEER_FAULT_BAD_PROOF, now);
         return;
     }
     peer->is_checked = true;
     peer->moves = 0;
-    peer->retry_ms = RETRY_MIN_MS;
+    // Without a better chain, the next proof waits as after a false claim.
+    if (sync->fetching.proof == NULL && (!is_overtaken || sync->own.is_damaged))
+        delay(sync, peer->number, now);
+    else
+        peer->retry_ms = RETRY_MIN_MS;
     sync_prove_clear(sync);
 }
 
@@ -196,7 +241,7 @@ static void request_links(struct sync *sync, struct now now)
     size_t count = 0;
     if (proving->links > 0)
         sync->ids[count++] = proving->state.tip.id;
-    count += sync->chain->link_locator(sync->chain->context, sync->ids + count);
+    count += sync->chain->link_locator(sync->chain->context, peer->claim.oldest, sync->ids + count);
     if (count > CHAIN_LOCATOR_MAX) {
         sync->ids[CHAIN_LOCATOR_MAX - 1] = sync->ids[count - 1]; // the pool id stays last
         count = CHAIN_LOCATOR_MAX;
@@ -236,16 +281,23 @@ static void begin(struct sync *sync, const struct sync_peer *peer, struct now no
     proving->claim = peer->claim;
     proving->started = now.mono;
     buffer_init(&proving->rest, PEER_ANSWER_BYTES_MAX);
+    buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
     request_links(sync, now);
 }
+
+static void resume(struct sync *sync, struct now now);
 
 void sync_prove_step(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
+    if (proving->is_waiting)
+        resume(sync, now);
+    if (proving->is_waiting)
+        return;
     // A slow peer delays all other claims.
     if (proving->peer != 0 && now.mono.ms - proving->started.ms > allowed_ms(proving) &&
         sync_prove_has_candidate(sync, now))
-        sync_prove_give_up(sync, now);
+        sync_prove_pause(sync, now);
     if (proving->peer != 0) {
         if (proving->request == 0 && proving->lacks_header)
             request_headers(sync, now);
@@ -256,19 +308,23 @@ void sync_prove_step(struct sync *sync, struct now now)
     if (sync->fetching.proof != NULL || !sync->is_compared)
         return;
     struct sync_peer *best = NULL;
+    bool is_wanted = false;
     for (size_t i = 0; i < sync->places_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
+        is_wanted = is_wanted || peer->claims_more;
         if (is_candidate(sync, peer, now) && sync_request_can(peer, now) &&
             (best == NULL || is_before(peer, best, now)))
             best = peer;
     }
     if (best != NULL)
         begin(sync, best, now);
+    else if (!is_wanted && proving->proof != NULL)
+        sync_prove_clear(sync);
 }
 
 // ---- Verification
 
-// Stores the skeletons from *item on until a missing header has arrived.
+// Stores the skeletons from `item` on, to verify them later.
 static bool keep_rest(struct proving *proving, const struct peer_message *message, size_t offset,
                       struct bytes_view item)
 {
@@ -282,7 +338,7 @@ static bool keep_rest(struct proving *proving, const struct peer_message *messag
     return !rest.failed;
 }
 
-enum following { FOLLOWED, WAITS_FOR_HEADER, REFUTED, GIVEN_UP };
+enum following { FOLLOWED, WAITS_FOR_HEADER, WAITS_FOR_DISK, REFUTED, GIVEN_UP };
 
 static enum following follow(struct sync *sync, const struct peer_message *message)
 {
@@ -292,16 +348,16 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
     while (peer_item_next(message, &offset, &item)) {
         switch (sync->chain->proof_step(proving->proof, item.data, item.size, &proving->state)) {
         case CHAIN_PROOF_OK:
-            proving->ring.works[proving->state.tip.height % (SYNC_BEHIND_LINKS + 1)] =
-                proving->state.tip.work;
+            if (proving->links == 0)
+                proving->first_height = proving->state.tip.height;
             proving->links++;
             break;
         case CHAIN_PROOF_BAD:
             return REFUTED;
         case CHAIN_PROOF_LACKS_HEADER:
             return keep_rest(proving, message, offset, item) ? WAITS_FOR_HEADER : GIVEN_UP;
-        case CHAIN_PROOF_TOO_LONG:
-            return GIVEN_UP;
+        case CHAIN_PROOF_AGAIN:
+            return keep_rest(proving, message, offset, item) ? WAITS_FOR_DISK : GIVEN_UP;
         }
     }
     return FOLLOWED;
@@ -311,19 +367,38 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
 static void go_on(struct sync *sync, bool is_short, struct now now)
 {
     struct proving *proving = &sync->proving;
-    bool has_all = u256_compare(&proving->state.tip.work, &proving->claim.work) >= 0;
-    if (hash_equal(&proving->state.tip.id, &proving->claim.id) || (is_short && has_all)) {
+    bool is_known;
+    if (hash_equal(&proving->state.tip.id, &proving->claim.id) ||
+        (is_short && shows_claim(sync, &is_known))) {
         finish(sync, now);
         return;
     }
     proving->short_answers += is_short;
-    bool is_flood = u256_compare(&proving->state.tip.work, &sync->own.work) <= 0 &&
+    sync_lead_proven(sync, now);
+    bool is_flood = sync->chain->work_at == NULL && !proving->is_better &&
                     proving->links > LINKS_FREE + (uint64_t)LINKS_FACTOR * sync->own.height;
     if (is_flood || proving->short_answers > SHORT_ANSWERS_MAX) {
         refute(sync, PEER_FAULT_BAD_PROOF, now);
         return;
     }
     request_links(sync, now);
+}
+
+static void wait_until_ready(struct proving *proving, struct now now)
+{
+    proving->is_waiting = true;
+    proving->waits_since = now.mono;
+}
+
+// Starts to hash the items of an answer. False if they must wait for that, or for the disk.
+static bool is_ready_for(struct sync *sync, const struct peer_message *message)
+{
+    struct proving *proving = &sync->proving;
+    struct bytes_view item;
+    size_t offset = 0;
+    while (peer_item_next(message, &offset, &item))
+        proving->hashes = sync_hash_ahead(sync, message->type, &item, proving->hashes);
+    return sync_is_ready(sync, proving->hashes);
 }
 
 static void follow_answer(struct sync *sync, const struct peer_message *message, bool is_short,
@@ -338,33 +413,48 @@ static void follow_answer(struct sync *sync, const struct peer_message *message,
         sync->proving.is_rest_short = is_short;
         request_headers(sync, now);
         return;
+    case WAITS_FOR_DISK:
+        sync->proving.is_rest_short = is_short;
+        wait_until_ready(&sync->proving, now);
+        return;
     case REFUTED:
         refute(sync, PEER_FAULT_BAD_PROOF, now);
         return;
     case GIVEN_UP:
-        sync_prove_give_up(sync, now);
+        give_up(sync, now);
         return;
     }
 }
 
-// Starts the proof at one of our links. False if the answer does not begin there; that case is then
-// handled.
+// False if no proof can begin after this link; that case is then handled.
 static bool start_proof(struct sync *sync, const struct hash256 *from, struct now now)
 {
     struct proving *proving = &sync->proving;
     uint64_t reads_refused = chain_reads_refused(sync->chain);
-    if (!sync->chain->has_link(sync->chain->context, from)) {
-        if (chain_reads_refused(sync->chain) == reads_refused)
-            refute(sync, PEER_FAULT_BAD_PROOF, now);
-        else
-            sync_prove_give_up(sync, now);
-        return false;
-    }
     proving->proof = sync->chain->proof_new(sync->chain->context, from);
     proving->from = *from;
-    if (proving->proof == NULL)
-        sync_prove_give_up(sync, now);
-    return proving->proof != NULL;
+    proving->state = (struct chain_proof_state){.tip.id = *from};
+    if (proving->proof != NULL)
+        return true;
+    if (!sync->chain->has_link(sync->chain->context, from) &&
+        chain_reads_refused(sync->chain) == reads_refused)
+        refute(sync, PEER_FAULT_BAD_PROOF, now);
+    else
+        give_up(sync, now);
+    return false;
+}
+
+// The proof of an earlier peer serves only if this one continues it.
+static void settle_inheritance(struct sync *sync, const struct hash256 *from)
+{
+    struct proving *proving = &sync->proving;
+    if (proving->is_inherited && !hash_equal(from, &proving->state.tip.id)) {
+        sync->chain->proof_free(proving->proof);
+        proving->proof = NULL;
+        proving->links = 0;
+        proving->is_better = false;
+    }
+    proving->is_inherited = false;
 }
 
 void sync_prove_links(struct sync *sync, const struct peer_message *message, struct now now)
@@ -377,6 +467,7 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
         refute(sync, PEER_FAULT_BAD_ANSWER, now);
         return;
     }
+    settle_inheritance(sync, &message->from);
     if (proving->proof == NULL && !start_proof(sync, &message->from, now))
         return;
     const struct hash256 *from = proving->links > 0 ? &proving->state.tip.id : &proving->from;
@@ -384,11 +475,16 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
         has_moved(sync, now);
         return;
     }
-    if (count == 0)
+    bool is_short = count < CHAIN_SKELETONS_MAX && !peer_answer_is_full(message);
+    if (count == 0) {
         finish(sync, now);
-    else
-        follow_answer(sync, message, count < CHAIN_SKELETONS_MAX && !peer_answer_is_full(message),
-                      now);
+    } else if (is_ready_for(sync, message)) {
+        follow_answer(sync, message, is_short, now);
+    } else {
+        write_bytes(&proving->rest, message->items.data, message->items.size);
+        proving->is_rest_short = is_short;
+        wait_until_ready(proving, now);
+    }
 }
 
 static void follow_rest(struct sync *sync, struct now now)
@@ -417,16 +513,14 @@ static bool may_still_come(struct sync *sync, size_t count)
     return is_first;
 }
 
-void sync_prove_headers(struct sync *sync, const struct peer_message *message, struct now now)
+static void add_headers(struct sync *sync, const struct bytes_view *headers, struct now now)
 {
     struct proving *proving = &sync->proving;
     const struct network_chain *chain = sync->chain;
-    size_t count = message->items.size / CHAIN_HEADER_SIZE;
+    size_t count = headers->size / CHAIN_HEADER_SIZE;
     enum verdict verdict = VERDICT_IGNORED;
-    proving->request = 0;
-    proving->answers++;
     if (count > 0 && count <= CHAIN_HEADERS_MAX)
-        verdict = chain->add_headers(chain->context, proving->peer, message->items.data, count);
+        verdict = chain->add_headers(chain->context, proving->peer, headers->data, count);
     if (verdict == VERDICT_INVALID)
         refute(sync, PEER_FAULT_BAD_HEADERS, now);
     else if (chain->has_header(chain->context, &proving->state.header))
@@ -435,4 +529,34 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
         request_headers(sync, now);
     else
         refute(sync, PEER_FAULT_BAD_PROOF, now);
+}
+
+void sync_prove_headers(struct sync *sync, const struct peer_message *message, struct now now)
+{
+    struct proving *proving = &sync->proving;
+    proving->request = 0;
+    proving->answers++;
+    if (message->items.size == 0 || is_ready_for(sync, message)) {
+        add_headers(sync, &message->items, now);
+        return;
+    }
+    write_bytes(&proving->headers, message->items.data, message->items.size);
+    wait_until_ready(proving, now);
+}
+
+// Goes on with the answer that waits. The time of the wait is not the peer's.
+static void resume(struct sync *sync, struct now now)
+{
+    struct proving *proving = &sync->proving;
+    struct buffer headers = proving->headers;
+    if (now.mono.ms == proving->waits_since.ms || !sync_is_ready(sync, proving->hashes))
+        return;
+    proving->is_waiting = false;
+    proving->started.ms += now.mono.ms - proving->waits_since.ms;
+    buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
+    if (headers.size > 0)
+        add_headers(sync, &(struct bytes_view){headers.data, headers.size}, now);
+    else
+        follow_rest(sync, now);
+    buffer_clear(&headers);
 }

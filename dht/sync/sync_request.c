@@ -164,3 +164,17 @@ struct mono_time sync_request_deadline(const struct sync *sync)
     }
     return earliest;
 }
+
+uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
+                         const struct bytes_view *item, uint64_t before)
+{
+    const uint8_t *header = peer_item_header(type, item);
+    if (header == NULL || sync->chain->hash_ahead == NULL)
+        return before;
+    return sync->chain->hash_ahead(sync->chain->context, header);
+}
+
+bool sync_is_ready(const struct sync *sync, uint64_t hashes)
+{
+    return sync->chain->is_ready == NULL || sync->chain->is_ready(sync->chain->context, hashes);
+}

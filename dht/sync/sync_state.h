@@ -16,6 +16,7 @@
 #define BATCH_SHARES_MAX  4096              // fetched by several requests, one after another
 #define BATCH_BYTES_MAX   (9u << 20)        // one link with the maximum of grains, and more bodies
 #define FULL_MS           250               // delay before retrying a full queue
+#define READY_MS          4                 // between two looks at hashes and disk
 
 // ---- Requests
 
@@ -55,6 +56,9 @@ struct sync_peer {
     bool is_chosen;  // outbound
     bool is_checked; // one of its claims was reached, proven or disproved
     struct chain_tip claim;
+    bool claims_more;              // than the own chain has
+    bool claims_far_more;          // by more than SYNC_BEHIND_LINKS links
+    unsigned contradictions;       // of chains that it proved
     struct mono_time better_since; // since when it claims a better tip that was not checked
     struct mono_time retry_at;     // its claims are not checked before
     int64_t retry_ms;
@@ -72,28 +76,29 @@ struct sync_peer {
 
 // ---- Proving
 
-// Total work at the latest heights, to compute the work of SYNC_BEHIND_LINKS links.
-struct work_ring {
-    struct u256 works[SYNC_BEHIND_LINKS + 1];
-};
-
 struct proving {
-    uint32_t peer;          // 0: no proof in progress
+    uint32_t peer;          // 0: none is asked; a proof may wait for the next one
     struct chain_tip claim; // when the proof began
     struct chain_proof *proof;
     struct chain_proof_state state;
     struct hash256 from;
     uint32_t links; // proven so far
-    struct work_ring ring;
-    uint32_t request; // request in progress; 0: none could be sent
+    uint32_t first_height;
+    bool is_inherited; // from an earlier peer, and this one has not continued it yet
+    bool is_better;    // than the own chain, so far
+    uint32_t request;  // request in progress; 0: none could be sent
     unsigned answers;
     unsigned short_answers;
     unsigned header_rounds;
     bool lacks_header;
     bool has_best_headers;      // all headers of its best chain were received
     struct hash256 best_header; // our best header at the time of the request
-    struct buffer rest;         // skeletons that wait for a header
-    bool is_rest_short;         // their answer had fewer than requested
+    struct buffer rest;         // skeletons that wait for a header, or until the chain is ready
+    struct buffer headers;      // that wait until the chain is ready
+    bool is_waiting;            // for is_ready with:
+    uint64_t hashes;
+    struct mono_time waits_since;
+    bool is_rest_short; // their answer had fewer than requested
     struct mono_time started;
 };
 
@@ -146,6 +151,8 @@ struct batch {
     size_t suspects_count;
     unsigned rounds; // rounds in which no peer was left to ask
     struct mono_time round_at;
+    bool is_hashing; // its headers were given to hash_ahead, up to:
+    uint64_t hashes;
     size_t link;  // the next one to add to the share-chain
     size_t grain; // its next grain
     bool is_fed;
@@ -155,14 +162,35 @@ struct batch {
 struct fetching {
     struct chain_proof *proof; // NULL: nothing is being fetched
     struct chain_tip tip;
-    struct u256 last_work; // work of its last SYNC_BEHIND_LINKS links
-    uint32_t peer;         // the peer that proved it
-    uint32_t next_height;  // first height without a batch
+    const struct network_chain *chain; // that takes the links
+    uint32_t bodies_only_to;
+    uint32_t first_height;
+    bool is_waiting;      // until the chain is ready
+    uint32_t peer;        // the peer that proved it
+    uint32_t next_height; // first height without a batch
     uint32_t fetched_height;
     struct batch *batches[BATCHES_MAX]; // by height
     size_t count;
     uint32_t share_size; // average sizes
     uint32_t body_size;
+};
+
+// ---- Being behind
+
+// A proven chain that is far ahead. It stays between attempts to fetch it.
+struct lead {
+    bool is_proven;
+    struct u256 work; // counted at:
+    uint32_t blocks;
+    struct mono_time progress_at; // when it was first proven, or last got a link
+    bool has_majority;            // most voters claim a chain that is far ahead
+    bool stops_minting;
+};
+
+// Of the proof or the fetch in progress.
+struct progress {
+    struct mono_time started, updated;
+    uint32_t done, total; // links
 };
 
 // ---- Missing objects
@@ -171,6 +199,7 @@ struct lack {
     struct hash256 id;
     uint32_t source;
     uint32_t requested; // the peer that was asked; 0: none at the moment
+    bool is_beside;     // the chain that is fetched beside the own one lacks it
     bool is_listed;     // the share-chain listed it as missing at the last query
     struct mono_time retry_at;
     int64_t retry_ms;
@@ -203,7 +232,10 @@ struct sync {
     bool is_compared;
     bool was_done;        // since the first peer connected
     bool lacks_are_stale; // query the share-chain in a later step
+    bool is_single;       // a chain was contradicted: one peer at a time supplies all of the next
     struct fetching fetching;
+    struct lead lead;
+    struct progress progress;
     struct chain_tip own;
     const struct env *env;
     struct sync_events events;
@@ -231,6 +263,21 @@ struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number);
 unsigned sync_place(const struct sync *sync, const struct sync_peer *peer);
 void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct now now);
 
+// ---- sync_lead.c: claims and proofs, compared with the own chain
+//
+// Sets claims_more and claims_far_more.
+void sync_lead_weigh(const struct sync *sync, struct sync_peer *peer);
+// The work of the own chain, and of the proof in progress, counted at this height of the coin. The
+// second returns false if the proof is too short to tell.
+struct u256 sync_own_work(const struct sync *sync, uint32_t blocks);
+bool sync_proven_work(const struct sync *sync, uint32_t blocks, struct u256 *work);
+// The proof in progress has grown.
+void sync_lead_proven(struct sync *sync, struct now now);
+void sync_lead_step(struct sync *sync, struct now now);
+struct mono_time sync_lead_deadline(const struct sync *sync, struct now now);
+void sync_progress_set(struct sync *sync, uint32_t done, uint32_t total, struct now now);
+void sync_progress_stats(const struct sync *sync, struct sync_stats *stats);
+
 // ---- sync_request.c: requests to peers
 //
 // False if the peer's queue is full.
@@ -248,13 +295,17 @@ bool sync_request_answered(struct sync *sync, struct sync_peer *peer,
 bool sync_request_next_overdue(struct sync *sync, struct sync_peer *peer, struct now now,
                                struct sync_request *taken);
 struct mono_time sync_request_deadline(const struct sync *sync);
+// Calls hash_ahead for an item of an answer, and returns its number or `before`.
+uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
+                         const struct bytes_view *item, uint64_t before);
+bool sync_is_ready(const struct sync *sync, uint64_t hashes);
 
 // ---- sync_prove.c: proves the best claim
 void sync_prove_step(struct sync *sync, struct now now);
 void sync_prove_links(struct sync *sync, const struct peer_message *message, struct now now);
 void sync_prove_headers(struct sync *sync, const struct peer_message *message, struct now now);
-// The peer did not answer: it has timed out or disconnected.
-void sync_prove_give_up(struct sync *sync, struct now now);
+// The peer did not answer: it has timed out or disconnected. The next peer may continue the proof.
+void sync_prove_pause(struct sync *sync, struct now now);
 void sync_prove_clear(struct sync *sync);
 bool sync_prove_has_candidate(const struct sync *sync, struct now now);
 // Whether the chain being proven has more work than ours, or may have so soon.
@@ -274,7 +325,7 @@ bool sync_batch_add_bodies(struct batch *batch, const struct peer_message *messa
 bool sync_batch_add_shares(struct batch *batch, const struct peer_message *message, uint32_t peer,
                            size_t *added);
 // All bodies are present: lists the missing shares.
-void sync_batch_list_shares(struct batch *batch, const struct network_chain *chain);
+void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching);
 // Remembers the body of a link as suspect.
 void sync_batch_suspect(struct batch *batch, size_t link);
 // Whether a suspect body differs from that of the link, which is valid now.
@@ -286,6 +337,8 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain);
 
 // ---- sync_fetch.c: creates batches and requests their data
 void sync_fetch_begin(struct sync *sync, struct now now);
+// Ends the fetch if its chain needs no more links. Call it before that chain is used.
+bool sync_fetch_lacks_links(struct sync *sync, struct now now);
 void sync_fetch_step(struct sync *sync, struct now now);
 // `message` is NULL if there was no answer in time. The same holds for missing objects and shares.
 void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
@@ -300,7 +353,6 @@ void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t nu
 void sync_fetch_suspect_body(struct sync *sync, struct batch *batch, size_t link, struct now now);
 // The first batch is complete.
 void sync_fetch_batch_done(struct sync *sync, struct now now);
-bool sync_fetch_is_behind(const struct sync *sync);
 struct mono_time sync_fetch_deadline(const struct sync *sync, struct now now);
 
 // Adds the first batch to the share-chain, in small steps.

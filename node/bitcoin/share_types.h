@@ -17,7 +17,7 @@ enum verdict {
     VERDICT_UNKNOWN, // something it refers to is missing; kept at the expense of its source
     VERDICT_VALID,   // stored; announced to other peers
     VERDICT_INVALID, // breaks a rule: a fault of the sender
-    VERDICT_IGNORED, // neither kept nor relayed, without penalty: only from node/chain_port
+    VERDICT_IGNORED, // neither kept nor relayed, without penalty: node policy
 };
 
 // Kinds of missing objects that waiting objects refer to.
@@ -66,6 +66,7 @@ struct new_share {
     size_t body_size;
     bool is_own;       // found by our miners
     bool is_announced; // before, without its body
+    bool is_fetched;   // by sync, with a proven chain: peers have it
 };
 
 #endif

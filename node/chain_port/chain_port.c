@@ -4,115 +4,16 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/chain_port/chain_port_state.h"
-#include "node/pow/sha256.h"
 #include "node/pow/target.h"
 
 // Limit for shares that must wait, with a slow hash function: see may_hash.
 #define WAITING_HASHES_SECOND 200
 #define WAITING_HASHES_BURST  400
-#define PRUNED_AT_ONCE        64 // links; takes a few milliseconds
-
-// ---- Links ahead of the clock
-//
-// They are held, limited per source and in total, and added when their time has come.
-
-static size_t cost_of(const struct held_link *held)
-{
-    return sizeof(*held) + held->share_size + held->body_size;
-}
-
-// Removes the link that *at points to from the list. The caller owns it then.
-static struct held_link *take(struct chain_port *port, struct held_link **at)
-{
-    struct held_link *held = *at;
-    *at = held->next;
-    if (held->next == NULL)
-        port->held_last = at;
-    port->held_count--;
-    port->held_bytes -= cost_of(held);
-    return held;
-}
-
-static size_t bytes_of_source(const struct chain_port *port, uint32_t source)
-{
-    size_t bytes = 0;
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next)
-        bytes += held->source == source ? cost_of(held) : 0;
-    return bytes;
-}
-
-static void drop_oldest_of(struct chain_port *port, uint32_t source)
-{
-    for (struct held_link **at = &port->held_first; *at != NULL; at = &(*at)->next) {
-        if ((*at)->source != source)
-            continue;
-        free(take(port, at));
-        return;
-    }
-}
-
-static uint32_t dearest_source(const struct chain_port *port)
-{
-    uint32_t dearest = 0;
-    size_t most = 0;
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
-        size_t bytes = bytes_of_source(port, held->source);
-        if (bytes > most) {
-            most = bytes;
-            dearest = held->source;
-        }
-    }
-    return dearest;
-}
-
-static bool is_held(const struct chain_port *port, const struct hash256 *object)
-{
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
-        if (hash_equal(&held->object, object))
-            return true;
-    }
-    return false;
-}
-
-// When the clock will reach this second, if it is not set in the meantime.
-static struct mono_time when(int64_t seconds, struct now now)
-{
-    return (struct mono_time){now.mono.ms + seconds * 1000 - now.wall.ms};
-}
-
-// Holds a link, whose share and pow are set, until the clock is CHAIN_PORT_AHEAD_S before its time.
-static void hold_add(struct chain_port *port, const struct share_arrival *arrival, struct now now)
-{
-    struct hash256 object;
-    sha256_once(arrival->bytes, arrival->size, &object);
-    if (is_held(port, &object))
-        return;
-    uint32_t time = arrival->share->info.time;
-    bool has_body = arrival->body != NULL && arrival->body_size <= CHAIN_PORT_HELD_BODY;
-    size_t body_size = has_body ? arrival->body_size : 0;
-    struct held_link *held = memory_new(1, sizeof(*held) + arrival->size + body_size);
-    *held = (struct held_link){
-        .object = object,
-        .pow = *arrival->pow,
-        .source = arrival->source,
-        .time = time,
-        .due = when((int64_t)time - CHAIN_PORT_AHEAD_S, now),
-        .is_sync = arrival->is_sync,
-        .share_size = arrival->size,
-        .body_size = body_size,
-    };
-    memcpy(held->bytes, arrival->bytes, arrival->size);
-    if (body_size > 0)
-        memcpy(held->bytes + arrival->size, arrival->body, body_size);
-    *port->held_last = held;
-    port->held_last = &held->next;
-    port->held_count++;
-    port->held_bytes += cost_of(held);
-    while (bytes_of_source(port, arrival->source) > CHAIN_PORT_HELD_SOURCE)
-        drop_oldest_of(port, arrival->source);
-    while (port->held_bytes > CHAIN_PORT_HELD_BYTES)
-        drop_oldest_of(port, dearest_source(port));
-}
+// Headers of one answer that are hashed on the event loop, with a slow hash function and a hasher.
+#define HEADERS_HASHED_MAX 32
+#define TIDY_MS            5 // between two steps of sharechain_tidy
+// Sync and tidying wait while this much is not on disk.
+#define PENDING_BYTES_MAX (8u << 20)
 
 // ---- Creation
 
@@ -131,44 +32,72 @@ static struct u256 easiest_id(const struct pool *pool)
     return overflowed || u256_compare(&easiest, &most) > 0 ? most : easiest;
 }
 
-struct chain_port *chain_port_new(const struct env *env, struct sharechain *chain)
+static struct chain_port *port_new(const struct env *env, const struct pool *pool,
+                                   struct port_hashes *hashes)
 {
     struct chain_port *port = memory_new(1, sizeof(*port));
     port->env = env;
-    port->chain = chain;
-    port->pool = sharechain_pool(chain);
+    port->pool = pool;
+    port->hashes = hashes;
     port->easiest_id = easiest_id(port->pool);
     port->held_last = &port->held_first;
     port->pow_memory = pow_memory_new(port->pool->chain->pow);
     return port;
 }
 
-void chain_port_free(struct chain_port *port)
+struct chain_port *chain_port_new(const struct env *env, struct sharechain *chain)
 {
-    if (port == NULL)
-        return;
-    while (port->held_first != NULL)
-        free(take(port, &port->held_first));
+    struct port_hashes *hashes = memory_new(1, sizeof(*hashes));
+    struct chain_port *port = port_new(env, sharechain_pool(chain), hashes);
+    port->chain = chain;
+    port->tidy_at = (struct mono_time){INT64_MIN};
+    port->beside = port_new(env, port->pool, hashes);
+    chain_port_table(port->beside, &port->beside_table);
+    sharechain_drop_cheap_shares(chain);
+    return port;
+}
+
+static void port_free(struct chain_port *port)
+{
+    port_drop_held(port);
     pow_memory_free(port->pow_memory);
     free(port);
 }
 
-// ---- Events of the share-chain
-
-void chain_port_tip_changed(struct chain_port *port)
+void chain_port_free(struct chain_port *port)
 {
-    port->wants_prune = true;
+    if (port == NULL)
+        return;
+    port_hashes_clear(port->hashes);
+    free(port->hashes);
+    port_free(port->beside);
+    port_free(port);
+}
+
+// ---- The daemon
+
+// The daemon may report a block before its header is here.
+static void follow_daemon(struct chain_port *port)
+{
+    const struct header_node *tip =
+        header_chain_find(sharechain_headers(port->chain), &port->daemon_tip);
+    if (tip != NULL)
+        sharechain_set_daemon_height(port->chain, tip->height);
 }
 
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id)
 {
     port->daemon_tip = *id;
-    port->has_daemon_tip = true;
+    follow_daemon(port);
 }
 
 void chain_port_stats(const struct chain_port *port, struct chain_port_stats *stats)
 {
+    struct sharechain_changes changes = sharechain_changes(port->chain);
     *stats = (struct chain_port_stats){
+        .replacements = changes.replacements,
+        .deep_forks = changes.deep_forks,
+        .links_left = changes.links_left,
         .held = port->held_count,
         .held_bytes = port->held_bytes,
         .ignored = port->ignored,
@@ -178,12 +107,30 @@ void chain_port_stats(const struct chain_port *port, struct chain_port_stats *st
 
 // ---- Queries
 
-static void port_tip(void *context, struct chain_tip *tip)
+void port_tip(void *context, struct chain_tip *tip)
 {
     const struct chain_port *port = context;
     struct link_view view;
+    struct u256 target;
+    uint32_t root = sharechain_root_height(port->chain);
     sharechain_tip(port->chain, &view);
-    *tip = (struct chain_tip){.id = view.id, .height = view.height, .work = view.work};
+    *tip = (struct chain_tip){
+        .id = view.id,
+        .height = view.height,
+        .oldest = root > 0 ? root : 1,
+        .blocks = (uint32_t)sharechain_blocks(port->chain),
+        .is_damaged = sharechain_is_damaged(port->chain),
+    };
+    sharechain_work_at(port->chain, &view.id, tip->blocks, &tip->work);
+    if (target_expand(view.link_bits, &target))
+        tip->link_work = target_work(&target);
+}
+
+static void port_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
+                         struct u256 *work)
+{
+    const struct chain_port *port = context;
+    sharechain_work_at(port->chain, &tip->id, blocks, work);
 }
 
 static bool port_has_share(void *context, const struct hash256 *id)
@@ -203,19 +150,25 @@ static bool port_has_link(void *context, const struct hash256 *id)
 static bool port_has_header(void *context, const struct hash256 *id)
 {
     const struct chain_port *port = context;
-    return header_chain_find(sharechain_headers(port->chain), id) != NULL;
+    return header_chain_has(sharechain_headers(port->chain), id);
 }
 
 static bool port_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct chain_port *port = context;
-    return sharechain_share_bytes(port->chain, id, out);
+    bool is_found = sharechain_share_bytes(port->chain, id, out);
+    if (!is_found)
+        sharechain_check_stored(port->chain, id);
+    return is_found;
 }
 
 static bool port_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct chain_port *port = context;
-    return sharechain_body_bytes(port->chain, id, out);
+    bool is_found = sharechain_body_bytes(port->chain, id, out);
+    if (!is_found)
+        sharechain_check_stored(port->chain, id);
+    return is_found;
 }
 
 static bool port_proves_work(void *context, const struct hash256 *id, const uint8_t node_tag[16])
@@ -289,7 +242,7 @@ static enum clock_test test_clock(struct chain_port *port, struct share_arrival 
     int64_t ahead = (int64_t)info->time - wall_seconds(now.wall);
     if (ahead <= CHAIN_PORT_AHEAD_S)
         return CLOCK_FINE;
-    pow_hash(port->pow_memory, arrival->share->header, pow);
+    port_hash(port, arrival->share->header, pow);
     arrival->pow = pow;
     struct u256 target;
     if (!target_expand(info->link_bits, &target) || !target_is_met(pow, &target))
@@ -328,18 +281,14 @@ static enum verdict add_known(struct chain_port *port, const struct share_arriva
     return VERDICT_VALID;
 }
 
-// While the start of the chain is trusted without validation, an invalid link of the proven chain
-// may be correct and the trusted start wrong. So do not penalise the sender yet. The same holds for
-// the grains that sync adds before each link: with a penalty, the link would never be checked.
-static enum verdict invalid_or_doubtful(struct chain_port *port,
-                                        const struct share_arrival *arrival)
+// In a chain that starts at a base, an invalid share may be correct and the trusted data wrong. Any
+// peer can alter that data, so the sender is not penalised.
+static enum verdict invalid_or_doubtful(struct chain_port *port)
 {
-    struct hash256 proven;
-    if (!proof_link_on_trust(port, arrival->share->info.link_height, &proven))
+    if (port->beside != NULL || sharechain_root_height(port->chain) == 0)
         return VERDICT_INVALID;
-    bool is_link = hash_equal(arrival->id, &proven);
-    port->is_contradicted = port->is_contradicted || is_link;
-    return is_link || arrival->is_sync ? VERDICT_IGNORED : VERDICT_INVALID;
+    port->is_contradicted = true;
+    return VERDICT_IGNORED;
 }
 
 static enum verdict ignore(struct chain_port *port)
@@ -357,15 +306,18 @@ static enum verdict add_new(struct chain_port *port, const struct share_arrival 
     if (!arrival.is_sync && !may_hash(port, arrival.share, now))
         return ignore(port);
     struct hash256 pow;
+    if (arrival.is_sync && arrival.pow == NULL)
+        arrival.pow = port_hash_find(port, arrival.share->header);
     enum clock_test clock = test_clock(port, &arrival, now, &pow);
     if (clock == CLOCK_TOO_FAR)
         return ignore(port);
     if (clock == CLOCK_HOLD) {
-        hold_add(port, &arrival, now);
+        port_hold(port, &arrival, now);
         return VERDICT_UNKNOWN;
     }
     enum verdict verdict = sharechain_add_share(port->chain, &arrival);
-    return verdict == VERDICT_INVALID ? invalid_or_doubtful(port, decoded) : verdict;
+    port->ignored += verdict == VERDICT_IGNORED;
+    return verdict == VERDICT_INVALID ? invalid_or_doubtful(port) : verdict;
 }
 
 // Decodes the bytes of a peer. Later steps use the result; only held links are decoded again.
@@ -389,7 +341,7 @@ static enum verdict port_add_share(void *context, const struct share_arrival *ar
         return ignore(port);
     switch (sharechain_share_verdict(port->chain, decoded.id, arrival->bytes, arrival->size)) {
     case VERDICT_INVALID:
-        return invalid_or_doubtful(port, &decoded);
+        return invalid_or_doubtful(port);
     case VERDICT_VALID:
         return add_known(port, &decoded);
     case VERDICT_UNKNOWN:
@@ -407,25 +359,24 @@ static enum verdict port_add_headers(void *context, uint32_t source, const uint8
 {
     struct chain_port *port = context;
     (void)source; // headers are not charged to a source
+    struct header_chain *known = sharechain_headers(port->chain);
+    size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
     enum verdict verdict = VERDICT_VALID;
-    for (size_t i = 0; i < count && verdict == VERDICT_VALID; i++) {
+    for (size_t i = 0; i < count && verdict == VERDICT_VALID && hashed_left > 0; i++) {
         const uint8_t *bytes = headers + i * HEADER_SIZE;
+        const struct hash256 *pow = port_hash_find(port, bytes);
+        size_t before = header_chain_count(known);
         struct header header;
         header_decode(bytes, &header);
-        verdict = header_chain_verdict(sharechain_headers(port->chain), &header.prev);
-        if (verdict == VERDICT_VALID)
-            verdict = sharechain_add_header(port->chain, bytes);
+        verdict = header_chain_has(known, &header.prev)
+                      ? sharechain_add_hashed_header(port->chain, bytes, pow)
+                      : header_chain_verdict(known, &header.prev);
+        hashed_left -= pow == NULL && header_chain_count(known) != before;
     }
     return verdict;
 }
 
 // ---- Data for other nodes
-
-static size_t port_link_locator(void *context, struct hash256 *ids)
-{
-    const struct chain_port *port = context;
-    return sharechain_link_locator(port->chain, ids, CHAIN_LOCATOR_MAX);
-}
 
 static size_t port_header_locator(void *context, struct hash256 *ids)
 {
@@ -487,14 +438,22 @@ static uint64_t port_reads_refused(void *context)
 static void port_forget_source(void *context, uint32_t source)
 {
     struct chain_port *port = context;
-    struct held_link **at = &port->held_first;
-    while (*at != NULL) {
-        if ((*at)->source == source)
-            free(take(port, at));
-        else
-            at = &(*at)->next;
+    struct chain_port *ports[] = {port, port->beside};
+    for (size_t i = 0; i < 2 && ports[i] != NULL && ports[i]->chain != NULL; i++) {
+        port_drop_held_of(ports[i], source);
+        sharechain_forget_source(ports[i]->chain, source);
     }
-    sharechain_forget_source(port->chain, source);
+}
+
+static bool disk_lags(const struct chain_port *port)
+{
+    return sharechain_pending_bytes(port->chain) > PENDING_BYTES_MAX;
+}
+
+static bool port_is_ready(void *context, uint64_t hashes)
+{
+    const struct chain_port *port = context;
+    return port->hashes->done >= hashes && !disk_lags(port);
 }
 
 void chain_port_table(struct chain_port *port, struct network_chain *table)
@@ -521,6 +480,11 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .proof_free = port_proof_free,
         .proof_accept = port_proof_accept,
         .proof_link = port_proof_link,
+        .proof_fetched = port_proof_fetched,
+        .work_at = port->pool->version >= 3 ? port_work_at : NULL,
+        .proof_work = port_proof_work,
+        .hash_ahead = port_hash_ahead,
+        .is_ready = port_is_ready,
         .proves_work = port_proves_work,
         .is_block = port_is_block,
         .awaits_block = port_awaits_block,
@@ -534,38 +498,23 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
 
 void chain_port_tick(struct chain_port *port, struct now now)
 {
-    proof_check_trust(port);
-    if (port->wants_prune)
-        port->wants_prune = sharechain_prune(port->chain, PRUNED_AT_ONCE) > 0;
-    struct held_link **at = &port->held_first;
-    while (*at != NULL) {
-        int64_t from = (int64_t)(*at)->time - CHAIN_PORT_AHEAD_S;
-        (*at)->due = when(from, now); // the clock may have been set
-        if (wall_seconds(now.wall) < from) {
-            at = &(*at)->next;
-            continue;
-        }
-        struct held_link *held = take(port, at);
-        const struct share_arrival arrival = {
-            .source = held->source,
-            .bytes = held->bytes,
-            .size = held->share_size,
-            .body = held->body_size == 0 ? NULL : held->bytes + held->share_size,
-            .body_size = held->body_size,
-            .is_sync = held->is_sync,
-            .pow = &held->pow,
-        };
-        sharechain_add_share(port->chain, &arrival);
-        free(held);
+    if (mono_is_due(port->tidy_at, now) && !sharechain_is_tidy(port->chain)) {
+        port->tidy_at = mono_after(now.mono, TIDY_MS);
+        follow_daemon(port);
+        if (disk_lags(port))
+            port->tidy_at = mono_after(now.mono, 20 * TIDY_MS);
+        else
+            sharechain_tidy(port->chain, proofs_lowest_header(port));
     }
+    follow_tick(port, now);
+    port_release_held(port, now);
+    port_release_held(port->beside, now);
 }
 
 struct mono_time chain_port_next_deadline(const struct chain_port *port)
 {
-    if (port->wants_prune || port->has_failed || sharechain_is_doubted(port->chain))
-        return (struct mono_time){INT64_MIN}; // at once
-    struct mono_time next = MONO_NEVER;
-    for (const struct held_link *held = port->held_first; held != NULL; held = held->next)
-        next = mono_min(next, held->due);
-    return next;
+    struct mono_time next = mono_min(port_held_deadline(port), port_held_deadline(port->beside));
+    if (port->beside->chain != NULL)
+        next = mono_min(next, port->other_until);
+    return sharechain_is_tidy(port->chain) ? next : mono_min(next, port->tidy_at);
 }

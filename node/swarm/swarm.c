@@ -397,6 +397,7 @@ static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     swarm->seeds_timer = net_timer_new(swarm->parts->loop, on_seeds_timer, swarm);
     swarm->port = chain_port_new(swarm->parts->env, swarm->parts->sharechain);
     chain_port_table(swarm->port, &swarm->chain);
+    swarm_hasher_open(swarm);
     read_membership(swarm);
     swarm_problem_init(swarm);
     if (!swarm_seeds_init(swarm, error) || !has_way_to_peers(swarm, error) ||
@@ -446,6 +447,7 @@ void swarm_free(struct swarm *swarm)
     network_free(swarm->network);
     swarm_close_sockets(swarm);
     net_port_map_free(swarm->port_map);
+    hasher_free(swarm->hasher);
     chain_port_free(swarm->port);
     map_free(swarm->streams);
     net_timer_free(swarm->timer);

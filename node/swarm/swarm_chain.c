@@ -38,7 +38,6 @@ void swarm_tip_changed(struct swarm *swarm)
 {
     if (swarm == NULL)
         return;
-    chain_port_tip_changed(swarm->port);
     swarm->has_tip_moved = true;
     if (swarm->network != NULL)
         network_chain_moved(swarm->network);
@@ -67,6 +66,28 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
         return;
     struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
     network_block_found(swarm->network, &found, block, net_loop_now(swarm->parts->loop));
+}
+
+// ---- Slow proofs of work of fetched shares
+
+static void hash_for_port(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
+{
+    hasher_add(context, token, header);
+}
+
+static void on_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now)
+{
+    (void)now;
+    chain_port_hashed(context, token, pow);
+}
+
+void swarm_hasher_open(struct swarm *swarm)
+{
+    enum pow_kind pow = swarm->parts->pool->chain->pow;
+    if (!pow_algorithm(pow)->is_slow)
+        return;
+    swarm->hasher = hasher_new(swarm->parts->loop, pow, on_hashed, swarm->port);
+    chain_port_set_hasher(swarm->port, &(struct chain_port_hasher){swarm->hasher, hash_for_port});
 }
 
 // ---- At the end of a turn of the loop

@@ -6,6 +6,7 @@
 #include "node/config/config_check.h"
 #include "node/net/port_map.h"
 #include "node/net/resolve.h"
+#include "node/hasher.h"
 #include "node/swarm/swarm.h"
 
 #define SWARM_SOCKETS_MAX CONFIG_LIST_MAX
@@ -51,6 +52,7 @@ struct swarm {
     struct network *network;            // NULL until it has started
     struct network_chain chain;
     struct chain_port *port;
+    struct hasher *hasher;         // for the port; NULL if the proof of work is fast
     struct net_timer *timer;       // deadline of the engine
     struct net_timer *seeds_timer; // next lookup of host names
     bool is_stopping;
@@ -124,6 +126,7 @@ bool swarm_is_continued(const struct swarm *swarm);
 bool swarm_is_first(const struct swarm *swarm);
 
 // ---- swarm_chain.c
+void swarm_hasher_open(struct swarm *swarm);
 void swarm_chain_turn(struct swarm *swarm, struct now now);
 
 // ---- swarm.c: starts the engine as soon as identity and seeds are ready

@@ -157,7 +157,6 @@ static void on_tip(void *context, const struct new_tip *tip)
     (void)tip;
     if (node->port == NULL)
         return;
-    chain_port_tip_changed(node->port);
     if (node->swarm_node->network != NULL)
         network_chain_moved(node->swarm_node->network);
     miner_renew(node);

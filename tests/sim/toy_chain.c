@@ -201,6 +201,12 @@ static size_t links_after(void *context, const struct locator *known, size_t cou
 }
 
 // There are no links, so there is nothing to prove.
+static size_t link_locator(void *context, uint32_t oldest, struct hash256 *ids)
+{
+    (void)oldest;
+    return locator(context, ids);
+}
+
 static struct chain_proof *proof_new(void *context, const struct hash256 *from)
 {
     (void)context;
@@ -223,12 +229,12 @@ static void proof_free(struct chain_proof *proof)
     assert(proof == NULL);
 }
 
-static bool proof_accept(void *context, const struct chain_proof *proof, uint32_t *height,
+static bool proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
                          struct now now)
 {
     (void)context;
     (void)proof;
-    (void)height;
+    (void)plan;
     (void)now;
     return false;
 }
@@ -272,7 +278,7 @@ void toy_chain_init(struct toy_chain *chain, struct toy_pool *pool, struct host 
         .add_body = no_headers_body,
         .add_headers = no_headers_add,
         .forget_source = forget_source,
-        .link_locator = locator,
+        .link_locator = link_locator,
         .header_locator = locator,
         .headers_after = no_headers_after,
         .links_after = links_after,

@@ -87,6 +87,7 @@ static void get_tip(void *context, struct chain_tip *tip)
 {
     const struct plain_chain *chain = context;
     *tip = chain->tip;
+    tip->link_work = u256_from_u64(1);
 }
 
 static bool share_bytes(void *context, const struct hash256 *id, struct buffer *out)
@@ -127,7 +128,8 @@ static void become_valid(struct plain_chain *chain, struct plain_share *share)
         chain->became_valid(chain->context, &told);
     if (!share->is_link || share->height <= chain->tip.height)
         return;
-    chain->tip = (struct chain_tip){share->id, share->height, u256_from_u64(share->height)};
+    chain->tip = (struct chain_tip){
+        .id = share->id, .height = share->height, .work = u256_from_u64(share->height)};
     if (chain->moved != NULL)
         chain->moved(chain->context);
 }
@@ -212,8 +214,9 @@ static void forget_source(void *context, uint32_t source)
         chain->places[place_of(chain, &chain->shares[i].id)] = (uint16_t)(i + 1);
 }
 
-static size_t link_locator(void *context, struct hash256 *ids)
+static size_t link_locator(void *context, uint32_t oldest, struct hash256 *ids)
 {
+    (void)oldest;
     const struct plain_chain *chain = context;
     struct hash256 at = chain->tip.id;
     size_t count = 0;
@@ -278,8 +281,8 @@ static struct chain_proof *proof_new(void *context, const struct hash256 *from)
     assert(proof != NULL);
     proof->chain = chain;
     proof->from_height = share == NULL ? 0 : share->height;
-    proof->state.tip =
-        (struct chain_tip){*from, proof->from_height, u256_from_u64(proof->from_height)};
+    proof->state.tip = (struct chain_tip){
+        .id = *from, .height = proof->from_height, .work = u256_from_u64(proof->from_height)};
     proof->ids = calloc(PLAIN_SHARES_MAX, sizeof proof->ids[0]);
     assert(proof->ids != NULL);
     return proof;
@@ -293,7 +296,8 @@ static enum chain_proof_result proof_step(struct chain_proof *proof, const uint8
     if (!parse(skeleton, size, &share) || !share.is_link || share.height != tip->height + 1 ||
         !hash_equal(&share.previous, &tip->id) || proof->count == PLAIN_SHARES_MAX)
         return CHAIN_PROOF_BAD;
-    *tip = (struct chain_tip){share.id, share.height, u256_from_u64(share.height)};
+    *tip = (struct chain_tip){
+        .id = share.id, .height = share.height, .work = u256_from_u64(share.height)};
     proof->ids[proof->count++] = share.id;
     *state = proof->state;
     return CHAIN_PROOF_OK;
@@ -307,12 +311,12 @@ static void proof_free(struct chain_proof *proof)
     free(proof);
 }
 
-static bool proof_accept(void *context, const struct chain_proof *proof, uint32_t *height,
+static bool proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
                          struct now now)
 {
     const struct plain_chain *chain = context;
     (void)now;
-    *height = proof->from_height + 1;
+    plan->height = proof->from_height + 1;
     return proof->state.tip.height > chain->tip.height;
 }
 

@@ -153,7 +153,7 @@ static void node_that_was_away_very_often_begins_anew_all_the_same(void **state)
         }
     }
     chain->old_segments_count = OLD_SEGMENTS_MAX;
-    chain->old_serial_last = 2000;
+    chain->home->serial_last = 2000;
     grow(&pair, 600);
     while (sharechain_prune(pair.a.chain, 100) > 0) {
     }
@@ -465,21 +465,6 @@ static void trust_ends_when_the_proven_chain_is_here(void **state)
     pair_close(&pair);
 }
 
-static void trust_ends_at_the_next_start_if_it_could_not_before(void **state)
-{
-    (void)state;
-    struct pair pair;
-    pair_open_killed(&pair, 30);
-    grow(&pair, 700);
-    assert_true(port_sync_run(&pair.sync));
-    assert_false(pair.b.chain->trust.is_open);
-    killed_store_kill(pair.b.store, 1);
-    port_node_restart(&pair.b);
-    port_assert_equal(&pair.a, &pair.b);
-    assert_false(pair.b.chain->trust.is_open);
-    pair_close(&pair);
-}
-
 // An altered copy arrives before each correct one.
 struct spoiler {
     struct pair *pair;
@@ -591,7 +576,6 @@ int main(void)
         cmocka_unit_test(interrupted_end_of_a_wrong_chain_leaves_nothing_that_waits),
         cmocka_unit_test(shares_after_the_trusted_ones_are_all_checked),
         cmocka_unit_test(trust_ends_when_the_proven_chain_is_here),
-        cmocka_unit_test(trust_ends_at_the_next_start_if_it_could_not_before),
         cmocka_unit_test(altered_copies_spoil_no_id_while_much_is_taken_on_trust),
         cmocka_unit_test(proof_that_is_not_followed_leaves_nothing),
         cmocka_unit_test(links_of_little_credit_are_fetched_from_further_back),

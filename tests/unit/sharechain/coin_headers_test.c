@@ -87,7 +87,7 @@ static void damaged_old_header_is_requested_from_peers(void **state)
         if (i == 1)
             first = *header_chain_best(headers);
     }
-    sharechain_headers_keep_from(scene.chain, INT64_MAX);
+    sharechain_tidy(scene.chain, INT64_MAX);
     uint8_t key[36] = {0, 0, 0, 1};
     memcpy(key + 4, first.id.bytes, 32);
     store_remove(scene.store, STORE_HEADERS, key, sizeof(key));

@@ -91,7 +91,6 @@ static void grain_that_came_late_is_credited_by_each_link_of_a_race(void **state
 
     late.chain->trust.whole_from = 3;
     late.chain->trust.trusted_to = 9;
-    late.chain->trust.is_open = true;
     late.chain->trust.early = map_new(&late.env);
     static const size_t order[] = {0, 2, 3, 4, 1, 5, 6};
     for (size_t i = 0; i < 7; i++)

@@ -51,7 +51,7 @@ static void tree_open(struct tree *tree, uint64_t seed)
     tree->pool.window_multiple = 20000; // 40 of credit, where a block is work of 2
     tree->chain = sharechain_new(&tree->env, &tree->pool, NULL, NULL);
     assert_non_null(tree->chain);
-    tree->links[0] = &tree->chain->genesis;
+    tree->links[0] = tree->chain->genesis;
     for (size_t i = 1; i < LINKS; i++)
         tree_grow(tree, i);
 }

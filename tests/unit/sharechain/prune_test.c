@@ -291,7 +291,6 @@ static void store_that_cannot_be_read_is_left_as_it_is(void **state)
     prune_all(node);
     uint32_t root = sharechain_root_height(node->chain);
     assert_true(root > 20);
-    node->chain->trust.is_open = true; // as if the program had stopped before
     root_save(node->chain);
     // The root's skeleton cannot be read for a while.
     uint8_t key[8];
@@ -401,7 +400,7 @@ static void fork_below_the_root_is_refused(void **state)
     struct hash256 common, locator[CHAIN_LOCATOR_MAX];
     struct network_chain *table = &pair.pruner.table;
     port_node_give_headers(&pair.pruner, &pair.keeper);
-    size_t count = table->link_locator(table->context, locator);
+    size_t count = table->link_locator(table->context, 0, locator);
     struct buffer out;
     buffer_init(&out, 1 << 20);
     pair.keeper.table.links_after(pair.keeper.table.context, &(struct locator){locator, count}, 1,
@@ -413,7 +412,7 @@ static void fork_below_the_root_is_refused(void **state)
     struct chain_proof *proof = table->proof_new(table->context, none);
     assert_non_null(proof);
     struct chain_proof_state reached;
-    uint32_t height;
+    struct chain_plan plan;
     buffer_reset(&out);
     pair.keeper.table.links_after(pair.keeper.table.context, &(struct locator){none, 1}, 999,
                                   &common, &out);
@@ -424,7 +423,7 @@ static void fork_below_the_root_is_refused(void **state)
                          CHAIN_PROOF_OK);
     }
     struct chain_port_stats stats;
-    assert_false(table->proof_accept(table->context, proof, &height, port_now(pair.clock_s)));
+    assert_false(table->proof_accept(table->context, proof, &plan, port_now(pair.clock_s)));
     chain_port_stats(pair.pruner.port, &stats);
     assert_int_equal(stats.deep_forks_refused, 1);
     table->proof_free(proof);

@@ -84,10 +84,10 @@ static void locator_is_dense_at_the_tip_and_ends_at_link_0(void **state)
     struct scene scene;
     struct hash256 ids[64];
     scene_open(&scene, 1);
-    assert_int_equal(sharechain_link_locator(scene.chain, ids, 64), 1);
+    assert_int_equal(sharechain_link_locator(scene.chain, 0, ids, 64), 1);
     assert_memory_equal(&ids[0], &scene.pool.id, sizeof(ids[0]));
     add_links(&scene, 300);
-    size_t count = sharechain_link_locator(scene.chain, ids, 64);
+    size_t count = sharechain_link_locator(scene.chain, 0, ids, 64);
     assert_in_range(count, 12, 24);
     for (size_t i = 0; i < 10; i++)
         assert_int_equal(height_of(&scene, &ids[i]), 300 - i);
@@ -98,7 +98,7 @@ static void locator_is_dense_at_the_tip_and_ends_at_link_0(void **state)
     }
     assert_memory_equal(&ids[count - 1], &scene.pool.id, sizeof(ids[0]));
     // The smallest size: only both ends.
-    assert_int_equal(sharechain_link_locator(scene.chain, ids, 2), 2);
+    assert_int_equal(sharechain_link_locator(scene.chain, 0, ids, 2), 2);
     assert_int_equal(height_of(&scene, &ids[0]), 300);
     assert_memory_equal(&ids[1], &scene.pool.id, sizeof(ids[0]));
     scene_close(&scene);

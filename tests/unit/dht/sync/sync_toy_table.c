@@ -19,7 +19,9 @@ struct chain_proof {
 
 static void toy_table_tip(void *context, struct chain_tip *tip)
 {
-    *tip = toy_tip(context);
+    const struct toy_chain *toy = context;
+    *tip = toy_tip(toy);
+    tip->link_work = u256_from_u64(toy->best_count == 0 ? 1 : toy->best[toy->best_count - 1]->work);
 }
 
 static bool toy_has_share(void *context, const struct hash256 *id)
@@ -63,8 +65,9 @@ static bool toy_is_plausible(void *context, const struct hash256 *id)
     return true;
 }
 
-static size_t toy_link_locator(void *context, struct hash256 *ids)
+static size_t toy_link_locator(void *context, uint32_t oldest, struct hash256 *ids)
 {
+    (void)oldest;
     const struct toy_chain *toy = context;
     size_t count = 0;
     size_t step = 1;
@@ -212,19 +215,19 @@ static bool toy_proof_link(const struct chain_proof *proof, uint32_t height, str
     return true;
 }
 
-static bool toy_proof_accept(void *context, const struct chain_proof *proof, uint32_t *height,
-                             struct now now)
+static bool toy_proof_accept(void *context, const struct chain_proof *proof,
+                             struct chain_plan *plan, struct now now)
 {
     struct toy_chain *toy = context;
     (void)now;
     if (toy->refuses_proofs)
         return false;
-    *height = proof->from_height + 1;
+    plan->height = proof->from_height + 1;
     if (toy->window == 0 || proof->tip.height - proof->from_height <= toy->window)
         return true;
-    *height = proof->tip.height - toy->window + 1;
+    plan->height = proof->tip.height - toy->window + 1;
     struct toy_share *anchor = NULL;
-    for (size_t i = 0; proof->from_height + 1 + i < *height; i++) {
+    for (size_t i = 0; proof->from_height + 1 + i < plan->height; i++) {
         struct toy_share *link = calloc(1, sizeof *link);
         assert(link != NULL);
         link->id = proof->ids[i];

@@ -45,7 +45,6 @@ static void on_tip(void *context, const struct new_tip *tip)
     struct port_node *node = context;
     node->tip_changes++;
     node->own_tips += tip->is_own ? 1 : 0;
-    chain_port_tip_changed(node->port);
 }
 
 static void node_start(struct port_node *node)

@@ -37,11 +37,11 @@ static struct port_node *owner_of(void *context)
     return port->chain->events.context;
 }
 
-static bool accept_proof(void *context, const struct chain_proof *proof, uint32_t *height,
+static bool accept_proof(void *context, const struct chain_proof *proof, struct chain_plan *plan,
                          struct now now)
 {
     struct port_node *node = owner_of(context);
-    bool is_accepted = node->table.proof_accept(context, proof, height, now);
+    bool is_accepted = node->table.proof_accept(context, proof, plan, now);
     node->sync->is_followed = node->sync->is_followed || is_accepted;
     return is_accepted;
 }
@@ -94,7 +94,7 @@ void port_sync_begin(struct port_sync *sync)
     state->table = sync->to->table;
     state->table.add_share = add_share;
     state->table.proof_accept = accept_proof;
-    const struct sync_config config = {&state->table, {state, on_send, on_fault, on_phase}};
+    const struct sync_config config = {&state->table, {state, on_send, on_fault, on_phase, NULL}};
     state->engine = sync_new(&sync->to->env, &config);
     assert_non_null(state->engine);
     struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};

@@ -1,0 +1,181 @@
+// Another chain, fetched beside the own one (protocol section 9). It is a second struct sharechain
+// whose root is the base of a proven chain; trust.c describes what it accepts unchecked. The own
+// chain stays whole until the other one replaces it.
+//
+// The records of the other chain have a generation of their own. The saved root names the
+// generation of the own chain, so a stop at any time leaves one chain, and the next start removes
+// the other.
+#include "sharechain/state.h"
+
+#define HANDED_AT_ONCE 256 // skeletons
+
+struct sharechain *sharechain_other(const struct sharechain *chain)
+{
+    return chain->home->other;
+}
+
+// tidy.c frees it and removes its records.
+static void retire(struct sharechain *chain)
+{
+    chain->retired_next = chain->home->retired;
+    chain->home->retired = chain;
+}
+
+void sharechain_other_discard(struct sharechain *chain)
+{
+    struct sharechain *other = chain->home->other;
+    if (other == NULL)
+        return;
+    chain->home->other = NULL;
+    old_release(other);
+    retire(other);
+}
+
+// ---- Start
+
+bool sharechain_can_continue(const struct sharechain *chain)
+{
+    return !chain->is_damaged && chain->old_segments_count < OLD_SEGMENTS_MAX;
+}
+
+static bool root_from_proof(struct sharechain *other, const struct sharechain_start *start)
+{
+    const struct trail_link *root = trail_find(start->trail, start->height);
+    const struct trail_link *anchor = trail_find(start->trail, (int64_t)start->height - 1);
+    const struct trail_link *child = trail_find(start->trail, (int64_t)start->height + 1);
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    if (root == NULL || child == NULL)
+        return false;
+    struct root_spec spec = {
+        .height = start->height,
+        .work = root->work,
+        .anchor_time = anchor == NULL ? 0 : anchor->time,
+        .child_bits = child->bits,
+        .tip = header_chain_recall(other->headers, &root->tip),
+    };
+    other->trust.trusted_to = start->trail->first + (uint32_t)start->trail->count - 1;
+    return sharechain_proof_get(other, start->serial, start->height, &buffer) &&
+           skeleton_decode(other->pool, bytes, buffer.size, &spec.skeleton) &&
+           root_make(other, &spec);
+}
+
+// The old links of the other chain are the own ones up to `above`, then those of its proof.
+static void segments_make(struct sharechain *other, const struct sharechain *own, uint32_t above,
+                          uint32_t serial)
+{
+    size_t count = 0;
+    for (; count < own->old_segments_count && own->old_segments[count].above < above; count++)
+        other->old_segments[count] = own->old_segments[count];
+    other->old_segments[count] = (struct old_segment){.above = above, .serial = serial};
+    other->old_segments_count = count + 1;
+}
+
+struct sharechain *sharechain_other_begin(struct sharechain *chain,
+                                          const struct sharechain_start *start)
+{
+    struct chain_home *home = chain->home;
+    const struct link *common = find_entry_link(chain, &start->from);
+    bool is_continued = chain->pool->version < 3 && !hash_equal(&start->from, &chain->pool->id);
+    sharechain_other_discard(chain);
+    if (chain->store == NULL ||
+        (is_continued && (common == NULL || !sharechain_can_continue(chain))))
+        return NULL;
+    struct sharechain *other = chain_new_beside(chain);
+    if (start->height > 0 && !root_from_proof(other, start)) {
+        chain_free(other);
+        return NULL;
+    }
+    home->other = other;
+    home->common = start->from;
+    home->common_height = is_continued ? common->height : 0;
+    home->handed_to = 0;
+    other->last_record = (uint64_t)++home->generation_last << GENERATION_SHIFT;
+    segments_make(other, chain, home->common_height, start->serial);
+    return other;
+}
+
+// ---- Skeletons of own links that the other chain continues
+
+bool beside_awaits_skeletons(const struct chain_home *home)
+{
+    return home->other != NULL && home->handed_to < home->common_height;
+}
+
+void beside_hand_over(struct sharechain *chain)
+{
+    struct chain_home *home = chain->home;
+    struct hash256 old;
+    const struct link *common = find_entry_link(chain, &home->common);
+    uint64_t reads_refused = store_reads_refused(chain->store);
+    bool is_on_best = common != NULL ? link_is_ancestor(common, chain->best)
+                                     : old_id(chain, home->common_height, &old) &&
+                                           hash_equal(&old, &home->common);
+    if (chain->is_damaged || (!is_on_best && store_reads_refused(chain->store) == reads_refused))
+        sharechain_other_discard(chain);
+    if (home->handed_to < chain->root->height && is_on_best)
+        home->handed_to = chain->root->height;
+    for (size_t i = 0; is_on_best && i < HANDED_AT_ONCE && beside_awaits_skeletons(home); i++) {
+        uint8_t bytes[SKELETON_SIZE_MAX];
+        struct buffer buffer;
+        uint32_t height = home->handed_to + 1;
+        buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+        if (!skeleton_at(chain, height, &buffer))
+            return;
+        sharechain_proof_put(chain, old_serial(chain, height), height,
+                             &(struct bytes_view){bytes, buffer.size});
+        home->handed_to = height;
+    }
+}
+
+// ---- Replacement
+
+uint32_t sharechain_other_depth(const struct sharechain *chain)
+{
+    const struct sharechain *other = chain->home->other;
+    uint32_t common = chain->home->common_height;
+    // Usually the chains have nothing in common, or all but the newest own links.
+    for (uint32_t height = chain->best->height; height > chain->root->height; height--) {
+        if (height <= common ||
+            (height >= other->root->height && height <= other->best->height &&
+             hash_equal(&best_at(chain, height)->entry->id, &best_at(other, height)->entry->id)))
+            return chain->best->height - height;
+    }
+    return chain->best->height - chain->root->height;
+}
+
+// The callers' pointer stays valid, so the contents change places.
+static void exchange(struct sharechain *own, struct sharechain *other)
+{
+    struct sharechain before = *own;
+    *own = *other;
+    *other = before;
+    own->events = before.events;
+    other->events = (struct sharechain_events){.context = NULL};
+    own->queue_last = &own->queue_first;
+    other->queue_last = &other->queue_first;
+}
+
+bool sharechain_replace(struct sharechain *chain)
+{
+    struct chain_home *home = chain->home;
+    struct sharechain *former = home->other;
+    if (home->is_root_kept || beside_awaits_skeletons(home))
+        return false;
+    uint32_t depth = sharechain_other_depth(chain);
+    // The skeletons of both are looked at again: a sweep keeps those of the own chain.
+    old_release(chain);
+    old_release(former);
+    exchange(chain, former);
+    home->other = NULL;
+    retire(former);
+    chain->trust.trusted_to = 0;
+    root_save(chain);
+    changes_count(chain, depth, true);
+    const struct new_tip tip = {
+        .id = *link_id(chain, chain->best), .depth = depth, .is_replaced = true};
+    if (chain->events.tip_changed != NULL)
+        chain->events.tip_changed(chain->events.context, &tip);
+    return true;
+}

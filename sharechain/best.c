@@ -1,0 +1,185 @@
+// The best link: fork choice by cumulative work (protocol section 7), and in version 3 by recent
+// work (section 9).
+#include <stdlib.h>
+#include "node/base/memory.h"
+#include "sharechain/state.h"
+
+#define BEST_CAPACITY_FIRST 1024
+#define DAEMON_BEHIND_MAX   144 // blocks; a daemon further behind the best header is gone or syncing
+
+// ---- Recent work
+
+void sharechain_set_daemon_height(struct sharechain *chain, int64_t height)
+{
+    chain->home->daemon_height = height;
+}
+
+int64_t sharechain_blocks(const struct sharechain *chain)
+{
+    int64_t daemon = chain->home->daemon_height;
+    int64_t header = header_chain_best(chain->headers)->height;
+    return daemon < 0 || daemon + DAEMON_BEHIND_MAX < header ? header : daemon;
+}
+
+static struct u256 work_of(uint32_t bits)
+{
+    struct u256 target = link_target_of(bits);
+    return target_work(&target);
+}
+
+static bool recent_work(const struct sharechain *chain, struct link *link, int64_t blocks,
+                        struct u256 *work)
+{
+    int64_t cut = blocks - chain->pool->window_blocks;
+    const struct link *old = link_last_with_tip_at_most(link, cut);
+    *work = u256_subtract(&link->work, &old->work);
+    if (old == chain->genesis || old->tip->height <= cut)
+        return true;
+    struct u256 root = work_of(old->bits);
+    *work = u256_add(work, &root);
+    return false;
+}
+
+bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id, int64_t blocks,
+                        struct u256 *work)
+{
+    struct link *link = find_entry_link(chain, id);
+    *work = link == NULL ? u256_from_u64(0) : link->work;
+    if (link == NULL)
+        return hash_equal(id, &chain->pool->id);
+    return chain->pool->version < 3 || recent_work(chain, link, blocks, work);
+}
+
+// ---- Fork choice
+
+// Positive if the chain of `a`, with `more` added, has more work than that of `b`.
+static int compare_work(const struct sharechain *chain, struct link *a, const struct u256 *more,
+                        struct link *b)
+{
+    struct u256 work_a, work_b;
+    if (chain->pool->version >= 3) {
+        int64_t blocks = sharechain_blocks(chain);
+        recent_work(chain, a, blocks, &work_a);
+        recent_work(chain, b, blocks, &work_b);
+        work_a = u256_add(&work_a, more);
+        int order = u256_compare(&work_a, &work_b);
+        if (order != 0)
+            return order;
+    }
+    work_a = u256_add(&a->work, more);
+    return u256_compare(&work_a, &b->work);
+}
+
+static bool has_smaller_id(const struct hash256 *a, const struct hash256 *b)
+{
+    struct u256 id_a = u256_from_bytes_le(a->bytes);
+    struct u256 id_b = u256_from_bytes_le(b->bytes);
+    return u256_compare(&id_a, &id_b) < 0;
+}
+
+bool link_is_better(const struct sharechain *chain, struct link *a, struct link *b)
+{
+    const struct u256 none = u256_from_u64(0);
+    int order = compare_work(chain, a, &none, b);
+    if (order != 0 || a->entry == NULL || b->entry == NULL)
+        return order > 0;
+    return has_smaller_id(&a->entry->id, &b->entry->id);
+}
+
+// Writes the links from `best` down to `kept`, which stays, into the ring.
+static void best_set(struct sharechain *chain, struct link *best, const struct link *kept)
+{
+    size_t count = (size_t)(best->height - chain->root->height) + 1;
+    if (count > chain->best_capacity) {
+        chain->best_capacity = BEST_CAPACITY_FIRST;
+        while (chain->best_capacity < count)
+            chain->best_capacity *= 2;
+        chain->best_chain =
+            memory_resize(chain->best_chain, chain->best_capacity, sizeof(struct link *));
+        kept = NULL;
+    }
+    for (struct link *link = best; link != kept; link = link->parent)
+        chain->best_chain[link->height & (chain->best_capacity - 1)] = link;
+    chain->best = best;
+}
+
+void best_reset(struct sharechain *chain)
+{
+    best_set(chain, chain->root, NULL);
+}
+
+void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced)
+{
+    struct sharechain_changes *changes = &chain->home->changes;
+    chain->home->wants_prune = true;
+    if (chain->is_loading || depth <= (is_replaced ? 0 : SHARECHAIN_DEEP_FORK))
+        return;
+    changes->replacements += is_replaced;
+    changes->deep_forks += !is_replaced;
+    changes->links_left = depth;
+}
+
+struct sharechain_changes sharechain_changes(const struct sharechain *chain)
+{
+    return chain->home->changes;
+}
+
+void best_update(struct sharechain *chain, size_t first)
+{
+    struct link *old = chain->best;
+    struct link *best = old;
+    for (size_t i = first; i < chain->links_count; i++) {
+        struct link *link = chain->links[i];
+        bool is_on_best = link->height <= old->height && best_at(chain, link->height) == link;
+        if (!is_on_best && link_is_better(chain, link, best))
+            best = link;
+    }
+    if (best == old)
+        return;
+    struct link *common = link_common_ancestor(old, best);
+    best_set(chain, best, common);
+    loose_move(chain, old, best);
+    const struct new_tip tip = {
+        .id = *link_id(chain, best), .depth = old->height - common->height, .is_own = best->is_own};
+    if (chain == chain->home->own)
+        changes_count(chain, tip.depth, false);
+    if (!chain->is_loading && chain->events.tip_changed != NULL)
+        chain->events.tip_changed(chain->events.context, &tip);
+}
+
+// ---- Detached shares of peers
+//
+// Easing makes shares on old anchors nearly free. Links of nodes that wake a pool together have
+// about the same work, and must be kept: the next link decides between them.
+
+void sharechain_drop_cheap_shares(struct sharechain *chain)
+{
+    chain->home->drops_cheap = chain->pool->version >= 3;
+}
+
+static bool meets(const struct hash256 *pow, uint32_t bits)
+{
+    struct u256 target = link_target_of(bits);
+    return target_is_met(pow, &target);
+}
+
+bool is_cheap_share(struct sharechain *chain, const struct copy *copy, struct link *anchor)
+{
+    struct header header;
+    uint32_t bits = copy->share->info.link_bits;
+    header_decode(copy->share->header, &header);
+    if (!chain->home->drops_cheap || copy->source == SHARECHAIN_OWN || copy->is_proven ||
+        meets(&copy->pow, header.bits))
+        return false;
+    if (!meets(&copy->pow, bits))
+        return true;
+    struct u256 work = work_of(bits);
+    int order = compare_work(chain, anchor, &work, chain->best);
+    if (order > 0 || (order == 0 && has_smaller_id(&copy->id, link_id(chain, chain->best))))
+        return false;
+    if (anchor->height >= chain->best->height)
+        return true;
+    struct u256 rival = work_of(best_at(chain, anchor->height + 1)->bits);
+    struct u256 twice = u256_add(&work, &work);
+    return u256_compare(&twice, &rival) < 0;
+}

@@ -1,0 +1,236 @@
+// Restores the chain from the store.
+//
+// Proof-of-work hashes are stored beside the shares and are not computed again at the start: they
+// were checked before they were written, and scrypt for a hundred thousand headers takes seconds.
+// Everything else is checked again. If a record is lost, the chain ends before it: the records that
+// depend on it are removed, and sync fetches them again.
+#include <stdio.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "sharechain/state.h"
+
+static const char pool_key[] = "pool";
+
+struct chain_load {
+    struct sharechain *chain;
+    uint64_t generation;
+    size_t shares;  // of this chain and above its root
+    size_t dropped; // of these
+    size_t invalid; // of the dropped ones
+};
+
+// Reads a key. Returns false for a record of another chain, which was being fetched or removed.
+static bool read_record(struct chain_load *load, const void *key, size_t key_size, uint64_t *record)
+{
+    struct sharechain *chain = load->chain;
+    struct reader reader = reader_init(key, key_size);
+    *record = (uint64_t)read_u32_be(&reader) << 32;
+    *record |= read_u32_be(&reader);
+    uint32_t generation = (uint32_t)(*record >> GENERATION_SHIFT);
+    if (generation > chain->home->generation_last)
+        chain->home->generation_last = generation;
+    return reader_is_done(&reader) && generation == load->generation;
+}
+
+static bool load_body(void *context, const void *key, size_t key_size, const void *value,
+                      size_t value_size)
+{
+    struct chain_load *load = context;
+    uint64_t record;
+    if (read_record(load, key, key_size, &record))
+        sharechain_add_body(load->chain, value, value_size, SHARECHAIN_OWN);
+    return true;
+}
+
+// Returns false if the chain does not need the record.
+static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *value, size_t size)
+{
+    struct sharechain *chain = load->chain;
+    struct hash256 pow, id;
+    struct share share;
+    bool is_share = size > 32 && share_decode(chain->pool, value + 32, size - 32, &share);
+    if (is_share && share.info.link_height <= chain->root->height)
+        return false; // left by an interrupted removal
+    enum verdict verdict = VERDICT_INVALID;
+    if (is_share) {
+        memcpy(pow.bytes, value, 32);
+        header_id(share.header, &id);
+        const struct share_arrival arrival = {
+            .bytes = value + 32,
+            .size = size - 32,
+            .share = &share,
+            .id = &id,
+            .pow = &pow,
+            .source = SHARECHAIN_OWN,
+        };
+        verdict = sharechain_add_share(chain, &arrival);
+    }
+    load->shares++;
+    load->dropped += verdict != VERDICT_VALID;
+    load->invalid += verdict == VERDICT_INVALID;
+    struct entry *entry = verdict == VERDICT_VALID ? map_find(chain->entries, &id) : NULL;
+    if (entry == NULL || entry->record != 0)
+        return false;
+    entry->record = record;
+    return true;
+}
+
+static bool load_share(void *context, const void *key, size_t key_size, const void *value,
+                       size_t value_size)
+{
+    struct chain_load *load = context;
+    struct chain_home *home = load->chain->home;
+    uint64_t record;
+    bool is_own = read_record(load, key, key_size, &record);
+    if (is_own && record > load->chain->last_record)
+        load->chain->last_record = record;
+    if (is_own && add_stored(load, record, value, value_size))
+        return true;
+    home->lost_records = memory_grow(home->lost_records, home->lost_count, &home->lost_capacity,
+                                     sizeof(*home->lost_records));
+    home->lost_records[home->lost_count++] = record;
+    return true;
+}
+
+// Writes the body of a link if the store lacks it and another link has the same one.
+static void body_complete(struct sharechain *chain, const struct entry *entry)
+{
+    uint8_t bytes[SHARE_SIZE_MAX];
+    struct buffer none, buffer;
+    struct share share;
+    buffer_init_fixed(&none, bytes, 0);
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    if (record_get(chain, STORE_BODIES, entry, &none) ||
+        !sharechain_share_bytes(chain, &entry->id, &buffer) ||
+        !share_decode(chain->pool, bytes, buffer.size, &share))
+        return;
+    const struct body_entry *body = map_find(chain->bodies, &share.info.body_root);
+    if (body != NULL)
+        record_put(chain, STORE_BODIES, entry, body->bytes, body->size);
+}
+
+// Writes skeletons and bodies that a crash kept from the disk. They cannot be recovered later: the
+// window moves on, and links with the same body are pruned.
+static void links_complete(struct sharechain *chain)
+{
+    for (size_t i = 0; i < chain->links_count; i++) {
+        uint8_t bytes[SKELETON_SIZE_MAX];
+        struct buffer skeleton;
+        const struct entry *entry = chain->links[i]->entry;
+        if (chain->links[i] == chain->root)
+            continue;
+        buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+        body_complete(chain, entry);
+        if (link_is_ancestor(entry->link, chain->best))
+            (void)skeleton_at(chain, entry->link->height, &skeleton); // also stores it
+        else
+            (void)skeleton_get(chain, entry, &skeleton);
+    }
+}
+
+static bool check_pool(struct sharechain *chain, char *error, size_t error_capacity)
+{
+    uint8_t kept[32];
+    struct buffer buffer;
+    buffer_init_fixed(&buffer, kept, sizeof(kept));
+    if (!store_get(chain->store, STORE_META, pool_key, sizeof(pool_key) - 1, &buffer)) {
+        chain->sequence = store_put(chain->store, STORE_META, pool_key, sizeof(pool_key) - 1,
+                                    chain->pool->id.bytes, 32);
+        return true;
+    }
+    if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)
+        return true;
+    snprintf(error, error_capacity,
+             "this data directory contains the share-chain of another pool: use another data "
+             "directory, or the pool file that it was created with");
+    return false;
+}
+
+// Every stored share was valid and written after its ancestors, so all must be valid again. Only in
+// a pruned chain a few may be left of side branches, after an interrupted removal.
+static void log_damage(const struct chain_load *load)
+{
+    const struct sharechain *chain = load->chain;
+    bool may_be_left = chain->root != chain->genesis && load->invalid == 0 &&
+                       load->dropped <= chain->pool->body_grains_max;
+    if (load->dropped == 0 || may_be_left)
+        return;
+    log_event(chain->env->log, LOG_ERROR, "sharechain", "part of the stored share-chain is damaged",
+              LOG_U64("shares_read", load->shares),
+              LOG_U64("shares_good", load->shares - load->dropped),
+              LOG_TEXT("what_to_do", "check the disk; the node fetches the missing data from its "
+                                     "peers"));
+}
+
+// Reads shares and bodies from these records on.
+static bool load_records(struct chain_load *load, uint64_t first_share, uint64_t first_body)
+{
+    struct sharechain *chain = load->chain;
+    uint8_t share[RECORD_KEY_SIZE], body[RECORD_KEY_SIZE];
+    record_key(first_share, share);
+    record_key(first_body, body);
+    load->generation = chain->last_record >> GENERATION_SHIFT;
+    chain->is_loading = true;
+    bool is_read = store_each(chain->store, STORE_BODIES, body, sizeof(body), load_body, load) &&
+                   store_each(chain->store, STORE_SHARES, share, sizeof(share), load_share, load);
+    chain->is_loading = false;
+    loose_add_credited(chain, 0);
+    old_end_proofs(chain);
+    return is_read;
+}
+
+// A body is stored when its link becomes valid, which may be some records after its share.
+#define BODIES_AGAIN 4096
+
+bool sharechain_load_newer(struct sharechain *chain)
+{
+    struct chain_load load = {.chain = chain};
+    uint64_t next = chain->last_record + 1;
+    bool is_read = header_chain_load_newer(chain->headers) &&
+                   load_records(&load, next, next > BODIES_AGAIN ? next - BODIES_AGAIN : 0);
+    recent_bodies_enforce(chain);
+    sharechain_forget_source(chain, SHARECHAIN_OWN);
+    return is_read;
+}
+
+// Returns false if the store cannot be read. It stays unchanged then.
+static bool load_all(struct chain_load *load)
+{
+    struct sharechain *chain = load->chain;
+    uint64_t reads_refused = store_reads_refused(chain->store);
+    if (!header_chain_load(chain->headers))
+        return false;
+    bool has_root = root_load(chain);
+    if (store_reads_refused(chain->store) != reads_refused || !load_records(load, 0, 0))
+        return false;
+    if (!has_root) {
+        old_release(chain);
+        chain->old_segments_count = 0;
+        root_save(chain);
+    }
+    return true;
+}
+
+bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacity)
+{
+    if (chain->store == NULL)
+        return true;
+    if (!check_pool(chain, error, error_capacity))
+        return false;
+    struct chain_load load = {.chain = chain};
+    if (!load_all(&load)) {
+        snprintf(error, error_capacity,
+                 "cannot read the share-chain from the data directory: check the disk, or move the "
+                 "folder \"chain\" out of the data directory to fetch it again from peers");
+        return false;
+    }
+    links_complete(chain);
+    recent_bodies_enforce(chain);
+    sharechain_forget_source(chain, SHARECHAIN_OWN); // bodies of dropped links
+    // Verdicts that follow from a damaged record may be wrong.
+    hash_set_empty(&chain->refused);
+    hash_set_empty(&chain->refused_ids);
+    hash_set_empty(&chain->bad_ids);
+    log_damage(&load);
+    return true;
+}

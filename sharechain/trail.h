@@ -1,0 +1,58 @@
+// The links of a chain whose skeletons were checked, and the rules of protocol section 9, History,
+// that need no more than these: base and recent work. Plain data: it refers to no other object.
+#ifndef SHOAL_SHARECHAIN_TRAIL_H
+#define SHOAL_SHARECHAIN_TRAIL_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "sharechain/skeleton.h"
+
+// Section 7, rule 6: a side branch may begin this many links before the horizon.
+#define SIDE_BRANCH_LINKS 120
+
+// M of section 9: a link credits no grain whose branch left its own more than this many links ago.
+uint32_t history_margin(const struct pool *pool);
+
+// One chain of links, by height.
+struct history {
+    const void *context;
+    int64_t lowest; // the oldest link present
+    int64_t (*tip_height)(const void *context, int64_t height);
+    // below(L, h) of section 9; `lowest` if no link is that low.
+    int64_t (*below)(const void *context, int64_t height, int64_t tip_height);
+};
+// The height of base(T); -1 if the links present do not reach it.
+int64_t history_base(const struct pool *pool, const struct history *history, int64_t height);
+
+struct trail_link {
+    struct hash256 id;
+    struct hash256 tip;
+    struct u256 work; // cumulative
+    int64_t tip_height;
+    uint32_t bits;
+    uint32_t time;
+};
+
+struct trail {
+    struct trail_link *links;
+    size_t count, capacity;
+    uint32_t first; // height of links[0]
+};
+
+// Appends the last link of a walk: its start, unless that is unknown, and then each step.
+void trail_add(struct trail *trail, const struct skeleton_walk *walk);
+void trail_clear(struct trail *trail);
+// Removes the links below this height.
+void trail_trim(struct trail *trail, uint32_t height);
+// NULL if the trail has no link of this height.
+const struct trail_link *trail_find(const struct trail *trail, int64_t height);
+// As in struct history.
+int64_t trail_below(const struct trail *trail, int64_t height, int64_t tip_height);
+// The height of the base of the last link; -1 if the trail does not reach it.
+int64_t trail_base(const struct trail *trail, const struct pool *pool);
+// The recent work of the last link. Returns false if the cut lies below the trail: then all its
+// links count, the first one included.
+bool trail_recent_work(const struct trail *trail, int64_t cut, struct u256 *work);
+
+#endif
