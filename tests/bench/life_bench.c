@@ -86,8 +86,13 @@ static void find_pool(const struct life *life, const char *name, const struct gr
     const char *pools = life->pools != NULL ? life->pools : life->folder;
     mkdir(pools, 0700);
     snprintf(path, PROCESS_PATH_SIZE, "%s/%s", pools, name);
-    if (access(path, F_OK) != 0)
-        grown_pool_make(spec, path);
+    if (access(path, F_OK) == 0)
+        return;
+    char growing[PROCESS_PATH_SIZE + 16];
+    snprintf(growing, sizeof growing, "%s-%d", path, (int)getpid());
+    grown_pool_make(spec, growing);
+    if (rename(growing, path) != 0)
+        process_fail("cannot rename %s", growing);
 }
 
 // ---- Growth
