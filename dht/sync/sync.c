@@ -118,10 +118,8 @@ static enum sync_phase phase_now(struct sync *sync, struct now now)
 {
     if (sync->peers_count == 0)
         return SYNC_ALONE;
-    if (sync->lead.stops_minting)
-        return sync->proving.peer != 0 ? SYNC_PROVING : SYNC_FETCHING;
     sync->was_done = sync->was_done || has_caught_up(sync, now);
-    if (sync->was_done)
+    if (sync->was_done && !sync->lead.stops_minting)
         return SYNC_DONE;
     if (sync->fetching.proof != NULL)
         return SYNC_FETCHING;
@@ -255,7 +253,6 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     *peer = (struct sync_peer){0};
     sync->peers_count--;
     if (sync->peers_count == 0) {
-        sync_prove_clear(sync);
         sync_fetch_clear(sync);
         sync->is_compared = false;
         sync->was_done = false;

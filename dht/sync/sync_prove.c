@@ -79,8 +79,8 @@ bool sync_prove_is_promising(const struct sync *sync)
 {
     const struct proving *proving = &sync->proving;
     // Recent work shows only in the last part of a proof.
-    return proving->peer != 0 &&
-           (proving->lacks_header || proving->is_better || sync->lead.has_majority);
+    return proving->peer != 0 && (proving->lacks_header || proving->is_better ||
+                                  (proving->links > 0 && sync->lead.has_majority));
 }
 
 static struct mono_time claim_deadline(const struct sync *sync, const struct sync_peer *peer)
@@ -308,9 +308,11 @@ void sync_prove_step(struct sync *sync, struct now now)
     if (sync->fetching.proof != NULL || !sync->is_compared)
         return;
     struct sync_peer *best = NULL;
+    bool has_claims = false;
     bool is_wanted = false;
     for (size_t i = 0; i < sync->places_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
+        has_claims = has_claims || peer->has_claim;
         is_wanted = is_wanted || peer->claims_more;
         if (is_candidate(sync, peer, now) && sync_request_can(peer, now) &&
             (best == NULL || is_before(peer, best, now)))
@@ -318,7 +320,7 @@ void sync_prove_step(struct sync *sync, struct now now)
     }
     if (best != NULL)
         begin(sync, best, now);
-    else if (!is_wanted && proving->proof != NULL)
+    else if (has_claims && !is_wanted && proving->proof != NULL)
         sync_prove_clear(sync);
 }
 

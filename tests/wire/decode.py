@@ -125,6 +125,7 @@ def optional_record(value: Any) -> Record | None:
 ELEMENTS: dict[str, Decoder] = {
     "asker": blob(6, 18),
     "block": blob(),
+    "blocks": uint(),
     "bodies": sequence(4),
     "body": blob(),
     "capabilities": uint(0, 0),
@@ -141,6 +142,7 @@ ELEMENTS: dict[str, Decoder] = {
     "method": uint(1, 5),
     "nodes4": repeated(46, 0, 16),
     "nodes6": repeated(58, 0, 16),
+    "oldest": uint(),
     "port": uint(0, 65535),
     "reason": uint(0, 5),
     "record": optional_record,
@@ -151,6 +153,7 @@ ELEMENTS: dict[str, Decoder] = {
     "skeletons": sequence(2),
     "status": uint(0, 7),
     "steps": uint(1),
+    "switch": uint(),
     "time": uint(),
     "tip": blob(32),
     "token": uint(0, 2**64 - 1),
@@ -162,7 +165,7 @@ ELEMENTS: dict[str, Decoder] = {
 }
 # By frame type: name and elements. Those with a question mark may be left out.
 MESSAGES = {
-    16: "HELLO version height tip work capabilities port time?",
+    16: "HELLO version height tip work capabilities port time? switch? oldest? blocks?",
     17: "SHARE share steps?",
     18: "LINK share body steps?",
     19: "HAVE ids64",

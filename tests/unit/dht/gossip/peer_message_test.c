@@ -89,13 +89,16 @@ static void messages_are_the_arrays_of_the_layout(void **state)
 static void hello_says_tip_and_port(void **state)
 {
     (void)state;
-    struct peer_message again,
-        hello = {.type = PEER_HELLO,
-                 .version = PEER_VERSION,
-                 .capabilities = 0x80000001,
-                 .port = 40123,
-                 .time = 1700000000,
-                 .tip = {.height = 4000000000, .work = {{1, 2, 3, UINT64_C(1) << 63}}}};
+    struct peer_message again, hello = {.type = PEER_HELLO,
+                                        .version = PEER_VERSION,
+                                        .capabilities = 0x80000001,
+                                        .port = 40123,
+                                        .time = 1700000000,
+                                        .switch_height = 7,
+                                        .tip = {.height = 4000000000,
+                                                .oldest = 8,
+                                                .blocks = 9,
+                                                .work = {{1, 2, 3, UINT64_C(1) << 63}}}};
     memcpy(hello.tip.id.bytes, hash_11, 32);
     struct buffer out = encode(&hello);
     assert_true(peer_message_decode(PEER_HELLO, out.data, out.size, &again));
@@ -113,7 +116,7 @@ static void hello_says_tip_and_port(void **state)
     assert_int_equal(msgpack_unpack_next(&unpacked, (const char *)out.data, out.size, &offset),
                      MSGPACK_UNPACK_SUCCESS);
     assert_int_equal(offset, out.size);
-    assert_int_equal(unpacked.data.via.array.size, 7);
+    assert_int_equal(unpacked.data.via.array.size, 10);
     const msgpack_object *elements = unpacked.data.via.array.ptr;
     assert_int_equal(elements[1].via.u64, 4000000000);
     assert_memory_equal(elements[2].via.bin.ptr, hash_11, 32);
@@ -122,10 +125,18 @@ static void hello_says_tip_and_port(void **state)
     assert_int_equal((uint8_t)elements[3].via.bin.ptr[31], 0x80);
     assert_int_equal(elements[5].via.u64, 40123);
     assert_int_equal(elements[6].via.u64, 1700000000);
+    for (unsigned i = 7; i < 10; i++)
+        assert_int_equal(elements[i].via.u64, i);
     msgpack_unpacked_destroy(&unpacked);
-    // Earlier versions send no time.
+    assert_int_equal(again.tip.oldest, 8);
+    assert_int_equal(again.tip.blocks, 9);
+    // Earlier versions send none of the last three, or no time either.
+    out.data[0] -= 3;
+    assert_true(peer_message_decode(PEER_HELLO, out.data, out.size - 3, &again));
+    assert_int_equal(again.time, 1700000000);
+    assert_int_equal(again.tip.oldest, 0);
     out.data[0]--;
-    assert_true(peer_message_decode(PEER_HELLO, out.data, out.size - 5, &again));
+    assert_true(peer_message_decode(PEER_HELLO, out.data, out.size - 8, &again));
     assert_int_equal(again.time, 0);
     buffer_clear(&out);
 }

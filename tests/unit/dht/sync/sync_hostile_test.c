@@ -366,7 +366,7 @@ static void body_that_names_a_share_of_nobody_ends_in_giving_up(void **state)
     world->nodes[1].served.body_bytes = altered_body;
     world_connect(world, 0, 1);
     assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
-    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
+    assert_true(world_run_until(world, 0, SYNC_COMPARING, 60000));
     assert_true(toy_tip(&node->toy).height < 10);
     assert_int_equal(node->toy.proofs, 0);
     assert_true(node->requests_of[1] < 80);

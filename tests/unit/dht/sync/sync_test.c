@@ -256,8 +256,7 @@ static void chain_that_policy_refuses_is_left_alone(void **state)
     struct world *world = world_of(4, &plain);
     world->nodes[0].toy.refuses_proofs = true;
     connect_all(world);
-    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
-    world_run(world, 40000);
+    assert_false(world_run_until(world, 0, SYNC_DONE, 50000)); // all peers have that chain
     assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
     assert_int_equal(REQUESTS(&world->nodes[0], PEER_GET_BODIES), 0);
     assert_int_equal(all_faults(&world->nodes[0]), 0);
@@ -316,7 +315,9 @@ static void synced_node_follows_a_growing_chain_without_a_break(void **state)
     assert_int_equal(node->phase_changes, changes); // never more than 20 links behind
     toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 40, .work = 1000, .salt = 99});
     node->was_fetching = false;
+    toy_copy(&world->nodes[1].toy, &world->nodes[2].toy);
     world_tell(world, 1);
+    world_tell(world, 2);
     world_run(world, 20000);
     assert_true(node->was_fetching);
     assert_int_equal(sync_phase(node->sync), SYNC_DONE);
