@@ -193,7 +193,7 @@ double process_memory_of(pid_t pid, const char *field)
 
 double process_written(pid_t pid)
 {
-    return read_field(pid, "io", "write_bytes");
+    return read_field(pid, "io", "wchar");
 }
 
 double process_memory(pid_t pid)
