@@ -68,6 +68,8 @@ bool header_chain_load(struct header_chain *chain);
 bool header_chain_load_newer(struct header_chain *chain);
 // Frees the nodes below this height, except the anchor and recent ones. No other call frees nodes.
 void header_chain_keep_from(struct header_chain *chain, int64_t height);
+// True if so many old headers were read since that call that it is due again.
+bool header_chain_has_grown(const struct header_chain *chain);
 // Adds a header and returns its verdict. Headers that waited for it are checked in the same call.
 // pow: the header's proof-of-work hash, or NULL to compute it here.
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],

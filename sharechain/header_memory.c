@@ -47,6 +47,7 @@ static struct header_node *find_from(const struct header_chain *chain, int64_t l
     if ((is_below && cache->recalled >= HEADER_CHAIN_RECALLED_MAX) ||
         !header_store_get(chain, &place, &stored))
         return NULL;
+    cache->reads++;
     cache->recalled += is_below ? 1 : 0;
     node = memory_copy(&stored, sizeof(stored));
     header_cache_add(chain, node);
@@ -127,6 +128,11 @@ void header_cache_sweep(struct header_chain *chain, int64_t height)
     cache->recalled = 0;
 }
 
+bool header_chain_has_grown(const struct header_chain *chain)
+{
+    return chain->cache->reads >= HEADER_CHAIN_RECENT;
+}
+
 void header_chain_keep_from(struct header_chain *chain, int64_t height)
 {
     struct header_cache *cache = chain->cache;
@@ -134,6 +140,7 @@ void header_chain_keep_from(struct header_chain *chain, int64_t height)
     if (chain->store == NULL)
         return;
     header_branch_resume(chain);
+    cache->reads = 0;
     cache->kept = height < recent ? height : recent;
     cache->found_from = cache->kept;
     if (cache->kept > cache->lowest && cache->kept - cache->lowest >= SWEEP_HEIGHTS)

@@ -17,6 +17,7 @@ struct header_cache {
     int64_t lowest;      // no node but the anchor is below this height
     int64_t kept;        // by the last header_chain_keep_from
     int64_t found_from;  // header_chain_find reads headers from this height on
+    size_t reads;        // since the last header_chain_keep_from
     size_t recalled;     // nodes that were read below `kept`
     struct hash256 lost; // the damaged header that was needed last; zero: none
     bool is_damage_logged;

@@ -67,7 +67,8 @@ bool sharechain_is_tidy(const struct sharechain *chain)
     const struct chain_home *home = chain->home;
     return !home->wants_prune && home->retired == NULL && home->lost_count == 0 &&
            home->ended_count == 0 && !beside_awaits_skeletons(home) && !has_new_cut(chain) &&
-           home->tidied_header == header_chain_best(chain->headers)->height;
+           home->tidied_header == header_chain_best(chain->headers)->height &&
+           !header_chain_has_grown(chain->headers);
 }
 
 void sharechain_tidy(struct sharechain *chain, int64_t header_height)

@@ -120,8 +120,10 @@ static void old_header_returns_only_on_demand(void **state)
     assert_int_equal(header_chain_add(chain, scene->nodes[100].bytes, NULL), VERDICT_VALID);
     for (size_t i = 1; i < LENGTH; i++)
         assert_recalled(scene, i);
+    assert_true(header_chain_has_grown(chain));
     const struct header_node *kept = header_chain_find(chain, &scene->nodes[3000].id);
     header_chain_keep_from(chain, kept->height);
+    assert_false(header_chain_has_grown(chain));
     assert_ptr_equal(header_chain_find(chain, &scene->nodes[3000].id), kept);
     assert_null(header_chain_find(chain, old));
     header_chain_keep_from(chain, ANCHOR + 100);
