@@ -19,6 +19,10 @@
 #define STOP_WAIT_MS 1500
 // Between two steps of books that have many links to read.
 #define BOOKS_STEP_MS 5
+// A longer step has waited for the disk. A pause of PAUSE_FACTOR times that wait leaves half of the
+// time for reads (store_limit_reads) to peers and documents.
+#define PAUSE_FACTOR 20
+#define PAUSE_MAX_MS 4000
 // A signal sent to a process group may arrive twice, once directly and once forwarded by the group
 // leader. A repeat within this time is not a second request to stop.
 #define STOP_AGAIN_MS 200
@@ -61,11 +65,31 @@ static void log_store_notices(struct node *node)
     }
 }
 
+// Returns when the next step is due; MONO_NEVER: at any turn.
+static struct mono_time follow_standings(struct node *node, struct now now)
+{
+    if (!mono_is_due(node->standings_pause, now))
+        return node->standings_pause;
+    uint64_t reads_refused = store_reads_refused(node->store);
+    uint64_t begun_ns = net_clock_ns();
+    if (!standings_follow(node->standings, node->chain_watch.seen.is_behind) &&
+        store_reads_refused(node->store) == reads_refused)
+        return MONO_NEVER;
+    int64_t waited_ms = (int64_t)((net_clock_ns() - begun_ns) / 1000000) - BOOKS_STEP_MS;
+    if (store_reads_refused(node->store) != reads_refused && waited_ms < BOOKS_STEP_MS)
+        waited_ms = BOOKS_STEP_MS;
+    if (waited_ms <= 0)
+        return mono_after(now.mono, BOOKS_STEP_MS);
+    int64_t pause_ms = PAUSE_FACTOR * waited_ms;
+    node->standings_pause = mono_after(now.mono, pause_ms < PAUSE_MAX_MS ? pause_ms : PAUSE_MAX_MS);
+    return node->standings_pause;
+}
+
 // The books that are computed from the share-chain each take one short step.
 static void follow_chain(struct node *node, struct now now)
 {
-    bool has_more = standings_follow(node->standings, node->chain_watch.seen.is_behind);
-    has_more = payout_book_follow(node->payout_book) || has_more;
+    struct mono_time next = follow_standings(node, now);
+    bool has_more = payout_book_follow(node->payout_book);
     if (node->work.mint != NULL)
         payout_book_record(node->payout_book, &node->work.mint->prev);
     const struct block_template *aux = node->merged.block_template;
@@ -75,7 +99,8 @@ static void follow_chain(struct node *node, struct now now)
         aux_paid_watch(&node->aux_paid, node->aux_daemons.backend);
     }
     if (has_more || aux_book_has_more(node->aux_book))
-        net_timer_start(node->books_timer, mono_after(now.mono, BOOKS_STEP_MS));
+        next = mono_min(next, mono_after(now.mono, BOOKS_STEP_MS));
+    net_timer_start(node->books_timer, next);
 }
 
 // The end of the turn takes the step.

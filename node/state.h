@@ -71,7 +71,8 @@ struct node {
     // State of node.c
     struct net_wake *store_wake;
     enum store_health store_health;
-    struct net_timer *books_timer; // causes a turn while a book has more to read
+    struct net_timer *books_timer;    // causes a turn while a book has more to read
+    struct mono_time standings_pause; // its end
     struct net_timer *stop_timer;
     bool is_stopping;
     struct mono_time stop_at_once_from; // a second request to stop counts from here on

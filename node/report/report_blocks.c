@@ -6,6 +6,7 @@
 
 #define DAY_S          86400
 #define SPACING_BLOCKS 100 // over which the pace of a chain for development is measured
+#define LUCK_LINKS     32
 
 // The tip of the chain that miners work on.
 static const struct header_node *find_tip(const struct report_sources *sources)
@@ -367,24 +368,42 @@ struct luck_span {
     double expected;
 };
 
-// The average number of blocks for the credited work.
+// The work of a block when this link was found; 0 if unknown.
+static double block_work_at(const struct report_sources *sources, const struct link_view *link)
+{
+    struct header_chain *headers = sharechain_headers(sources->sharechain);
+    const struct header_node *header = header_chain_find(headers, &link->tip);
+    return header == NULL ? 0 : payout_block_work(header_chain_plain_bits(headers, header));
+}
+
+static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
+                             const struct link_view *older, const struct link_view *newer)
+{
+    for (size_t i = 0; i < spans_count; i++) {
+        if ((int64_t)older->time < spans[i].since && (int64_t)newer->time >= spans[i].since)
+            return false;
+    }
+    return true;
+}
+
+// The average number of blocks for the credited work. Links with the same difficulty and spans are
+// taken LUCK_LINKS at a time.
 static void add_expected(const struct report_sources *sources, struct luck_span *spans,
                          size_t spans_count)
 {
-    struct link_view tip, link;
-    struct hash256 last_tip = {{0}};
-    struct header_chain *headers = sharechain_headers(sources->sharechain);
-    double work = 0;
-    sharechain_tip(sources->sharechain, &tip);
-    for (uint32_t height = tip.height; height > 0; height--) {
-        if (!sharechain_link_at(sources->sharechain, height, &link))
-            return;
-        if (work <= 0 || !hash_equal(&last_tip, &link.tip)) {
-            const struct header_node *header = header_chain_find(headers, &link.tip);
-            work = header == NULL ? 0 : payout_block_work(header_chain_plain_bits(headers, header));
-        }
-        last_tip = link.tip;
-        double part = work > 0 ? u256_to_double(&link.credits) / work : 0;
+    struct link_view link, first;
+    for (uint32_t height = sharechain_tip_height(sources->sharechain);
+         height > 0 && sharechain_link_at(sources->sharechain, height, &link);
+         height = first.height - 1) {
+        double work = block_work_at(sources, &link);
+        if (height <= LUCK_LINKS ||
+            !sharechain_link_at(sources->sharechain, height - LUCK_LINKS + 1, &first) ||
+            block_work_at(sources, &first) != work ||
+            !is_in_same_spans(spans, spans_count, &first, &link))
+            first = link;
+        struct u256 credits = u256_subtract(&link.credits_to, &first.credits_to);
+        credits = u256_add(&credits, &first.credits);
+        double part = work > 0 ? u256_to_double(&credits) / work : 0;
         for (size_t i = 0; i < spans_count; i++)
             spans[i].expected += (int64_t)link.time >= spans[i].since ? part : 0;
     }

@@ -238,7 +238,8 @@ bool standings_follow(struct standings *standings, bool is_catching_up)
     struct saved_states *saved = &standings->saved;
     struct link_view tip;
     sharechain_tip(standings->chain, &tip);
-    if (saved->is_saving)
+    bool was_saving = saved->is_saving;
+    if (was_saving)
         saved_step(saved, &standings->settled);
     if (!hash_equal(&standings->followed, &tip.id)) {
         standings->followed = (struct hash256){{0}};
@@ -251,10 +252,10 @@ bool standings_follow(struct standings *standings, bool is_catching_up)
             return saved->is_saving || standings->effort >= STEP_EFFORT;
         standings->followed = tip.id;
     }
-    if (!saved->is_saving && is_save_due(standings, &tip, is_catching_up)) {
+    if (!was_saving && is_save_due(standings, &tip, is_catching_up)) {
         standings->is_save_wanted = false;
         standings->links_unsaved = 0;
-        saved_begin(saved);
+        saved_begin(saved, &standings->settled);
     }
     return saved->is_saving;
 }

@@ -156,9 +156,10 @@ static struct credited_work *tally_at(struct credited_work *ring, size_t count, 
 
 bool hash_is_lower(const struct hash256 *a, const struct hash256 *b)
 {
-    struct u256 left = u256_from_bytes_le(a->bytes);
-    struct u256 right = u256_from_bytes_le(b->bytes);
-    return u256_compare(&left, &right) < 0;
+    size_t i = sizeof(a->bytes) - 1;
+    while (i > 0 && a->bytes[i] == b->bytes[i])
+        i--;
+    return a->bytes[i] < b->bytes[i];
 }
 
 // share: NULL for a fee.

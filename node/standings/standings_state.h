@@ -115,7 +115,8 @@ struct saved_states {
 // Replaces a cleared state by the newest saved one, preferring those that can continue.
 void saved_load(struct saved_states *saved, const struct sharechain *chain,
                 struct standings_state *state);
-void saved_begin(struct saved_states *saved);
+// Also takes the first step.
+void saved_begin(struct saved_states *saved, const struct standings_state *state);
 // Writes the next pieces while is_saving. The state must not change until then.
 void saved_step(struct saved_states *saved, const struct standings_state *state);
 

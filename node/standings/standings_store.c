@@ -88,13 +88,14 @@ void saved_load(struct saved_states *saved, const struct sharechain *chain,
 
 // ---- Saving
 
-void saved_begin(struct saved_states *saved)
+void saved_begin(struct saved_states *saved, const struct standings_state *state)
 {
     if (saved->store == NULL)
         return;
     saved->is_saving = true;
     saved->pieces_count = 0;
     saved->encoder = (struct state_encoder){.parts_done = 0};
+    saved_step(saved, state);
 }
 
 static void put_piece(const struct saved_states *saved, uint32_t number, const uint8_t *bytes,
