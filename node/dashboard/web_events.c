@@ -149,10 +149,11 @@ void web_events_grain(struct web_events *events, const struct new_share *share)
 
 void web_events_link(struct web_events *events, const struct new_tip *tip)
 {
-    queue_event(events, &(struct chain_event){.kind = API_EVENT_LINK,
-                                              .id = tip->id,
-                                              .is_own = tip->is_own,
-                                              .is_reorganisation = tip->depth > 0});
+    queue_event(events,
+                &(struct chain_event){.kind = API_EVENT_LINK,
+                                      .id = tip->id,
+                                      .is_own = tip->is_own,
+                                      .is_reorganisation = tip->depth > 0 || tip->is_replaced});
 }
 
 void web_events_turn_ended(struct web_events *events)

@@ -153,6 +153,11 @@ void report_peers(const struct report_sources *sources, struct report_call *call
     struct link_view tip;
     bool has_begun = get_stats(sources, &view, &stats);
     sharechain_tip(sources->sharechain, &tip);
+    // In version 3 peers claim their recent work.
+    struct u256 work;
+    if (!sharechain_work_at(sources->sharechain, &tip.id, sharechain_blocks(sources->sharechain),
+                            &work))
+        work = tip.work;
     json_write_u64(writer, "inbound", stats.inbound);
     json_write_u64(writer, "outbound", stats.outbound);
     json_write_u64(writer, "half_open", stats.half_open);
@@ -168,7 +173,7 @@ void report_peers(const struct report_sources *sources, struct report_call *call
     struct network_peer_view peer;
     uint32_t cursor = 0;
     while (has_begun && network_next_peer(view.network, &cursor, &peer))
-        write_peer(sources, &peer, report_is_private(call), &tip.work, writer);
+        write_peer(sources, &peer, report_is_private(call), &work, writer);
     json_end_array(writer);
     json_begin_array(writer, "bans");
     struct now now = net_loop_now(sources->loop);
