@@ -282,10 +282,9 @@ void swarm_begin_if_ready(struct swarm *swarm)
 static void on_timer(void *context, struct now now)
 {
     struct swarm *swarm = context;
-    if (swarm->network == NULL)
-        return;
     chain_port_tick(swarm->port, now);
-    network_tick(swarm->network, now);
+    if (swarm->network != NULL)
+        network_tick(swarm->network, now);
 }
 
 static void on_seeds_timer(void *context, struct now now)
@@ -459,8 +458,12 @@ void swarm_free(struct swarm *swarm)
 
 void swarm_turn_ended(struct swarm *swarm, struct now now)
 {
-    if (swarm == NULL || swarm->network == NULL)
+    if (swarm == NULL)
         return;
+    if (swarm->network == NULL) { // old headers of the daemon are freed meanwhile
+        net_timer_start(swarm->timer, chain_port_next_deadline(swarm->port));
+        return;
+    }
     int64_t clock_ms = now.wall.ms - now.mono.ms;
     int64_t jumped_ms = clock_ms - swarm->clock_ms;
     swarm->clock_ms = clock_ms;
