@@ -170,35 +170,23 @@ static void link_sum_up(const struct sharechain *chain, struct link *link,
     link->credits_count = list->count;
 }
 
-void inclusions_clear(struct inclusion **inclusions)
-{
-    while (*inclusions != NULL) {
-        struct inclusion *next = (*inclusions)->next;
-        free(*inclusions);
-        *inclusions = next;
-    }
-}
-
 void inclusions_forget_dead(struct inclusion **inclusions)
 {
     while (*inclusions != NULL) {
         struct inclusion *inclusion = *inclusions;
-        if (!inclusion->link->is_dead) {
+        if (inclusion->link->is_dead)
+            *inclusions = inclusion->next;
+        else
             inclusions = &inclusion->next;
-            continue;
-        }
-        *inclusions = inclusion->next;
-        free(inclusion);
     }
 }
 
 // Competing links credit the same grains. Inclusions of a missing grain are kept for later
 // (trust.c).
-static void inclusion_add(struct sharechain *chain, const struct hash256 *id, struct link *link)
+static void inclusion_add(struct sharechain *chain, const struct hash256 *id,
+                          struct inclusion *inclusion)
 {
-    struct inclusion *inclusion = memory_new(1, sizeof(*inclusion));
     struct entry *grain = map_find(chain->entries, id);
-    inclusion->link = link;
     inclusion->next = grain != NULL ? grain->inclusions : map_find(chain->trust.early, id);
     if (grain != NULL)
         grain->inclusions = inclusion;
@@ -211,7 +199,7 @@ static struct link *link_new(struct sharechain *chain, struct entry *entry, uint
 {
     struct credit_list list = {0};
     struct link *anchor = entry->anchor;
-    struct link *link = memory_new(1, sizeof(*link));
+    struct link *link = memory_new(1, sizeof(*link) + body->count * sizeof(struct inclusion));
     if (!trusts_body(chain, anchor))
         credits_make(chain, entry, body, &list);
     link->entry = entry;
@@ -226,7 +214,8 @@ static struct link *link_new(struct sharechain *chain, struct entry *entry, uint
     for (size_t i = 0; i < body->count; i++) {
         struct hash256 id;
         body_id_at(body, i, &id);
-        inclusion_add(chain, &id, link);
+        link->inclusions[i].link = link;
+        inclusion_add(chain, &id, &link->inclusions[i]);
     }
     for (uint32_t i = 0; i < list.count; i++)
         script_hold(chain, list.credits[i].script);

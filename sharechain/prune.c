@@ -263,7 +263,7 @@ static bool root_move(struct sharechain *chain, uint32_t height)
     persist_drop(chain, root->entry);
     root->entry->record = 0;
     root->entry->anchor = chain->below;
-    inclusions_clear(&root->entry->inclusions);
+    root->entry->inclusions = NULL;
     root->parent = NULL;
     root->skip = NULL;
     credits_free(chain, root);

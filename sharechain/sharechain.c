@@ -51,7 +51,7 @@ static void chain_init(struct sharechain *chain)
     chain->fallen_header = INT64_MAX;
     buffer_init(&chain->scratch, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     chain->pow_memory = pow_memory_new(chain->pool->chain->pow);
-    chain->entries = map_new(env);
+    chain->entries = map_new_of_keyed(env);
     chain->script_indices = map_new(env);
     chain->copies = map_new(env);
     chain->bodies = map_new(env);
@@ -98,7 +98,6 @@ struct sharechain *chain_new_beside(const struct sharechain *own)
 
 void entry_free(struct sharechain *chain, struct entry *entry)
 {
-    inclusions_clear(&entry->inclusions);
     if (entry->candidate != NULL) {
         waiting_cancel(chain, &entry->candidate->waiter);
         free(entry->candidate);

@@ -40,6 +40,12 @@ struct credit {
     struct u256 weight;
 };
 
+// In the list of the links that credit a share.
+struct inclusion {
+    struct inclusion *next;
+    struct link *link;
+};
+
 // A valid link, or link 0.
 struct link {
     struct entry *entry;    // NULL for link 0
@@ -61,16 +67,12 @@ struct link {
     uint32_t time;
     uint32_t bits;
     uint32_t child_bits; // of a share anchored here, before easing: see link_required_bits
-};
-
-struct inclusion {
-    struct inclusion *next;
-    struct link *link;
+    struct inclusion inclusions[]; // one for each grain
 };
 
 // A valid share.
 struct entry {
-    struct hash256 id;
+    struct hash256 id;           // first: see map_new_of_keyed
     uint64_t object;             // beginning of the hash of its bytes, once has_object
     struct link *anchor;         // chain->below for the root's own entry
     struct entry *anchored_next; // next share with the same anchor
@@ -435,8 +437,8 @@ bool coinbase_rebuild(struct sharechain *chain, const struct entry *entry,
 void prefixes_clear(struct sharechain *chain);
 
 // link_check.c
-void inclusions_clear(struct inclusion **inclusions);
-void inclusions_forget_dead(struct inclusion **inclusions); // those by removed links
+// Takes those by removed links from the list.
+void inclusions_forget_dead(struct inclusion **inclusions);
 void links_append(struct sharechain *chain, struct link *link);
 // The part of a grain's weight that goes to the including link.
 struct u256 inclusion_fee(const struct pool *pool, const struct u256 *weight);

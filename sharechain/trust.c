@@ -59,13 +59,6 @@ uint32_t sharechain_checkable_from(const struct sharechain *chain)
 
 static void early_clear(struct sharechain *chain)
 {
-    size_t cursor = 0;
-    struct hash256 id;
-    void *value;
-    while (chain->trust.early != NULL && map_next(chain->trust.early, &cursor, &id, &value)) {
-        struct inclusion *inclusions = value;
-        inclusions_clear(&inclusions);
-    }
     map_free(chain->trust.early);
     chain->trust.early = NULL;
 }

@@ -7,7 +7,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 
-// Entries are stored densely in one array; a table of slots refers to them by position. The table
+// Entries are stored densely in arrays; a table of slots refers to them by position. The table
 // holds 32 bits of each hash, so a probe rarely reads a wrong entry, and growing does not hash
 // again. Removal moves the last entry into the gap and closes the gap in the table, so there are no
 // tombstones. An iteration from the end to the start can therefore remove the current entry.
@@ -15,31 +15,34 @@
 #define SLOTS_FIRST 16u
 #define SLOTS_MAX   (1u << 31)
 
-struct map_entry {
-    struct hash256 key;
-    void *value;
-};
-
 struct slot {
     uint32_t hash;
-    uint32_t position; // index into entries plus one; 0: empty slot
+    uint32_t position; // index into values plus one; 0: empty slot
 };
 
 struct map {
     unsigned char hash_key[crypto_shorthash_KEYBYTES];
     struct slot *slots;
-    struct map_entry *entries; // capacity: half the number of slots
-    uint32_t slots_count;      // a power of two
+    void **values;        // capacity: half the number of slots
+    struct hash256 *keys; // the same; NULL if the values begin with them
+    uint32_t slots_count; // a power of two
     uint32_t count;
 };
 
-struct map *map_new(const struct env *env)
+struct map *map_new_of_keyed(const struct env *env)
 {
     struct map *map = memory_new(1, sizeof *map);
     env_random_bytes(env, map->hash_key, sizeof map->hash_key);
     map->slots_count = SLOTS_FIRST;
     map->slots = memory_new(SLOTS_FIRST, sizeof *map->slots);
-    map->entries = memory_new(SLOTS_FIRST / 2, sizeof *map->entries);
+    map->values = memory_new(SLOTS_FIRST / 2, sizeof *map->values);
+    return map;
+}
+
+struct map *map_new(const struct env *env)
+{
+    struct map *map = map_new_of_keyed(env);
+    map->keys = memory_new(SLOTS_FIRST / 2, sizeof *map->keys);
     return map;
 }
 
@@ -48,7 +51,8 @@ void map_free(struct map *map)
     if (map == NULL)
         return;
     free(map->slots);
-    free(map->entries);
+    free(map->values);
+    free(map->keys);
     sodium_memzero(map->hash_key, sizeof map->hash_key);
     free(map);
 }
@@ -56,6 +60,11 @@ void map_free(struct map *map)
 size_t map_count(const struct map *map)
 {
     return map->count;
+}
+
+static const struct hash256 *key_at(const struct map *map, size_t position)
+{
+    return map->keys != NULL ? &map->keys[position - 1] : map->values[position - 1];
 }
 
 static uint32_t hash_of(const struct map *map, const struct hash256 *key)
@@ -74,7 +83,7 @@ static uint32_t find_slot(const struct map *map, const struct hash256 *key, uint
     uint32_t i = hash & mask;
     for (; map->slots[i].position != 0; i = (i + 1) & mask) {
         const struct slot *slot = &map->slots[i];
-        if (slot->hash == hash && hash_equal(&map->entries[slot->position - 1].key, key))
+        if (slot->hash == hash && hash_equal(key_at(map, slot->position), key))
             return i;
     }
     return i;
@@ -83,7 +92,7 @@ static uint32_t find_slot(const struct map *map, const struct hash256 *key, uint
 void *map_find(const struct map *map, const struct hash256 *key)
 {
     uint32_t position = map->slots[find_slot(map, key, hash_of(map, key))].position;
-    return position == 0 ? NULL : map->entries[position - 1].value;
+    return position == 0 ? NULL : map->values[position - 1];
 }
 
 static void grow(struct map *map)
@@ -103,7 +112,9 @@ static void grow(struct map *map)
     free(map->slots);
     map->slots = slots;
     map->slots_count = slots_count;
-    map->entries = memory_resize(map->entries, slots_count / 2, sizeof *map->entries);
+    map->values = memory_resize(map->values, slots_count / 2, sizeof *map->values);
+    if (map->keys != NULL)
+        map->keys = memory_resize(map->keys, slots_count / 2, sizeof *map->keys);
 }
 
 void *map_set(struct map *map, const struct hash256 *key, void *value)
@@ -112,16 +123,18 @@ void *map_set(struct map *map, const struct hash256 *key, void *value)
     uint32_t hash = hash_of(map, key);
     uint32_t i = find_slot(map, key, hash);
     if (map->slots[i].position != 0) {
-        struct map_entry *entry = &map->entries[map->slots[i].position - 1];
-        void *before = entry->value;
-        entry->value = value;
+        void **place = &map->values[map->slots[i].position - 1];
+        void *before = *place;
+        *place = value;
         return before;
     }
     if (map->count == map->slots_count / 2) {
         grow(map);
         i = find_slot(map, key, hash);
     }
-    map->entries[map->count++] = (struct map_entry){.key = *key, .value = value};
+    if (map->keys != NULL)
+        map->keys[map->count] = *key;
+    map->values[map->count++] = value;
     map->slots[i] = (struct slot){.hash = hash, .position = map->count};
     return NULL;
 }
@@ -147,12 +160,13 @@ void *map_remove(struct map *map, const struct hash256 *key)
     uint32_t position = map->slots[i].position;
     if (position == 0)
         return NULL;
-    struct map_entry *entry = &map->entries[position - 1];
-    struct map_entry *last = &map->entries[map->count - 1];
-    void *value = entry->value;
-    if (entry != last) {
-        map->slots[find_slot(map, &last->key, hash_of(map, &last->key))].position = position;
-        *entry = *last;
+    void *value = map->values[position - 1];
+    if (position != map->count) {
+        const struct hash256 *last = key_at(map, map->count);
+        map->slots[find_slot(map, last, hash_of(map, last))].position = position;
+        map->values[position - 1] = map->values[map->count - 1];
+        if (map->keys != NULL)
+            map->keys[position - 1] = *last;
     }
     map->count--;
     close_gap(map, i);
@@ -165,9 +179,8 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
     size_t position = *cursor == 0 ? map->count : *cursor - 1;
     if (position == 0)
         return false;
-    const struct map_entry *entry = &map->entries[position - 1];
-    *key = entry->key;
-    *value = entry->value;
+    *key = *key_at(map, position);
+    *value = map->values[position - 1];
     *cursor = position;
     return true;
 }

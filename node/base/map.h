@@ -12,6 +12,9 @@ struct map;
 
 // Reads the random key from env and does not keep env.
 struct map *map_new(const struct env *env);
+// A map whose values begin with their keys, which it does not copy: a third of the memory. A value
+// must be removed before it is freed.
+struct map *map_new_of_keyed(const struct env *env);
 void map_free(struct map *map);
 size_t map_count(const struct map *map);
 // NULL if the key is absent.

@@ -163,12 +163,38 @@ static void absent_keys_are_found_nowhere(void **state)
     map_free(NULL);
 }
 
+static void values_that_begin_with_their_keys_are_found_after_removals(void **state)
+{
+    (void)state;
+    uint64_t seed = 5;
+    const struct env env = {.random = seeded_fill, .context = &seed};
+    struct map *map = map_new_of_keyed(&env);
+    struct hash256 *values[KEYS];
+    for (size_t i = 0; i < KEYS; i++) {
+        values[i] = malloc(sizeof *values[i]);
+        assert_non_null(values[i]);
+        *values[i] = key_of(i);
+        assert_null(map_set(map, values[i], values[i]));
+    }
+    for (size_t i = 0; i < KEYS; i += 3)
+        free(map_remove(map, values[i]));
+    for (size_t i = 0; i < KEYS; i++) {
+        struct hash256 key = key_of(i);
+        void *found = map_remove(map, &key);
+        assert_ptr_equal(found, i % 3 == 0 ? NULL : values[i]);
+        free(found);
+    }
+    assert_int_equal(map_count(map), 0);
+    map_free(map);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(random_operations_agree_with_a_simple_model),
         cmocka_unit_test(entry_just_returned_may_be_removed_during_a_walk),
         cmocka_unit_test(walk_that_removes_everything_ends_with_an_empty_map),
+        cmocka_unit_test(values_that_begin_with_their_keys_are_found_after_removals),
         cmocka_unit_test(absent_keys_are_found_nowhere),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
