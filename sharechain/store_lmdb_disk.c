@@ -243,10 +243,29 @@ bool lmdb_disk_has_chore(const struct lmdb_disk *disk)
            (disk->has_committed && !disk->snapshot.is_sealed) || needs_compaction(disk);
 }
 
+static int check_data(struct lmdb_disk *disk)
+{
+    struct lmdb_scan scan = {.rescue = NULL};
+    int result = lmdb_scan(&disk->snapshot, &scan);
+    if (result != 0)
+        return result;
+    disk->is_broken = scan.is_broken;
+    for (size_t i = 0; i < STORE_TABLES_COUNT && !scan.is_broken; i++) {
+        disk->found[i] = scan.damaged[i] > disk->found[i] ? scan.damaged[i] : disk->found[i];
+        disk->has_damaged_records = disk->has_damaged_records || scan.damaged[i] > 0;
+    }
+    return 0;
+}
+
+// A wrong page number can lead to intact records of another table, which a sweep must not remove.
+// Only a check of the whole file tells that from damaged records.
 static int begin_pass(struct lmdb_disk *disk)
 {
+    int result = disk->has_damaged_records ? check_data(disk) : 0;
+    if (result != 0 || disk->is_broken)
+        return result != 0 ? result : LMDB_DAMAGED;
     disk->pass = (struct lmdb_pass){.is_copy = needs_compaction(disk)};
-    int result = disk->pass.is_copy ? begin_copy(disk) : 0;
+    result = disk->pass.is_copy ? begin_copy(disk) : 0;
     disk->has_pass = result == 0;
     return result;
 }
@@ -309,18 +328,6 @@ static int create_data(struct lmdb_disk *disk)
     disk->is_name_synced = result == 0;
     end_pass(disk);
     return result != 0 ? result : disk->snapshot.error;
-}
-
-static int check_data(struct lmdb_disk *disk)
-{
-    struct lmdb_scan scan = {.rescue = NULL};
-    int result = lmdb_scan(&disk->snapshot, &scan);
-    disk->is_broken = scan.is_broken;
-    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
-        disk->found[i] = scan.damaged[i];
-        disk->has_damaged_records = disk->has_damaged_records || scan.damaged[i] > 0;
-    }
-    return result;
 }
 
 static bool is_supported(const struct lmdb_disk *disk, char *error, size_t error_capacity)

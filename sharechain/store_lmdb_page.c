@@ -6,6 +6,8 @@
 #include <unistd.h>
 #include "sharechain/sorted_map.h"
 
+// The header repeats this number, as it cannot include lmdb.h.
+// NOLINTNEXTLINE(misc-redundant-expression)
 _Static_assert(LMDB_DAMAGED == MDB_CORRUPTED && sizeof(size_t) == 8, "LMDB's format differs");
 
 // A page (MDB_page in LMDB's mdb.c) has a header, a slot with the offset of each node, free space,

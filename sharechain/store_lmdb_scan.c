@@ -123,6 +123,9 @@ int lmdb_scan(const struct lmdb_snapshot *snapshot, struct lmdb_scan *scan)
         scan_tree(&scanner, tree);
     if (snapshot->is_damaged || !is_each_page_accounted(&scanner))
         scan->is_broken = true;
+    // Its damaged records may be those of another table, to which a wrong page number leads.
+    for (size_t i = 0; i < STORE_TABLES_COUNT && scan->is_broken; i++)
+        scan->is_table_broken[i] = scan->is_table_broken[i] || scan->damaged[i] > 0;
     if (scan->is_broken && scan->rescue != NULL)
         rescue_unmarked(&scanner);
     free(scanner.marks);

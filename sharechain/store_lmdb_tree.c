@@ -71,18 +71,19 @@ static bool note(struct walker *walker, int result)
     return false;
 }
 
-static bool mark(struct walker *walker, uint64_t first, uint64_t count)
+// A page that two tables claim is read for both: the checksums show to which one it belongs.
+static void mark(struct walker *walker, uint64_t first, uint64_t count)
 {
     uint8_t *marks = walker->walk->marks;
-    return marks == NULL || count == 0 || lmdb_tree_mark(walker->pages, marks, first, count) ||
-           note(walker, LMDB_DAMAGED);
+    if (marks != NULL && count > 0 && !lmdb_tree_mark(walker->pages, marks, first, count))
+        walker->result = LMDB_DAMAGED;
 }
 
 static void visit(struct walker *walker, struct lmdb_node node)
 {
     if (!note(walker, lmdb_node_read_value(walker->pages, &node, &walker->value)))
         return;
-    (void)mark(walker, node.page, node.pages_count); // its checksum decides about the record
+    mark(walker, node.page, node.pages_count);
     walker->is_over = !walker->walk->visitor(walker->walk->context, &node.item);
 }
 
@@ -90,9 +91,9 @@ static void visit(struct walker *walker, struct lmdb_node node)
 static void walk_page(struct walker *walker, const struct lmdb_place *place, struct lmdb_key from)
 {
     uint8_t *page = walker->path + (place->height - 1) * walker->pages->size;
-    if (!note(walker, lmdb_page_load(walker->pages, place, page)) ||
-        !mark(walker, place->number, 1))
+    if (!note(walker, lmdb_page_load(walker->pages, place, page)))
         return;
+    mark(walker, place->number, 1);
     size_t count = lmdb_page_count(page);
     for (size_t i = from.size > 0 ? seek(page, place, from) : 0; i < count && !walker->is_over;
          i++) {

@@ -150,6 +150,11 @@ static bool open_files(struct backup_source *source, const struct config *config
     backup_use_own_rights();
     if (source->store == NULL || !read_pool(source, config->pool, error))
         return false;
+    struct store_notice notice;
+    if (store_next_notice(source->store, &notice) && notice.kind == STORE_REPAIRED)
+        fprintf(stderr,
+                "shoal: warning: the store was damaged and is repaired; lost: %s; check the disk\n",
+                notice.lost);
     config_write_setup(config, &source->config);
     source->copy = store_copy_begin(source->store);
     return read_files(source, error);

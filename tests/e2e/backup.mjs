@@ -1,8 +1,8 @@
 // `shoal backup` of a node that serves miners, and what the restored node has: identity, shares,
 // blocks, accounts and configuration. Incomplete backups and nodes that would be overwritten are
 // refused.
-import { existsSync, mkdirSync, readdirSync, statSync, truncateSync,
-         writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, truncateSync, writeFileSync }
+    from 'node:fs';
 import { join } from 'node:path';
 import { Devchain } from './lib/daemons.mjs';
 import { Node } from './lib/shoal.mjs';
@@ -102,6 +102,14 @@ async function startRestored(old, saved, options = []) {
     return node;
 }
 
+// Flips a bit of LMDB's magic number.
+function damageStore(node) {
+    const path = join(node.data, 'chain', 'store.mdb');
+    const file = readFileSync(path);
+    file[16] ^= 1;
+    writeFileSync(path, file);
+}
+
 await script('backup', async () => {
     const daemon = await Devchain.make('backup-daemon', ['--bits', EASY_BITS]);
     await daemon.start();
@@ -139,8 +147,17 @@ await script('backup', async () => {
 
     await restored.process.stop();
     const again = join(folder('backups'), 'second');
-    checkEqual('a stopped node is saved', (await shoal('backup', again, '--data', restored.data))
-        .code, 0);
+    damageStore(restored);
+    const second = await shoal('backup', again, '--data', restored.data);
+    checkEqual('a stopped node is saved', second.code, 0);
+    check('with a warning about its damaged store', /damaged and is repaired/.test(second.error));
     const replaced = await startRestored(restored, again, ['--replace']);
     check('and restored in place', (await contentOf(replaced)).shares.size >= grains.length);
+
+    await replaced.process.stop();
+    damageStore(replaced);
+    await replaced.start();
+    const report = await replaced.logged({ event: 'damaged file repaired' }, 5);
+    checkEqual('a node repairs its store at the start', report.lost, 'no known record');
+    check('and has its shares', (await contentOf(replaced)).shares.size >= grains.length);
 });

@@ -145,6 +145,54 @@ static void flipped_bit_in_a_structure_loses_one_record_at_most(void **state)
     buffer_clear(&file);
 }
 
+// Redirects the branch entry of a record's leaf to the leaf of another record.
+static void redirect(const struct sample *sample, struct buffer *file, uint32_t from, uint32_t to)
+{
+    uint32_t wrong = (uint32_t)(sample_find(file, to) / PAGE);
+    uint32_t right = (uint32_t)(sample_find(file, from) / PAGE);
+    for (uint8_t *page = file->data; page < file->data + file->size; page += PAGE) {
+        uint16_t header[9]; // [5]: flags, 1 in a branch; [8]: offset of the first node
+        memcpy(header, page, sizeof header);
+        if (header[5] == 1 && header[8] < PAGE && memcmp(page + header[8], &right, 4) == 0)
+            memcpy(page + header[8], &wrong, 4);
+    }
+    sample_write_file(sample, file->data, file->size);
+}
+
+// Both tables have the same keys, so only the checksums and the use of a page by two tables show
+// it.
+static void page_number_that_leads_into_another_table_loses_nothing(void **state)
+{
+    struct sample *sample = *state;
+    for (size_t is_running = 0; is_running < 2; is_running++) {
+        unlink(sample->path);
+        sample_open(sample);
+        sample_put(sample->store, 4, 6);
+        for (uint8_t i = 1; i <= 2; i++) { // too large for one leaf
+            static const uint8_t value[16384] = {0};
+            for (enum store_table table = STORE_BLOCKS; table <= STORE_WORKERS; table++) {
+                store_put(sample->store, table, (uint8_t[]){i, 0}, 2, value, PAGE * 7 / 16);
+                store_put(sample->store, table, (uint8_t[]){i, 1}, 2, value, PAGE * 7 / 16);
+            }
+        }
+        sample_close(sample);
+        struct buffer file = sample_read_file(sample);
+        if (is_running)
+            sample_open(sample);
+        redirect(sample, &file, 4, 5);
+        if (is_running)
+            assert_false(sample_has(sample->store, 4));
+        else
+            sample_open(sample);
+        assert_string_equal(sample_await_notice(sample, STORE_REPAIRED).lost, "no known record");
+        sample_close(sample);
+        sample_open(sample);
+        assert_int_equal(sample_count(sample->store, 4, 6), 2);
+        sample_close(sample);
+        buffer_clear(&file);
+    }
+}
+
 static void zeroed_page_loses_only_its_own_records(void **state)
 {
     struct sample *sample = *state;
@@ -294,6 +342,7 @@ int main(void)
         cmocka_unit_test(checksum_is_fixed_and_covers_table_key_and_value),
         WITH_SAMPLE(damaged_record_is_absent_and_reported_once),
         WITH_SAMPLE(flipped_bit_in_a_structure_loses_one_record_at_most),
+        WITH_SAMPLE(page_number_that_leads_into_another_table_loses_nothing),
         WITH_SAMPLE(zeroed_page_loses_only_its_own_records),
         WITH_SAMPLE(shortened_file_keeps_the_records_before_the_cut),
         WITH_SAMPLE(file_without_any_record_is_refused_and_left_alone),
