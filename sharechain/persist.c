@@ -152,7 +152,7 @@ static void note_loss(struct sharechain *chain, uint64_t reads_refused, const ch
     chain->is_damaged = true;
     log_event(chain->env->log, LOG_WARN, "sharechain",
               "a stored record is missing: fetching the share-chain again from peers",
-              LOG_TEXT("record", record), LOG_TEXT("what_to_do", "none needed; mining continues"));
+              LOG_TEXT("record", record), LOG_TEXT("what_to_do", "check the disk"));
 }
 
 bool skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out)

@@ -26,15 +26,18 @@ static void raise_claim(struct sync *sync)
     peer->claim.work = work;
 }
 
-void sync_fetch_begin(struct sync *sync, struct now now)
+bool sync_fetch_begin(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     const struct chain_tip *tip = &proving->state.tip;
     struct chain_plan plan = {.height = tip->height - proving->links + 1};
+    uint64_t reads_refused = chain_reads_refused(sync->chain);
     raise_claim(sync);
     if (!sync->chain->proof_accept(sync->chain->context, proving->proof, &plan, now)) {
+        if (chain_reads_refused(sync->chain) != reads_refused)
+            return false;
         sync_prove_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
-        return;
+        return true;
     }
     sync->fetching = (struct fetching){
         .proof = proving->proof,
@@ -49,6 +52,7 @@ void sync_fetch_begin(struct sync *sync, struct now now)
     };
     proving->proof = NULL;
     sync_progress_set(sync, 0, tip->height >= plan.height ? tip->height + 1 - plan.height : 0, now);
+    return true;
 }
 
 // The share-chain drops waiting objects of a peer when it disconnects. This drops those that were

@@ -195,6 +195,12 @@ static void has_moved(struct sync *sync, struct now now)
     sync_prove_clear(sync);
 }
 
+static void wait_until_ready(struct proving *proving, struct now now)
+{
+    proving->is_waiting = true;
+    proving->waits_since = now.mono;
+}
+
 // Whether the proof shows the claimed work, counted as the peer does. *is_known: it can tell.
 static bool shows_claim(const struct sync *sync, bool *is_known)
 {
@@ -216,8 +222,11 @@ static void finish(struct sync *sync, struct now now)
     sync_lead_proven(sync, now);
     // Proven work counts even if the claim was higher; otherwise a false claim would make us repeat
     // the whole proof.
-    if (proving->is_better)
-        sync_fetch_begin(sync, now);
+    if (proving->is_better && !sync_fetch_begin(sync, now)) {
+        proving->is_finished = true;
+        wait_until_ready(proving, now);
+        return;
+    }
     if (!is_overtaken && !is_shown && is_known) {
         refute(sync, PEER_FAULT_BAD_PROOF, now);
         return;
@@ -386,12 +395,6 @@ static void go_on(struct sync *sync, bool is_short, struct now now)
     request_links(sync, now);
 }
 
-static void wait_until_ready(struct proving *proving, struct now now)
-{
-    proving->is_waiting = true;
-    proving->waits_since = now.mono;
-}
-
 // Starts to hash the items of an answer. False if they must wait for that, or for the disk.
 static bool is_ready_for(struct sync *sync, const struct peer_message *message)
 {
@@ -556,7 +559,9 @@ static void resume(struct sync *sync, struct now now)
     proving->is_waiting = false;
     proving->started.ms += now.mono.ms - proving->waits_since.ms;
     buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
-    if (headers.size > 0)
+    if (proving->is_finished)
+        finish(sync, now);
+    else if (headers.size > 0)
         add_headers(sync, &(struct bytes_view){headers.data, headers.size}, now);
     else
         follow_rest(sync, now);

@@ -95,6 +95,7 @@ struct proving {
     struct hash256 best_header; // our best header at the time of the request
     struct buffer rest;         // skeletons that wait for a header, or until the chain is ready
     struct buffer headers;      // that wait until the chain is ready
+    bool is_finished;           // the proof, but the disk was too slow to accept it
     bool is_waiting;            // for is_ready with:
     uint64_t hashes;
     struct mono_time waits_since;
@@ -336,7 +337,8 @@ bool sync_batch_find_missing(const struct batch *batch, size_t *link);
 void sync_batch_reset(struct batch *batch, const struct network_chain *chain);
 
 // ---- sync_fetch.c: creates batches and requests their data
-void sync_fetch_begin(struct sync *sync, struct now now);
+// Follows the proof, or refuses its tip. False if the disk did not respond in time: try again.
+bool sync_fetch_begin(struct sync *sync, struct now now);
 // Ends the fetch if its chain needs no more links. Call it before that chain is used.
 bool sync_fetch_lacks_links(struct sync *sync, struct now now);
 void sync_fetch_step(struct sync *sync, struct now now);

@@ -127,6 +127,26 @@ static void proof_goes_on_with_another_peer(void **state)
     assert_proven_once(world, 2);
 }
 
+// While the toy refuses proofs, that looks like a disk that does not respond.
+static uint64_t count_refusals(void *context)
+{
+    static uint64_t count;
+    count += ((const struct toy_chain *)context)->refuses_proofs;
+    return count;
+}
+
+static void proof_waits_for_a_slow_disk(void **state)
+{
+    (void)state;
+    struct world *world = world_in_mid_proof();
+    world->nodes[0].served.reads_refused = count_refusals;
+    world->nodes[0].toy.refuses_proofs = true;
+    world->nodes[1].answers_left = -1;
+    assert_false(world_run_until(world, 0, SYNC_DONE, 120000));
+    world->nodes[0].toy.refuses_proofs = false;
+    assert_proven_once(world, 1);
+}
+
 static void progress_grows_and_the_estimate_holds(void **state)
 {
     (void)state;
@@ -158,6 +178,7 @@ int main(void)
         cmocka_unit_test(stop_lasts_while_no_peer_has_the_own_link),
         cmocka_unit_test(proof_goes_on_after_a_lost_answer),
         cmocka_unit_test(proof_goes_on_with_another_peer),
+        cmocka_unit_test(proof_waits_for_a_slow_disk),
         cmocka_unit_test(progress_grows_and_the_estimate_holds),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
