@@ -2,6 +2,7 @@
 #include "sharechain/skeleton.h"
 #include <string.h>
 #include "node/pow/pow.h"
+#include "sharechain/trail.h"
 #include "tests/vectors/vectors.h"
 
 #define BLOB_MAX 1000000u
@@ -111,23 +112,60 @@ static bool take_skeleton(struct skeleton_walk *walk, struct pow_memory *memory,
     return follows;
 }
 
+// Adds each link to the trail, and link 0 before link 1.
+static bool take_skeletons(struct skeleton_walk *walk, struct pow_memory *memory,
+                           struct json_value list, struct trail *trail)
+{
+    const struct skeleton_walk start = *walk;
+    for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
+        if (!take_skeleton(walk, memory, v))
+            return false;
+        if (walk->height == 1)
+            trail_add(trail, &start);
+        trail_add(trail, walk);
+    }
+    return true;
+}
+
+static void check_history(const struct vector_case *c, const struct pool *pool,
+                          const struct trail *trail)
+{
+    int64_t cut = 0;
+    struct u256 work;
+    if (!json_to_i64(json_get(c->inputs, "cut"), &cut))
+        vector_malformed(c, "cut", "no integer");
+    (void)trail_recent_work(trail, cut, &work);
+    vector_check_u256(c, c->expect, "recent_work", &work);
+    int64_t base = trail_base(trail, pool);
+    if (!json_is_null(json_get(c->expect, "base")))
+        vector_check_i64(c, c->expect, "base", base);
+    else if (base >= 0)
+        vector_mismatch(c, "base", "a link", "none");
+}
+
 static void follow(const struct vector_case *c, const struct pool *pool,
                    struct header_chain *headers, struct pow_memory *memory)
 {
     struct skeleton_walk walk;
-    struct json_value list = json_get(c->inputs, "skeletons");
-    bool follows = true;
+    struct trail trail = {.links = NULL};
+    bool has_cut = json_exists(json_get(c->inputs, "cut"));
     if (!add_headers(c, headers))
         return;
-    skeleton_walk_init(&walk, pool, headers);
-    for (struct json_value v = json_first(list); follows && json_exists(v); v = json_next(v))
-        follows = take_skeleton(&walk, memory, v);
-    if (!vector_agrees_to_accept(c, follows))
-        return;
-    vector_known_keys(c, c->expect, "id height cum_work");
-    vector_check_hash(c, c->expect, "id", &walk.id);
-    vector_check_u64(c, c->expect, "height", walk.height);
-    vector_check_u256(c, c->expect, "cum_work", &walk.work);
+    if (has_cut)
+        skeleton_walk_init_anywhere(&walk, pool, headers);
+    else
+        skeleton_walk_init(&walk, pool, headers);
+    bool follows = take_skeletons(&walk, memory, json_get(c->inputs, "skeletons"), &trail);
+    if (vector_agrees_to_accept(c, follows)) {
+        vector_known_keys(c, c->expect,
+                          has_cut ? "id height recent_work base" : "id height cum_work");
+        vector_check_hash(c, c->expect, "id", &walk.id);
+        vector_check_u64(c, c->expect, "height", walk.height);
+        vector_check_u256(c, c->expect, "cum_work", &walk.work);
+        if (has_cut)
+            check_history(c, pool, &trail);
+    }
+    trail_clear(&trail);
 }
 
 enum case_outcome vector_skeleton_follow_case(const struct vector_case *c)

@@ -33,6 +33,13 @@ def child_bits(pool: Fields, a_bits: int, a_time: int, b_time: int) -> int:
     return compact(min(max(target, 1), expand(pool["easiest_bits"])))
 
 
+def eased(pool: Fields, bits: int, blocks: int) -> int:
+    """link_bits of a share whose prev is this many blocks above the tip of its anchor."""
+    if pool["version"] < 3 or blocks <= 5:
+        return bits
+    return compact(min(expand(bits) << blocks - 5, expand(pool["easiest_bits"])))
+
+
 def grain_target(pool: Fields, link_bits: int, grain_shift: int) -> int | None:
     """None if the shift is too large."""
     target = min(expand(link_bits) * pool["grains_per_link"], 2**255) >> grain_shift
@@ -121,6 +128,10 @@ class Link:
             return self.bits
         return child_bits(self.pool, self.bits, self.time, self.anchor.time)
 
+    def bits_on(self, prev: Header) -> int:
+        """link_bits of a share with this anchor and prev."""
+        return eased(self.pool, self.child_bits, prev.height - self.tip.height)
+
     def ancestors(self) -> Iterator["Link"]:
         """This link and its ancestors, down to link 0."""
         link: Link | None = self
@@ -166,10 +177,19 @@ def window_of(anchor: Link, prev: Header) -> Window:
 
 def check_place(pool: Fields, anchor: Link, prev: Header, info: Info, header: bytes) -> None:
     """The rules of section 5 that need no coinbase."""
+    check(info.link_bits == anchor.bits_on(prev), "link_bits")
+    check_order(anchor, prev, info)
+    check_header(pool, prev, info, header)
+
+
+def check_order(anchor: Link, prev: Header, info: Info) -> None:
     check(info.link_height == anchor.height + 1, "link_height")
-    check(info.link_bits == anchor.child_bits, "link_bits")
     check(info.time > anchor.time, "time")
     check(prev.chainwork >= anchor.tip.chainwork, "prev is stale")
+
+
+def check_header(pool: Fields, prev: Header, info: Info, header: bytes) -> None:
+    """The rules that need no anchor."""
     time, bits = number(header[68:72]), number(header[72:76])
     check(bits == required_bits(pool, prev, time), "header_bits")
     check(prev.median_time < time <= info.time + 7200, "header_time")
@@ -323,7 +343,7 @@ class World:
         return self.make_link(valid, grains)
 
     def check_grains(self, anchor: Link, grains: list[Valid]) -> None:
-        """Rules 1 to 5 for the valid shares that a link on this anchor includes."""
+        """Rules 1 to 6 for the valid shares that a link on this anchor includes."""
         ancestors = {link.id for link in anchor.ancestors()}
         credited = {identity for link in anchor.ancestors() for identity in link.credited}
         included = {grain.id for grain in grains}
@@ -335,6 +355,9 @@ class World:
             check(grain.id not in ancestors | credited, "rule 3")
             check(info.anchor in ancestors | credited | included, "rule 4")
             check(grain.anchor.epoch(n) is anchor.epoch(n), "rule 5")
+            if self.pool["version"] >= 3:
+                common = next(link for link in grain.anchor.ancestors() if link.id in ancestors)
+                check(common.height >= height - self.pool["horizon"] - 120, "rule 6")
 
     def make_link(self, valid: Valid, grains: list[Valid]) -> Link:
         info = valid.share.info

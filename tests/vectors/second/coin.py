@@ -56,6 +56,8 @@ def pow_value(chain: str, header: bytes) -> int:
 class Header:
     """A good header. The anchor has no parent and no chain work."""
 
+    median_from = 0  # of the anchor: headers below this height have the median time 0
+
     def __init__(
         self, identity: bytes, time: int, bits: int, parent: "Header | None", height: int
     ) -> None:
@@ -73,6 +75,8 @@ class Header:
     @property
     def median_time(self) -> int:
         """The median of the last 11 times; of an even number, the upper middle one."""
+        if self.height < self.anchor.median_from:
+            return 0
         times: list[int] = []
         header: Header | None = self
         while header and len(times) < 11:
@@ -137,6 +141,8 @@ class HeaderStore:
         self.pool = pool
         self.raw: dict[bytes, bytes] = {}
         self.anchor = Header(sha256d(raw), time, bits, None, pool["anchor_height"])
+        if pool["version"] >= 3 and self.anchor.height > 0:
+            self.anchor.median_from = self.anchor.height + 10
         self.known: dict[bytes, Header | None] = {self.anchor.id: self.anchor}  # None: not good
 
     def add(self, raw: bytes) -> None:

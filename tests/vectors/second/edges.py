@@ -103,14 +103,7 @@ def skeleton_cases() -> Iterator[tuple[str, Fields]]:
         if found in wanted:
             wanted.remove(found)
             yield "flags {}, rest of {}".format(*found), case
-    story = tell_old_prevs()
-    links = [link for link in story.link.ancestors() if link.anchor][::-1]
-    follow: Fields = {
-        "kind": "follow",
-        "pool": story.pool,
-        "headers": [thing["header"] for thing in story.objects if "header" in thing],
-        "skeletons": [story.skeleton(link).hex() for link in links],
-    }
+    follow = tell_old_prevs().proof()
     yield "links of a story", follow
     yield "links of a story, the last block missing", follow | {"headers": follow["headers"][:-1]}
 

@@ -73,7 +73,7 @@ def judge_link(world: World, link: Link) -> Fields:
         "payout_sha256": sha256(write_outputs(share.payouts)).hex(),
         "credits": describe_credits(link.credits),
     }
-    if world.pool["version"] == 2:
+    if world.pool["version"] >= 2:
         described["flags"] = flags_of(share.share)
     if world.aux_chain:
         described |= {

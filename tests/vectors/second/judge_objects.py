@@ -17,7 +17,7 @@ from basics import (
     sha256d,
     work,
 )
-from chain import World, child_bits, grain_target, half_lives
+from chain import World, child_bits, eased, grain_target, half_lives
 from coin import Header, HeaderStore, plain_bits, required_bits, retarget, subsidy
 from objects import (
     AuxWork,
@@ -25,6 +25,7 @@ from objects import (
     Share,
     aux_commitment,
     flags_of,
+    info_hash,
     merkle_root,
     read_body,
     read_info,
@@ -33,11 +34,19 @@ from objects import (
     write_aux_coinbase,
     write_aux_header,
     write_coinbase,
-    write_info,
     write_share,
 )
 from pool import canonical, make_pool, pool_id, read_text
-from skeleton import Skeleton, follow, height_of, make_skeleton, read_skeleton, write_skeleton
+from skeleton import (
+    Skeleton,
+    base,
+    follow,
+    height_of,
+    make_skeleton,
+    read_skeleton,
+    recent_work,
+    write_skeleton,
+)
 
 
 def hexbits(bits: int) -> str:
@@ -59,10 +68,10 @@ def pool_of(fields: Fields) -> Fields:
 
 
 def codec_of(case: Fields) -> Fields:
-    """What the encoding of objects depends on."""
+    """What the encoding of objects and their commitment depend on."""
     codec: Fields = {"version": 1, "aux_chain": "none"}
     codec |= case.get("pool", {})
-    return codec
+    return pool_of(codec) if codec["version"] >= 3 else codec
 
 
 # Targets and headers
@@ -81,6 +90,8 @@ def judge_retarget(case: Fields) -> Fields:
     rules = case | {"easiest_bits": int(case["easiest_bits"], 16)}
     times = case["a_time"], case["b_time"]
     bits = child_bits(rules, int(case["a_link_bits"], 16), *times)
+    if "blocks" in case:
+        bits = eased(rules | {"version": 3}, bits, case["blocks"])
     return {"link_bits": hexbits(bits), "x": str(half_lives(rules, *times))}
 
 
@@ -93,7 +104,7 @@ def judge_grain(case: Fields) -> Fields:
 
 def judge_headers(case: Fields) -> list[Fields]:
     anchor = bytes.fromhex(case["anchor_header"])
-    store = HeaderStore({"anchor_prev_time": 0} | case | {"anchor_header": anchor})
+    store = HeaderStore({"version": 1, "anchor_prev_time": 0} | case | {"anchor_header": anchor})
     headers = dict(enumerate(unhexes(case["headers"])))
     given = {i: header for i, header in headers.items() if i not in case["missing"]}
     for header in given.values():
@@ -118,11 +129,11 @@ def judge_header_bits(case: Fields) -> Fields:
     if case["kind"] == "retarget":
         scaled, times = int(case["scaled_bits"], 16), (case["first_time"], case["last_time"])
         return {"bits": hexbits(retarget(case["chain"], scaled, *times))}
-    start, base, bits = case["anchor_time"], case["anchor_height"], int(case["anchor_bits"], 16)
-    last = Header(b"", start, bits, None, base)
-    line = {base: last}
-    for height in range(base + 1, base + case["n"] + 1):
-        time = case["times"].get(str(height), start + (height - base) * case["spacing"])
+    start, first, bits = case["anchor_time"], case["anchor_height"], int(case["anchor_bits"], 16)
+    last = Header(b"", start, bits, None, first)
+    line = {first: last}
+    for height in range(first + 1, first + case["n"] + 1):
+        time = case["times"].get(str(height), start + (height - first) * case["spacing"])
         last = Header(b"", time, required_bits(case, last, time), last, height)
         line[height] = last
     return {
@@ -172,12 +183,13 @@ def describe_share(pool: Fields, share: Share) -> Fields:
     }
     for key in ("aux_script", "flags", "aux_work") if pool["version"] == 1 else ("aux",):
         del fields[key]
+    del fields["pool_id"]
     return {
         "id": sha256d(header).hex(),
         "prev": header[4:36].hex(),
         "header_time": number(header[68:72]),
         "header_bits": hexbits(number(header[72:76])),
-        "share_info_hash": H("shoal/share", write_info(info)).hex(),
+        "share_info_hash": info_hash(info).hex(),
         "fields": {k: v.hex() if isinstance(v, bytes) else v for k, v in fields.items()},
     }
 
@@ -236,11 +248,12 @@ def judge_coinbase(case: Fields) -> Fields:
         block = write_aux_block(aux_header, aux_coinbase, header, branch, coinbase)
         return {"aux_block": block.hex()}
     pool = {"version": 2 if "flags" in case else 1, "aux_chain": "dogecoin"}
+    pool = codec_of(case) if "pool" in case else pool
     info = read_info(Reader(bytes.fromhex(case["share_info"])), pool)
     coinbase = coinbase_of(case, info, bytes.fromhex(case["aux"]))
     root = merkle_root(sha256d(coinbase), unhexes(case["merkle_branch"])).hex()
-    info_hash = H("shoal/share", write_info(info)).hex()
-    return describe_coinbase("", coinbase) | {"merkle_root": root, "share_info_hash": info_hash}
+    hashes = {"merkle_root": root, "share_info_hash": info_hash(info).hex()}
+    return describe_coinbase("", coinbase) | hashes
 
 
 def judge_aux_coinbase(case: Fields) -> Fields:
@@ -287,8 +300,12 @@ def judge_links(case: Fields) -> Fields:
     for header in unhexes(case["headers"]):
         world.headers.add(header)
     skeletons = [read_skeleton(world.pool, data) for data in unhexes(case["skeletons"])]
-    link = follow(world, skeletons)
-    return {"id": link.id.hex(), "height": link.height, "cum_work": str(link.work)}
+    link = follow(world, skeletons, "cut" in case)
+    place = {"id": link.id.hex(), "height": link.height}
+    if "cut" not in case:
+        return place | {"cum_work": str(link.work)}
+    oldest, recent = base(link), recent_work(link, case["cut"])
+    return place | {"recent_work": str(recent), "base": oldest.height if oldest else None}
 
 
 JUDGES = {

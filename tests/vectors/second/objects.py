@@ -1,6 +1,7 @@
 """Encoded objects: share, body and both coinbases (protocol sections 2, 3 and 7).
 
-Of a pool, the encoding depends on `version` and `aux_chain` alone.
+Of a pool, the encoding depends on `version` and `aux_chain` alone; the commitment of version 3
+depends on all its values.
 """
 
 import re
@@ -10,6 +11,7 @@ from typing import NamedTuple
 
 from basics import Fields, H, Outputs, Reader, expand_own, require, sha256d, u, varbytes, varint
 from coin import AUX_CHAINS
+from pool import pool_id
 
 P2PKH, P2SH = rb"\x76\xa9\x14.{20}\x88\xac", rb"\xa9\x14.{20}\x87"
 SCRIPTS = re.compile(
@@ -32,7 +34,8 @@ class Info(NamedTuple):
     payout_script: bytes
     body_root: bytes
     aux: bytes = b""  # in version 1
-    aux_script: bytes = b""  # in version 2
+    aux_script: bytes = b""  # from version 2 on
+    pool_id: bytes = b""  # in version 3; not encoded
 
 
 class AuxWork(NamedTuple):
@@ -56,13 +59,17 @@ class Share(NamedTuple):
     aux_work: AuxWork | None = None
 
 
-
 def read_hashes(reader: Reader, most: int) -> list[bytes]:
     return [reader.take(32) for _ in range(reader.count(most))]
 
 
 def write_hashes(hashes: Sequence[bytes]) -> bytes:
     return varint(len(hashes)) + b"".join(hashes)
+
+
+def committed_id(pool: Fields) -> bytes:
+    """What stands before share_info in the commitment."""
+    return pool_id(pool) if pool["version"] >= 3 else b""
 
 
 def read_info(reader: Reader, pool: Fields) -> Info:
@@ -78,13 +85,17 @@ def read_info(reader: Reader, pool: Fields) -> Info:
     require(AUX.fullmatch(info.aux), "aux")
     require(AUX_SCRIPTS.fullmatch(info.aux_script), "aux_script")
     require(AUX_CHAINS[pool["aux_chain"]] or not info.aux_script, "aux_script without its chain")
-    return info
+    return info._replace(pool_id=committed_id(pool))
 
 
 def write_info(info: Info) -> bytes:
     numbers = struct.pack("<IIIB", *info[1:5])
     script, last = varbytes(info.payout_script), varbytes(info.aux or info.aux_script)
     return info.anchor + numbers + info.node_tag + script + info.body_root + last
+
+
+def info_hash(info: Info) -> bytes:
+    return H("shoal/share", info.pool_id + write_info(info))
 
 
 def read_aux_work(reader: Reader) -> AuxWork:
@@ -103,7 +114,7 @@ def flags_of(share: Share) -> int:
 
 
 def header_of(pool: Fields, data: bytes) -> bytes:
-    """The header of an encoded share. In version 2, a byte of flags stands before it."""
+    """The header of an encoded share. From version 2 on, a byte of flags stands before it."""
     return data[1:81] if pool["version"] == 1 else data[2:82]
 
 
@@ -168,7 +179,7 @@ def write_coinbase(height: int, payouts: Outputs, share: Share, aux: bytes) -> b
         script, last = script + varbytes(share.extranonce), NO_EXTRANONCE
     if share.witness:
         payouts = payouts + [(b"\x6a\x24\xaa\x21\xa9\xed" + share.witness, 0)]
-    commitment = b"\x6a\x30SHL1" + H("shoal/share", write_info(share.info)) + last
+    commitment = b"\x6a\x30SHL1" + info_hash(share.info) + last
     return write_transaction(2, script, 0xFFFFFFFE, payouts + [(commitment, 0)], height - 1)
 
 

@@ -5,13 +5,14 @@ from random import Random
 import skeleton
 from basics import Fields, Outputs, compact, sha256d, u
 from coin import AUX_CHAINS
-from judge_objects import describe_aux_work, hexes
+from judge_objects import codec_of, describe_aux_work, hexes, pool_of
 from objects import (
     AUX_MAGIC,
     AuxWork,
     Info,
     Share,
     aux_commitment,
+    committed_id,
     flags_of,
     merkle_root,
     write_aux_coinbase,
@@ -20,6 +21,7 @@ from objects import (
     write_info,
     write_share,
 )
+from pool import pool_id
 
 U32_MAX = 2**32 - 1
 ZEROS = bytes(32)
@@ -55,13 +57,19 @@ def any_aux_work(random: Random, reward: int) -> AuxWork:
 
 
 def any_codec(random: Random, version: int) -> Fields:
-    """The two values of a pool on which the encoding depends."""
-    aux_chain = random.choice(list(AUX_CHAINS)) if version == 2 else "none"
-    return {"version": version, "aux_chain": aux_chain}
+    """The values of a pool on which encoding and commitment depend."""
+    aux_chain = random.choice(list(AUX_CHAINS)) if version >= 2 else "none"
+    codec: Fields = {"version": version, "aux_chain": aux_chain}
+    if version < 3:
+        return codec
+    codec |= {"name": "piece", "chain": "devchain-scrypt", "easiest_bits": "207fffff"}
+    codec |= {"genesis_time": random.getrandbits(32), "anchor_height": 0}
+    codec |= {"anchor_header": (bytes(72) + u(4, 0x207FFFFF) + bytes(4)).hex()}
+    return codec | {"pool_id": pool_id(pool_of(codec)).hex()}
 
 
 def describe_codec(pool: Fields) -> Fields:
-    return pool if pool["version"] == 2 else {"version": 1}
+    return pool if pool["version"] >= 2 else {"version": 1}
 
 
 def any_info(random: Random, pool: Fields) -> Info:
@@ -72,7 +80,8 @@ def any_info(random: Random, pool: Fields) -> Info:
         aux = AUX_MAGIC + random.randbytes(40) if pool["version"] == 1 else b""
         aux_script = any_script(random, AUX_FORMS) if AUX_CHAINS[pool["aux_chain"]] else b""
     ids, script = any_hashes(random, 2), any_script(random, SCRIPT_FORMS)
-    return Info(ids[0], *numbers, random.randbytes(16), script, ids[1], aux, aux_script)
+    last = aux, aux_script, committed_id(codec_of({"pool": pool}))
+    return Info(ids[0], *numbers, random.randbytes(16), script, ids[1], *last)
 
 
 def any_share(random: Random, pool: Fields) -> Share:
@@ -85,7 +94,7 @@ def any_share(random: Random, pool: Fields) -> Share:
         witness=witness,
         merkle_branch=any_hashes(random, 0, 1, 2, 16),
         info=any_info(random, pool),
-        is_early=pool["version"] == 2 and random.random() < 0.5,
+        is_early=pool["version"] >= 2 and random.random() < 0.5,
         aux_work=any_aux_work(random, row.reward) if row else None,
     )
 
@@ -109,8 +118,8 @@ def make_share_codec(random: Random, version: int) -> Fields:
     data = write_share(pool, any_share(random, pool))
     if random.random() < 0.5:
         data = damage(random, data)
-    if version == 2 and random.random() < 0.2:
-        pool = any_codec(random, random.choice((1, 2)))
+    if version >= 2 and random.random() < 0.2:
+        pool = any_codec(random, random.randint(1, 3))
     return {"kind": "share", "pool": describe_codec(pool), "hex": data.hex()}
 
 
@@ -158,6 +167,8 @@ def make_coinbase(random: Random, version: int) -> Fields:
             return {"kind": kind} | headers | coinbases | case
     case |= describe_parts(pool, share, height, outputs, aux)
     case["share_info"] = write_info(share.info).hex()
+    if version >= 3:
+        case["pool"] = pool
     return case if version == 1 else {"kind": "parent"} | case
 
 
@@ -184,4 +195,6 @@ def make_skeleton(random: Random, version: int) -> Fields:
     data = skeleton.write_skeleton(pool, made)
     if random.random() < 0.5:
         data = damage(random, data)
+    if version >= 3 and random.random() < 0.2:
+        pool = any_codec(random, version)
     return {"kind": "read", "pool": describe_codec(pool), "hex": data.hex()}

@@ -19,7 +19,7 @@ class Key(NamedTuple):
 
 
 KEYS = {
-    "version": Key(NUMBER, 1, "1", 1, 2),
+    "version": Key(NUMBER, 1, "1", 1, 3),
     "name": Key("[a-z0-9-]{1,32}"),
     "chain": Key("|".join(CHAINS)),
     "link_spacing": Key(NUMBER, 4, "30", 1, 3600),
@@ -75,7 +75,7 @@ def make_pool(texts: dict[str, str]) -> Fields:
     require(pool["anchor_height"] % 2016 == 0, "anchor_height")
     require(pool["anchor_prev_time"] == 0 or is_litecoin, "anchor_prev_time")
     expand(number(pool["anchor_header"][72:76]))
-    require(pool["version"] == 2 or "aux_chain" not in texts, "aux_chain in version 1")
+    require(pool["version"] >= 2 or "aux_chain" not in texts, "aux_chain in version 1")
     require(aux_chain is None or aux_chain.scrypt == chain.scrypt, "another proof of work")
     return pool
 
@@ -86,7 +86,7 @@ def canonical(pool: Fields) -> bytes:
         "name": varbytes(pool["name"].encode()),
         "chain": u(1, CHAINS[pool["chain"]].code),
         "anchor_header": pool["anchor_header"],
-        "aux_chain": u(1, aux_chain.code if aux_chain else 0) if pool["version"] == 2 else b"",
+        "aux_chain": u(1, aux_chain.code if aux_chain else 0) if pool["version"] >= 2 else b"",
     }
     return b"".join(others[key] if key in others else u(KEYS[key].size, pool[key]) for key in KEYS)
 

@@ -12,6 +12,7 @@ from objects import (
     AuxWork,
     Info,
     Share,
+    committed_id,
     header_of,
     share_root,
     write_hashes,
@@ -39,7 +40,7 @@ def any_anchor_header(random: Random) -> str:
 def any_pool(random: Random, version: int) -> Fields:
     """A pool in which links, grains and blocks all take a few hashes."""
     pick = random.choice
-    aux_chain = pick(list(AUX_CHAINS)) if version == 2 else "none"
+    aux_chain = pick(list(AUX_CHAINS)) if version >= 2 else "none"
     is_scrypt = aux_chain != "none"
     chain = pick([name for name in CHAIN_NAMES if CHAINS[name].scrypt or not is_scrypt])
     # On regtests, the subsidies at these heights are 50 coins, 74 satoshi and 0.
@@ -64,7 +65,7 @@ def any_pool(random: Random, version: int) -> Fields:
         "anchor_height": height,
         "anchor_prev_time": ANCHOR_TIME - 9 if chain == "litecoin" and height else 0,
         "anchor_header": any_anchor_header(random),
-    } | ({"aux_chain": aux_chain} if version == 2 else {})
+    } | ({"aux_chain": aux_chain} if version >= 2 else {})
 
 
 class Scene:
@@ -109,7 +110,8 @@ class Scene:
         parent = max(self.headers, key=lambda header: header.chainwork)
         if self.chance(0.5):
             parent = self.recent(self.headers)
-        time = min(parent.median_time + self.random.choice((1, 1, 2, 600, 1200)), TIME_MAX)
+        median = parent.median_time or self.random.choice((0, parent.time))
+        time = min(median + self.random.choice((1, 1, 2, 600, 1200)), TIME_MAX)
         bits = required_bits(self.world.pool, parent, time)
         above, most = -1, expand(bits)
         if self.chance(0.04):
@@ -169,16 +171,18 @@ class Scene:
         ids = {self.world.id_of(data) for data, result in results if isinstance(result, Fault)}
         return sorted(ids) + [self.random.randbytes(32) for _ in range(2)]
 
-    def any_info(self, anchor: Link, body: bytes) -> Info:
+    def any_info(self, anchor: Link, prev: Header, body: bytes) -> Info:
         pick, spacing = self.random.choice, self.pool["link_spacing"]
         time = anchor.time + pick((1, spacing, spacing, spacing, 2 * spacing, 5 * spacing, 3000))
-        most = 0
-        while grain_target(self.world.pool, anchor.child_bits, most + 1):
+        if self.pool["version"] >= 3 and self.chance(0.3):
+            time = anchor.time + 1  # a harder target, which leaves room for easing
+        most, bits = 0, anchor.bits_on(prev)
+        while grain_target(self.world.pool, bits, most + 1):
             most += 1
-        numbers = min(time, TIME_MAX), anchor.child_bits, pick((0, 0, 0, most))
+        numbers = min(time, TIME_MAX), bits, pick((0, 0, 0, most))
         tag, member = self.random.randbytes(16), self.random.randrange(len(self.scripts))
         who = tag, self.scripts[member], H("shoal/body", body), *self.any_aux(member)
-        info = Info(anchor.id, anchor.height + 1, *numbers, *who)
+        info = Info(anchor.id, anchor.height + 1, *numbers, *who, committed_id(self.world.pool))
         return info if self.chance(0.96) else self.spoil(info, anchor, most)
 
     def any_aux(self, member: int) -> tuple[bytes, bytes]:
@@ -194,7 +198,8 @@ class Scene:
         faults += [("time", time) for time in (anchor.time, 0, TIME_MAX)]
         faults += [("grain_shift", shift) for shift in (shift_max + 1, 255)]
         faults += [("anchor", identity) for identity in (ZEROS, other)]
-        faults += [("body_root", ZEROS), ("link_bits", harder)]
+        faults += [("body_root", ZEROS), ("link_bits", harder), ("link_bits", anchor.child_bits)]
+        faults += [("pool_id", identity) for identity in (b"", ZEROS, self.world.pool_id)]
         return info._replace(**dict([self.random.choice(faults)]))
 
     def any_work(self, info: Info) -> tuple[int, int]:
@@ -221,7 +226,7 @@ class Scene:
             value = pick((value // 2, 2**53, 2**53 + 1, 2**64 - 1))
         branch = any_hashes(random, 0, 0, 1, 16)
         extranonce, witness = random.randbytes(12), pick((b"", random.randbytes(32)))
-        is_early = pool["version"] == 2 and self.chance(0.5)
+        is_early = pool["version"] >= 2 and self.chance(0.5)
         share = Share(b"", value, extranonce, witness, branch, info, is_early, self.any_aux_work())
         payers = [anchor if self.chance(0.98) else pick(self.links) for _ in range(2)]
         own = self.world.payout_lists(payers[0], prev, share)[0]
@@ -235,8 +240,8 @@ class Scene:
 
     def make_share(self) -> None:
         anchor = self.any_anchor()
-        body = self.any_body(anchor)
-        share = self.mine(anchor, self.any_prev(anchor), self.any_info(anchor, body))
+        body, prev = self.any_body(anchor), self.any_prev(anchor)
+        share = self.mine(anchor, prev, self.any_info(anchor, prev, body))
         is_given, data = self.chance(0.9), write_share(self.pool, share)
         self.give(data, body if is_given else None)
         if not is_given and self.chance(0.5):
@@ -255,12 +260,12 @@ class Scene:
         altered += [("coinbase_value", share.coinbase_value ^ 1), ("extranonce", bytes(12))]
         altered += [("merkle_branch", branch) for branch in (share.merkle_branch[1:], [ZEROS])]
         altered += [("witness", b"" if share.witness else ZEROS)]
-        if self.pool["version"] == 2:
+        if self.pool["version"] >= 2:
             altered += [("is_early", not share.is_early)]
         if share.aux_work:
             altered += self.altered_aux(share.aux_work, share.info)
         copy = write_share(self.pool, share._replace(**dict([pick(altered)])))
-        if self.pool["version"] == 2 and self.chance(0.1):
+        if self.pool["version"] >= 2 and self.chance(0.1):
             copy = copy[:1] + u(1, copy[1] ^ 4) + copy[2:]  # an unknown flag
         self.give(copy, pick((None, EMPTY_BODY)))
 
@@ -304,9 +309,9 @@ class Scene:
                 self.links.append(link)
 
     def play(self, steps: int) -> None:
-        asleep = 0
+        asleep, sleepiness = 0, 0.05 if self.pool["version"] >= 3 else 0.02
         for _ in range(steps):
-            asleep = 6 if self.chance(0.02) else max(asleep - 1, 0)
+            asleep = 6 if self.chance(sleepiness) else max(asleep - 1, 0)
             if asleep or self.chance(0.45):
                 self.make_header()
             elif self.grains and self.chance(0.06):

@@ -1,13 +1,14 @@
 """Skeletons of links (protocol section 9), and the SHA-256 states in them."""
 
 import struct
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
+from itertools import takewhile
 from typing import NamedTuple
 
-from basics import Fields, H, Reader, expand, number, require, sha256, sha256d, u, varbytes
-from chain import Link, World, check, check_place
-from coin import pow_value
-from objects import Info, merkle_root, read_hashes, read_info, write_hashes, write_info
+from basics import Fields, Reader, expand, number, require, sha256, sha256d, u, varbytes, work
+from chain import Link, World, check, check_header, check_order, check_place
+from coin import Header, pow_value
+from objects import Info, info_hash, merkle_root, read_hashes, read_info, write_hashes, write_info
 
 END_SIZE = 63  # the SHL1 output and the locktime
 
@@ -90,7 +91,7 @@ def read_skeleton(pool: Fields, data: bytes) -> Skeleton:
     state, blocks, rest = struct.unpack(">8I", reader.take(32)), reader.u(2), reader.varbytes()
     reader.end()
     require(blocks >= 1 and END_SIZE <= len(rest) < END_SIZE + 64, "size of rest")
-    output = bytes(8) + b"\x32\x6a\x30SHL1" + H("shoal/share", write_info(info))
+    output = bytes(8) + b"\x32\x6a\x30SHL1" + info_hash(info)
     require(rest[-END_SIZE:].startswith(output), "commitment")
     txid = sha256(finish(state, blocks, rest))
     require(merkle_root(txid, branch) == header[36:68], "merkle root")
@@ -101,15 +102,59 @@ def height_of(skeleton: Skeleton) -> int:
     return number(skeleton.rest[-4:]) + 1
 
 
-def follow(world: World, skeletons: Iterable[Skeleton]) -> Link:
-    """The last of these links, given from link 1 on; the headers are in the world."""
-    link = world.tip()
-    for skeleton in skeletons:
+def check_start(pool: Fields, last: Link | None, prev: Header, info: Info) -> None:
+    """One of the first two links of a proof that begins above link 1."""
+    check(expand(info.link_bits) <= expand(pool["easiest_bits"]), "link_bits")
+    if last:
+        check_order(last, prev, info)
+    else:
+        check(info.link_height <= info.time - pool["genesis_time"], "more links than seconds")
+
+
+def follow(world: World, skeletons: Sequence[Skeleton], is_anywhere: bool) -> Link:
+    """The last of these links; the headers are in the world. They begin with link 1, or with any
+    link, which then has no anchor."""
+    is_cut = is_anywhere and len(skeletons) > 0 and skeletons[0].info.link_height >= 2
+    link = None if is_cut else world.tip()
+    for i, skeleton in enumerate(skeletons):
         header, info = skeleton.header, skeleton.info
-        check(info.anchor == link.id, "anchor")
+        check(link is None or info.anchor == link.id, "anchor")
         prev = world.prev(header[4:36])
-        check_place(world.pool, link, prev, info, header)
+        if link is None or is_cut and i == 1:
+            check_start(world.pool, link, prev, info)
+            check_header(world.pool, prev, info, header)
+        else:
+            check_place(world.pool, link, prev, info, header)
         check(height_of(skeleton) == prev.height + 1, "locktime")
         check(pow_value(world.pool["chain"], header) <= expand(info.link_bits), "pow")
         link = Link(world.pool, sha256d(header), link, info, prev)
+    assert link
     return link
+
+
+# History. None stands for a link below the oldest one at hand.
+
+
+def back(link: Link | None, count: int) -> Link | None:
+    for _ in range(count):
+        link = link.anchor if link and link.height > 0 else link
+    return link
+
+
+def below(link: Link | None, height: int) -> Link | None:
+    ancestors = link.ancestors() if link else ()
+    return next((at for at in ancestors if at.tip.height <= height or at.height == 0), None)
+
+
+def base(last: Link) -> Link | None:
+    horizon, blocks = last.pool["horizon"], last.pool["window_blocks"]
+    link = back(last, 2 * horizon)
+    for depth in (6, blocks + 1, blocks + 1):
+        link = link and below(link, link.tip.height - depth)
+    return back(link, horizon + 120)
+
+
+def recent_work(last: Link, cut: int) -> int:
+    old = below(last, cut)
+    recent = takewhile(lambda link: link is not old, last.ancestors())
+    return sum(work(expand(link.bits)) for link in recent)

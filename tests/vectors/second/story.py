@@ -1,4 +1,4 @@
-"""Share-chains of version 2, told step by step. Each is a case about few rules."""
+"""Share-chains told step by step. Each is a case about few rules; those here have version 2."""
 
 from collections.abc import Iterable
 from random import Random
@@ -14,6 +14,7 @@ from objects import (
     Info,
     Share,
     aux_commitment,
+    committed_id,
     share_root,
     write_aux_coinbase,
     write_aux_header,
@@ -59,7 +60,7 @@ def with_script(share: Share, script: bytes) -> Share:
 
 
 def work_of(share: Share) -> AuxWork:
-    """All shares of a story have auxiliary work."""
+    """For stories with an auxiliary chain."""
     assert share.aux_work
     return share.aux_work
 
@@ -69,8 +70,9 @@ def with_aux(share: Share, **fields: Any) -> Share:
 
 
 class Story:
-    def __init__(self, name: str, **rules: int) -> None:
+    def __init__(self, name: str, **rules: int | str) -> None:
         self.name, self.random = name, Random(name)
+        self.pace = 30  # seconds from an anchor to its shares
         self.objects: list[Fields] = []
         self.pool: Fields = POOL | rules
         self.world = World(pool_of(self.pool))
@@ -103,13 +105,15 @@ class Story:
         random, anchor = self.random, anchor or self.link
         body = write_hashes(sorted(sha256d(grain.header) for grain in grains))
         self.world.add_body(body)
-        numbers = anchor.height + 1, anchor.time + 30, anchor.child_bits, shift
+        numbers = anchor.height + 1, anchor.time + self.pace, anchor.bits_on(self.block), shift
         tag, script = random.randbytes(16), b"\0\x14" + sha256(f"{member}".encode())[:20]
         texts = tag, script, H("shoal/body", body), b"", aux_script(member)
         prev, time, is_early = random.randbytes(32), random.getrandbits(32), random.random() < 0.5
         aux_work = AuxWork(0x620104, prev, time, 0x1A01FFFF, 5900000, REWARD, [])
         info, extranonce = Info(anchor.id, *numbers, *texts), random.randbytes(12)
-        return Share(b"", 50 * 10**8, extranonce, b"", [], info, is_early, aux_work)
+        info = info._replace(pool_id=committed_id(self.world.pool))
+        share = Share(b"", 50 * 10**8, extranonce, b"", [], info, is_early, aux_work)
+        return share if self.world.aux_chain else with_script(share, b"")._replace(aux_work=None)
 
     def lists(self, share: Share) -> tuple[Outputs, Outputs]:
         return self.world.payout_lists(self.world.links[share.info.anchor], self.block, share)
@@ -137,10 +141,22 @@ class Story:
     def skeleton(self, link: Link) -> bytes:
         valid = self.world.share(link.id)
         share, height = valid.share, valid.prev.height + 1
-        aux = aux_commitment(write_aux_header(work_of(share), valid.aux_payouts))
+        aux = b""
+        if share.aux_work:
+            aux = aux_commitment(write_aux_header(share.aux_work, valid.aux_payouts))
         coinbase = write_coinbase(height, valid.payouts, share, aux)
         made = make_skeleton(share.header, share.merkle_branch, share.info, coinbase)
         return write_skeleton(self.pool, made)
+
+    def proof(self, first: int = 1) -> Fields:
+        """The inputs of a case of skeletons, from this height to the last link."""
+        links = [link for link in self.link.ancestors() if link.height >= first][::-1]
+        return {
+            "kind": "follow",
+            "pool": self.pool,
+            "headers": [thing["header"] for thing in self.objects if "header" in thing],
+            "skeletons": [self.skeleton(link).hex() for link in links],
+        }
 
     def case(self) -> Fields:
         order = list(range(len(self.objects)))
