@@ -99,6 +99,36 @@ static void checksum_is_fixed_and_covers_table_key_and_value(void **state)
     }
 }
 
+// The checks must accept all that LMDB writes: splits, merges, emptied tables, large values that
+// are replaced within one commit, and long lists of free pages.
+static void intact_file_is_never_reported(void **state)
+{
+    static const uint8_t value[300000] = {0};
+    struct sample *sample = *state;
+    struct seeded seeded = {3};
+    struct store_notice notice;
+    const char *wanted = getenv("STORE_ROUNDS");
+    sample_open(sample);
+    for (long round = wanted == NULL ? 40 : strtol(wanted, NULL, 10); round > 0; round--) {
+        for (uint64_t changes = 1 + seeded_below(&seeded, 4); changes > 0; changes--) {
+            uint32_t first = (uint32_t)seeded_below(&seeded, 3000);
+            uint32_t count = (uint32_t)seeded_below(&seeded, 1500);
+            uint8_t key[STORE_KEY_SIZE_MAX] = {(uint8_t)seeded_below(&seeded, 3)};
+            if (seeded_below(&seeded, 2) == 0)
+                sample_put(sample->store, first, first + count);
+            else
+                sample_remove(sample->store, first / 2, first + 2 * count);
+            store_put(sample->store, STORE_META, key, sizeof key, value,
+                      (size_t)seeded_below(&seeded, sizeof value));
+        }
+        assert_true(store_settle(sample->store, SAMPLE_SETTLE_MS));
+        assert_false(store_next_notice(sample->store, &notice));
+        sample_close(sample);
+        sample_open(sample);
+        assert_false(store_next_notice(sample->store, &notice));
+    }
+}
+
 static void damaged_record_is_absent_and_reported_once(void **state)
 {
     struct sample *sample = *state;
@@ -340,6 +370,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(checksum_is_fixed_and_covers_table_key_and_value),
+        WITH_SAMPLE(intact_file_is_never_reported),
         WITH_SAMPLE(damaged_record_is_absent_and_reported_once),
         WITH_SAMPLE(flipped_bit_in_a_structure_loses_one_record_at_most),
         WITH_SAMPLE(page_number_that_leads_into_another_table_loses_nothing),

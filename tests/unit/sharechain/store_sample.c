@@ -18,13 +18,18 @@ struct record {
     size_t value_size;
 };
 
-static void make_record(uint32_t n, struct record *record)
+static void make_key(uint32_t n, struct record *record)
 {
-    struct seeded seeded = {n + 1};
     struct buffer key;
     record->table = (enum store_table)(n % STORE_TABLES_COUNT);
     buffer_init_fixed(&key, record->key, sizeof record->key);
     write_u64_be(&key, n);
+}
+
+static void make_record(uint32_t n, struct record *record)
+{
+    struct seeded seeded = {n + 1};
+    make_key(n, record);
     record->value_size = n % 29 == 0 ? VALUE_SIZE_MAX : 16 + (size_t)seeded_below(&seeded, 900);
     seeded_bytes(&seeded, record->value, record->value_size);
 }
@@ -111,7 +116,7 @@ void sample_remove(struct store *store, uint32_t first, uint32_t end)
 {
     struct record record;
     for (uint32_t n = first; n < end; n++) {
-        make_record(n, &record);
+        make_key(n, &record);
         store_remove(store, record.table, record.key, sizeof record.key);
     }
 }
