@@ -3,7 +3,6 @@
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 
-#define PRUNED_BLOCKS  2600 // until a node begins to prune
 #define YOUNG_BLOCKS   100  // instead, in a small run
 #define WEEKS_BLOCKS   3024 // three weeks of Bitcoin
 #define FINE_LINKS     400  // the newest links have all their grains
@@ -202,7 +201,7 @@ static void make_history(struct full_net *net, const struct scenario_run *run)
     net->grain_shift = 0;
     while (net->pool.grains_per_link >> net->grain_shift > (int)grains)
         net->grain_shift++;
-    full_net_skip_blocks(net, run->is_small ? YOUNG_BLOCKS : PRUNED_BLOCKS);
+    full_net_skip_blocks(net, run->is_small ? YOUNG_BLOCKS : FULL_PRUNED_BLOCKS);
     full_node_stop(net->nodes[2]);
     full_net_skip_blocks(net, WEEKS_BLOCKS);
     net->grain_shift = 0;

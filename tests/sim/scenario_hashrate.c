@@ -199,7 +199,7 @@ void scenario_pause(const struct scenario_run *run)
     struct full_net *net = full_net_new_long(run, (struct full_options){0});
     full_net_fill(net, run->nodes - 1);
     miners_warm_up(net);
-    full_net_skip_blocks(net, 2600);
+    full_net_skip_blocks(net, FULL_PRUNED_BLOCKS);
     sleep_and_wake(net);
     report_payouts(net, report);
     report_at_most(report, "one chain after",

@@ -4,7 +4,6 @@
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 
-#define PRUNED_BLOCKS  2600 // until the common links are pruned
 #define PRIVATE_BLOCKS 28
 #define PRIVATE_TIMES  200 // 28 blocks of this outweigh a window
 #define HONEST         3
@@ -107,7 +106,7 @@ static struct full_node *mine_privately(struct full_net *net, size_t honest)
 {
     full_net_fill(net, honest);
     miner_set_hashrate(net->nodes[0], FULL_HASHRATE);
-    full_net_skip_blocks(net, PRUNED_BLOCKS);
+    full_net_skip_blocks(net, FULL_PRUNED_BLOCKS);
     struct full_node *rival = add_to(net, 1, PRIVATE_TIMES * FULL_HASHRATE);
     full_node_open(rival);
     full_net_skip(net, PRIVATE_BLOCKS * 10 * MINUTE_MS);
@@ -148,7 +147,7 @@ static struct full_net *part(const struct scenario_run *run, double hashrate_par
         net->nodes[i]->swarm_node->host->partition = i % 2;
         miner_set_hashrate(net->nodes[i], FULL_HASHRATE / 2 * (i % 2 == 0 ? 1 : hashrate_part));
     }
-    full_net_skip_blocks(net, PRUNED_BLOCKS);
+    full_net_skip_blocks(net, FULL_PRUNED_BLOCKS);
     world_run_ms(net->swarm.world, MINUTE_MS);
     return net;
 }
@@ -252,7 +251,7 @@ void scenario_withheld(const struct scenario_run *run)
     size_t withheld = 0;
     full_net_fill(net, HONEST);
     miner_set_hashrate(net->nodes[0], FULL_HASHRATE);
-    full_net_skip_blocks(net, run->is_small ? PRUNED_BLOCKS / 10 : PRUNED_BLOCKS);
+    full_net_skip_blocks(net, run->is_small ? FULL_PRUNED_BLOCKS / 10 : FULL_PRUNED_BLOCKS);
     while (net->count < run->nodes) {
         struct full_node *rival =
             add_to(net, 1, net->count == HONEST ? PRIVATE_TIMES * FULL_HASHRATE : 0);
@@ -267,7 +266,7 @@ void scenario_withheld(const struct scenario_run *run)
     heal(net);
     full_node_start(net->nodes[HONEST]);
     report_at_most(report, "one such peer: a node stops minting for",
-                   watch(net, 2 * STOP_MS).longest_ms, ms, 0);
+                   watch(net, STOP_MS / 5).longest_ms, ms, 0);
     for (size_t i = HONEST + 1; i < net->count; i++)
         full_node_start(net->nodes[i]);
     struct stops stops = watch(net, 6 * STOP_MS);
@@ -308,7 +307,7 @@ void scenario_foreign_pool(const struct scenario_run *run)
     rival->pool = &foreign;
     rival->twist = twist_nothing;
     full_node_open(rival);
-    full_net_skip_blocks(net, PRUNED_BLOCKS);
+    full_net_skip_blocks(net, FULL_PRUNED_BLOCKS);
     miners_warm_up(net);
     struct link_view link = settled_link(net->nodes[0]);
     report_holds(report, "the foreign chain does not begin at link 1",

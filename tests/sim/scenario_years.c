@@ -91,7 +91,8 @@ void scenario_retarget(const struct scenario_run *run)
 
 // ---- decade
 
-// Memory of a node that has only the coin's headers, its store included.
+// Memory of a node that has only the coin's headers, its store included. As in a node with a pruned
+// chain, old headers are only in the store.
 static double headers_memory(const struct full_net *net)
 {
     int64_t before = heap()->bytes;
@@ -101,8 +102,11 @@ static double headers_memory(const struct full_net *net)
     char error[256];
     if (!sharechain_load(chain, error, sizeof error))
         abort();
-    for (size_t i = 0; i < net->coin.count; i++)
+    for (size_t i = 0; i < net->coin.count; i++) {
         sharechain_add_header(chain, net->coin.headers[i]);
+        if (i % 16 == 0)
+            header_chain_keep_from(sharechain_headers(chain), COIN_ANCHOR_HEIGHT + (int64_t)i);
+    }
     int64_t bytes = heap()->bytes - before;
     sharechain_free(chain);
     store_close(store);
