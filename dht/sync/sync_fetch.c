@@ -44,6 +44,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
         .chain = plan.chain != NULL ? plan.chain : sync->chain,
         .tip = *tip,
         .peer = proving->peer,
+        .is_far_ahead = proving->is_far_ahead,
         .first_height = plan.height,
         .next_height = plan.height,
         .bodies_only_to = plan.bodies_only_to,
@@ -151,7 +152,8 @@ void sync_fetch_batch_done(struct sync *sync, struct now now)
     }
     batch->suspects_count = 0;
     fetching->fetched_height = batch->heights[batch->links_now - 1];
-    sync->lead.progress_at = now.mono;
+    if (fetching->is_far_ahead)
+        sync->lead.progress_at = now.mono;
     sync_progress_set(sync, fetching->fetched_height + 1 - fetching->first_height,
                       sync->progress.total, now);
     sync->stats.links_fetched += batch->links_now;

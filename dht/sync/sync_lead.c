@@ -56,7 +56,8 @@ void sync_lead_proven(struct sync *sync, struct now now)
     if (proving->links > 0 && proving->claim.height >= proving->state.tip.height)
         sync_progress_set(sync, proving->links, proving->claim.height + 1 - proving->first_height,
                           now);
-    if (!is_far_ahead(sync, &work, &sync->own.work))
+    proving->is_far_ahead = is_far_ahead(sync, &work, &sync->own.work);
+    if (!proving->is_far_ahead)
         return;
     if (!lead->is_proven)
         lead->progress_at = now.mono;

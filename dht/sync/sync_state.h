@@ -86,6 +86,7 @@ struct proving {
     uint32_t first_height;
     bool is_inherited; // from an earlier peer, and this one has not continued it yet
     bool is_better;    // than the own chain, so far
+    bool is_far_ahead; // by more than SYNC_BEHIND_LINKS links of work
     uint32_t request;  // request in progress; 0: none could be sent
     unsigned answers;
     unsigned short_answers;
@@ -170,6 +171,7 @@ struct fetching {
     uint32_t peer;        // the peer that proved it
     uint32_t next_height; // first height without a batch
     uint32_t fetched_height;
+    bool is_far_ahead;                  // only such a chain prolongs a stop of minting
     struct batch *batches[BATCHES_MAX]; // by height
     size_t count;
     uint32_t share_size; // average sizes
