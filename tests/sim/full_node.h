@@ -19,7 +19,7 @@
 #define FULL_HASHRATE      1e12 // that the pool file expects
 #define FULL_COIN_HASHRATE 1e21
 #define FULL_PRUNED_BLOCKS 2900 // after so many blocks, the first links of a pool are pruned
-#define FULL_SCRIPTS       50 // payout scripts of a miner
+#define FULL_SCRIPTS       50   // payout scripts of a miner
 
 #define MINUTE_MS 60000ll
 #define HOUR_MS   (60 * MINUTE_MS)
