@@ -34,15 +34,17 @@ static void report_end(struct chain_watch *watch)
     watch->is_progress_logged = false;
 }
 
-static void report_change(const struct chain_watch *watch, enum notify_kind kind,
-                          uint64_t links_left)
+static void report_changes(const struct chain_watch *watch, const struct swarm_progress *progress)
 {
-    log_event(watch->log, LOG_WARN, "sharechain",
-              kind == NOTIFY_CHAIN_REPLACED ? "share-chain replaced by that of peers"
-                                            : "switched to a branch after a deep fork",
-              LOG_U64("links_left", links_left));
+    // node/chain_port logs a replacement.
+    if (progress->replacements > watch->seen.replacements && watch->notify != NULL)
+        notify_chain_changed(watch->notify, NOTIFY_CHAIN_REPLACED, progress->links_left);
+    if (progress->deep_forks == watch->seen.deep_forks)
+        return;
+    log_event(watch->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
+              LOG_U64("links_left", progress->links_left));
     if (watch->notify != NULL)
-        notify_chain_changed(watch->notify, kind, links_left);
+        notify_chain_changed(watch->notify, NOTIFY_DEEP_FORK, progress->links_left);
 }
 
 void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,
@@ -52,10 +54,7 @@ void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *pr
         report_progress(watch, progress, now);
     else if (watch->seen.is_behind)
         report_end(watch);
-    if (progress->replacements > watch->seen.replacements)
-        report_change(watch, NOTIFY_CHAIN_REPLACED, progress->links_left);
-    if (progress->deep_forks > watch->seen.deep_forks)
-        report_change(watch, NOTIFY_DEEP_FORK, progress->links_left);
+    report_changes(watch, progress);
     watch->seen = *progress;
 }
 

@@ -1,5 +1,5 @@
 // Tells the operator about the share-chain: the progress of catching up in the log and in systemd's
-// status; a replaced chain and deep forks in the log and by a notification.
+// status; a replaced chain and deep forks by a notification.
 //
 // node.c calls it at the end of each turn of the loop. The figures come from node/swarm.
 #ifndef SHOAL_NODE_CHAIN_WATCH_H

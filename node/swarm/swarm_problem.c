@@ -130,7 +130,9 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         return (struct swarm_problem){
             "the node connects to the peers that it knows",
             "Mining starts when it has synced with one, or after ten seconds without any.", true};
-    if (network_is_synced(swarm->network) && stats.sync.is_behind)
+    // A first node compares tips with its first peer, which is no problem.
+    if (network_is_synced(swarm->network) && stats.sync.is_behind &&
+        stats.sync.phase != SYNC_COMPARING)
         return (struct swarm_problem){
             "the node is behind the pool",
             "Mining continues while it fetches the chain of its peers; \"shoal chain\" shows the "

@@ -1,4 +1,4 @@
-// What the operator reads in the log while the node catches up, and after a change of the chain.
+// What the operator reads in the log while the node catches up, and after a deep fork.
 #include "node/chain_watch.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -52,22 +52,20 @@ static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state
     log_free(watch.log);
 }
 
-static void each_change_of_the_chain_is_reported_once(void **state)
+static void each_deep_fork_is_reported_once(void **state)
 {
     (void)state;
     struct lines lines = {.count = 0};
     struct chain_watch watch = {.log =
                                     log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines)};
-    struct swarm_progress progress = {.replacements = 1, .links_left = 5000};
+    struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);
     assert_int_equal(lines.count, 1);
-    assert_non_null(strstr(lines.last, "replaced by that of peers links_left=5000"));
-    progress.deep_forks = 1;
+    assert_non_null(strstr(lines.last, "deep fork links_left=500"));
+    progress.deep_forks = 2;
     look(&watch, progress, 3);
-    look(&watch, progress, 4);
     assert_int_equal(lines.count, 2);
-    assert_non_null(strstr(lines.last, "deep fork"));
     log_free(watch.log);
 }
 
@@ -75,7 +73,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(progress_is_logged_every_ten_seconds_unless_it_is_brief),
-        cmocka_unit_test(each_change_of_the_chain_is_reported_once),
+        cmocka_unit_test(each_deep_fork_is_reported_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
