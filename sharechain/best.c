@@ -5,7 +5,7 @@
 #include "sharechain/state.h"
 
 #define BEST_CAPACITY_FIRST 1024
-#define DAEMON_BEHIND_MAX   144 // blocks; a daemon further behind the best header is gone or syncing
+#define DAEMON_BEHIND_MAX   144 // blocks behind the best header; then it is gone or syncing
 
 // ---- Recent work
 

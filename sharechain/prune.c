@@ -84,7 +84,7 @@ static int64_t below(const void *context, int64_t height, int64_t tip_height)
 // The height up to which links can be pruned.
 static int64_t wanted_root(struct sharechain *chain)
 {
-    const struct history history = {chain, chain->root->height, tip_height_at, below};
+    const struct link_history history = {chain, chain->root->height, tip_height_at, below};
     int64_t behind = chain->best->height - (int64_t)KEPT_MARGINS * history_margin(chain->pool);
     int64_t base = history_base(chain->pool, &history, behind);
     if (chain->pool->version >= 3)

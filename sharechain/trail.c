@@ -12,14 +12,14 @@ uint32_t history_margin(const struct pool *pool)
 }
 
 // L - k, which stops at link 0. -1 if that link, or L, is not present.
-static int64_t links_back(const struct history *history, int64_t height, int64_t links)
+static int64_t links_back(const struct link_history *history, int64_t height, int64_t links)
 {
     int64_t back = height > links ? height - links : 0;
     return height < 0 || back < history->lowest ? -1 : back;
 }
 
 // below(L, height(tip(L)) - blocks), which stops at link 0. -1 as above.
-static int64_t blocks_back(const struct history *history, int64_t height, int64_t blocks)
+static int64_t blocks_back(const struct link_history *history, int64_t height, int64_t blocks)
 {
     if (height < 0)
         return -1;
@@ -28,7 +28,7 @@ static int64_t blocks_back(const struct history *history, int64_t height, int64_
     return back == 0 || history->tip_height(history->context, back) <= wanted ? back : -1;
 }
 
-int64_t history_base(const struct pool *pool, const struct history *history, int64_t height)
+int64_t history_base(const struct pool *pool, const struct link_history *history, int64_t height)
 {
     int64_t window = (int64_t)pool->window_blocks + 1;
     int64_t late = links_back(history, height, 2 * (int64_t)pool->horizon);
@@ -99,7 +99,7 @@ static int64_t last_height(const struct trail *trail)
 
 int64_t trail_base(const struct trail *trail, const struct pool *pool)
 {
-    const struct history history = {trail, trail->first, tip_height_at, below};
+    const struct link_history history = {trail, trail->first, tip_height_at, below};
     return trail->count == 0 ? -1 : history_base(pool, &history, last_height(trail));
 }
 

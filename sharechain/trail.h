@@ -15,7 +15,7 @@
 uint32_t history_margin(const struct pool *pool);
 
 // One chain of links, by height.
-struct history {
+struct link_history {
     const void *context;
     int64_t lowest; // the oldest link present
     int64_t (*tip_height)(const void *context, int64_t height);
@@ -23,7 +23,7 @@ struct history {
     int64_t (*below)(const void *context, int64_t height, int64_t tip_height);
 };
 // The height of base(T); -1 if the links present do not reach it.
-int64_t history_base(const struct pool *pool, const struct history *history, int64_t height);
+int64_t history_base(const struct pool *pool, const struct link_history *history, int64_t height);
 
 struct trail_link {
     struct hash256 id;
@@ -47,7 +47,7 @@ void trail_clear(struct trail *trail);
 void trail_trim(struct trail *trail, uint32_t height);
 // NULL if the trail has no link of this height.
 const struct trail_link *trail_find(const struct trail *trail, int64_t height);
-// As in struct history.
+// As in struct link_history.
 int64_t trail_below(const struct trail *trail, int64_t height, int64_t tip_height);
 // The height of the base of the last link; -1 if the trail does not reach it.
 int64_t trail_base(const struct trail *trail, const struct pool *pool);
