@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "sharechain/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/unit/node/chain_port/chain_port_fixture.h"
 
@@ -249,8 +248,9 @@ static void work_of_one_call_is_bounded(void **state)
     assert_true(root > 200);
     // The node prunes by itself, a few links at a time.
     grow(&pair, &pair.keeper, 200);
-    for (size_t i = 0; i < 10; i++)
-        chain_port_tick(pair.keeper.port, port_now(pair.clock_s));
+    chain_port_tick(pair.keeper.port, port_now(pair.clock_s));
+    assert_in_range(sharechain_root_height(pair.keeper.chain), root + 1, root + 64);
+    port_node_tidy(&pair.keeper, pair.clock_s);
     assert_true(sharechain_root_height(pair.keeper.chain) > root + 100);
     pair_close(&pair);
 }
@@ -276,6 +276,7 @@ static void interrupted_removal_is_finished_at_the_next_start(void **state)
     uint8_t key[8] = {0, 0, 0, 0, 0, 0, 0, 1};
     store_put(node->store, STORE_SHARES, key, sizeof(key), share.data, share.size);
     port_node_restart(node);
+    port_assert_clean(node, pair.clock_s);
     assert_int_equal(port_node_entries(node, STORE_SHARES), count);
     buffer_clear(&share);
     pair_close(&pair);
@@ -291,22 +292,16 @@ static void store_that_cannot_be_read_is_left_as_it_is(void **state)
     prune_all(node);
     uint32_t root = sharechain_root_height(node->chain);
     assert_true(root > 20);
-    root_save(node->chain);
-    // The root's skeleton cannot be read for a while.
-    uint8_t key[8];
-    struct buffer skeleton, out;
-    buffer_init(&skeleton, SKELETON_SIZE_MAX);
-    buffer_init_fixed(&out, key, sizeof(key));
-    write_u32_be(&out, 0);
-    write_u32_be(&out, root);
-    assert_true(store_get(node->store, STORE_OLD_LINKS, key, sizeof(key), &skeleton));
-    store_remove(node->store, STORE_OLD_LINKS, key, sizeof(key));
+    // The root's skeleton, whose key begins with serial number 0, cannot be read for a while.
+    struct hanging_store hanging;
     char error[256];
+    size_t shares = port_node_entries(node, STORE_SHARES);
+    hanging_store_hang_from(&hanging, node->store, 0);
     struct sharechain *chain = sharechain_new(&node->env, &pair.pool, node->store, NULL);
     assert_false(sharechain_load(chain, error, sizeof(error)));
     sharechain_free(chain);
-    store_put(node->store, STORE_OLD_LINKS, key, sizeof(key), skeleton.data, skeleton.size);
-    buffer_clear(&skeleton);
+    hanging_store_respond(&hanging, node->store);
+    assert_int_equal(port_node_entries(node, STORE_SHARES), shares);
     port_node_restart(node);
     assert_int_equal(sharechain_root_height(node->chain), root);
     pair_close(&pair);
@@ -343,6 +338,7 @@ static void links_below_the_root_are_served_as_skeletons_and_not_taken(void **st
                      VERDICT_IGNORED);
     buffer_clear(&bytes);
     // From an old link and from link 1: one chain of skeletons up to the tip.
+    pair.keeper.is_pruned_by_test = false;
     learn(&pair, node, &pair.keeper);
     port_assert_equal(node, &pair.keeper);
     struct port_node fresh;
@@ -385,52 +381,6 @@ static void copies_that_wait_for_what_is_gone_are_dropped(void **state)
     pair_close(&pair);
 }
 
-static void fork_below_the_root_is_refused(void **state)
-{
-    (void)state;
-    struct pair pair;
-    pair_open(&pair, 6);
-    learn(&pair, &pair.keeper, &pair.pruner);
-    int64_t clock_s = pair.clock_s;
-    grow(&pair, &pair.pruner, 650);
-    prune_all(&pair.pruner);
-    assert_true(sharechain_root_height(pair.pruner.chain) > 20);
-    pair.clock_s = clock_s;
-    grow(&pair, &pair.keeper, 670);
-    struct hash256 common, locator[CHAIN_LOCATOR_MAX];
-    struct network_chain *table = &pair.pruner.table;
-    port_node_give_headers(&pair.pruner, &pair.keeper);
-    size_t count = table->link_locator(table->context, 0, locator);
-    struct buffer out;
-    buffer_init(&out, 1 << 20);
-    pair.keeper.table.links_after(pair.keeper.table.context, &(struct locator){locator, count}, 1,
-                                  &common, &out);
-    if (!hash_equal(&common, &pair.pool.id))
-        assert_null(table->proof_new(table->context, &common));
-    // A proof from link 0 can be checked, but is not adopted.
-    struct hash256 *none = &pair.pool.id;
-    struct chain_proof *proof = table->proof_new(table->context, none);
-    assert_non_null(proof);
-    struct chain_proof_state reached;
-    struct chain_plan plan;
-    buffer_reset(&out);
-    pair.keeper.table.links_after(pair.keeper.table.context, &(struct locator){none, 1}, 999,
-                                  &common, &out);
-    struct reader reader = reader_init(out.data, out.size);
-    while (reader.left > 0) {
-        size_t size = read_u16(&reader);
-        assert_int_equal(table->proof_step(proof, read_view(&reader, size), size, &reached),
-                         CHAIN_PROOF_OK);
-    }
-    struct chain_port_stats stats;
-    assert_false(table->proof_accept(table->context, proof, &plan, port_now(pair.clock_s)));
-    chain_port_stats(pair.pruner.port, &stats);
-    assert_int_equal(stats.deep_forks_refused, 1);
-    table->proof_free(proof);
-    buffer_clear(&out);
-    pair_close(&pair);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -445,7 +395,6 @@ int main(void)
         cmocka_unit_test(store_that_cannot_be_read_is_left_as_it_is),
         cmocka_unit_test(links_below_the_root_are_served_as_skeletons_and_not_taken),
         cmocka_unit_test(copies_that_wait_for_what_is_gone_are_dropped),
-        cmocka_unit_test(fork_below_the_root_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,6 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/chain_port/chain_port_state.h"
+
+#define TIDY_STEPS_MAX 1000
 
 void port_pool_window(struct pool *pool, uint32_t window_multiple)
 {
@@ -28,6 +31,19 @@ void port_pool_aux(struct pool *pool)
     pool->aux_chain = aux_chain_by_name("devchain-aux"); // a pool file would need scrypt for it
 }
 
+void port_pool_version(struct pool *pool, uint8_t version)
+{
+    struct pool_error error;
+    port_pool(pool);
+    if (version == 2)
+        port_pool_aux(pool);
+    if (version < 3)
+        return;
+    pool->version = version;
+    pool->window_blocks = 6;
+    assert_true(pool_finish(pool, &error));
+}
+
 // ---- Events
 
 static void on_share(void *context, const struct new_share *news)
@@ -45,6 +61,8 @@ static void on_tip(void *context, const struct new_tip *tip)
     struct port_node *node = context;
     node->tip_changes++;
     node->own_tips += tip->is_own ? 1 : 0;
+    if (tip->is_replaced)
+        node->replaced_at = sharechain_sequence(node->chain);
 }
 
 static void node_start(struct port_node *node)
@@ -92,6 +110,17 @@ size_t port_node_entries(const struct port_node *node, enum store_table table)
     size_t count = 0;
     store_each(node->store, table, NULL, 0, count_entry, &count);
     return count;
+}
+
+void port_node_tidy(struct port_node *node, int64_t clock_s)
+{
+    struct now now = port_now(clock_s);
+    chain_port_tick(node->port, now);
+    for (size_t i = 0; !sharechain_is_tidy(node->chain); i++) {
+        assert_true(i < TIDY_STEPS_MAX);
+        now.mono = node->port->tidy_at;
+        chain_port_tick(node->port, now);
+    }
 }
 
 void port_node_close(struct port_node *node)
@@ -183,6 +212,12 @@ void port_node_give_headers(struct port_node *node, const struct port_node *from
     store_each(from->store, STORE_HEADERS, NULL, 0, give_header, node->chain);
 }
 
+void port_node_give_daemon(struct port_node *node, const struct port_node *from)
+{
+    port_node_give_headers(node, from);
+    chain_port_set_daemon_tip(node->port, &header_chain_best(sharechain_headers(from->chain))->id);
+}
+
 // ---- Comparison
 
 #define WEIGHTS_MAX 256
@@ -272,7 +307,10 @@ void port_assert_equal(struct port_node *a, struct port_node *b)
     sharechain_tip(a->chain, &tip_a);
     sharechain_tip(b->chain, &tip_b);
     assert_memory_equal(&tip_a.id, &tip_b.id, sizeof(tip_a.id));
-    assert_memory_equal(&tip_a.work, &tip_b.work, sizeof(tip_a.work));
+    struct u256 work_a, work_b;
+    sharechain_work_at(a->chain, &tip_a.id, tip_a.tip_height, &work_a);
+    sharechain_work_at(b->chain, &tip_a.id, tip_a.tip_height, &work_b);
+    assert_memory_equal(&work_a, &work_b, sizeof(work_a));
     struct window_view window_a = {0}, window_b = {0};
     assert_int_equal(sharechain_window(a->chain, &tip_a.id, &window_a),
                      sharechain_window(b->chain, &tip_a.id, &window_b));
@@ -283,4 +321,38 @@ void port_assert_equal(struct port_node *a, struct port_node *b)
         if (tip_a.height > 0)
             assert_equal_payout(a, b, &tip_a.id, coin);
     }
+}
+
+static bool refuse_proof_mark(void *context, const void *key, size_t key_size, const void *value,
+                              size_t value_size)
+{
+    (void)context;
+    (void)value;
+    (void)value_size;
+    assert_false(key_size >= 5 && memcmp(key, "proof", 5) == 0);
+    return true;
+}
+
+void port_assert_clean(struct port_node *node, int64_t clock_s)
+{
+    struct sharechain_counts counts;
+    port_node_tidy(node, clock_s);
+    sharechain_counts(node->chain, &counts);
+    uint32_t root = sharechain_root_height(node->chain);
+    uint32_t height = port_node_height(node);
+    assert_null(sharechain_other(node->chain));
+    assert_int_equal(counts.waiting, 0);
+    assert_int_equal(counts.waiting_bytes, 0);
+    // Of the root, only the skeleton is stored, among the old links.
+    size_t links = counts.links - (root > 0);
+    assert_int_equal(port_node_entries(node, STORE_SHARES), counts.shares - (root > 0));
+    assert_int_equal(port_node_entries(node, STORE_BODIES), links);
+    assert_in_range(port_node_entries(node, STORE_SKELETONS), 0, links);
+    // Those of a proof reach up to its last link. Versions 1 and 2 also have an index by id.
+    size_t old = port_node_entries(node, STORE_OLD_LINKS);
+    if (node->pool->version >= 3)
+        assert_in_range(old, root > 0, height - root + (root > 0));
+    else
+        assert_in_range(old, 2 * root, 2 * height);
+    store_each(node->store, STORE_META, NULL, 0, refuse_proof_mark, NULL);
 }

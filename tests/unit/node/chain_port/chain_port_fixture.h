@@ -19,6 +19,7 @@ struct port_node {
     size_t told_own;
     size_t tip_changes;
     size_t own_tips;
+    uint64_t replaced_at;         // sequence of the store when its chain was last replaced
     bool is_pruned_by_test;       // and not by its port while it catches up
     struct port_sync_state *sync; // while it catches up
 };
@@ -30,6 +31,8 @@ void port_pool(struct pool *pool);
 void port_pool_aux(struct pool *pool);
 // The first one with another window.
 void port_pool_window(struct pool *pool, uint32_t window_multiple);
+// Version 1 or 2 as above. In version 3, a window ends after 6 blocks.
+void port_pool_version(struct pool *pool, uint8_t version);
 void port_node_open(struct port_node *node, const struct pool *pool, uint64_t seed);
 void port_node_close(struct port_node *node);
 // Stops the node and starts it again with its store.
@@ -37,6 +40,8 @@ void port_node_restart(struct port_node *node);
 uint32_t port_node_height(const struct port_node *node);
 // The number of entries in a table of its store.
 size_t port_node_entries(const struct port_node *node, enum store_table table);
+// Lets its port do all pending work.
+void port_node_tidy(struct port_node *node, int64_t clock_s);
 
 // Mining at a node.
 struct port_growth {
@@ -54,24 +59,29 @@ struct now port_now(int64_t seconds);
 
 // Gives the node all block headers of another one, as its daemon does.
 void port_node_give_headers(struct port_node *node, const struct port_node *from);
+// The same, and its daemon reports the best of them.
+void port_node_give_daemon(struct port_node *node, const struct port_node *from);
 
-// One run of the engine in dht/sync at `to`, with `from` as its only peer. Messages are encoded and
+// One run of the engine in dht/sync at `to`, with `from` as its peer. Messages are encoded and
 // answered as by the network (dht/gossip/serve.h).
 struct port_sync {
     struct port_node *from;
     struct port_node *to;
-    uint32_t source;    // the peer number of `from` at `to`; 0: 1
-    int64_t clock_s;    // time of the beginning
-    uint32_t links_max; // stops after this many links; 0: all
-    // Called for each share that `from` sends; may change it. NULL: none.
+    struct port_node *second; // another peer, with the next number; NULL: none
+    uint32_t source;          // the peer number of `from` at `to`; 0: 1
+    int64_t clock_s;          // time of the beginning
+    uint32_t links_max;       // stops after this many links; 0: all
+    // Called for each share that a peer sends; may change it. NULL: none.
     void (*meddle)(void *context, uint8_t *share, size_t size);
     void *context;
-    unsigned faults;               // of `from`, in the last run
+    size_t answering;              // during `meddle`: 0 for `from`, 1 for `second`
+    unsigned faults;               // of the peers, in the last run
     struct port_sync_state *state; // between begin and end
 };
 void port_sync_begin(struct port_sync *sync);
 // Handles the next message or deadline. False if there is none for some seconds.
 bool port_sync_step(struct port_sync *sync);
+struct now port_sync_now(const struct port_sync *sync);
 // Returns whether a proven chain was followed.
 bool port_sync_end(struct port_sync *sync);
 // All of the above.
@@ -79,5 +89,8 @@ bool port_sync_run(struct port_sync *sync);
 
 // Checks that tip, window, credits of its links, weights and payouts are equal.
 void port_assert_equal(struct port_node *a, struct port_node *b);
+// Tidies the node. Then checks that nothing waits, and that the store has no record of another
+// chain.
+void port_assert_clean(struct port_node *node, int64_t clock_s);
 
 #endif

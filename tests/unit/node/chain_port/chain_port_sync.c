@@ -9,11 +9,12 @@
 #include "sharechain/state.h"
 #include "tests/unit/node/chain_port/chain_port_fixture.h"
 
-#define REQUESTS_MAX 32
+#define REQUESTS_MAX 64
 #define IDLE_MS      5000   // longer pauses of the engine: it waits for other peers or a new tip
 #define TOTAL_MS     600000 // no sync of a test takes this long
 
 struct request {
+    uint32_t peer;
     enum peer_message_type type;
     struct shared_bytes *bytes;
 };
@@ -21,6 +22,7 @@ struct request {
 struct port_sync_state {
     struct sync *engine;
     struct network_chain table;
+    struct network_chain beside; // of the other chain
     struct now now;
     struct request requests[REQUESTS_MAX]; // in order
     size_t requests_count;
@@ -34,16 +36,7 @@ struct port_sync_state {
 static struct port_node *owner_of(void *context)
 {
     const struct chain_port *port = context;
-    return port->chain->events.context;
-}
-
-static bool accept_proof(void *context, const struct chain_proof *proof, struct chain_plan *plan,
-                         struct now now)
-{
-    struct port_node *node = owner_of(context);
-    bool is_accepted = node->table.proof_accept(context, proof, plan, now);
-    node->sync->is_followed = node->sync->is_followed || is_accepted;
-    return is_accepted;
+    return port->chain->home->own->events.context;
 }
 
 static enum verdict add_share(void *context, const struct share_arrival *arrival, struct now now)
@@ -55,14 +48,28 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
     return node->table.add_share(context, arrival, now);
 }
 
+static bool accept_proof(void *context, const struct chain_proof *proof, struct chain_plan *plan,
+                         struct now now)
+{
+    struct port_node *node = owner_of(context);
+    bool is_accepted = node->table.proof_accept(context, proof, plan, now);
+    node->sync->is_followed = node->sync->is_followed || is_accepted;
+    if (is_accepted && plan->chain != NULL) {
+        node->sync->beside = *plan->chain;
+        node->sync->beside.add_share = add_share;
+        plan->chain = &node->sync->beside;
+    }
+    return is_accepted;
+}
+
 static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
                     enum peer_message_type type, struct shared_bytes *bytes)
 {
     struct port_sync_state *state = context;
-    (void)peer;
     (void)lane;
     assert_true(state->requests_count < REQUESTS_MAX);
-    state->requests[state->requests_count++] = (struct request){type, shared_bytes_hold(bytes)};
+    state->requests[state->requests_count++] =
+        (struct request){peer, type, shared_bytes_hold(bytes)};
     return true;
 }
 
@@ -82,6 +89,14 @@ static void on_phase(void *context, enum sync_phase phase, struct now now)
     (void)now;
 }
 
+static void open_peer(struct port_sync_state *state, const struct port_node *peer, uint32_t number)
+{
+    struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
+    peer->table.tip(peer->table.context, &hello.tip);
+    assert_true(sync_peer_opened(state->engine, number, state->now));
+    sync_receive(state->engine, number, &hello, state->now);
+}
+
 void port_sync_begin(struct port_sync *sync)
 {
     struct port_sync_state *state = calloc(1, sizeof(*state));
@@ -97,10 +112,9 @@ void port_sync_begin(struct port_sync *sync)
     const struct sync_config config = {&state->table, {state, on_send, on_fault, on_phase, NULL}};
     state->engine = sync_new(&sync->to->env, &config);
     assert_non_null(state->engine);
-    struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
-    sync->from->table.tip(sync->from->table.context, &hello.tip);
-    assert_true(sync_peer_opened(state->engine, sync->source, state->now));
-    sync_receive(state->engine, sync->source, &hello, state->now);
+    open_peer(state, sync->from, sync->source);
+    if (sync->second != NULL)
+        open_peer(state, sync->second, sync->source + 1);
 }
 
 bool port_sync_end(struct port_sync *sync)
@@ -117,7 +131,7 @@ bool port_sync_end(struct port_sync *sync)
     return is_followed;
 }
 
-// ---- Its peer
+// ---- Its peers
 
 static void meddle(const struct port_sync *sync, const struct peer_message *answer,
                    struct buffer *bytes)
@@ -139,11 +153,13 @@ static void answer(struct port_sync *sync, const struct request *request)
     serve_bucket_init(&bucket, state->now);
     assert_true(peer_message_decode((uint8_t)request->type, request->bytes->data,
                                     request->bytes->size, &message));
-    assert_true(serve_answer(&sync->from->table, &message, &bucket, &type, &out));
+    sync->answering = request->peer - sync->source;
+    const struct port_node *peer = sync->answering == 0 ? sync->from : sync->second;
+    assert_true(serve_answer(&peer->table, &message, &bucket, &type, &out));
     assert_true(peer_message_decode((uint8_t)type, out.data, out.size, &message));
     if (type == PEER_SHARES && sync->meddle != NULL)
         meddle(sync, &message, &out);
-    sync_receive(state->engine, sync->source, &message, state->now);
+    sync_receive(state->engine, request->peer, &message, state->now);
     buffer_clear(&out);
 }
 
@@ -183,4 +199,9 @@ bool port_sync_run(struct port_sync *sync)
     while (port_sync_step(sync)) {
     }
     return port_sync_end(sync);
+}
+
+struct now port_sync_now(const struct port_sync *sync)
+{
+    return sync->state->now;
 }

@@ -203,6 +203,7 @@ static void link_ahead_of_the_clock_is_held_until_its_time(void **state)
     struct chain_port_stats stats;
     chain_port_stats(pair.b.port, &stats);
     assert_int_equal(stats.held, 1);
+    port_node_tidy(&pair.b, time - 500);
     assert_int_equal(chain_port_next_deadline(pair.b.port).ms, port_now(time - 60).mono.ms);
     chain_port_tick(pair.b.port, port_now(time - 61));
     assert_int_equal(port_node_height(&pair.b), 0);

@@ -1,0 +1,53 @@
+// Two nodes of chain_port_fixture.h with a long history: `a` mines, and `b` catches up with it.
+#ifndef SHOAL_TESTS_UNIT_SHARECHAIN_HISTORY_FIXTURE_H
+#define SHOAL_TESTS_UNIT_SHARECHAIN_HISTORY_FIXTURE_H
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "tests/unit/node/chain_port/chain_port_fixture.h"
+
+#define PAIR_BLOCK_LINKS 11
+
+struct pair {
+    struct pool pool;
+    struct port_node a, b;
+    int64_t clock_s;
+    struct port_sync sync; // from a to b
+};
+
+// A test that runs in one version of the protocol, or once in each. It begins with pair_open.
+#define IN_VERSION(test, version)                                                                  \
+    {                                                                                              \
+#test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \
+        {                                                                                          \
+            version                                                                                \
+        }                                                                                          \
+    }
+#define IN_EACH_VERSION(test) IN_VERSION(test, 1), IN_VERSION(test, 2), IN_VERSION(test, 3)
+
+// `state` is the argument of such a test. `a` has 12 links.
+void pair_open(struct pair *pair, void **state, uint64_t seed);
+void pair_open_with(struct pair *pair, const struct pool *pool, uint64_t seed);
+void pair_close(struct pair *pair);
+// Mines links with four grains each at any node of the pool.
+void pair_grow(struct pair *pair, struct port_node *node, uint32_t links);
+// The same, for so long that the node prunes all links that it had before.
+void pair_grow_far(struct pair *pair, struct port_node *node);
+// `to` catches up with `from`, without a fault, and agrees with it then.
+void pair_learn(const struct pair *pair, struct port_node *from, struct port_node *to);
+// Checks that a new node can join with this one as its only peer.
+void pair_assert_serves(const struct pair *pair, struct port_node *node);
+// A share on the best link and the best header, which the node does not get.
+struct made_share pair_make(const struct pair *pair, struct port_node *node, enum maker_want want);
+// Gives the node a share as gossip does.
+enum verdict pair_relay(const struct pair *pair, struct port_node *node,
+                        const struct made_share *made);
+
+struct hash256 tip_of(const struct port_node *node);
+void assert_tip(const struct port_node *node, const struct hash256 *id);
+struct chain_port_stats stats_of(const struct port_node *node);
+
+#endif
