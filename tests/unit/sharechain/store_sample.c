@@ -10,6 +10,7 @@
 #include "tests/unit/sharechain/seeded.h"
 
 #define VALUE_SIZE_MAX 6000
+#define UNIQUE_SIZE    16 // the first bytes of a value
 
 struct record {
     enum store_table table;
@@ -30,8 +31,10 @@ static void make_record(uint32_t n, struct record *record)
 {
     struct seeded seeded = {n + 1};
     make_key(n, record);
-    record->value_size = n % 29 == 0 ? VALUE_SIZE_MAX : 16 + (size_t)seeded_below(&seeded, 900);
-    seeded_bytes(&seeded, record->value, record->value_size);
+    record->value_size =
+        n % 29 == 0 ? VALUE_SIZE_MAX : UNIQUE_SIZE + (size_t)seeded_below(&seeded, 900);
+    memset(record->value, (int)(n % 251), record->value_size);
+    seeded_bytes(&seeded, record->value, UNIQUE_SIZE);
 }
 
 int sample_set_up(void **state)
@@ -220,7 +223,7 @@ size_t sample_find(const struct buffer *file, uint32_t n)
     struct record record;
     size_t offset = 0;
     make_record(n, &record);
-    while (memcmp(file->data + offset, record.value, 16) != 0)
-        assert_true(++offset + 16 <= file->size);
+    while (memcmp(file->data + offset, record.value, UNIQUE_SIZE) != 0)
+        assert_true(++offset + UNIQUE_SIZE <= file->size);
     return offset;
 }
