@@ -321,12 +321,19 @@ static void check_state(const struct chain_run *run, struct json_value expect)
         check_links(run, json_get(expect, "links"));
 }
 
+// The cases have no node policy. With a daemon at the anchor header, all work is recent.
+static void open_chain(struct chain_run *run)
+{
+    run->chain = sharechain_new(run->c->env, &run->pool, run->store, NULL);
+    sharechain_set_daemon_height(run->chain, run->pool.anchor_height);
+}
+
 // After a restart, valid objects must still be valid. Refused and waiting ones are not stored.
 static void restart(struct chain_run *run)
 {
     char error[256] = "";
     sharechain_free(run->chain);
-    run->chain = sharechain_new(run->c->env, &run->pool, run->store, NULL);
+    open_chain(run);
     if (!sharechain_load(run->chain, error, sizeof(error)))
         vector_malformed(run->c, "restart", error);
 }
@@ -345,7 +352,7 @@ static void run_order(struct chain_run *run, struct json_value order, struct jso
                       bool follows_order)
 {
     run->store = store_memory_new();
-    run->chain = sharechain_new(run->c->env, &run->pool, run->store, NULL);
+    open_chain(run);
     feed_all(run, order);
     vector_known_keys(run->c, expect, "tip tip_height objects links");
     check_state(run, expect);
