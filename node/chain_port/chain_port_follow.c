@@ -34,21 +34,15 @@ static bool daemon_agrees(const struct chain_proof *proof)
     return daemon != NULL && header_chain_is_on_branch(headers, daemon, tip->height, &tip->id);
 }
 
-static void log_deep_fork(const struct chain_proof *proof, uint32_t depth, const char *event,
-                          const char *what_to_do)
+static void refuse_deep_fork(const struct chain_proof *proof, uint32_t depth)
 {
     char id[65];
     hash_to_display(&proof->walk.id, id);
-    log_event(proof->port->env->log, LOG_ERROR, "sharechain", event, LOG_U64("links_left", depth),
+    log_event(proof->port->env->log, LOG_ERROR, "sharechain",
+              "share-chain with more work not followed: deep fork", LOG_U64("links_left", depth),
               LOG_TEXT("link", id), LOG_U64("height", proof->walk.height),
-              LOG_TEXT("what_to_do", what_to_do));
-}
-
-static void refuse_deep_fork(const struct chain_proof *proof, uint32_t depth)
-{
-    log_deep_fork(proof, depth, "share-chain with more work not followed: deep fork",
-                  "its tip is not on the best chain of the local daemon: check that the daemon "
-                  "is synced and has peers");
+              LOG_TEXT("what_to_do", "its tip is not on the best chain of the local daemon: check "
+                                     "that the daemon is synced and has peers"));
     proof->port->deep_forks_refused++;
 }
 
@@ -56,16 +50,29 @@ static bool is_allowed(const struct chain_proof *proof, const struct hash256 *he
 {
     const struct sharechain *chain = proof->port->chain;
     uint32_t depth = sharechain_tip_height(chain) - sharechain_fork_height(chain, here);
-    if (depth <= CHAIN_PORT_FORK_MAX)
+    if (depth <= CHAIN_PORT_FORK_MAX || daemon_agrees(proof))
         return true;
-    if (!daemon_agrees(proof)) {
-        refuse_deep_fork(proof, depth);
-        return false;
-    }
-    log_deep_fork(proof, depth, "deep reorganisation: switching to a share-chain with more work",
-                  "none needed; credits since the fork are those of the new chain. If this "
-                  "repeats, look for a network split");
-    return true;
+    refuse_deep_fork(proof, depth);
+    return false;
+}
+
+// Only once it has happened: no peer may serve the links of a proven chain.
+static void log_deep_fork(struct chain_port *port)
+{
+    struct sharechain_changes changes = sharechain_changes(port->chain);
+    struct link_view tip;
+    char id[65];
+    if (changes.deep_forks == port->deep_forks_logged)
+        return;
+    port->deep_forks_logged = changes.deep_forks;
+    sharechain_tip(port->chain, &tip);
+    hash_to_display(&tip.id, id);
+    log_event(port->env->log, LOG_ERROR, "sharechain",
+              "deep reorganisation: switching to a share-chain with more work",
+              LOG_U64("links_left", changes.links_left), LOG_TEXT("link", id),
+              LOG_U64("height", tip.height),
+              LOG_TEXT("what_to_do", "none needed; credits since the fork are those of the new "
+                                     "chain. If this repeats, look for a network split"));
 }
 
 // ---- Start
@@ -215,6 +222,7 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
 
 void follow_tick(struct chain_port *port, struct now now)
 {
+    log_deep_fork(port);
     if (port->beside->chain == NULL)
         return;
     // The share-chain also discards it, if it cannot supply the older skeletons.

@@ -75,7 +75,7 @@ struct chain_port {
     struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
     int64_t hashes_full_us; // when the full burst is available again: see may_hash
     uint64_t ignored;
-    uint64_t deep_forks_refused;
+    uint64_t deep_forks_refused, deep_forks_logged;
 };
 
 // ---- chain_port.c
@@ -120,7 +120,7 @@ int64_t proofs_lowest_header(const struct chain_port *port);
 bool port_proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
                        struct now now);
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now);
-// Discards an other chain that no proof continues.
+// Logs deep forks, and discards the other chain if no proof continues it.
 void follow_tick(struct chain_port *port, struct now now);
 
 #endif
