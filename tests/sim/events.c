@@ -149,3 +149,11 @@ void events_clear(struct events *events)
         free(events->slots[i].events);
     *events = (struct events){0};
 }
+
+size_t events_memory(const struct events *events)
+{
+    size_t capacity = events->present.capacity + events->later.capacity;
+    for (size_t i = 0; i < EVENTS_SLOTS; i++)
+        capacity += events->slots[i].capacity;
+    return capacity * sizeof(struct event);
+}

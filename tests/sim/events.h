@@ -55,6 +55,8 @@ void events_push(struct events *events, struct event event);
 const struct event *events_first(struct events *events);
 // Removes and returns the next event; there must be one.
 struct event events_pop(struct events *events);
+// Bytes allocated for the lists, which keep their largest size.
+size_t events_memory(const struct events *events);
 void events_clear(struct events *events);
 
 #endif

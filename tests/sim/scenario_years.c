@@ -122,8 +122,8 @@ struct sizes {
 static struct sizes measure(const struct full_net *net, int64_t heap_before)
 {
     struct sizes sizes = {0, 0, 0};
-    double coin = (double)net->coin.capacity * HEADER_SIZE;
-    sizes.memory = (double)(heap()->bytes - heap_before) - coin;
+    size_t simulator = net->coin.capacity * HEADER_SIZE + events_memory(&net->swarm.world->events);
+    sizes.memory = (double)(heap()->bytes - heap_before) - (double)simulator;
     sizes.memory -= (double)net->count * headers_memory(net);
     for (size_t i = 0; i < net->count; i++) {
         struct sharechain_counts counts;
@@ -186,7 +186,8 @@ void scenario_decade(const struct scenario_run *run)
     full_net_fill(net, 2);
     for (unsigned year = 0; year < YEARS; year++) {
         live_a_year(net, year, year_ms, &returns);
-        if (year == 3)
+        // Before node 1 is away for a year: it then starts with fewer links than it will keep.
+        if (year == 2)
             first = measure(net, heap_before);
     }
     struct sizes last = measure(net, heap_before);
@@ -202,11 +203,11 @@ void scenario_decade(const struct scenario_run *run)
     report_at_most(report, "after three weeks, most", returns.weeks_s, seconds, 120);
     report_at_most(report, "after a year, most", returns.year_s, seconds, 120);
     report_at_most(report, "a new node mints after", join(full_net_add(net, NULL)), seconds, 120);
-    report_value(report, "store without headers after four years", first.stored / 1e6, megabytes);
+    report_value(report, "store without headers after three years", first.stored / 1e6, megabytes);
     report_at_most(report, "at the end, times that", last.stored / first.stored, times, 1.15);
     report_at_most(report, "shares in memory at the end, times those", last.shares / first.shares,
                    times, 1.15);
-    report_value(report, "memory with stores, without headers, after four years",
+    report_value(report, "memory with stores, without headers, after three years",
                  first.memory / 1e6, megabytes);
     report_at_most(report, "at the end, times that", last.memory / first.memory, times, 1.15);
     report_at_most(report, "honest nodes banned by honest ones",
