@@ -171,14 +171,15 @@ bool work_has_header(void *context, const struct hash256 *id)
     return header_chain_recall(sharechain_headers(work->sharechain), id) != NULL;
 }
 
-// Asks the daemon, once a minute, for a stored header that is damaged.
+// Asks the daemon for a stored header that is damaged; for the same one once a minute.
 static void fetch_lost_header(struct node_work *work, struct now now)
 {
     struct hash256 id;
     if (work->is_fetching_headers ||
         !header_chain_lost(sharechain_headers(work->sharechain), &id) ||
-        now.mono.ms < work->lost_header_due.ms)
+        (hash_equal(&id, &work->lost_header) && now.mono.ms < work->lost_header_due.ms))
         return;
+    work->lost_header = id;
     work->lost_header_due = mono_after(now.mono, LOST_HEADER_EVERY_MS);
     work->is_fetching_headers = true;
     backend_fetch_headers(work->daemons->backend, &id);

@@ -57,6 +57,7 @@ struct node_work {
     struct net_timer *timer; // next renewal or retry
     bool is_wanted;          // create new work at the end of this turn
     bool is_paused_for_store;
+    struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;
     bool is_fetching_headers;
     // Since when the template is newer than the work served; or MONO_NEVER

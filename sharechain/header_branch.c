@@ -7,7 +7,7 @@
 
 #define READS_MAX 256 // of single headers in one call
 
-struct walk {
+struct descent {
     const struct header_chain *chain;
     struct header_place at;
     size_t reads;
@@ -15,7 +15,7 @@ struct walk {
 
 // Moves to the parent, and appends the header that was left to `passed` (may be NULL). Returns
 // false if it cannot be read.
-static bool step_down(struct walk *walk, struct buffer *passed)
+static bool step_down(struct descent *walk, struct buffer *passed)
 {
     struct header_node stored;
     const struct header_node *node = map_find(walk->chain->cache->nodes, &walk->at.id);
@@ -30,7 +30,7 @@ static bool step_down(struct walk *walk, struct buffer *passed)
     return true;
 }
 
-static bool is_best(const struct walk *walk)
+static bool is_best(const struct descent *walk)
 {
     return walk->at.height <= walk->chain->anchor->height ||
            header_index_is_best(walk->chain->index, &walk->at);
@@ -41,7 +41,7 @@ static bool is_best(const struct walk *walk)
 // If it does not reach the fork, the rest is left in `unmarked`.
 static void mark_down(struct header_chain *chain, struct header_place from)
 {
-    struct walk walk = {chain, from, 0};
+    struct descent walk = {chain, from, 0};
     bool is_moving = true;
     while (is_moving && !is_best(&walk)) {
         struct header_place place = walk.at;
@@ -72,7 +72,7 @@ void header_branch_switch(struct header_chain *chain, const struct header_node *
 // ---- Ancestors
 
 // Walks from tip down to this height, or until the index knows the rest of the way.
-static bool descend(const struct header_node *tip, int64_t height, struct walk *walk)
+static bool descend(const struct header_node *tip, int64_t height, struct descent *walk)
 {
     if (height > tip->height || height < walk->chain->anchor->height)
         return false;
@@ -89,7 +89,7 @@ static bool descend(const struct header_node *tip, int64_t height, struct walk *
 bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
                                int64_t height, const struct hash256 *id)
 {
-    struct walk walk = {.chain = chain};
+    struct descent walk = {.chain = chain};
     if (!descend(tip, height, &walk))
         return false;
     return walk.at.height == height
@@ -100,7 +100,7 @@ bool header_chain_is_on_branch(const struct header_chain *chain, const struct he
 bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
                         int64_t height, struct hash256 *id)
 {
-    struct walk walk = {.chain = chain};
+    struct descent walk = {.chain = chain};
     uint8_t bytes[HEADER_SIZE];
     struct buffer header;
     if (height == chain->anchor->height)
@@ -131,20 +131,20 @@ size_t header_chain_locator(const struct header_chain *chain, struct hash256 *id
 }
 
 // A branch: the best chain up to `fork`, then the headers in `side`.
-struct branch {
+struct coin_branch {
     int64_t height, fork;
     struct buffer side; // newest first
 };
 
-static const uint8_t *side_header(const struct branch *branch, int64_t height)
+static const uint8_t *side_header(const struct coin_branch *branch, int64_t height)
 {
     return branch->side.data + (size_t)(branch->height - height) * HEADER_SIZE;
 }
 
 static bool trace_branch(const struct header_chain *chain, const struct hash256 *tip,
-                         struct branch *branch)
+                         struct coin_branch *branch)
 {
-    struct walk walk = {.chain = chain, .at.id = *tip};
+    struct descent walk = {.chain = chain, .at.id = *tip};
     if (chain->unmarked.height != 0 || !header_index_find(chain->index, 0, &walk.at))
         return false;
     branch->height = walk.at.height;
@@ -157,7 +157,7 @@ static bool trace_branch(const struct header_chain *chain, const struct hash256 
 }
 
 // The height of the last header of the branch that the sender of the locator has.
-static int64_t common_height(const struct header_chain *chain, const struct branch *branch,
+static int64_t common_height(const struct header_chain *chain, const struct coin_branch *branch,
                              const struct locator *locator)
 {
     for (size_t i = 0; i < locator->count; i++) {
@@ -192,7 +192,7 @@ static size_t append_best(const struct header_chain *chain, int64_t first, int64
     return count;
 }
 
-static size_t append_branch(const struct header_chain *chain, const struct branch *branch,
+static size_t append_branch(const struct header_chain *chain, const struct coin_branch *branch,
                             int64_t first, size_t count_max, struct buffer *out)
 {
     size_t room = (out->size_max - out->size) / HEADER_SIZE;
@@ -213,7 +213,7 @@ static size_t append_branch(const struct header_chain *chain, const struct branc
 size_t header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,
                           const struct locator *locator, size_t count_max, struct buffer *out)
 {
-    struct branch branch;
+    struct coin_branch branch;
     size_t count = 0;
     buffer_init(&branch.side, SIZE_MAX);
     if (trace_branch(chain, wanted != NULL ? wanted : &chain->best->id, &branch)) {

@@ -94,6 +94,9 @@ bool header_chain_is_on_branch(const struct header_chain *chain, const struct he
 // The id of a header that was needed and whose record is damaged. It counts as unknown until it is
 // added again. Returns false if there is none.
 bool header_chain_lost(const struct header_chain *chain, struct hash256 *id);
+// How often a walk along the best chain ended at such a header. A peer would take the short answer
+// for a lie, so it gets none until the repair.
+uint64_t header_chain_gaps_met(const struct header_chain *chain);
 // See sharechain_header_locator and sharechain_headers_after.
 size_t header_chain_locator(const struct header_chain *chain, struct hash256 *ids, size_t ids_max);
 size_t header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,

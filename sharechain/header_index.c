@@ -12,7 +12,7 @@
 #define FINGERPRINT_SHIFT 13
 #define SALT_SIZE         16
 
-struct page {
+struct index_page {
     uint64_t *entries; // ascending
     size_t count, capacity;
     size_t heights; // that have an entry; below count if the page has a fork
@@ -22,7 +22,7 @@ struct page {
 struct header_index {
     struct header_place anchor;
     uint8_t salt[SALT_SIZE];
-    struct page *pages;
+    struct index_page *pages;
     size_t pages_count, pages_capacity;
     size_t first_changed; // no page below it has changed
     size_t last_found;    // the next search begins in this page
@@ -64,7 +64,7 @@ static uint64_t entry_of(const struct header_index *index, const struct header_p
 
 // The position of the first entry that is not below this one. Fingerprints are evenly spread, so
 // the search begins a few entries from its end.
-static size_t position_of(const struct page *page, uint64_t entry)
+static size_t position_of(const struct index_page *page, uint64_t entry)
 {
     size_t at = (size_t)((entry >> 32) * page->count >> 32);
     while (at > 0 && page->entries[at - 1] >= entry)
@@ -79,26 +79,27 @@ static uint64_t *find_entry(const struct header_index *index, const struct heade
     if (place->height < index->anchor.height ||
         page_number(index, place->height) >= index->pages_count)
         return NULL;
-    const struct page *page = &index->pages[page_number(index, place->height)];
+    const struct index_page *page = &index->pages[page_number(index, place->height)];
     uint64_t entry = entry_of(index, place);
     size_t at = position_of(page, entry);
     bool is_found = at < page->count && page->entries[at] >> OFFSET_SHIFT == entry >> OFFSET_SHIFT;
     return is_found ? &page->entries[at] : NULL;
 }
 
-static struct page *append_page(struct header_index *index)
+static struct index_page *append_page(struct header_index *index)
 {
-    index->pages =
-        memory_grow(index->pages, index->pages_count, &index->pages_capacity, sizeof(struct page));
-    index->pages[index->pages_count] = (struct page){.entries = NULL};
+    index->pages = memory_grow(index->pages, index->pages_count, &index->pages_capacity,
+                               sizeof(struct index_page));
+    index->pages[index->pages_count] = (struct index_page){.entries = NULL};
     return &index->pages[index->pages_count++];
 }
 
-static struct page *change_page(struct header_index *index, int64_t height)
+static struct index_page *change_page(struct header_index *index, int64_t height)
 {
     size_t number = page_number(index, height);
     assert(number <= index->pages_count);
-    struct page *page = number < index->pages_count ? &index->pages[number] : append_page(index);
+    struct index_page *page =
+        number < index->pages_count ? &index->pages[number] : append_page(index);
     page->has_changed = true;
     if (number < index->first_changed)
         index->first_changed = number;
@@ -153,7 +154,7 @@ void header_index_add(struct header_index *index, const struct header_place *pla
         *present &= ~(uint64_t)ENTRY_IS_LOST;
         return;
     }
-    struct page *page = change_page(index, place->height);
+    struct index_page *page = change_page(index, place->height);
     uint64_t entry = entry_of(index, place);
     size_t at = position_of(page, entry);
     page->entries = memory_grow(page->entries, page->count, &page->capacity, sizeof(entry));
@@ -167,7 +168,7 @@ void header_index_add(struct header_index *index, const struct header_place *pla
 static bool search_page(struct header_index *index, size_t number, uint64_t fingerprint,
                         int64_t *height)
 {
-    const struct page *page = &index->pages[number];
+    const struct index_page *page = &index->pages[number];
     size_t at = position_of(page, fingerprint << FINGERPRINT_SHIFT);
     if (at == page->count || page->entries[at] >> FINGERPRINT_SHIFT != fingerprint)
         return false;
@@ -209,7 +210,7 @@ bool header_index_is_lost(const struct header_index *index, const struct header_
 
 void header_index_clear_best(struct header_index *index, int64_t height)
 {
-    struct page *page = change_page(index, height);
+    struct index_page *page = change_page(index, height);
     size_t offset = page_offset(index, height);
     for (size_t i = 0; i < page->count; i++) {
         if (entry_offset(page->entries[i]) == offset)
@@ -222,7 +223,7 @@ void header_index_set_best(struct header_index *index, const struct header_place
     uint64_t *entry = find_entry(index, place);
     if (entry == NULL)
         return;
-    const struct page *page = change_page(index, place->height);
+    const struct index_page *page = change_page(index, place->height);
     if (page->count > page->heights)
         header_index_clear_best(index, place->height);
     *entry |= ENTRY_IS_BEST;
@@ -245,7 +246,7 @@ bool header_index_take_changed(struct header_index *index, int64_t below, uint32
         index->first_changed++;
     if (index->first_changed >= end)
         return false;
-    struct page *page = &index->pages[index->first_changed];
+    struct index_page *page = &index->pages[index->first_changed];
     *number = (uint32_t)index->first_changed;
     page->has_changed = false;
     write_bytes(out, index->salt, SALT_SIZE);
@@ -277,7 +278,7 @@ bool header_index_restore(struct header_index *index, uint32_t number, struct by
         return false;
     drop_pages(index, number);
     memcpy(index->salt, salt, SALT_SIZE);
-    struct page *page = append_page(index);
+    struct index_page *page = append_page(index);
     page->count = reader.left / sizeof(uint64_t);
     page->capacity = page->count;
     page->heights = HEADER_PAGE_HEIGHTS;

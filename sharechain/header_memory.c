@@ -94,6 +94,11 @@ bool header_chain_lost(const struct header_chain *chain, struct hash256 *id)
     return !hash_is_zero(id);
 }
 
+uint64_t header_chain_gaps_met(const struct header_chain *chain)
+{
+    return chain->cache->gaps_met;
+}
+
 size_t header_chain_memory_count(const struct header_chain *chain)
 {
     return map_count(chain->cache->nodes);

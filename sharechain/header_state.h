@@ -20,6 +20,7 @@ struct header_cache {
     size_t reads;        // since the last header_chain_keep_from
     size_t recalled;     // nodes that were read below `kept`
     struct hash256 lost; // the damaged header that was needed last; zero: none
+    uint64_t gaps_met;
     bool is_damage_logged;
 };
 

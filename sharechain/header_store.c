@@ -117,6 +117,7 @@ static bool visit_best(void *context, const void *key, size_t key_size, const vo
         !decode(walk->chain, &place, (struct bytes_view){value, value_size}, &node))
         return true;
     if (place.height > walk->next) { // a gap, whose last header this one names
+        walk->chain->cache->gaps_met++;
         note_lost(walk->chain,
                   &(struct header_place){place.height - 1, header_prev_of(node.bytes)});
         return false;

@@ -453,7 +453,9 @@ bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *
 
 uint64_t sharechain_reads_refused(const struct sharechain *chain)
 {
-    return chain->store == NULL ? 0 : store_reads_refused(chain->store);
+    return chain->store == NULL
+               ? 0
+               : store_reads_refused(chain->store) + header_chain_gaps_met(chain->headers);
 }
 
 uint64_t sharechain_pending_bytes(const struct sharechain *chain)

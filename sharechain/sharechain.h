@@ -94,7 +94,8 @@ bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256
 bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
                            struct buffer *out);
 
-// As store_reads_refused; 0 without a store.
+// As store_reads_refused, and also reads that met a damaged header of the best chain; 0 without a
+// store.
 uint64_t sharechain_reads_refused(const struct sharechain *chain);
 // As store_pending_bytes; 0 without a store.
 uint64_t sharechain_pending_bytes(const struct sharechain *chain);

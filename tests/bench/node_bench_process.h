@@ -39,8 +39,8 @@ double process_loop_cpu_ns(pid_t pid);
 double process_memory(pid_t pid);
 // A field of /proc/PID/status that is in kB, such as VmHWM, the most it was: in bytes.
 double process_memory_of(pid_t pid, const char *field);
-// Bytes that it has written, to files and sockets. The kernel's write_bytes is of no use: it counts a
-// whole folio of the page cache for each block that changes.
+// Bytes that it has written, to files and sockets. The kernel's write_bytes is of no use: it counts
+// a whole folio of the page cache for each block that changes.
 double process_written(pid_t pid);
 
 // A TCP port of the loopback address that nobody listens on now.

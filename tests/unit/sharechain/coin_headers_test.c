@@ -72,7 +72,7 @@ static void only_the_end_of_a_long_scrypt_run_is_hashed(void **state)
     assert_int_equal(add_run(CHAIN_DEVCHAIN, RUN, 3), 3);
 }
 
-static void damaged_old_header_is_requested_from_peers(void **state)
+static void damaged_old_header_delays_answers_and_is_requested(void **state)
 {
     (void)state;
     struct scene scene;
@@ -93,11 +93,18 @@ static void damaged_old_header_is_requested_from_peers(void **state)
     store_remove(scene.store, STORE_HEADERS, key, sizeof(key));
     struct hash256 id;
     uint32_t source;
-    assert_null(header_chain_recall(headers, &first.id));
+    const struct locator none = {NULL, 0};
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), 0);
+    assert_int_equal(sharechain_reads_refused(scene.chain), 1); // so the answer is not sent
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 1);
     assert_true(hash_equal(&id, &first.id));
     assert_int_equal(sharechain_add_header(scene.chain, first.bytes), VERDICT_VALID);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 0);
+    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), 10);
+    assert_int_equal(sharechain_reads_refused(scene.chain), 1);
+    buffer_clear(&out);
     scene_close(&scene);
 }
 
@@ -105,7 +112,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_the_end_of_a_long_scrypt_run_is_hashed),
-        cmocka_unit_test(damaged_old_header_is_requested_from_peers),
+        cmocka_unit_test(damaged_old_header_delays_answers_and_is_requested),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
