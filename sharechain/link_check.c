@@ -264,10 +264,11 @@ static enum verdict body_check(struct sharechain *chain, struct candidate *candi
     return VERDICT_VALID;
 }
 
-static void candidate_free(struct sharechain *chain, struct candidate *candidate)
+void candidate_free(struct sharechain *chain, struct candidate *candidate)
 {
     waiting_cancel(chain, &candidate->waiter);
-    candidate->entry->candidate = NULL;
+    candidate->entry->is_candidate = false;
+    map_remove(chain->candidates, &candidate->entry->id);
     free(candidate);
 }
 

@@ -54,6 +54,7 @@ static void chain_init(struct sharechain *chain)
     chain->entries = map_new_of_keyed(env);
     chain->script_indices = map_new(env);
     chain->copies = map_new(env);
+    chain->candidates = map_new(env);
     chain->bodies = map_new(env);
     for (size_t i = 0; i < WAIT_KINDS_COUNT; i++)
         chain->waits[i] = map_new(env);
@@ -98,10 +99,8 @@ struct sharechain *chain_new_beside(const struct sharechain *own)
 
 void entry_free(struct sharechain *chain, struct entry *entry)
 {
-    if (entry->candidate != NULL) {
-        waiting_cancel(chain, &entry->candidate->waiter);
-        free(entry->candidate);
-    }
+    if (entry->is_candidate)
+        candidate_free(chain, map_find(chain->candidates, &entry->id));
     free(entry);
 }
 
@@ -120,6 +119,7 @@ void chain_free(struct sharechain *chain)
     for (size_t i = 0; i < WAIT_KINDS_COUNT; i++)
         map_free(chain->waits[i]);
     map_free(chain->copies);
+    map_free(chain->candidates);
     map_free(chain->bodies);
     map_free(chain->script_indices);
     hash_set_clear(&chain->refused);
@@ -247,7 +247,8 @@ static void candidate_start(struct sharechain *chain, const struct copy *copy, s
     candidate->time = copy->share->info.time;
     candidate->source = copy->source;
     candidate->is_fetched = copy->is_proven;
-    entry->candidate = candidate;
+    entry->is_candidate = true;
+    map_set(chain->candidates, &entry->id, candidate);
     // The body may be large. It is kept only if an object waits for it.
     waiting_add(chain, &candidate->waiter, WAIT_BODY, &candidate->body_root);
     waiting_queue(chain, &candidate->waiter);

@@ -70,7 +70,7 @@ struct link {
     struct inclusion inclusions[]; // one for each grain
 };
 
-// A valid share.
+// A valid share. With 104 bytes, it takes 112 of the heap.
 struct entry {
     struct hash256 id;           // first: see map_new_of_keyed
     uint64_t object;             // beginning of the hash of its bytes, once has_object
@@ -79,16 +79,16 @@ struct entry {
     const struct header_node *prev;
     struct link *link;            // set when it is valid as a link
     struct inclusion *inclusions; // links that credit it
-    struct candidate *candidate;  // set while it waits to become a link
     uint64_t record;              // record number in the store; 0: not stored
     uint32_t script;
     uint32_t aux_script; // or SCRIPT_NONE
     uint8_t grain_shift;
-    bool has_object;
     bool is_detached;
-    bool misses_link;     // its work does not reach the link target
-    bool is_invalid_link; // its body breaks a rule
-    uint32_t loose_index; // index in the list of loose grains, or LOOSE_NONE
+    bool has_object : 1;
+    bool is_candidate : 1;    // it waits to become a link
+    bool misses_link : 1;     // its work does not reach the link target
+    bool is_invalid_link : 1; // its body breaks a rule
+    uint32_t loose_index;     // index in the list of loose grains, or LOOSE_NONE
 };
 #define COINBASE_VALUE_MAX (UINT64_C(1) << 53)
 
@@ -306,6 +306,7 @@ struct sharechain {
 
     struct map *waits[WAIT_KINDS_COUNT]; // key -> struct wait_list
     struct map *copies;                  // object hash -> struct waiting_copy
+    struct map *candidates;              // share id -> struct candidate
     struct map *bodies;                  // body root -> struct body_entry
     struct body_entry *recent_newest, *recent_oldest;
     size_t recent_count;
@@ -442,6 +443,7 @@ void inclusions_forget_dead(struct inclusion **inclusions);
 void links_append(struct sharechain *chain, struct link *link);
 // The part of a grain's weight that goes to the including link.
 struct u256 inclusion_fee(const struct pool *pool, const struct u256 *weight);
+void candidate_free(struct sharechain *chain, struct candidate *candidate);
 void candidate_check(struct sharechain *chain, struct candidate *candidate);
 
 void loose_add(struct sharechain *chain, struct entry *entry);
