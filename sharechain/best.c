@@ -180,6 +180,6 @@ bool is_cheap_share(struct sharechain *chain, const struct copy *copy, struct li
     if (anchor->height >= chain->best->height)
         return true;
     struct u256 rival = work_of(best_at(chain, anchor->height + 1)->bits);
-    struct u256 twice = u256_add(&work, &work);
-    return u256_compare(&twice, &rival) < 0;
+    struct u256 half = u256_shift_right(&rival, 1); // rounded down, as the work of twice the target
+    return u256_compare(&work, &half) < 0;
 }
