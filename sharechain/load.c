@@ -5,6 +5,7 @@
 // Everything else is checked again. If a record is lost, the chain ends before it: the records that
 // depend on it are removed, and sync fetches them again.
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/state.h"
@@ -14,9 +15,13 @@ static const char pool_key[] = "pool";
 struct chain_load {
     struct sharechain *chain;
     uint64_t generation;
-    size_t shares;  // of this chain and above its root
-    size_t dropped; // of these
-    size_t invalid; // of the dropped ones
+    size_t shares;    // of this chain and above its root
+    size_t dropped;   // of these
+    size_t invalid;   // of the dropped ones
+    uint64_t *bodies; // record numbers from `first_share` on, in ascending order
+    size_t bodies_count, bodies_capacity;
+    size_t bodies_passed; // by the walk over the shares
+    uint64_t first_share;
 };
 
 // Reads a key. Returns false for a record of another chain, which was being fetched or removed.
@@ -39,7 +44,39 @@ static bool load_body(void *context, const void *key, size_t key_size, const voi
     uint64_t record;
     if (read_record(load, key, key_size, &record))
         sharechain_add_body(load->chain, value, value_size, SHARECHAIN_OWN);
+    if (record < load->first_share)
+        return true;
+    load->bodies = memory_grow(load->bodies, load->bodies_count, &load->bodies_capacity,
+                               sizeof(*load->bodies));
+    load->bodies[load->bodies_count++] = record;
     return true;
+}
+
+// Also for a lost record: its number must not be used again before tidy.c has removed it.
+static void note_number(struct chain_load *load, uint64_t record)
+{
+    if (record >> GENERATION_SHIFT == load->generation && record > load->chain->last_record)
+        load->chain->last_record = record;
+}
+
+static void note_lost(struct chain_load *load, uint64_t record)
+{
+    struct chain_home *home = load->chain->home;
+    note_number(load, record);
+    home->lost_records = memory_grow(home->lost_records, home->lost_count, &home->lost_capacity,
+                                     sizeof(*home->lost_records));
+    home->lost_records[home->lost_count++] = record;
+}
+
+// The walk has reached the share with this number. Bodies that it has skipped have lost their
+// share.
+static void pass_bodies(struct chain_load *load, uint64_t share)
+{
+    while (load->bodies_passed < load->bodies_count && load->bodies[load->bodies_passed] <= share) {
+        uint64_t body = load->bodies[load->bodies_passed++];
+        if (body != share)
+            note_lost(load, body);
+    }
 }
 
 // Returns false if the chain does not need the record.
@@ -79,16 +116,13 @@ static bool load_share(void *context, const void *key, size_t key_size, const vo
                        size_t value_size)
 {
     struct chain_load *load = context;
-    struct chain_home *home = load->chain->home;
     uint64_t record;
     bool is_own = read_record(load, key, key_size, &record);
-    if (is_own && record > load->chain->last_record)
-        load->chain->last_record = record;
+    pass_bodies(load, record);
     if (is_own && add_stored(load, record, value, value_size))
-        return true;
-    home->lost_records = memory_grow(home->lost_records, home->lost_count, &home->lost_capacity,
-                                     sizeof(*home->lost_records));
-    home->lost_records[home->lost_count++] = record;
+        note_number(load, record);
+    else
+        note_lost(load, record);
     return true;
 }
 
@@ -170,10 +204,14 @@ static bool load_records(struct chain_load *load, uint64_t first_share, uint64_t
     record_key(first_share, share);
     record_key(first_body, body);
     load->generation = chain->last_record >> GENERATION_SHIFT;
+    load->first_share = first_share;
     chain->is_loading = true;
     bool is_read = store_each(chain->store, STORE_BODIES, body, sizeof(body), load_body, load) &&
                    store_each(chain->store, STORE_SHARES, share, sizeof(share), load_share, load);
     chain->is_loading = false;
+    if (is_read)
+        pass_bodies(load, UINT64_MAX);
+    free(load->bodies);
     loose_add_credited(chain, 0);
     old_end_proofs(chain);
     return is_read;

@@ -56,10 +56,11 @@ void record_drop(struct sharechain *chain, uint64_t record, bool is_link)
     chain->sequence = store_remove(chain->store, STORE_SHARES, key, RECORD_KEY_SIZE);
 }
 
+// A share that waits to become a link may have been one before a record was lost.
 void persist_drop(struct sharechain *chain, const struct entry *entry)
 {
     if (chain->store != NULL && entry->record != 0)
-        record_drop(chain, entry->record, entry->link != NULL);
+        record_drop(chain, entry->record, !entry->misses_link);
 }
 
 bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
