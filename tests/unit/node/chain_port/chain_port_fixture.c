@@ -2,6 +2,7 @@
 #include "tests/unit/node/chain_port/chain_port_fixture.h"
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
@@ -65,6 +66,21 @@ static void on_tip(void *context, const struct new_tip *tip)
         node->replaced_at = sharechain_sequence(node->chain);
 }
 
+static void on_log(void *context, enum log_level level, const char *line, size_t size)
+{
+    struct port_node *node = context;
+    char text[256];
+    (void)level;
+    snprintf(text, sizeof(text), "%.*s", (int)size, line);
+    node->damage_reports += strstr(text, "damaged") != NULL || strstr(text, "is missing") != NULL;
+}
+
+static struct wall_time no_time(void *context)
+{
+    (void)context;
+    return (struct wall_time){0};
+}
+
 static void node_start(struct port_node *node)
 {
     struct sharechain_events events = {node, on_share, on_tip};
@@ -81,6 +97,8 @@ void port_node_open(struct port_node *node, const struct pool *pool, uint64_t se
 {
     memset(node, 0, sizeof(*node));
     maker_env_init(&node->env, &node->random, seed);
+    log_free(node->env.log);
+    node->env.log = log_new(LOG_WARN, LOG_FORM_TEXT, on_log, no_time, node);
     node->pool = pool;
     node->store = store_memory_new();
     node_start(node);

@@ -19,6 +19,7 @@ struct port_node {
     size_t told_own;
     size_t tip_changes;
     size_t own_tips;
+    size_t damage_reports;        // lines of its log
     uint64_t replaced_at;         // sequence of the store when its chain was last replaced
     bool is_pruned_by_test;       // and not by its port while it catches up
     struct port_sync_state *sync; // while it catches up
