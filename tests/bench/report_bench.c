@@ -2,6 +2,7 @@
 // as in a default pool, 2 000 miners, and a book of 4 096 addresses. Each round a link comes
 // in and then every document is made once, so that nothing of it is remembered from the round
 // before. First, what a farm of 20 000 workers with one address costs beside one of 2 000.
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,18 +17,19 @@
 #include "tests/support/idle_node.h"
 #include "tests/support/share_maker.h"
 
-#define GRAINS          340000 // the history of a default pool
-#define EARLY_LINKS     150    // come faster, until a link is worth enough
-#define EARLY_S         4
-#define SPACING_S       30
-#define LINKS_PER_BLOCK 20
-#define MINERS          2000
-#define RARE_MINER      999999 // has one share, near the beginning
-#define ADDRESSES       4096
-#define BRANCH_COUNT    12
-#define ROUNDS          5
-#define SETTLE_LINKS    256
-#define MOST_MS         50.0
+#define GRAINS           340000 // the history of a default pool
+#define EARLY_LINKS      150    // come faster, until a link is worth enough
+#define EARLY_S          4
+#define SPACING_S        30
+#define LINKS_PER_BLOCK  20
+#define MINERS           2000
+#define RARE_MINER       999999 // has one share, near the beginning
+#define ADDRESSES        4096
+#define BRANCH_COUNT     12
+#define ROUNDS           5
+#define SETTLE_LINKS     256
+#define MOST_MS          50.0
+#define REFUSED_PAUSE_MS 100
 // Records of a year
 #define YEAR_DAYS     365u
 #define DAY_S         86400u
@@ -363,6 +365,8 @@ static void measure_standings(struct bench *bench, struct scene *scene)
         longest = took > longest ? took : longest;
         all += took;
         standings_view(standings, &view);
+        if (!has_more)
+            poll(NULL, 0, REFUSED_PAUSE_MS); // a read was refused: a node pauses, too
     }
     struct bench_row rows[] = {
         {.what = "standings counted anew and saved: CPU",
