@@ -232,6 +232,12 @@ void full_net_fill(struct full_net *net, size_t count)
 
 // ---- Skipping
 
+void full_node_tidy(struct full_node *node)
+{
+    while (node->chain != NULL && !sharechain_is_tidy(node->chain))
+        sharechain_tidy(node->chain, INT64_MAX);
+}
+
 static void skip(struct full_net *net, int64_t ms, size_t blocks)
 {
     struct world *world = net->swarm.world;
@@ -250,6 +256,7 @@ static void skip(struct full_net *net, int64_t ms, size_t blocks)
         world_run_until(world, net->coin.due_us);
     net->is_skipping = false;
     for (size_t i = 0; i < net->count; i++) {
+        full_node_tidy(net->nodes[i]);
         if (was_up[i])
             swarm_node_start(net->nodes[i]->swarm_node);
     }

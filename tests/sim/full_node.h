@@ -101,6 +101,8 @@ void full_net_fill(struct full_net *net, size_t count);
 // The node of a table's context, for `twist`.
 struct full_node *full_node_of_port(void *port);
 
+// Prunes the chain, which the port does only while the network engine runs.
+void full_node_tidy(struct full_node *node);
 // Lets time pass cheaply. The network engines are stopped meanwhile, and miners add their shares
 // directly to the open chains of their partition.
 void full_net_skip(struct full_net *net, int64_t ms);

@@ -8,6 +8,7 @@
 #define JOB_US       30000000
 #define RETRY_US     1000000 // without a mint
 #define BRANCH_COUNT 12      // as in a full block
+#define TIDY_LINKS   256     // while time is skipped; a look at all links after each block is slow
 #define CONNECT_MS   30000
 #define WARM_UP_MS   (15 * MINUTE_MS)
 // A large miner starts gradually: links come at most this many times too fast.
@@ -57,14 +58,6 @@ void miner_solve(const struct mint *mint, enum maker_want want, struct share *sh
     maker_encode(mint, share, made);
 }
 
-// Runs what the port has to do now, such as pruning, as no network engine wakes it.
-static void tick_port(struct full_node *node)
-{
-    struct now now = world_now(node->swarm_node->host);
-    while (chain_port_next_deadline(node->port).ms <= now.mono.ms)
-        chain_port_tick(node->port, now);
-}
-
 static void hand_over(struct full_node *finder, const struct made_share *made)
 {
     const struct full_net *net = finder->net;
@@ -75,7 +68,8 @@ static void hand_over(struct full_node *finder, const struct made_share *made)
             continue;
         if (node != finder)
             maker_add(node->chain, made, 1);
-        tick_port(node);
+        if (sharechain_tip_height(node->chain) % TIDY_LINKS == 0)
+            full_node_tidy(node);
     }
 }
 
