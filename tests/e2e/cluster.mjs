@@ -7,8 +7,8 @@ import { Cluster } from './lib/cluster.mjs';
 import { Devchain } from './lib/daemons.mjs';
 import { grainTarget } from './lib/payout.mjs';
 import { newPool, shoal } from './lib/shoal.mjs';
-import { checkLinkHeaders, heldShares, judgeBlock, linksOf, problemsOfLinks, surelyGrain }
-    from './lib/referee.mjs';
+import { checkLinkHeaders, firstDifference, heldShares, judgeBlock, linksOf, problemsOfLinks,
+         surelyGrain } from './lib/referee.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
 import { check, checkEqual, checkReached, part, say, script, sleep, waitFor, within }
     from './lib/checks.mjs';
@@ -59,19 +59,6 @@ async function blockReport(node, id) {
 const withoutTemplate = ({ now, next_block: next, ...rest }) =>
     JSON.stringify({ ...rest, window: next?.window },
                    (name, value) => (name === 'expected_sats' ? undefined : value));
-
-// '' if two nodes export the same data; credits within a link have no order.
-function firstDifference(links, others) {
-    const asText = (name, value) => JSON.stringify(name === 'credits' ? [...value ?? []].sort()
-                                                                       : value);
-    for (let i = 0; i < Math.max(links.length, others.length); i++)
-        for (const [name, value] of Object.entries(links[i] ?? others[i])) {
-            const [one, other] = [asText(name, value), asText(name, others[i]?.[name])];
-            if (one !== other)
-                return `link ${i + 1}, ${name}: ${one} and ${other}`.slice(0, 400);
-        }
-    return '';
-}
 
 const areSame = (values) => values.every((value) => value === values[0]);
 

@@ -12,7 +12,8 @@ import { CpuMiner } from './lib/miner.mjs';
 import { DAEMON_HOST, Network, coinAddress, enterOwnNetwork, inside, ipv4Of, ipv6Of }
     from './lib/netns.mjs';
 import { epochOf, grainTarget } from './lib/payout.mjs';
-import { checkLinkHeaders, heldShares, linksOf, problemsOfLinks } from './lib/referee.mjs';
+import { checkLinkHeaders, firstDifference, heldShares, linksOf, problemsOfLinks }
+    from './lib/referee.mjs';
 import { Node, newPool } from './lib/shoal.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
 import { check, checkEqual, checkReached, part, say, script, skip, sleep, waitFor }
@@ -301,9 +302,10 @@ async function judgeAgreement(lab) {
     await checkReached('all nodes have the same tip once the miners have stopped', CONVERGE_S_MAX,
                        async () => isEqual(await lab.tips()));
     const held = await Promise.all(lab.nodes.map(heldShares));
-    const texts = held.map(({ links }) => JSON.stringify(links));
+    const differences = held.map(({ links }) => firstDifference(held[0].links, links))
+        .filter((text) => text !== '');
     check(`the exported chain of ${held[0].links.length} links with ${held[0].credited.size} ` +
-          'shares is the same on all nodes', isEqual(texts));
+          'shares is the same on all nodes', differences.length === 0, differences.join('; '));
     const chain = linksOf(lab.pool, { links: held[0].links });
     const problems = problemsOfLinks(lab.pool, chain);
     check('the chain follows the protocol', problems.length === 0,

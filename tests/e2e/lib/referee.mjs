@@ -200,3 +200,16 @@ export function surelyGrain(links) {
     return links.map((link) => expand(link.link_bits))
         .reduce((least, target) => (target < least ? target : least));
 }
+
+// '' if two nodes export the same data; credits within a link have no order.
+export function firstDifference(links, others) {
+    const asText = (name, value) => JSON.stringify(name === 'credits' ? [...value ?? []].sort()
+                                                                       : value);
+    for (let i = 0; i < Math.max(links.length, others.length); i++)
+        for (const [name, value] of Object.entries(links[i] ?? others[i])) {
+            const [one, other] = [asText(name, value), asText(name, others[i]?.[name])];
+            if (one !== other)
+                return `link ${i + 1}, ${name}: ${one} and ${other}`.slice(0, 400);
+        }
+    return '';
+}
