@@ -60,6 +60,7 @@ struct chain_port {
     uint32_t locator_lowest;    // of the last locator: it has no own link below this height
     uint32_t locator_served;    // and as served_from of a proof
     bool wants_whole_proof;     // the next one must begin at link 1
+    uint64_t refetches;         // of the other chain, for any reason
     unsigned failures;          // versions 1 and 2: starts that were too late
     // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.
     struct chain_port *beside;
