@@ -10,6 +10,7 @@
 #include "tests/unit/node/chain_port/chain_port_fixture.h"
 
 #define REQUESTS_MAX 64
+#define FOLLOWED_MAX 10     // proofs in one run
 #define IDLE_MS      5000   // longer pauses of the engine: it waits for other peers or a new tip
 #define TOTAL_MS     600000 // no sync of a test takes this long
 
@@ -27,7 +28,7 @@ struct port_sync_state {
     struct request requests[REQUESTS_MAX]; // in order
     size_t requests_count;
     uint32_t links_left;
-    bool is_followed;
+    unsigned followed; // proofs
     unsigned faults;
 };
 
@@ -53,7 +54,8 @@ static bool accept_proof(void *context, const struct chain_proof *proof, struct 
 {
     struct port_node *node = owner_of(context);
     bool is_accepted = node->table.proof_accept(context, proof, plan, now);
-    node->sync->is_followed = node->sync->is_followed || is_accepted;
+    node->sync->followed += is_accepted;
+    assert_true(node->sync->followed <= FOLLOWED_MAX);
     if (is_accepted && plan->chain != NULL) {
         node->sync->beside = *plan->chain;
         node->sync->beside.add_share = add_share;
@@ -120,7 +122,7 @@ void port_sync_begin(struct port_sync *sync)
 bool port_sync_end(struct port_sync *sync)
 {
     struct port_sync_state *state = sync->state;
-    bool is_followed = state->is_followed;
+    bool is_followed = state->followed > 0;
     sync->faults = state->faults;
     sync_free(state->engine);
     for (size_t i = 0; i < state->requests_count; i++)
