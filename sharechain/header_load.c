@@ -12,7 +12,7 @@
 #define BATCH_MAX     4096
 
 // A visitor must not write, so headers are read first and added afterwards.
-struct header_batch {
+struct stored_headers {
     uint8_t from[STORE_KEY_SIZE_MAX]; // where the next batch begins
     size_t from_size;
     bool is_full;
@@ -27,7 +27,7 @@ struct header_batch {
 static bool visit_record(void *context, const void *key, size_t key_size, const void *value,
                          size_t value_size)
 {
-    struct header_batch *batch = context;
+    struct stored_headers *batch = context;
     if (batch->count == BATCH_MAX && key_size <= sizeof(batch->from)) {
         memcpy(batch->from, key, key_size);
         batch->from_size = key_size;
@@ -43,7 +43,7 @@ static bool visit_record(void *context, const void *key, size_t key_size, const 
 }
 
 // Skips the descendants of a missing header. They arrive again after it.
-static void add_batch(struct header_chain *chain, struct header_batch *batch)
+static void add_batch(struct header_chain *chain, struct stored_headers *batch)
 {
     for (size_t i = 0; i < batch->count; i++) {
         const uint8_t *bytes = batch->records[i].bytes;
@@ -59,7 +59,7 @@ static void add_batch(struct header_chain *chain, struct header_batch *batch)
 // is_first: no caller has a node yet, so old ones can be freed.
 static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
 {
-    struct header_batch *batch = memory_new(1, sizeof(*batch));
+    struct stored_headers *batch = memory_new(1, sizeof(*batch));
     header_store_key(&(struct header_place){.height = height}, batch->from);
     batch->from_size = HEADER_KEY_SIZE;
     bool is_read = false;

@@ -80,6 +80,7 @@ static void open_node(struct test *test)
     node->loop = net_loop_new();
     struct stratum_config config = stratum_config_default(test->pool.chain);
     node->stratum = stratum_new(&node->env, &events, &config);
+    node->miners.stratum = node->stratum;
     node->miners.hasher = hasher_new(node->loop, POW_SCRYPT, miners_hashed, &node->miners);
     struct stratum_work work = {.height = 5, .prefix = prefix, .prefix_size = sizeof(prefix)};
     stratum_set_work(node->stratum, &work, net_loop_now(node->loop));
