@@ -73,13 +73,14 @@ void scenario_retarget(const struct scenario_run *run)
         difficulty_at(&net->coin, 3 * COIN_PERIOD) / difficulty_at(&net->coin, 2 * COIN_PERIOD);
     report_at_least(report, "factor of the retarget", step, times, 3.99);
     report_at_most(report, "a new node mints after", join(full_net_add(net, NULL)), seconds, 300);
-    full_net_skip_blocks(net, 3 * window);
+    // A node keeps a number of blocks, and these come too fast until the next retarget.
+    full_net_skip_blocks(net, WINDOWS / 2 * window);
     double stored[2] = {(double)full_node_stored(net->nodes[0]),
                         (double)full_node_stored(net->nodes[1])};
-    full_net_skip_blocks(net, (WINDOWS - 3) * window);
+    full_net_skip_blocks(net, WINDOWS / 2 * window);
     report_at_most(report, "after ten windows, another one mints after",
                    join(full_net_add(net, NULL)), seconds, 300);
-    report_value(report, "store after three windows", stored[0] / 1e6, megabytes);
+    report_value(report, "store after five windows", stored[0] / 1e6, megabytes);
     report_at_most(report, "store after ten windows, times that",
                    (double)full_node_stored(net->nodes[0]) / stored[0], times, 1.1);
     report_at_most(report, "the same at the node that joined",
