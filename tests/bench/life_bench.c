@@ -144,7 +144,7 @@ static void growth_rows(struct life *life, const struct life_scene *scene)
 static void measure_mining(struct life *life, struct life_scene *scene)
 {
     const struct life_node *node = &scene->other;
-    process_wait_ms(35000); // the last batch of the sync is written
+    life_catch_up(scene, (uint32_t)scene->links);
     double written = process_written(node->process->pid);
     uint64_t flushes = node->counts->flushes;
     uint64_t links = life_mine(scene, MINE_S);
@@ -175,7 +175,7 @@ static void measure_bitcoin(struct life *life)
         life_catch_up(&scene, STEADY_LINKS);
         node_rows(life, "three weeks behind", &scene.other, 0);
     }
-    if (life->is_wanted[SYNC] || life->is_wanted[MINE]) {
+    if (life->is_wanted[SYNC]) {
         life_catch_up(&scene, 0);
         node_rows(life, "first sync", &scene.other, SYNC_BAR_S);
     }

@@ -142,6 +142,8 @@ void life_catch_up(struct life_scene *scene, uint32_t link)
         scene->set.count--;
     }
     snprintf(store, sizeof store, "chain-%u", link);
+    if (link == scene->links)
+        snprintf(store, sizeof store, "chain");
     start_node(scene, link > 0 ? store : NULL, &scene->other);
     await_tip(scene, &scene->other);
 }
@@ -158,7 +160,7 @@ uint64_t life_mine(struct life_scene *scene, int seconds)
     process_path("miner", program);
     snprintf(log, sizeof log, "%s/miner.log", scene->set.folder);
     snprintf(url, sizeof url, "127.0.0.1:%u", scene->server.process->stratum_port);
-    snprintf(hashrate, sizeof hashrate, "%.2f", u256_to_double(&work) / pool.link_spacing);
+    snprintf(hashrate, sizeof hashrate, "%.0f", u256_to_double(&work) / pool.link_spacing);
     const char *argv[] = {
         program,         "--url",      url,      "--user",        ADDRESS, "--password",
         "d=0.000000001", "--hashrate", hashrate, "--connections", "2",     NULL};

@@ -14,6 +14,7 @@ image: shoal:0.1.0
 replicas: 1
 # Service for miners: LoadBalancer or NodePort.
 minersServiceType: LoadBalancer
+# For a pool with the default parameters. One of version 1 or 2 needs up to 20Gi and 4Gi.
 storage: 10Gi
-memory: 1Gi
+memory: 256Mi
 cpu: 250m

@@ -73,7 +73,7 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: dashboard}
           resources:
-            requests: {cpu: 250m, memory: 1Gi}
+            requests: {cpu: 250m, memory: 256Mi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
