@@ -81,6 +81,9 @@ static bool find(struct full_node *node, const struct mint *mint, enum maker_wan
     struct made_share made;
     miner_fill(node, mint, &share);
     miner_solve(mint, want, &share, &made);
+    // As in a real node, only links come with their body: a body that no link uses stays in memory.
+    if (want == MAKER_GRAIN)
+        made_share_clear(&made);
     const struct share_arrival arrival = {.source = SHARECHAIN_OWN,
                                           .bytes = made.bytes,
                                           .size = made.size,
