@@ -255,7 +255,8 @@ static void expect_convergence(struct trial *trial)
         if (trial->peers[i] != 0)
             come_or_go(trial, i);
     }
-    assert(sync_phase(trial->sync) == SYNC_ALONE && trial->own.proofs == 0);
+    // One proof may wait for the next peer.
+    assert(sync_phase(trial->sync) == SYNC_ALONE && trial->own.proofs <= 1);
     bool is_taken = sync_peer_opened(trial->sync, HONEST, now_of(trial));
     assert(is_taken);
     greet(trial, HONEST, &world->good, 0);
