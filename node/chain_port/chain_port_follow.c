@@ -161,10 +161,11 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
 
 static enum chain_fetch fail(struct chain_port *port, const char *reason)
 {
+    port->refetches++;
     log_event(port->env->log, LOG_WARN, "sharechain", "fetching the proven share-chain again",
               LOG_TEXT("reason", reason),
               LOG_U64("oldest_height", sharechain_root_height(port->beside->chain)),
-              LOG_U64("times", ++port->refetches));
+              LOG_U64("times", port->refetches));
     other_end(port);
     return CHAIN_FETCH_CONTRADICTED;
 }
