@@ -302,13 +302,20 @@ static void aim(struct chain *chain, const struct header_node *prev)
         (struct header){.version = 1, .prev = prev->id, .time = prev->time + 1, .bits = 0x207fffff};
 }
 
+static bool is_same_walk(const struct skeleton_walk *a, const struct skeleton_walk *b)
+{
+    return hash_equal(&a->id, &b->id) && a->height == b->height && a->link_bits == b->link_bits &&
+           a->time == b->time && a->anchor_time == b->anchor_time && a->tip == b->tip &&
+           u256_compare(&a->work, &b->work) == 0 && a->unchecked_bits == b->unchecked_bits;
+}
+
 static bool step_with(struct chain *chain, const struct hash256 *pow)
 {
     struct skeleton skeleton;
     struct skeleton_walk before = chain->walk;
     make(&chain->f.seeded, &chain->info, chain->header, chain->height, &skeleton);
     bool is_taken = skeleton_walk_step(&chain->walk, &skeleton, pow);
-    assert_true(is_taken || memcmp(&before, &chain->walk, sizeof(before)) == 0);
+    assert_true(is_taken || is_same_walk(&before, &chain->walk));
     return is_taken;
 }
 
