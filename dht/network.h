@@ -2,8 +2,8 @@
 // (docs/p2p.md).
 //
 // The caller passes in datagrams, stream data and the time. The engine returns, through callbacks,
-// what to send, which peers to connect to, and what happened. node/swarm/swarm.c drives it with
-// libuv, tests/sim in the simulator. It does no I/O.
+// what to send, which peers to connect to, and what happened. node/mining/swarm/swarm.c drives it
+// with libuv, tests/sim in the simulator. It does no I/O.
 #ifndef SHOAL_DHT_NETWORK_H
 #define SHOAL_DHT_NETWORK_H
 

@@ -1,35 +1,36 @@
-# The program `shoal`. Its parts are libraries, so that tests can use them without a node.
-add_subdirectory(base)
-add_subdirectory(pow)
-add_subdirectory(bitcoin)
-add_subdirectory(net)
-add_subdirectory(api)
-add_subdirectory(backend)
+# The layers of the program `shoal`, from the bottom. Each links only those below it.
+pkg_check_modules(GNUTLS REQUIRED IMPORTED_TARGET GLOBAL gnutls)
+pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET GLOBAL libmicrohttpd)
+pkg_check_modules(MINIUPNPC REQUIRED IMPORTED_TARGET GLOBAL miniupnpc)
+
+# shoal_layer(FOLDER libraries...): the library shoal_FOLDER, of all C files below that folder.
+function(shoal_layer folder)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*.c)
+  list(FILTER sources EXCLUDE REGEX /coin/pow/)
+  shoal_library(shoal_${folder} SOURCES ${sources} LINKS ${ARGN})
+endfunction()
+
+add_subdirectory(coin/pow) # its files depend on the processor
 add_subdirectory(web)
-add_subdirectory(text)
-add_subdirectory(config)
-add_subdirectory(show)
-add_subdirectory(chain_port)
-add_subdirectory(standings)
-add_subdirectory(notify)
-add_subdirectory(devices)
-add_subdirectory(upstream)
 
-# The composition root and the folders that use its state are one library.
-shoal_library(shoal_node
-  SOURCES authority_file.c blocks.c chain_watch.c clock.c daemons.c grain_shift.c handshakes.c
-    hasher.c join.c merged.c miners.c miners_reports.c miners_tls.c node.c own_shares.c solo.c
-    work.c
-  LINKS shoal_config shoal_chain_port shoal_devices shoal_notify shoal_standings shoal_upstream
-    shoal_dht shoal_sharechain shoal_stratum shoal_net shoal_backend shoal_web shoal_api m)
-add_subdirectory(swarm)
-add_subdirectory(meter)
-add_subdirectory(report)
-add_subdirectory(operate)
-add_subdirectory(upgrade)
-add_subdirectory(dashboard)
+shoal_layer(base PkgConfig::SODIUM m)
+shoal_layer(coin shoal_base shoal_pow PkgConfig::SECP256K1)
+shoal_layer(config shoal_base)
+shoal_layer(io shoal_coin PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL PkgConfig::MINIUPNPC
+  PkgConfig::MICROHTTPD PkgConfig::GNUTLS Threads::Threads)
+shoal_layer(books shoal_io shoal_sharechain shoal_stratum)
+shoal_layer(mining shoal_books shoal_config shoal_dht shoal_api)
+shoal_layer(api shoal_mining shoal_web PkgConfig::CRYPTO)
+set_property(TARGET shoal_api PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
+shoal_library(shoal_node SOURCES join.c node.c LINKS shoal_api)
+shoal_layer(cli shoal_node)
+shoal_program(shoal SOURCES main.c LINKS shoal_cli)
 
-add_subdirectory(command)
-add_subdirectory(setup)
-shoal_program(shoal SOURCES main.c LINKS shoal_commands)
+# The compiler must unroll the loops of its field multiplication.
+set_source_files_properties(coin/curve.c PROPERTIES COMPILE_OPTIONS "-O3")
+# The date of the manual pages; SOURCE_DATE_EPOCH decides where it is set.
+string(TIMESTAMP manual_date "%Y-%m-%d" UTC)
+set_source_files_properties(cli/command/command_man.c
+  PROPERTIES COMPILE_DEFINITIONS SHOAL_DATE="${manual_date}")
+
 add_subdirectory(packaging)

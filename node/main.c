@@ -2,8 +2,8 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/command/command_line.h"
-#include "node/command/command_text.h"
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_text.h"
 
 static bool is_help(const char *word)
 {

@@ -4,17 +4,17 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/api/access.h"
+#include "node/api/accounts/access.h"
 #include "node/base/memory.h"
-#include "node/dashboard/web_events.h"
-#include "node/meter/meter.h"
-#include "node/operate/control.h"
-#include "node/report/report_notify.h"
-#include "node/standings/standings.h"
+#include "node/api/server/web_events.h"
+#include "node/api/metrics/meter.h"
+#include "node/api/actions/control.h"
+#include "node/api/documents/report_notify.h"
+#include "node/books/standings/standings.h"
 #include "node/state.h"
-#include "node/swarm/swarm.h"
+#include "node/mining/swarm/swarm.h"
 #include "sharechain/store_copy.h"
-#include "node/upgrade/takeover.h"
+#include "node/mining/upgrade/takeover.h"
 
 #define STOP_WAIT_MS 1500
 // Between two steps of books that have many links to read.

@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include "node/base/log.h"
 #include "node/config/config.h"
-#include "node/net/loop.h"
+#include "node/io/net/loop.h"
 #include "sharechain/pool.h"
 
 struct node;
@@ -30,7 +30,8 @@ struct node_options {
     struct log *log;                     // borrowed
     const struct log_output *log_output; // log destination; borrowed
     struct takeover *takeover;           // borrowed until node_new returns; usually NULL
-    // The next version has taken over (node/upgrade): ends the process at once. NULL: impossible.
+    // The next version has taken over (node/mining/upgrade): ends the process at once. NULL:
+    // impossible.
     void (*replaced)(void *context);
     void *context;
 };

@@ -3,25 +3,25 @@
 #ifndef SHOAL_NODE_STATE_H
 #define SHOAL_NODE_STATE_H
 
-#include "node/blocks.h"
-#include "node/chain_watch.h"
-#include "node/clock.h"
-#include "node/daemons.h"
-#include "node/dashboard/dashboard.h"
-#include "node/own_shares.h"
-#include "node/merged.h"
-#include "node/miners.h"
-#include "node/notify/notify.h"
-#include "node/operate/operate.h"
-#include "node/report/aux_book.h"
-#include "node/report/miner_book.h"
-#include "node/report/payout_book.h"
-#include "node/report/report.h"
-#include "node/report/work_days.h"
-#include "node/swarm/swarm.h"
-#include "node/upstream/feeds.h"
-#include "node/upgrade/upgrade.h"
-#include "node/work.h"
+#include "node/mining/blocks.h"
+#include "node/mining/chain_watch.h"
+#include "node/mining/clock.h"
+#include "node/mining/daemons.h"
+#include "node/api/server/dashboard.h"
+#include "node/mining/own_shares.h"
+#include "node/mining/merged.h"
+#include "node/mining/miners.h"
+#include "node/api/notify/notify.h"
+#include "node/api/actions/operate.h"
+#include "node/books/payments/aux_book.h"
+#include "node/books/miners/miner_book.h"
+#include "node/books/payments/payout_book.h"
+#include "node/api/documents/report.h"
+#include "node/books/miners/work_days.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/mining/upstream/feeds.h"
+#include "node/mining/upgrade/upgrade.h"
+#include "node/mining/work.h"
 
 struct node {
     // Set once at creation
@@ -38,7 +38,7 @@ struct node {
     struct store *store;
     struct sharechain *sharechain;
     struct standings *standings;
-    struct stratum *stratum; // created by node/miners.c, as the next
+    struct stratum *stratum; // created by node/mining/miners.c, as the next
     struct feeds *feeds;
     struct swarm *swarm; // NULL in tests without peers
     struct miner_book *miner_book;

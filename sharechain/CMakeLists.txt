@@ -6,5 +6,5 @@ shoal_library(shoal_sharechain
     retarget.c share.c share_check.c sharechain.c skeleton.c views.c waiting.c
     coin_headers.c header_branch.c header_index.c header_load.c header_memory.c header_store.c
     best.c load.c locator.c trail.c
-  LINKS shoal_base shoal_pow shoal_bitcoin shoal_store)
+  LINKS shoal_base shoal_pow shoal_coin shoal_store)
 include(network.cmake)

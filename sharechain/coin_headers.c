@@ -1,5 +1,5 @@
 // The share-chain's calls that concern only the coin's headers.
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/state.h"
 
 #define HASHED_SINGLY_MAX 8

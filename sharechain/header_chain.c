@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/header_state.h"
 
 #define RETARGET_PERIOD 2016

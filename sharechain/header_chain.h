@@ -15,8 +15,8 @@
 #include "node/base/env.h"
 #include "node/base/hash.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/header.h"
-#include "node/bitcoin/share_types.h"
+#include "node/coin/header.h"
+#include "node/coin/share_types.h"
 #include "sharechain/pool.h"
 #include "sharechain/store.h"
 

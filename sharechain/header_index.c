@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 // An entry, from its highest bits down: fingerprint, height within the page, two flags.
 #define ENTRY_IS_BEST     1u

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 // One output. `end` is the upper bound of its range within the total. Amounts are differences of
 // rounded sums, so they always add up to the coinbase value.

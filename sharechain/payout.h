@@ -10,8 +10,8 @@
 #include "node/base/coin.h"
 #include "node/base/hash.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/bitcoin/script.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/script.h"
 #include "sharechain/header_chain.h"
 #include "sharechain/pool.h"
 

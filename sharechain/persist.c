@@ -3,7 +3,7 @@
 // A valid share gets the next record number, and a link's body has the number of its share. Writing
 // therefore appends, and reading in this order finds every ancestor before its descendants.
 #include <string.h>
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "sharechain/state.h"
 
 void record_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])

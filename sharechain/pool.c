@@ -6,9 +6,9 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
-#include "node/limits.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/base/limits.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 
 #define VALUE_SIZE_MAX (2 * HEADER_SIZE) // characters of the longest value: the anchor header
 #define ANCHOR_PERIOD  2016

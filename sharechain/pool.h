@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/hash.h"
-#include "node/bitcoin/chain_params.h"
-#include "node/bitcoin/header.h"
+#include "node/coin/chain_params.h"
+#include "node/coin/header.h"
 
 #define POOL_NAME_MAX        32
 #define POOL_VERSION_MAX     3

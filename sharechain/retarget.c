@@ -1,6 +1,6 @@
 #include "sharechain/retarget.h"
 #include <assert.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 
 int64_t retarget_x(const struct pool *pool, uint32_t time, uint32_t anchor_time)
 {

@@ -1,7 +1,7 @@
 #include "sharechain/share.h"
 #include <string.h>
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 
 #define FLAG_WITNESS 1
 #define FLAG_EARLY   2 // the extranonce stands in the scriptSig

@@ -9,10 +9,10 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/hash.h"
-#include "node/bitcoin/aux_block.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/bitcoin/header.h"
-#include "node/bitcoin/script.h"
+#include "node/coin/aux_block.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/header.h"
+#include "node/coin/script.h"
 #include "sharechain/pool.h"
 
 #define SHARE_NODE_TAG_SIZE 16

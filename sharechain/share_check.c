@@ -1,7 +1,7 @@
 #include <assert.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/bitcoin/header.h"
+#include "node/coin/header.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
 

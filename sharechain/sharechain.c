@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "sharechain/state.h"
 
 #define WAITING_IDS_REMEMBERED 16384

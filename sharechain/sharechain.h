@@ -1,10 +1,10 @@
 // The share-chain engine: checks headers, shares and bodies in any order of arrival, follows the
 // heaviest chain of links, and computes what new shares must contain (protocol sections 2 to 8).
 //
-// node/ calls it directly; objects from peers arrive through node/chain_port. The engine has no
-// access to peers, files or clocks. An object that refers to a missing one waits; waiting bytes are
-// limited per source. Valid objects are written to the store, from which sharechain_load rebuilds
-// the state.
+// node/ calls it directly; objects from peers arrive through node/mining/chain_port. The engine has
+// no access to peers, files or clocks. An object that refers to a missing one waits; waiting bytes
+// are limited per source. Valid objects are written to the store, from which sharechain_load
+// rebuilds the state.
 #ifndef SHOAL_SHARECHAIN_SHARECHAIN_H
 #define SHOAL_SHARECHAIN_SHARECHAIN_H
 
@@ -16,8 +16,8 @@
 #include "node/base/hash.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/bitcoin/share_types.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/share_types.h"
 #include "sharechain/header_chain.h"
 #include "sharechain/payout.h"
 #include "sharechain/pool.h"

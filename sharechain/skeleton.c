@@ -1,8 +1,8 @@
 #include "sharechain/skeleton.h"
 #include <assert.h>
 #include <string.h>
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
 
 // The last 63 bytes of every coinbase: value 0, length 0x32, 6a30 "SHL1", H(share_info),

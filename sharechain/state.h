@@ -22,8 +22,8 @@
 
 #include "node/base/log.h"
 #include "node/base/map.h"
-#include "node/pow/pow.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/pow.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/sharechain.h"
 #include "sharechain/trail.h"
 

@@ -1,4 +1,4 @@
-// Copies a store while it stays in use, for backups (node/operate/backup.c).
+// Copies a store while it stays in use, for backups (node/api/actions/backup.c).
 //
 // A copy is read in parts. Each has the next entries of the tables, then puts and removals that
 // were committed meanwhile. Applied in order to an empty store, they give the state of the last

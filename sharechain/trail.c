@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 
 #define EPOCH_BLOCKS 6
 

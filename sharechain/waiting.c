@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "sharechain/state.h"
 
 #define RECENT_BODIES_MAX 1024

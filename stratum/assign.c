@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/log.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 #include "stratum/v2_session.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "stratum/rate.h"
 
 #define SCORE_BAN        100.0

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/log.h"
-#include "node/bitcoin/address.h"
+#include "node/coin/address.h"
 #include "stratum/engine.h"
 
 #define V2_COINBASE_MAX 65000 // its messages have 16-bit lengths

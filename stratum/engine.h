@@ -6,7 +6,7 @@
 #ifndef SHOAL_STRATUM_ENGINE_H
 #define SHOAL_STRATUM_ENGINE_H
 
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "stratum/ban.h"
 #include "stratum/job.h"
 #include "stratum/line.h"

@@ -13,8 +13,8 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/time.h"
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
 #include "stratum/stratum.h"
 
 // ---- Extranonce

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/log.h"
-#include "node/bitcoin/address_typed.h"
+#include "node/coin/address_typed.h"
 #include "stratum/login.h"
 
 // The address of the auxiliary chain, as written; "" if there is none.

@@ -2,7 +2,7 @@
 #ifndef SHOAL_STRATUM_LOGIN_H
 #define SHOAL_STRATUM_LOGIN_H
 
-#include "node/bitcoin/address_typed.h"
+#include "node/coin/address_typed.h"
 #include "stratum/engine.h"
 
 #define LOGIN_MESSAGE_SIZE (ADDRESS_WHY_SIZE + 80)

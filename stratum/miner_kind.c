@@ -17,7 +17,7 @@
 static const struct miner_kind kinds[] = {
     // name                match           pattern          bytes en2 H/s   extranonce, others
     {"shoal miner",        MINER_PREFIX,   "shoal-miner/",      0, 8, 0,      LATE},
-    // Its miners, while it has no work for them (node/upstream).
+    // Its miners, while it has no work for them (node/mining/upstream).
     {"shoal node",         MINER_PREFIX,   "shoal/",            0, 8, 0,      LATE},
     {"NiceHash",           MINER_PREFIX,   "NiceHash/",       500, 8, 5e14,   EARLY,
      .difficulty_min = 524288},

@@ -1,6 +1,6 @@
-// Saves the state of the engine, so that another process continues with it (node/upgrade): works,
-// jobs, sessions, difficulties, bans and totals. Answers and hashes that wait must have been sent
-// before. The monotonic clock is that of the machine, so all times stay valid.
+// Saves the state of the engine, so that another process continues with it (node/mining/upgrade):
+// works, jobs, sessions, difficulties, bans and totals. Answers and hashes that wait must have been
+// sent before. The monotonic clock is that of the machine, so all times stay valid.
 //
 // Connections of Stratum V1 continue. Those of V2 end: their clients open new channels.
 #ifndef SHOAL_STRATUM_SAVE_H

@@ -20,10 +20,10 @@
 #include "node/base/team.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/chain_params.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/bitcoin/header.h"
-#include "node/bitcoin/script.h"
+#include "node/coin/chain_params.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/header.h"
+#include "node/coin/script.h"
 #include "stratum/v2_noise.h"
 
 struct stratum;
@@ -122,7 +122,7 @@ struct stratum_work {
     // A new block of the auxiliary chain: miners abandon earlier jobs at once, but shares of these
     // jobs stay valid.
     bool is_new_aux_block;
-    const uint8_t *prefix; // of the coinbase (node/bitcoin/coinbase.h)
+    const uint8_t *prefix; // of the coinbase (node/coin/coinbase.h)
     size_t prefix_size;
     // Work of another pool has its coinbase as received: the prefix, an extranonce of this size,
     // the suffix. NULL: the coinbase of this pool.

@@ -5,9 +5,9 @@
 #include "node/base/hex.h"
 #include "node/base/log.h"
 #include "node/base/memory.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
 #define UNDER_WAY_MS         5000 // for a new job to reach a device and its last shares to arrive

@@ -1,6 +1,6 @@
 // Client side of Stratum V1: one connection to another pool with one user name, as an engine
-// without I/O (node/upstream owns sockets, chooses the pool and reconnects). It logs in, keeps the
-// pool's current job, and submits shares.
+// without I/O (node/mining/upstream owns sockets, chooses the pool and reconnects). It logs in,
+// keeps the pool's current job, and submits shares.
 //
 // The caller closes the connection after `ended`. Events may submit shares, but not call other
 // functions that change the engine.
@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include "node/base/hash.h"
 #include "node/base/time.h"
-#include "node/bitcoin/header.h"
+#include "node/coin/header.h"
 
 #define UPSTREAM_EXTRANONCE_MAX 32    // bytes of each part
 #define UPSTREAM_COINBASE_MAX   65536 // the same

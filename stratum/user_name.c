@@ -7,8 +7,8 @@
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
-#include "node/bitcoin/address_typed.h"
-#include "node/pow/sha256.h"
+#include "node/coin/address_typed.h"
+#include "node/coin/pow/sha256.h"
 
 #define RAW_SIZE_MAX     512
 #define PIECE_SIZE_MAX   (3 * UTF8_SIZE_MAX) // of one character, as in =E2=80=AE

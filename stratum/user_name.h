@@ -8,8 +8,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/team.h"
-#include "node/bitcoin/address.h"
-#include "node/limits.h"
+#include "node/coin/address.h"
+#include "node/base/limits.h"
 #include "stratum/line.h"
 
 // A name as it is shown, logged and stored. It is UTF-8 with visible characters only; of ASCII it

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/log.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 #include "stratum/login.h"
 #include "stratum/submit.h"

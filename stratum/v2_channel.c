@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/log.h"
 #include "node/base/memory.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "stratum/login.h"
 #include "stratum/v2_session.h"
 

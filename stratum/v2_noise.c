@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <sodium.h>
 #include "node/base/bytes.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 // ---- Keys
 

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include "node/base/env.h"
 #include "node/base/time.h"
-#include "node/bitcoin/curve.h"
+#include "node/coin/curve.h"
 
 // ---- Keys
 

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 #include <strings.h>
-#include "node/bitcoin/base58.h"
+#include "node/coin/base58.h"
 
 #define SCHEME "stratum2+tcp://"
 

@@ -4,7 +4,7 @@
 #define SHOAL_STRATUM_V2_URL_H
 
 #include <stddef.h>
-#include "node/bitcoin/curve.h"
+#include "node/coin/curve.h"
 
 #define V2_URL_KEY_SIZE     52  // of the text form, including the terminating zero
 #define V2_URL_ADDRESS_SIZE 264 // of HOST:PORT, including the terminating zero

@@ -1,5 +1,6 @@
-// What the network needs from the share-chain, as a table of functions. node/chain_port implements
-// it, because dht/ does not depend on sharechain/ and knows of shares only ids and verdicts.
+// What the network needs from the share-chain, as a table of functions. node/mining/chain_port
+// implements it, because dht/ does not depend on sharechain/ and knows of shares only ids and
+// verdicts.
 //
 // These functions must not call back into the network, except network_share_became_valid and
 // network_chain_moved. Ids are header ids (docs/protocol.md, section 2).
@@ -14,7 +15,7 @@
 #include "node/base/hash.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/share_types.h"
+#include "node/coin/share_types.h"
 
 #define CHAIN_LOCATOR_MAX   64   // ids in a locator, newest first
 #define CHAIN_HEADERS_MAX   1600 // in one answer

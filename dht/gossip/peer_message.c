@@ -6,7 +6,7 @@
 #include "dht/transport/envelope.h"
 #include "dht/transport/transport.h"
 #include "dht/transport/record.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 #define HASH_SIZE    sizeof(struct hash256)
 #define ELEMENTS_MAX 10

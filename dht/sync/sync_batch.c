@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 // All received data is in one buffer, in order of arrival; items store offsets. So a batch of
 // thousands of shares needs two allocations.

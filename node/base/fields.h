@@ -1,5 +1,5 @@
 // Records of named fields: state that one version of the program passes to another on the same
-// machine (node/upgrade). A record is a list of fields, each `u8 size || name || u32 size ||
+// machine (node/mining/upgrade). A record is a list of fields, each `u8 size || name || u32 size ||
 // value`. A value can be a record, too. Readers skip fields that they do not know; a missing field
 // leaves its default.
 #ifndef SHOAL_NODE_BASE_FIELDS_H

@@ -1,5 +1,5 @@
 // Two clock types that cannot be confused. Engines receive both as parameters, read once per turn
-// of the loop; only node/net reads the clocks.
+// of the loop; only node/io/net reads the clocks.
 #ifndef SHOAL_NODE_BASE_TIME_H
 #define SHOAL_NODE_BASE_TIME_H
 

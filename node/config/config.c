@@ -7,7 +7,7 @@
 #include <unistd.h>
 #include "node/config/config_check.h"
 #include "node/config/config_reader.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 #define VARIABLE_PREFIX "SHOAL_"
 #define HELP_SIZE_MAX   4096 // of one key

@@ -10,7 +10,7 @@
 #include "node/config/config_check.h"
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
-#include "node/text/text.h"
+#include "node/base/text/text.h"
 
 #define FIELD(field) offsetof(struct config, field), sizeof(((struct config *)NULL)->field)
 #define NO_RANGE     .min = 0, .max = 0

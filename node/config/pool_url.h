@@ -1,5 +1,5 @@
 // Addresses of fall-back pools: what an operator writes as upstream-url. Used by the table of keys
-// and by node/upstream. Does not resolve or connect.
+// and by node/mining/upstream. Does not resolve or connect.
 //
 // Pools publish their address in many forms, and mining software accepts most of them:
 // stratum+tcp://HOST:PORT, stratum+ssl://HOST:PORT, HOST:PORT, tcp://, ssl://, a #option at the

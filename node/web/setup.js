@@ -1,4 +1,4 @@
-// The page of the first start (node/setup): asks for the code, coin daemon, pool and account, starts
+// The page of the first start (node/cli/setup): asks for the code, coin daemon, pool and account, starts
 // the node, and shows how to connect a miner until its first share is accepted.
 import { fillConnect, isReadable, makeConnect } from './connect.js';
 import { byId, make, partOf, setText, setTone } from './dom.js';

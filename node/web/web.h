@@ -1,5 +1,5 @@
 // The files of the dashboard, embedded in the program by embed.cmake, each also compressed. The
-// dashboard server (node/dashboard) chooses by the request's Accept-Encoding.
+// dashboard server (node/api/server) chooses by the request's Accept-Encoding.
 #ifndef SHOAL_NODE_WEB_WEB_H
 #define SHOAL_NODE_WEB_WEB_H
 

@@ -3,8 +3,8 @@ shoal_library(devchain_core
   SOURCES auxpow.c block.c chain.c coins.c daemon.c fault.c generator.c genesis.c mempool.c
     open_script.c rpc.c rpc_call.c rpc_chain.c rpc_control.c rpc_mining.c rpc_pool.c rpc_tx.c
     settings.c store.c template.c tx_view.c verdict.c
-  LINKS testnet_common shoal_bitcoin)
+  LINKS testnet_common shoal_coin)
 
 shoal_program(devchain
   SOURCES main.c http.c
-  LINKS devchain_core shoal_net)
+  LINKS devchain_core shoal_io)

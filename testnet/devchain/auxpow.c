@@ -1,8 +1,8 @@
 #include "testnet/devchain/auxpow.h"
 
 #include <string.h>
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
 
 #define HASH_SIZE         32
 #define CHAINS_BRANCH_MAX 30

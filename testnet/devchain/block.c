@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 
 #define TX_SIZE_MIN         60 // 4 + 1 + 41 + 1 + 9 + 4
 #define WITNESS_SCALE       4

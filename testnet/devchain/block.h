@@ -6,8 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/bitcoin/header.h"
-#include "node/pow/pow.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/pow.h"
 #include "testnet/devchain/auxpow.h"
 #include "testnet/devchain/tx_view.h"
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/map.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/pow/target.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/genesis.h"
 

@@ -11,7 +11,7 @@
 #include "node/base/env.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/chain_params.h"
+#include "node/coin/chain_params.h"
 #include "testnet/devchain/block.h"
 #include "testnet/devchain/coins.h"
 

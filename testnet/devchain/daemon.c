@@ -5,7 +5,7 @@
 #include <string.h>
 #include "node/base/log.h"
 #include "node/base/u256.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/open_script.h"
 

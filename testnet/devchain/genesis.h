@@ -6,7 +6,7 @@
 
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/bitcoin/script.h"
+#include "node/coin/script.h"
 #include "testnet/devchain/block.h"
 
 #define GENESIS_PURSES       256

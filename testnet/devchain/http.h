@@ -1,4 +1,4 @@
-// The RPC over node/net/http_server: POST requests with a password, answers, and long polls.
+// The RPC over node/io/http/http_server: POST requests with a password, answers, and long polls.
 #ifndef SHOAL_TESTNET_DEVCHAIN_HTTP_H
 #define SHOAL_TESTNET_DEVCHAIN_HTTP_H
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/map.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "node/base/memory.h"
 
 struct mempool {

@@ -1,7 +1,7 @@
 #include "testnet/devchain/open_script.h"
 
 #include <string.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 #define PUSH_2     0x02
 #define PUSH_32    0x20

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/bitcoin/script.h"
+#include "node/coin/script.h"
 #include "testnet/devchain/tx_view.h"
 
 #define OPEN_SCRIPT_SIZE 5

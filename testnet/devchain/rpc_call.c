@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 
 #define SATS_PER_COIN UINT64_C(100000000)

@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/log.h"
-#include "node/bitcoin/address.h"
+#include "node/coin/address.h"
 #include "testnet/devchain/open_script.h"
 #include "testnet/devchain/rpc_call.h"
 

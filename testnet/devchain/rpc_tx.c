@@ -1,6 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
-#include "node/bitcoin/address.h"
+#include "node/coin/address.h"
 #include "testnet/devchain/rpc_call.h"
 
 static const char *script_type(const uint8_t *script, size_t size)

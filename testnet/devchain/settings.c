@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "testnet/common/options.h"
 
 #define EASIEST_BITS 0x207fffffu

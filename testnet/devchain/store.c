@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include "node/base/bytes.h"
 #include "node/base/hash.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "node/base/memory.h"
 
 #define MAGIC           "shoal devchain\n"

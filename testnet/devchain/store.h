@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/bitcoin/header.h"
+#include "node/coin/header.h"
 
 struct block_file;
 

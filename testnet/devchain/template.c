@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/bitcoin/header.h"
-#include "node/pow/target.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/target.h"
 
 #define COINBASE_SIZE_MAX (1u << 16)
 #define VERSION           0x20000000u

@@ -8,7 +8,7 @@
 #include "node/base/bytes.h"
 #include "node/base/env.h"
 #include "node/base/time.h"
-#include "node/bitcoin/script.h"
+#include "node/coin/script.h"
 #include "testnet/devchain/chain.h"
 #include "testnet/devchain/mempool.h"
 

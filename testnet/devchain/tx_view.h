@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/bitcoin/tx.h"
+#include "node/coin/tx.h"
 #include "testnet/devchain/verdict.h"
 
 #define TX_MONEY_MAX    (21000000 * UINT64_C(100000000))

@@ -1,7 +1,7 @@
 #include "testnet/miner/channel.h"
 
 #include <string.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 
 #define ALL_NONCES UINT64_C(0x100000000)
 // With version rolling a header is replaced after this many nonces, so that many versions are used.

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "testnet/miner/client_internal.h"
 

@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include "node/base/hash.h"
 #include "node/base/json.h"
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
 
 #define JOB_ID_MAX          128
 #define JOB_COINBASE_MAX    65536 // bytes of each half

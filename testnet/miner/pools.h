@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/bitcoin/curve.h"
+#include "node/coin/curve.h"
 
 #define POOLS_MAX           16
 #define POOLS_NONE          ((size_t)-1)

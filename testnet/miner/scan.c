@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/pow/cpu.h"
-#include "node/pow/scrypt.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/cpu.h"
+#include "node/coin/pow/scrypt.h"
+#include "node/coin/pow/target.h"
 #include "testnet/miner/scan_kernel.h"
 
 #define MIDSTATE_SIZE 64
@@ -98,7 +98,7 @@ static uint64_t scan_with_kernel(struct scanner *scanner, const struct scan_work
     while (done < count && hits->count < SCAN_HITS_MAX) {
         done += scanner->kernel(&kernel, first + (uint32_t)done, count - done);
         if (done < count) {
-            // The nonce counts if node/pow confirms the hash.
+            // The nonce counts if node/coin/pow confirms the hash.
             uint32_t nonce = first + (uint32_t)done++;
             uint8_t header[HEADER_SIZE];
             struct hash256 hash;

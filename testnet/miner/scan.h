@@ -1,6 +1,7 @@
 // The miner's inner loop: searches nonces. One scanner per thread. SHA-256d starts from the
 // midstate of the header's first 64 bytes and computes nonces in parallel with SHA-NI or AVX2;
-// scrypt uses all lanes of node/pow. Every result is verified by node/pow before it is reported.
+// scrypt uses all lanes of node/coin/pow. Every result is verified by node/coin/pow before it is
+// reported.
 #ifndef SHOAL_TESTNET_MINER_SCAN_H
 #define SHOAL_TESTNET_MINER_SCAN_H
 
@@ -8,9 +9,9 @@
 #include <stdint.h>
 #include "node/base/hash.h"
 #include "node/base/u256.h"
-#include "node/bitcoin/header.h"
-#include "node/pow/pow.h"
-#include "node/pow/sha256.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/pow.h"
+#include "node/coin/pow/sha256.h"
 
 #define SCAN_HITS_MAX 64
 
@@ -33,7 +34,7 @@ struct scan_hits {
 struct scanner;
 
 struct scanner *scanner_new(enum pow_kind kind);
-// The same; SHA-256d uses no more than these features of the processor (node/pow/cpu.h).
+// The same; SHA-256d uses no more than these features of the processor (node/coin/pow/cpu.h).
 struct scanner *scanner_new_with(enum pow_kind kind, unsigned features);
 void scanner_free(struct scanner *scanner);
 // Number of nonces that is most efficient to search at once.

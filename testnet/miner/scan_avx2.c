@@ -4,7 +4,7 @@
 
 #include <immintrin.h>
 #include <stddef.h>
-#include "node/pow/cpu.h"
+#include "node/coin/pow/cpu.h"
 
 enum { LANES = SCAN_AVX2_LANES };
 

@@ -3,7 +3,7 @@
 
 #include <immintrin.h>
 #include <stddef.h>
-#include "node/pow/cpu.h"
+#include "node/coin/pow/cpu.h"
 
 enum { LANES = SCAN_SHA_NI_LANES };
 

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/pow/pow.h"
+#include "node/coin/pow/pow.h"
 #include "testnet/common/options.h"
 #include "testnet/miner/job.h"
 #include "testnet/miner/pools.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/json.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "testnet/miner/client_internal.h"
 
 #define CONFIGURE_WAIT_S 5 // pools without mining.configure may not answer it

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/json.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "testnet/miner/client_internal.h"
 
 #define TOKENS_MAX      4096

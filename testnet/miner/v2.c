@@ -2,7 +2,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "testnet/miner/client_internal.h"
 
 #define PROTOCOL_MINING        0

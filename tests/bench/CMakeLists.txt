@@ -10,7 +10,7 @@ function(shoal_bench name)
 endfunction()
 
 shoal_bench(pow_bench SOURCES pow_bench.c LINKS shoal_pow PkgConfig::CRYPTO PkgConfig::SODIUM)
-shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_standings share_maker)
+shoal_bench(sharechain_bench SOURCES sharechain_bench.c LINKS shoal_books share_maker)
 shoal_bench(header_bench SOURCES header_bench.c node_bench_process.c supervise.c LINKS share_maker)
 shoal_bench(report_bench
   SOURCES report_bench.c report_bench_farm.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
@@ -25,32 +25,32 @@ shoal_bench(handshakes_bench SOURCES handshakes_bench.c LINKS shoal_node)
 shoal_bench(node_bench
   SOURCES node_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c node_bench_scene.c
     node_bench_work.c supervise.c
-  LINKS shoal_net miner_core)
+  LINKS shoal_io miner_core)
 add_dependencies(node_bench shoal devchain)
 shoal_bench(flood_bench
   SOURCES flood_bench.c flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c
     node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_net miner_core)
+  LINKS shoal_io miner_core)
 add_dependencies(flood_bench shoal devchain)
 shoal_bench(web_bench
   SOURCES web_bench.c web_bench_load.c node_bench_echo.c node_bench_load.c node_bench_process.c
     node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_net shoal_web miner_core)
+  LINKS shoal_io shoal_web miner_core)
 add_dependencies(web_bench shoal devchain)
 shoal_bench(unread_bench
   SOURCES unread_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c
     node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_net miner_core)
+  LINKS shoal_io miner_core)
 add_dependencies(unread_bench shoal devchain bad_peer unread_clients)
 shoal_bench(upgrade_bench
   SOURCES upgrade_bench.c node_bench_echo.c node_bench_load.c node_bench_process.c
     node_bench_scene.c node_bench_work.c supervise.c
-  LINKS shoal_net miner_core)
+  LINKS shoal_io miner_core)
 add_dependencies(upgrade_bench shoal devchain)
 shoal_bench(v2_node_bench
   SOURCES v2_node_bench.c flooder.c node_bench_echo.c node_bench_load.c node_bench_process.c
     node_bench_scene.c node_bench_work.c submit_wait.c supervise.c
-  LINKS shoal_net miner_core)
+  LINKS shoal_io miner_core)
 add_dependencies(v2_node_bench shoal devchain miner)
 include(network_bench.cmake)
 shoal_bench(sim_bench

@@ -8,8 +8,8 @@
 #include <unistd.h>
 #include "node/base/hex.h"
 #include "node/base/memory.h"
-#include "node/pow/target.h"
-#include "node/standings/standings.h"
+#include "node/coin/pow/target.h"
+#include "node/books/standings/standings.h"
 #include "testnet/common/clock.h"
 #include "tests/bench/node_bench_process.h"
 #include "tests/support/share_maker.h"

@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/grown_pool.h"
 

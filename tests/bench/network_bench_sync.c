@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/grown_pool.h"
 #include "tests/bench/life_nodes.h"

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "testnet/miner/scan.h"
 #include "tests/bench/bench.h"

@@ -5,7 +5,7 @@
 //
 // The limits apply to the whole process including the kernel, so a benchmark of the engine alone is
 // not enough. Microseconds of two machines cannot be compared; therefore a server on the same
-// node/net that only answers lines (node_bench_echo.h) runs under the same load, in turns. Each
+// node/io/net that only answers lines (node_bench_echo.h) runs under the same load, in turns. Each
 // connection waits for its answer, as miners do: pipelined submits would share one read.
 //
 // All grains of a run have the same height, thousands instead of about a hundred, so the cost of

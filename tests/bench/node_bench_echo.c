@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/log.h"
-#include "node/net/tcp.h"
+#include "node/io/net/tcp.h"
 #include "tests/bench/node_bench_process.h"
 
 #define CONNECTIONS_MAX 10000

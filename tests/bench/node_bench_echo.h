@@ -1,4 +1,4 @@
-// The baseline of node_bench: a server over the same node/net that does nothing with what it
+// The baseline of node_bench: a server over the same node/io/net that does nothing with what it
 // receives but answer each line with a line as long as the node's answer to a submit.
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_ECHO_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_ECHO_H

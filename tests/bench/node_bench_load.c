@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include "node/base/json.h"
-#include "node/bitcoin/address.h"
+#include "node/coin/address.h"
 #include "node/base/memory.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/node_bench_process.h"

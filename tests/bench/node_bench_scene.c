@@ -5,7 +5,7 @@
 #include <string.h>
 #include <time.h>
 #include "node/base/json.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 
 #define BLOCK_BITS      0x1e0fffffu
 #define LINK_BITS       0x1f200000u

@@ -5,7 +5,7 @@
 #ifndef SHOAL_TESTS_BENCH_NODE_BENCH_SCENE_H
 #define SHOAL_TESTS_BENCH_NODE_BENCH_SCENE_H
 
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "tests/bench/node_bench_echo.h"
 #include "tests/bench/node_bench_load.h"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "tests/bench/node_bench_process.h"
 

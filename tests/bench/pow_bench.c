@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/pow/scrypt.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/scrypt.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/bench/bench.h"
 
 enum { ROUNDS = 31, BATCH = 16, LANES = 64 };

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/bitcoin/address.h"
-#include "node/report/payments.h"
-#include "node/report/report.h"
-#include "node/standings/standings.h"
+#include "node/coin/address.h"
+#include "node/books/payments/payments.h"
+#include "node/api/documents/report.h"
+#include "node/books/standings/standings.h"
 #include "node/state.h"
 #include "tests/bench/default_pool.h"
 #include "tests/bench/report_bench_farm.h"

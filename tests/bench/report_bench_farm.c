@@ -1,11 +1,11 @@
 #include "tests/bench/report_bench_farm.h"
 #include <stdio.h>
 #include <stdlib.h>
-#include "node/bitcoin/address.h"
-#include "node/meter/meter.h"
-#include "node/notify/watch_workers.h"
-#include "node/report/report.h"
-#include "node/report/report_notify.h"
+#include "node/coin/address.h"
+#include "node/api/metrics/meter.h"
+#include "node/api/notify/watch_workers.h"
+#include "node/api/documents/report.h"
+#include "node/api/documents/report_notify.h"
 #include "node/state.h"
 #include "tests/bench/default_pool.h"
 #include "tests/support/idle_node.h"
@@ -61,7 +61,7 @@ static void connect_worker(struct farm *farm, size_t i)
     miner_book_connected(farm->node.miner_book, &session, net_loop_now(farm->node.loop));
 }
 
-// As for each share of a miner (node/miners.c).
+// As for each share of a miner (node/mining/miners.c).
 static void judge(struct farm *farm, uint64_t session, const char *worker)
 {
     struct now now = net_loop_now(farm->node.loop);

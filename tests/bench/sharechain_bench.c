@@ -7,8 +7,8 @@
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include "node/bitcoin/header.h"
-#include "node/standings/standings.h"
+#include "node/coin/header.h"
+#include "node/books/standings/standings.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"

@@ -11,7 +11,7 @@
 #include "node/base/hex.h"
 #include "node/base/json.h"
 #include "node/base/log.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "stratum/line.h"
 #include "tests/bench/stratum_bench.h"
 #include "tests/support/deaf_stratum.h"

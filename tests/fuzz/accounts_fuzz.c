@@ -2,7 +2,7 @@
 // is taken is written again, and read from there as the same.
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/access_state.h"
+#include "node/api/accounts/access_state.h"
 
 #define TEXT_MAX (1u << 20)
 

@@ -2,7 +2,7 @@
 // script. What was typed around an address leaves it as it is, and any other text is explained.
 #include <stdlib.h>
 #include <string.h>
-#include "node/bitcoin/address_typed.h"
+#include "node/coin/address_typed.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

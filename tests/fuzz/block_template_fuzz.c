@@ -1,9 +1,9 @@
 // getblocktemplate results. The first four bytes choose the chain and what the coinbase needs; the
 // rest is JSON. What parses must hold to its limits and write a block of the size that it says.
 #include <stdlib.h>
-#include "node/bitcoin/block_template.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/limits.h"
+#include "node/coin/block_template.h"
+#include "node/coin/coinbase.h"
+#include "node/base/limits.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

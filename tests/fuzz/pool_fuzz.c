@@ -2,7 +2,7 @@
 // after writing.
 #include <assert.h>
 #include <string.h>
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "sharechain/pool.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -2,7 +2,7 @@
 // of it.
 #include <assert.h>
 #include <string.h>
-#include "node/net/proxy_header.h"
+#include "node/io/net/proxy_header.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

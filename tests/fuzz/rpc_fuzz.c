@@ -2,7 +2,7 @@
 // or an error, and a message that can be shown to people.
 #include <stdlib.h>
 #include <string.h>
-#include "node/backend/rpc.h"
+#include "node/io/daemon/rpc.h"
 
 #define TOKENS_MAX 4096
 

@@ -1,7 +1,7 @@
 // Transactions from templates. What is read must account for every byte and find every output in
 // them.
 #include <stdlib.h>
-#include "node/bitcoin/tx.h"
+#include "node/coin/tx.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,7 +3,7 @@
 // asked for.
 #include <assert.h>
 #include <string.h>
-#include "node/net/web_socket.h"
+#include "node/io/http/web_socket.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -49,12 +49,12 @@ RULES = [
         refused=[
             *({"testnet/a.c": f"int b = {name} (c);"} for name in BANNED),
             *({"sharechain/a.c": f"int b = {name}(c);"} for name in BANNED_IN_PURE),
-            {"tests/unit/node/net/a_test.c": "clock_gettime(CLOCK_REALTIME, &t);"},
+            {"tests/unit/node/io/net/a_test.c": "clock_gettime(CLOCK_REALTIME, &t);"},
             {"node/base/a.c": 'log("a"); x = y ? time(NULL) : 0;'},
         ],
         accepted=[
             {"node/a.c": "// sprintf(a)\nputs(\"atoi(b)\"); row->time(c); d.open(e); run_time(f);"},
-            {"node/net/a.c": "clock_gettime(CLOCK_MONOTONIC, &t); connect(a);"},
+            {"node/io/net/a.c": "clock_gettime(CLOCK_MONOTONIC, &t); connect(a);"},
             {"sharechain/store_lmdb_file.c": "int a = open(b, c);"},
         ],
     )

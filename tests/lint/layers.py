@@ -9,22 +9,22 @@ from tree import Finding, Rule, Tree, line_of
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTILINE)
 
 LEAVES = ["node/base"]
-COINS = LEAVES + ["node/pow", "node/bitcoin"]
+COINS = LEAVES + ["node/coin/pow", "node/coin"]
 NETWORK = ["dht/transport", "dht/kademlia", "dht/peers", "dht/gossip", "dht/sync", "dht"]
 ENGINES = NETWORK + ["sharechain", "stratum"]
-SERVICES = ["node/backend", "node/net", "node/api"]
+SERVICES = ["node/io/daemon", "node/io/net", "node/api"]
 # Parts of the composition root, which share its state.
-PARTS = ["node/text", "node/config", "node/chain_port", "node/devices", "node/notify",
-         "node/standings", "node/upstream", "node/web"]
-ROOT = ["node", "node/swarm", "node/operate", "node/dashboard", "node/upgrade"]
+PARTS = ["node/base/text", "node/config", "node/mining/chain_port", "node/mining/devices", "node/api/notify",
+         "node/books/standings", "node/mining/upstream", "node/web"]
+ROOT = ["node", "node/mining/swarm", "node/api/actions", "node/api/server", "node/mining/upgrade"]
 # Read the parts that they are given, not node/state.h.
-VIEWS = ["node/report", "node/meter"]
+VIEWS = ["node/api/documents", "node/api/metrics"]
 
 # Folders that the files of a folder may include besides their own. tests/ may include all.
 KNOWN: dict[str, list[str]] = {
     "node/base": [],
-    "node/pow": LEAVES,
-    "node/bitcoin": COINS,
+    "node/coin/pow": LEAVES,
+    "node/coin": COINS,
     "dht/transport": COINS,
     "dht/kademlia": COINS + ["dht/transport"],
     "dht/peers": COINS + ["dht/transport"],
@@ -33,48 +33,48 @@ KNOWN: dict[str, list[str]] = {
     "dht": COINS + NETWORK,
     "sharechain": COINS,
     "stratum": COINS,
-    "node/net": LEAVES,
-    "node/backend": COINS + ["node/net"],
-    "node/api": COINS + ENGINES + ["node/net", "node/backend"],
+    "node/io/net": LEAVES,
+    "node/io/daemon": COINS + ["node/io/net"],
+    "node/api": COINS + ENGINES + ["node/io/net", "node/io/daemon"],
     "node/web": [],
-    "node/text": LEAVES,
-    "node/config": LEAVES + ["node/text"],
-    "node/show": LEAVES + ["node/text"],
-    "node/chain_port": COINS + NETWORK + ["sharechain"],
-    "node/standings": COINS + ["sharechain"],
-    "node/devices": COINS + ["node/net"],
-    "node/upstream": COINS + ["stratum", "node/net", "node/text", "node/config"],
-    "node/notify": COINS + ["sharechain", "node/net", "node/text", "node/config"],
-    "node/report": COINS + ["dht/transport", "sharechain", "stratum", "node",
-                            "node/api", "node/backend", "node/config", "node/devices",
-                            "node/notify", "node/operate", "node/standings", "node/swarm",
-                            "node/text", "node/upgrade", "node/upstream"],
-    "node/meter": COINS + ["dht", "stratum", "node/backend", "node/dashboard", "node/net",
-                           "node/report", "node/swarm"],
+    "node/base/text": LEAVES,
+    "node/config": LEAVES + ["node/base/text"],
+    "node/cli/show": LEAVES + ["node/base/text"],
+    "node/mining/chain_port": COINS + NETWORK + ["sharechain"],
+    "node/books/standings": COINS + ["sharechain"],
+    "node/mining/devices": COINS + ["node/io/net"],
+    "node/mining/upstream": COINS + ["stratum", "node/io/net", "node/base/text", "node/config"],
+    "node/api/notify": COINS + ["sharechain", "node/io/net", "node/base/text", "node/config"],
+    "node/api/documents": COINS + ["dht/transport", "sharechain", "stratum", "node",
+                            "node/api", "node/io/daemon", "node/config", "node/mining/devices",
+                            "node/api/notify", "node/api/actions", "node/books/standings", "node/mining/swarm",
+                            "node/base/text", "node/mining/upgrade", "node/mining/upstream"],
+    "node/api/metrics": COINS + ["dht", "stratum", "node/io/daemon", "node/api/server", "node/io/net",
+                           "node/api/documents", "node/mining/swarm"],
     **{room: COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS for room in ROOT},
-    "node/command": COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS
-                    + ["node/show", "node/setup"],
+    "node/cli/command": COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS
+                    + ["node/cli/show", "node/cli/setup"],
     # The first start needs what `shoal pool new` and `shoal account add` do.
-    "node/setup": COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS + ["node/command"],
+    "node/cli/setup": COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS + ["node/cli/command"],
     "testnet/common": LEAVES,
-    "testnet/devchain": COINS + ["testnet/common", "node/net"],
-    "testnet/miner": COINS + ["testnet/common", "node/net", "stratum"],
+    "testnet/devchain": COINS + ["testnet/common", "node/io/net"],
+    "testnet/miner": COINS + ["testnet/common", "node/io/net", "stratum"],
 }
-FOR_ALL = {"node/limits.h"}
+FOR_ALL = {"node/base/limits.h"}
 PURE = LEAVES + COINS + ENGINES
 
 # Headers of libraries and the paths (prefixes) in the node and the testnet that may include them.
 LIBRARIES = {
-    "uv.h": ["node/net/"],
-    "curl/": ["node/net/"],
-    "miniupnpc/": ["node/net/"],
-    "openssl/": ["node/net/", "node/api/totp"],
-    "microhttpd.h": ["node/net/http_"],
-    "gnutls/": ["node/net/http_accept", "node/net/tls"],
+    "uv.h": ["node/io/net/"],
+    "curl/": ["node/io/net/"],
+    "miniupnpc/": ["node/io/net/"],
+    "openssl/": ["node/io/net/", "node/api/accounts/totp"],
+    "microhttpd.h": ["node/io/net/http_"],
+    "gnutls/": ["node/io/http/http_accept", "node/io/net/tls"],
     "lmdb.h": ["sharechain/store_lmdb"],
     "jsmn.h": ["node/base/json"],
     "msgpack": ["dht/"],
-    "secp256k1": ["node/bitcoin/"],
+    "secp256k1": ["node/coin/"],
     "sodium.h": ["node/", "dht/", "stratum/v2_", "testnet/"],
 }
 # System headers that layers 1-3 may include: no files, no waiting, no clocks.
@@ -86,7 +86,7 @@ PURE_SYSTEM = set(
 IMPURE = re.compile(r"^sharechain/store_lmdb\w*\.[ch]$")
 # Private headers of a folder; tests may include them.
 PRIVATE = re.compile(r"^(internal|(\w+_)?state)\.h$")
-ROOT_SHOWS = {"node/node.h", "node/limits.h"}
+ROOT_SHOWS = {"node/node.h", "node/base/limits.h"}
 # node/state.h has all parts of the node; node/join.c gives each part what it uses.
 STATE_READERS = ("node/node.c", "node/join.c")
 
@@ -99,7 +99,7 @@ def includes(text: str) -> Iterator[tuple[int, bool, str]]:
 def judge_own(tree: Tree, path: str, header: str) -> str | None:
     folder, target = posixpath.dirname(path), posixpath.dirname(header)
     if path == "node/main.c":
-        folder = "node/command"  # it only calls the commands
+        folder = "node/cli/command"  # it only calls the commands
     if header not in tree.texts:
         return f"{header} does not exist; write the path from the root of the repository"
     if folder.startswith("tests"):
@@ -159,42 +159,42 @@ RULES = [
         "layers",
         check_includes,
         refused=[
-            own("node/base/hex.c", "node/pow/pow.h"),
+            own("node/base/hex.c", "node/coin/pow/pow.h"),
             own("stratum/job.c", "sharechain/share.h"),
-            own("sharechain/share.c", "node/net/tcp.h"),
-            own("node/net/tcp.c", "node/backend/rpc.h"),
+            own("sharechain/share.c", "node/io/net/tcp.h"),
+            own("node/io/net/tcp.c", "node/io/daemon/rpc.h"),
             own("node/main.c", "tests/support/rig.h"),
             own("node/node.c", "testnet/common/clock.h"),
             own("node/node.c", "sharechain/state.h"),
-            own("node/command/node_client.c", "node/state.h"),
-            own("node/command/node_client.c", "node/work.h"),
-            own("node/work.c", "node/state.h"),
-            own("node/node.c", "node/command/node_client.h"),
-            own("node/report/report.c", "node/state.h"),
-            own("node/meter/meter.c", "node/swarm/swarm_state.h"),
+            own("node/cli/command/node_client.c", "node/state.h"),
+            own("node/cli/command/node_client.c", "node/mining/work.h"),
+            own("node/mining/work.c", "node/state.h"),
+            own("node/node.c", "node/cli/command/node_client.h"),
+            own("node/api/documents/report.c", "node/state.h"),
+            own("node/api/metrics/meter.c", "node/mining/swarm/swarm_state.h"),
             own("dht/transport/transport.c", "dht/gossip/gossip.h"),
             own("newroom/a.c", "node/base/hex.h"),
             {"node/base/hex.c": '#include "hex.h"\n', "node/base/hex.h": ""},
-            system("node/backend/backend.c", "uv.h"),
-            system("node/backend/backend.c", "curl/curl.h"),
+            system("node/io/daemon/backend.c", "uv.h"),
+            system("node/io/daemon/backend.c", "curl/curl.h"),
             system("sharechain/chain.c", "lmdb.h"),
             system("sharechain/chain.c", "pthread.h"),
             system("stratum/line.c", "sys/socket.h"),
             system("node/base/log.c", "unistd.h"),
-            system("node/net/tcp.h", "uv.h"),
+            system("node/io/net/tcp.h", "uv.h"),
             system("node/base/json.h", "jsmn.h"),
         ],
         accepted=[
             own("node/base/hex.c", "node/base/bytes.h"),
-            own("sharechain/share.c", "node/bitcoin/header.h"),
-            own("sharechain/share.c", "node/limits.h"),
+            own("sharechain/share.c", "node/coin/header.h"),
+            own("sharechain/share.c", "node/base/limits.h"),
             own("sharechain/share.c", "sharechain/state.h"),
             own("node/node.c", "stratum/stratum.h"),
-            own("node/main.c", "node/command/command_line.h"),
+            own("node/main.c", "node/cli/command/command_line.h"),
             own("node/join.c", "node/state.h"),
-            own("node/report/report.c", "node/work.h"),
-            own("tests/unit/node/net/tcp_test.c", "node/net/internal.h"),
-            system("node/net/internal.h", "uv.h"),
+            own("node/api/documents/report.c", "node/mining/work.h"),
+            own("tests/unit/node/io/net/tcp_test.c", "node/io/net/internal.h"),
+            system("node/io/net/internal.h", "uv.h"),
             system("sharechain/store_lmdb_writer.c", "pthread.h"),
             system("tests/bench/pow_bench.c", "openssl/sha.h"),
             system("node/base/log.c", "string.h"),

@@ -17,8 +17,8 @@ STATIC = re.compile(r"\b(static|_Thread_local)\b")
 
 # Allowed static variables in functions. Tests may use them as scratch space.
 STATICS = {
-    ("node/pow/cpu.c", "kept"),  # processor features, the same for all threads
-    ("node/pow/sha256.c", "chosen"),  # the implementation for this processor, the same
+    ("node/coin/pow/cpu.c", "kept"),  # processor features, the same for all threads
+    ("node/coin/pow/sha256.c", "chosen"),  # the implementation for this processor, the same
 }
 
 
@@ -150,16 +150,16 @@ RULES = [
         check_parts,
         refused=[
             parts("node/node.c", "node->work.is_wanted = true;"),
-            parts("node/merged.c", "merged->work->is_wanted = true;"),
-            parts("node/operate/a.c", "operation->operate->work->height++;"),
-            parts("node/swarm/a.c", "swarm->parts->miners->shares.items[0] += 1;"),
+            parts("node/mining/merged.c", "merged->work->is_wanted = true;"),
+            parts("node/api/actions/a.c", "operation->operate->work->height++;"),
+            parts("node/mining/swarm/a.c", "swarm->parts->miners->shares.items[0] += 1;"),
         ],
         accepted=[
-            parts("node/work.c", "merged->work->is_wanted = true;"),
-            parts("node/operate/a.c", "operation->operate->is_drained = true;"),
-            parts("node/miners_reports.c", "socket->miners->shares.count++;"),
-            parts("node/merged.c", "return merged->work->height == 1;"),
-            parts("node/merged.c", "merged->work = work;"),
+            parts("node/mining/work.c", "merged->work->is_wanted = true;"),
+            parts("node/api/actions/a.c", "operation->operate->is_drained = true;"),
+            parts("node/mining/miners_reports.c", "socket->miners->shares.count++;"),
+            parts("node/mining/merged.c", "return merged->work->height == 1;"),
+            parts("node/mining/merged.c", "merged->work = work;"),
         ],
     ),
 ]

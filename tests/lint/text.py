@@ -20,12 +20,13 @@ REMARKS = [
     (re.compile(r"\bas (asked|requested|instructed)\b", re.I), "talk about the work"),
 ]
 GUARD = re.compile(r"^#ifndef (\w+)\n#define (\w+)$", re.MULTILINE)
+WHOLE_FOLDER = re.compile(r"^shoal_(layer|test_folder)\(([\w/]+)", re.MULTILINE)
 CMAKE_COMMENT = re.compile(r"#[^\n]*")
 CMAKE_SET = re.compile(r"\bset\((\w+)\s+([^)]*)\)")
 FOREACH = re.compile(r"foreach\((\w+)\s+([^)]*)\)(.*?)endforeach\(\)", re.DOTALL)
 CMAKE_SOURCE = re.compile(r"[\w./${}-]+\.c\b")
 TOOLCHAIN = re.compile(r'"toolchainFile": "([^"]*)"')
-SUBDIRECTORY = re.compile(r"add_subdirectory\((\w+)[\s)]")
+SUBDIRECTORY = re.compile(r"add_subdirectory\(([\w/]+)[\s)]")
 SCRIPT = re.compile(r"[\w-]+\.cmake\b")
 
 
@@ -92,8 +93,17 @@ def check_sources_are_built(tree: Tree) -> Iterator[Finding]:
     listed: set[str] = set()
     for path in tree.paths("CMakeLists.txt", ".cmake"):
         listed.update(listed_sources(posixpath.dirname(path), tree.texts[path]))
+    folders = [
+        (posixpath.join(posixpath.dirname(path), folder), kind == "layer")
+        for path in tree.paths("CMakeLists.txt")
+        for kind, folder in WHOLE_FOLDER.findall(CMAKE_COMMENT.sub("", tree.texts[path]))
+    ]
     for path in tree.paths(".c"):
-        if path not in listed:
+        is_in_folder = any(
+            path.startswith(f"{folder}/") if is_deep else posixpath.dirname(path) == folder
+            for folder, is_deep in folders
+        )
+        if path not in listed and not is_in_folder:
             yield Finding(path, 1, "in no CMakeLists.txt, so it is never built")
 
 
@@ -106,7 +116,10 @@ def check_folders_are_built(tree: Tree) -> Iterator[Finding]:
         if name == "CMakeLists.txt":
             if folder == "":
                 continue
-            parent, child = posixpath.split(folder)
+            parent = posixpath.dirname(folder)
+            while parent and f"{parent}/CMakeLists.txt" not in tree.texts:
+                parent = posixpath.dirname(parent)
+            child = folder.removeprefix(parent).lstrip("/")
             joined, pattern = posixpath.join(parent, "CMakeLists.txt"), SUBDIRECTORY
         else:
             child, joined, pattern = name, posixpath.join(folder, "CMakeLists.txt"), SCRIPT
@@ -159,9 +172,11 @@ RULES = [
             {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c)"},
             {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c) # a.c"},
             {"node/a.c": "", "CMakeLists.txt": "shoal_library(x SOURCES a.c)"},
+            {"tests/a/b/c.c": "", "tests/CMakeLists.txt": "shoal_test_folder(a x)"},
         ],
         accepted=[
             {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c a.c)"},
+            {"node/a/b/c.c": "", "node/CMakeLists.txt": "shoal_layer(a x)"},
             {"node/a.c": "", "node/CMakeLists.txt": "foreach(p b a)\nx(${p}.c)\nendforeach()"},
             {"node/a.c": "", "tests/x.cmake": "x(${CMAKE_CURRENT_SOURCE_DIR}/../node/a.c)"},
             {"node/a.c": "", "tests/x.cmake": "x(${CMAKE_SOURCE_DIR}/node/a.c)"},

@@ -6,7 +6,7 @@ shoal_program(sim
     scenario_dht.c scenario_gossip.c scenario_hashrate.c scenario_rival.c scenario_serve.c
     scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c world.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
-  LINKS shoal_chain_port shoal_dht share_maker m)
+  LINKS shoal_mining shoal_dht share_maker m)
 # Proof of work has a stand-in (work_model.h), and memory is counted (tests/support/heap.h).
 foreach(function sha256d_80 sha256d_80_many malloc calloc realloc free)
   target_link_options(sim PRIVATE "LINKER:--wrap=${function}")

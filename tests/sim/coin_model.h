@@ -4,8 +4,8 @@
 #ifndef SHOAL_TESTS_SIM_COIN_MODEL_H
 #define SHOAL_TESTS_SIM_COIN_MODEL_H
 
-#include "node/bitcoin/chain_params.h"
-#include "node/bitcoin/header.h"
+#include "node/coin/chain_params.h"
+#include "node/coin/header.h"
 #include "tests/sim/world.h"
 
 #define COIN_PERIOD        2016

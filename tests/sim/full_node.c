@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "node/chain_port/chain_port_state.h"
+#include "node/mining/chain_port/chain_port_state.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
 

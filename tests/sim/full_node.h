@@ -1,5 +1,5 @@
 // Hosts that run a whole node: the network engine, the real share-chain with a store in memory, and
-// node/chain_port between them. The pool has the parameters that `shoal pool new` writes for
+// node/mining/chain_port between them. The pool has the parameters that `shoal pool new` writes for
 // Bitcoin. Each node gets the blocks of coin_model.h as if from a daemon of its own, and may have a
 // miner (miner.h).
 #ifndef SHOAL_TESTS_SIM_FULL_NODE_H
@@ -8,7 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/chain_port/chain_port.h"
+#include "node/mining/chain_port/chain_port.h"
 #include "sharechain/sharechain.h"
 #include "tests/sim/coin_model.h"
 #include "tests/sim/scenario.h"

@@ -2,7 +2,7 @@
 
 #include <math.h>
 #include <stdlib.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/sim/work_model.h"
 
 #define JOB_US       30000000

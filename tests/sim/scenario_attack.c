@@ -2,7 +2,7 @@
 // that tries to isolate a victim.
 #include <sodium.h>
 #include <stdlib.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/sim/mesh.h"
 
 #define FLOODERS_PERMILLE 50

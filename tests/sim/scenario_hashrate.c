@@ -1,7 +1,7 @@
 // Pools whose hashrate begins late, falls by orders of magnitude, or stops for longer than a
 // window.
 #include <math.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 

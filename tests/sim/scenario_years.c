@@ -1,7 +1,7 @@
 // Pools over months and years: nodes can join at any time, and stores and memory stop growing.
 #include <math.h>
 #include <stdlib.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 #include "tests/support/heap.h"

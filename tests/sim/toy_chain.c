@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/support/no_headers.h"
 
 #define SLOTS   (4 * TOY_SHARES_MAX)

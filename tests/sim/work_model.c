@@ -2,7 +2,7 @@
 
 #include <assert.h>
 #include <string.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 
 #define SHIFT_AT (HEADER_SIZE - 1)
 

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 #include "node/base/u256.h"
-#include "node/bitcoin/header.h"
+#include "node/coin/header.h"
 
 // Sets version and nonce so that the hash meets `target`, and is uniform within it. If `missed` is
 // not NULL, the hash does not meet this smaller target.

@@ -5,7 +5,7 @@
 #define SHOAL_TESTS_SUPPORT_FAKE_DAEMON_H
 
 #include "node/base/hash.h"
-#include "node/bitcoin/header.h"
+#include "node/coin/header.h"
 #include "tests/support/fake_daemon_http.h"
 
 enum fake_batch {

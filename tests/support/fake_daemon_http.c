@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/bytes.h"
-#include "node/net/tcp.h"
+#include "node/io/net/tcp.h"
 
 #define HUGE_SIZE   (80u << 20)
 #define CHUNK_SIZE  65536

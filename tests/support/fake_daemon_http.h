@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/net/loop.h"
+#include "node/io/net/loop.h"
 
 enum fake_fault {
     FAULT_NONE,

@@ -2,7 +2,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include "node/standings/standings.h"
+#include "node/books/standings/standings.h"
 #include "tests/support/share_maker.h"
 
 void idle_node_open(struct node *node)

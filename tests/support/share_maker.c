@@ -2,8 +2,8 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/bitcoin/header.h"
-#include "node/pow/target.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/target.h"
 
 #define NONCES_MAX 1000000u
 #define RARE_BITS  16 // a grain that takes more than 2^16 hashes is not searched for

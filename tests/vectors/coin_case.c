@@ -2,7 +2,7 @@
 // and 8).
 #include <stdio.h>
 #include <string.h>
-#include "node/bitcoin/chain_params.h"
+#include "node/coin/chain_params.h"
 #include "sharechain/header_chain.h"
 #include "tests/vectors/vectors.h"
 

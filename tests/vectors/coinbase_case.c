@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/vectors/vectors.h"
 
 #define SIZE_MAX_OF_COINBASE 1000000u

@@ -1,5 +1,5 @@
 // compact.json: compact bits, targets and work (protocol section 0).
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/vectors/vectors.h"
 
 static enum case_outcome expand_case(const struct vector_case *c)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "sharechain/payout.h"
 #include "tests/vectors/vectors.h"
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "tests/vectors/vectors.h"
 
 static void check_text_reads_back(const struct vector_case *c, const struct pool *pool)

@@ -1,5 +1,5 @@
 // retarget.json: link bits (protocol section 4).
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
 #include "tests/vectors/vectors.h"
 

@@ -1,7 +1,7 @@
 // skeleton.json: skeletons and walks along them (protocol section 9).
 #include "sharechain/skeleton.h"
 #include <string.h>
-#include "node/pow/pow.h"
+#include "node/coin/pow/pow.h"
 #include "sharechain/trail.h"
 #include "tests/vectors/vectors.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/hex.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/vectors/report.h"
 
 #define SHOWN_MAX   200 // characters of a value in a message

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/standings/standings.h"
+#include "node/books/standings/standings.h"
 #include "tests/support/idle_node.h"
 
 #define FAST_LINKS 60

@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/support/share_maker.h"
 
 #define RUN 12

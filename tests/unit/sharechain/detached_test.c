@@ -1,7 +1,7 @@
 // Detached shares of peers (protocol section 9, Relay): easing makes them cheap, so only those that
 // help to wake the pool are kept.
-#include "node/bitcoin/header.h"
-#include "node/pow/target.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/target.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
 #define BLOCK_BITS 0x1f3fffff // one hash in 1024 is a block

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/hex.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/header_chain.h"
 #include "tests/unit/sharechain/header_fixture.h"
 

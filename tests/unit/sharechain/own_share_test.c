@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 #include "tests/support/share_maker.h"
 
 #define MINTS           1500

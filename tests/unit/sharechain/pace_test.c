@@ -1,6 +1,6 @@
 // Sync waits for hashes of other threads, and for a disk that lags.
 #include <stdlib.h>
-#include "node/bitcoin/header.h"
+#include "node/coin/header.h"
 #include "sharechain/state.h"
 #include "tests/unit/sharechain/history_fixture.h"
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "sharechain/payout.h"
 #include "tests/unit/sharechain/seeded.h"
 

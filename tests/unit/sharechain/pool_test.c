@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/hex.h"
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "sharechain/pool.h"
 #include "tests/unit/sharechain/seeded.h"
 

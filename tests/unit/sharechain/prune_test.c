@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "tests/support/hanging_store.h"
-#include "tests/unit/node/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 struct pair {
     struct pool pool;

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/sha256.h"
-#include "tests/unit/node/chain_port/chain_port_fixture.h"
+#include "node/coin/pow/sha256.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 #include "tests/unit/sharechain/killed_store.h"
 #include "tests/unit/sharechain/seeded.h"
 

@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
 #include "tests/unit/sharechain/seeded.h"
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/pow.h"
+#include "node/coin/pow/pow.h"
 #include "tests/support/share_maker.h"
 
 struct scene {

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "tests/support/share_maker.h"
 
 #define PEERS 3

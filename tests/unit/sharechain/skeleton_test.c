@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
 #include "sharechain/skeleton.h"
 #include "tests/unit/sharechain/seeded.h"

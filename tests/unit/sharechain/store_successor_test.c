@@ -1,4 +1,5 @@
-// A store that another process continues to use (node/upgrade). Here, both are in one process.
+// A store that another process continues to use (node/mining/upgrade). Here, both are in one
+// process.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "tests/unit/node/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 struct pair {
     struct pool pool;

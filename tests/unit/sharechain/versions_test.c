@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
 #include "tests/support/share_maker.h"
 

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/hex.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/unit/stratum/rig.h"
 
 #define ROLLED_BITS 0x00c0e000u

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/bitcoin/address.h"
-#include "node/bitcoin/coinbase.h"
+#include "node/coin/address.h"
+#include "node/coin/coinbase.h"
 #include "tests/unit/stratum/rig.h"
 
 #define SCRYPT_ADDRESS "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/bitcoin/address.h"
+#include "node/coin/address.h"
 #include "tests/unit/stratum/rig.h"
 
 #define DOGECOIN "DH5yaieqoZN36fDVciNyRueRGvGLR3mr7L"

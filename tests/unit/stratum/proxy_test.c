@@ -4,8 +4,8 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <cmocka.h>
-#include "node/limits.h"
-#include "node/pow/target.h"
+#include "node/base/limits.h"
+#include "node/coin/pow/target.h"
 #include "tests/unit/stratum/rig.h"
 
 static void authorize_worker(struct rig *rig, uint64_t session, size_t number)

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/hex.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "stratum/job.h"
 #include "tests/unit/stratum/rig.h"
 

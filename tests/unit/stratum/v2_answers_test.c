@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "node/limits.h"
+#include "node/base/limits.h"
 #include "tests/unit/stratum/rig_v2.h"
 
 #define STANDARD V2_OPEN_STANDARD_CHANNEL

@@ -9,7 +9,7 @@
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
 #include "node/base/hex.h"
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 static const uint8_t hash_11[32] = {0x11, 1, 2, 3};
 

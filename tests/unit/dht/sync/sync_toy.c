@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 
 #define HEADER_AT  1
 #define ROOT_AT    81

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/pow/sha256.h"
+#include "node/coin/pow/sha256.h"
 #include "tests/unit/dht/sync/sync_toy.h"
 
 #define HEADER_AT 1

@@ -2,10 +2,10 @@
 
 #include <assert.h>
 #include <string.h>
-#include "node/bitcoin/header.h"
-#include "node/pow/pow.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/pow.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 
 #define BLOCK_MAX (4u << 20)
 

@@ -3,10 +3,10 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/bitcoin/coinbase.h"
-#include "node/bitcoin/header.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/header.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 #include "testnet/devchain/genesis.h"
 #include "testnet/devchain/open_script.h"
 

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/bitcoin/aux_block.h"
-#include "node/bitcoin/chain_params.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/aux_block.h"
+#include "node/coin/chain_params.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 #include "testnet/devchain/template.h"
 #include "tests/unit/testnet/devchain/aux_maker.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/bitcoin/block_template.h"
-#include "node/bitcoin/coinbase.h"
-#include "node/pow/sha256.h"
-#include "node/pow/target.h"
+#include "node/coin/block_template.h"
+#include "node/coin/coinbase.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
 #include "testnet/devchain/template.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 
 // Splits a command line at spaces; the settings point into `line`.
 static enum options_result read_line(char *line, struct devchain_settings *settings,

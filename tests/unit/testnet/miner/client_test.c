@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "tests/unit/testnet/miner/client_fixture.h"
 
 static void login_goes_one_step_after_the_other(void **state)

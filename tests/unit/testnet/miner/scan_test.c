@@ -6,8 +6,8 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/hex.h"
-#include "node/pow/cpu.h"
-#include "node/pow/target.h"
+#include "node/coin/pow/cpu.h"
+#include "node/coin/pow/target.h"
 
 // Bitcoin's genesis header.
 static const char genesis[] = "01000000000000000000000000000000000000000000000000000000000000000000"

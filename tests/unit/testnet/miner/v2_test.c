@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/pow/target.h"
+#include "node/coin/pow/target.h"
 #include "stratum/v2_message.h"
 #include "tests/unit/node/base/seeded.h"
 #include "tests/unit/testnet/miner/client_fixture.h"

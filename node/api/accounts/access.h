@@ -1,0 +1,197 @@
+// Access control for the HTTP API: accounts with roles, passwords (argon2id), two-factor codes
+// (TOTP, RFC 6238), sessions, API tokens, lock-outs and the audit log.
+//
+// The data directory has two files that only their owner can read: accounts.json, which is always
+// replaced as a whole, and audit.log. Tokens and session ids are stored only as BLAKE2b hashes.
+// Sessions end with the process. One process at a time uses the files: the node, or a command while
+// the node is stopped.
+//
+// The caller passes in the time, and runs password jobs on a worker thread (password.h). A node
+// runs all changes as tasks (access_task.h), which write the files on other threads.
+#ifndef SHOAL_NODE_API_ACCOUNTS_ACCESS_H
+#define SHOAL_NODE_API_ACCOUNTS_ACCESS_H
+
+#include <stdbool.h>
+#include "node/api/accounts/audit.h"
+#include "node/api/accounts/password.h"
+#include "node/api/routing/parameter.h"
+#include "node/api/accounts/totp.h"
+#include "node/base/env.h"
+
+#define ACCESS_ACCOUNTS_MAX   64
+#define ACCESS_TOKENS_MAX     256
+#define ACCESS_SESSIONS_MAX   64 // at the limit the one idle longest ends
+#define ACCESS_SESSIONS_OWN   8  // per account, with the same rule
+#define ACCESS_NAME_SIZE      33 // these sizes include the final zero
+#define ACCESS_LABEL_SIZE     65
+#define ACCESS_COOKIE         "shoal_session"
+#define ACCESS_SESSION_TEXT   65 // 64 hex digits
+#define ACCESS_CSRF_SIZE      33
+#define ACCESS_TOKEN_TEXT     (6 + 16 + 1 + 64 + 1) // shoal_<id>_<secret>
+#define ACCESS_SESSION_IDLE_S 1800
+#define ACCESS_SESSION_MAX_S  43200
+#define ACCESS_TOKEN_S        7776000 // default: 90 days
+#define ACCESS_TOKEN_MIN_S    60
+#define ACCESS_TOKEN_MAX_S    315360000 // ten years
+#define ACCESS_TOKEN_NEVER    0
+#define ACCESS_WHAT_SIZE      1024
+#define ACCESS_LOCAL_NAME     "local" // who speaks through the control socket; no account's name
+
+struct access;
+
+// Reads the files, if they exist, and locks them. NULL with a sentence that names the file, the
+// problem and what to do. `env` is borrowed.
+struct access *access_open(const char *data, const struct env *env, char error[API_PROBLEM_SIZE]);
+void access_close(struct access *access); // NULL is allowed
+// The descriptor of the lock, for a process that continues this one.
+int access_lock(const struct access *access);
+// Whether an admin account exists.
+bool access_has_admin(const struct access *access);
+struct audit *access_audit(struct access *access);
+
+// The identity of clients of the control socket: an admin.
+struct api_identity access_local(void);
+
+// ---- Requests
+
+// The credentials of a request; "" for missing ones.
+struct access_credentials {
+    const char *authorization; // header: "Bearer shoal_..."
+    const char *cookie;        // header
+    const char *address;       // of the client, without port
+    bool changes_something;    // if so, a cookie also needs its CSRF token
+    const char *csrf;          // header X-Shoal-Csrf
+};
+
+enum access_result {
+    ACCESS_GRANTED, // the identity is set; API_PUBLIC without credentials
+    ACCESS_WRONG,   // invalid, expired or revoked; or a cookie without its CSRF token
+    ACCESS_LIMITED, // too many attempts from this address; see retry_after_s
+};
+
+// Fills *identity; its role is API_PUBLIC unless the credentials are valid. The cookie of an
+// expired session counts as missing, because browsers keep sending it.
+enum access_result access_check(struct access *access, const struct access_credentials *credentials,
+                                struct now now, struct api_identity *identity,
+                                int64_t *retry_after_s);
+
+// Whether the session or token of a granted request is still valid; true without credentials.
+bool access_is_current(struct access *access, const struct api_identity *identity, struct now now);
+
+struct access_book;
+struct totp_begun;
+
+struct access_change {
+    const struct api_identity *who; // the caller
+    struct now now;
+    struct api_problem problem; // set on failure
+    // What to save.
+    const char *action; // of the line in the audit log; NULL: nothing
+    char what[ACCESS_WHAT_SIZE];
+    struct access_book *book; // the new accounts.json; NULL: it stays as it is
+    // What else changes then.
+    char ended[ACCESS_NAME_SIZE]; // account whose sessions end, except the caller's; "": none
+    struct totp_begun *confirmed; // secret that is in effect now; NULL: none
+};
+
+// Plans to save the line and the book, which may be NULL and now belongs to the change. Returns
+// true.
+bool access_change_plan(struct access_change *change, struct access_book *book, const char *action,
+                        const char *what);
+
+// ---- Signing in: begin, run the job on a worker thread, end
+
+struct access_login {
+    struct password_job job;
+    char name[ACCESS_NAME_SIZE];
+    char code[TOTP_CODE_SIZE]; // "" for none
+    char address[64];
+    bool has_account;
+};
+
+struct access_attempt {
+    const char *name, *password;
+    const char *code; // "" for none
+    const char *address;
+};
+
+// The secrets of a new session; not stored as text.
+struct access_session {
+    char id[ACCESS_SESSION_TEXT];
+    char csrf[ACCESS_CSRF_SIZE];
+    struct api_identity identity;
+};
+
+// Prepares the job. Unknown names take the same path at the same cost. False (400, 429) if there is
+// no job to run.
+bool access_login_begin(struct access *access, const struct access_attempt *attempt, struct now now,
+                        struct access_login *login, struct api_problem *problem);
+// The client for the audit log.
+struct api_identity access_login_identity(const struct access_login *login);
+// After password_job_run(&login->job): whether name, password and code are right.
+bool access_login_is_right(const struct access *access, const struct access_login *login,
+                           struct now now);
+// The change that signs in. False (401) if the name, the password or the code is wrong or the code
+// was used before; the problem does not say which.
+bool access_login_end(struct access *access, struct access_change *change,
+                      const struct access_login *login);
+// Creates the session once the change is saved.
+void access_session_begin(struct access *access, const struct access_login *login, struct now now,
+                          struct access_session *out);
+
+// "" if the session has ended.
+const char *access_session_csrf(const struct access *access, uint64_t session);
+
+// ---- Changes
+//
+// Each function checks the rights of the caller and plans what to save: a line of the audit log and
+// the new accounts.json. The change takes effect when both are on disk; the task that it belongs to
+// sees to that. On failure the function returns false with the problem and plans nothing. Tokens
+// cannot make these changes, because the result would outlive the token.
+
+// Signs out; works even if the disk is full. 404 without a session.
+bool access_session_end(struct access *access, struct access_change *change);
+
+// hash: from a password_job. 409 if the name exists.
+bool access_account_add(struct access *access, struct access_change *change, const char *name,
+                        enum api_role role, const char *hash);
+// Also removes its sessions and tokens. The last admin can be removed only locally.
+bool access_account_remove(struct access *access, struct access_change *change, const char *name);
+
+struct access_password_wish {
+    const char *name;
+    const char *old; // of today; \"\" where an admin changes that of another
+    const char *fresh;
+};
+// Changes a password: one's own, which needs the old one, or any as admin. begin prepares the job,
+// end uses its hash. Ends the sessions of the account except the caller's.
+bool access_password_begin(struct access *access, struct access_change *change,
+                           const struct access_password_wish *wish, struct password_job *job);
+bool access_password_end(struct access *access, struct access_change *change, const char *name,
+                         const struct password_job *job);
+
+// Two-factor authentication, for one's own account or any as admin. begin creates a secret, which
+// takes effect when a code of it is confirmed. Another begin replaces the secret.
+bool access_totp_begin(struct access *access, struct access_change *change, const char *name,
+                       uint8_t secret[TOTP_SECRET_SIZE]);
+bool access_totp_confirm(struct access *access, struct access_change *change, const char *name,
+                         const char *code);
+bool access_totp_remove(struct access *access, struct access_change *change, const char *name);
+
+struct access_token_wish {
+    const char *label;
+    enum api_role role; // at most the caller's
+    int64_t expires_s;  // from now; ACCESS_TOKEN_NEVER
+};
+// text: the token itself, to be shown once.
+bool access_token_create(struct access *access, struct access_change *change,
+                         const struct access_token_wish *wish, char text[ACCESS_TOKEN_TEXT]);
+// One's own token, or any as admin.
+bool access_token_revoke(struct access *access, struct access_change *change, const char *id);
+
+// ---- Documents (docs/api.md): the array `accounts` or `tokens`
+
+void access_write_accounts(const struct access *access, struct json_writer *writer);
+void access_write_tokens(const struct access *access, struct now now, struct json_writer *writer);
+
+#endif

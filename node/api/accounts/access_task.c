@@ -1,0 +1,265 @@
+#include "node/api/accounts/access_task.h"
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/api/accounts/access_state.h"
+#include "node/base/memory.h"
+
+#define DOCUMENT_SIZE_MAX (8u << 20)
+
+void *access_task_new(size_t size, const struct api_identity *who, struct now now)
+{
+    struct access_task *task = memory_new(1, size);
+    task->size = size;
+    task->who = *who;
+    task->change.who = &task->who;
+    task->change.now = now;
+    buffer_init(&task->document, DOCUMENT_SIZE_MAX);
+    return task;
+}
+
+void access_task_free(struct access_task *task)
+{
+    if (task->files != NULL)
+        task->free_files(task->files);
+    access_change_clear(&task->change);
+    if (task->document.data != NULL)
+        sodium_memzero(task->document.data, task->document.size);
+    buffer_clear(&task->document);
+    sodium_memzero(task, task->size);
+    free(task);
+}
+
+// ---- Steps of the running task
+
+static void refuse_blocked(struct access_task *task)
+{
+    api_problem_set(&task->change.problem, 503, NULL,
+                    "Nothing was changed: the disk does not respond. Check the data directory and "
+                    "the network mounts of configured files.");
+}
+
+static void start_next(struct access_tasks *tasks)
+{
+    if (tasks->turn != NULL && tasks->running == NULL && tasks->waiting_count > 0)
+        net_timer_start(tasks->turn, net_loop_now(tasks->loop).mono);
+}
+
+static void end(struct access_task *task)
+{
+    struct access_tasks *tasks = &task->access->tasks;
+    tasks->running = NULL;
+    start_next(tasks);
+    if (task->change.problem.status != 0)
+        buffer_reset(&task->document);
+    task->caller.answer(task);
+    access_task_free(task);
+}
+
+// Runs the job on another thread if there is a loop. The task is refused if that is impossible.
+static bool run_aside(struct access_task *task, struct net_blocking *blocking,
+                      struct net_blocking_job *job)
+{
+    job->context = task->access;
+    if (task->access->tasks.loop == NULL) {
+        job->run(job->data, NULL);
+        job->done(job->context, job->data);
+        return true;
+    }
+    job->wait_ms = task->until.ms - net_loop_now(task->access->tasks.loop).mono.ms;
+    return net_blocking_start(blocking, job);
+}
+
+// ---- Save
+
+// Owned by the thread during the save.
+struct access_save {
+    const struct access *access;
+    struct api_identity who;
+    struct access_change change;
+};
+
+static void free_saving(void *data)
+{
+    struct access_save *saving = data;
+    access_change_clear(&saving->change);
+    free(saving);
+}
+
+static void run_saving(void *data, struct net_blocking_call *call)
+{
+    struct access_save *saving = data;
+    (void)access_change_save(saving->access, &saving->change, call);
+}
+
+static void on_saved(void *context, void *data)
+{
+    struct access *access = context;
+    struct access_task *task = access->tasks.running;
+    struct access_save *saving = data;
+    if (saving == NULL) {
+        refuse_blocked(task);
+    } else {
+        task->change = saving->change; // with the book
+        task->change.who = &task->who;
+        free(saving);
+    }
+    if (task->change.problem.status == 0)
+        access_change_apply(access, &task->change);
+    if (task->saved != NULL)
+        task->saved(task);
+    end(task);
+}
+
+static void save(struct access_task *task)
+{
+    struct access_save *saving = memory_new(1, sizeof(*saving));
+    *saving = (struct access_save){task->access, task->who, task->change};
+    saving->change.who = &saving->who;
+    task->change.book = NULL;
+    struct net_blocking_job job = {
+        .run = run_saving, .done = on_saved, .free_data = free_saving, .data = saving};
+    if (run_aside(task, task->access->tasks.writes, &job))
+        return;
+    free_saving(saving);
+    on_saved(task->access, NULL);
+}
+
+// ---- Read and check
+
+static void check(struct access_task *task)
+{
+    const struct access_tasks *tasks = &task->access->tasks;
+    if (tasks->loop != NULL)
+        task->change.now = net_loop_now(tasks->loop);
+    bool is_right = task->check == NULL || task->check(task);
+    if (is_right && task->change.action != NULL)
+        save(task);
+    else
+        end(task);
+}
+
+static void on_read(void *context, void *files)
+{
+    struct access *access = context;
+    struct access_task *task = access->tasks.running;
+    task->files = files;
+    if (files == NULL) {
+        refuse_blocked(task);
+        end(task);
+        return;
+    }
+    check(task);
+}
+
+static void read_files(struct access_task *task)
+{
+    void *files = task->files;
+    struct net_blocking_job job = {
+        .run = task->read, .done = on_read, .free_data = task->free_files, .data = files};
+    task->files = NULL;
+    if (run_aside(task, task->access->tasks.reads, &job))
+        return;
+    task->free_files(files);
+    on_read(task->access, NULL);
+}
+
+// ---- Order
+
+static bool may_begin(struct access_task *task)
+{
+    const struct access_tasks *tasks = &task->access->tasks;
+    struct api_problem *problem = &task->change.problem;
+    if (problem->status != 0)
+        return false;
+    // The task before it may have revoked the token or ended the session.
+    if (!access_is_current(task->access, &task->who, task->change.now))
+        return api_problem_set(problem, 401, NULL, "The token or session has ended.");
+    if (tasks->loop != NULL && task->until.ms <= net_loop_now(tasks->loop).mono.ms)
+        refuse_blocked(task);
+    return problem->status == 0;
+}
+
+static void begin(struct access_task *task)
+{
+    task->access->tasks.running = task;
+    if (!may_begin(task))
+        end(task);
+    else if (task->read != NULL)
+        read_files(task);
+    else
+        check(task);
+}
+
+static struct access_task *take_first(struct access_tasks *tasks)
+{
+    struct access_task *task = tasks->waiting[0];
+    tasks->waiting_count--;
+    memmove(&tasks->waiting[0], &tasks->waiting[1],
+            tasks->waiting_count * sizeof(tasks->waiting[0]));
+    return task;
+}
+
+static void on_turn(void *context, struct now now)
+{
+    struct access *access = context;
+    struct access_tasks *tasks = &access->tasks;
+    if (tasks->running != NULL || tasks->waiting_count == 0)
+        return;
+    struct access_task *task = take_first(tasks);
+    task->change.now = now;
+    begin(task);
+}
+
+static void refuse_first(struct access_tasks *tasks)
+{
+    struct access_task *task = take_first(tasks);
+    refuse_blocked(task);
+    task->caller.answer(task);
+    access_task_free(task);
+}
+
+void access_task_run(struct access *access, struct access_task *task)
+{
+    struct access_tasks *tasks = &access->tasks;
+    task->access = access;
+    if (tasks->loop == NULL) {
+        begin(task);
+        return;
+    }
+    if (tasks->waiting_count == ACCESS_TASKS_MAX)
+        refuse_first(tasks); // it has waited for longest
+    task->until = mono_after(net_loop_now(tasks->loop).mono, ACCESS_TASK_MS);
+    tasks->waiting[tasks->waiting_count] = task;
+    tasks->waiting_count++;
+    start_next(tasks);
+}
+
+// ---- Open and close
+
+bool access_serve(struct access *access, struct net_loop *loop)
+{
+    struct access_tasks *tasks = &access->tasks;
+    tasks->loop = loop;
+    tasks->reads = net_blocking_new(loop);
+    tasks->writes = net_blocking_new(loop);
+    tasks->turn = net_timer_new(loop, on_turn, access);
+    return tasks->reads != NULL && tasks->writes != NULL && tasks->turn != NULL;
+}
+
+bool access_is_busy(const struct access *access)
+{
+    return access->tasks.running != NULL;
+}
+
+bool access_tasks_close(struct access *access, int64_t wait_ms)
+{
+    struct access_tasks *tasks = &access->tasks;
+    net_timer_free(tasks->turn);
+    tasks->turn = NULL;                                 // no other task begins
+    bool has_read = net_blocking_free(tasks->reads, 0); // may start to save
+    bool has_saved = net_blocking_free(tasks->writes, wait_ms);
+    while (tasks->waiting_count > 0)
+        refuse_first(tasks);
+    return has_read && has_saved;
+}

@@ -1,0 +1,62 @@
+// Tasks: the requests of operators that use files, one at a time and in order.
+//
+//   read     on another thread: the files that the task needs
+//   check    on the event loop: may refuse; plans the change (access.h)
+//   save     on another thread: the line of the audit log, accounts.json
+//   saved    on the event loop: the change takes effect
+//   answer   on the event loop
+//
+// So a disk that does not respond delays only tasks. A task that exceeds its time is given up: it
+// is answered with status 503 and changes nothing, even if the disk responds later.
+//
+// Without a loop, as in a command while no node runs, access_task_run does all of this at once.
+#ifndef SHOAL_NODE_API_ACCOUNTS_ACCESS_TASK_H
+#define SHOAL_NODE_API_ACCOUNTS_ACCESS_TASK_H
+
+#include "node/api/accounts/access.h"
+#include "node/io/net/blocking.h"
+
+#define ACCESS_TASKS_MAX 64    // waiting; at the limit the oldest is refused
+#define ACCESS_TASK_MS   10000 // a client waits for 15 s
+
+struct access_task;
+
+// Receives the answer: the document of the task, or the problem of its change.
+struct access_caller {
+    void (*answer)(struct access_task *task);
+    void *context;
+    uint64_t ticket; // identifies the request
+};
+
+// The first member of a larger struct. Its creator sets the caller and those callbacks that it
+// needs.
+struct access_task {
+    struct access_caller caller;
+    struct access_change change; // with a problem: the task is refused at its turn
+    struct api_identity who;     // change.who points to it
+    struct buffer document;
+
+    net_blocking_run *read; // gets `files`, and uses nothing else
+    void (*free_files)(void *files);
+    void *files;
+    bool (*check)(struct access_task *task); // false with the problem
+    void (*saved)(struct access_task *task); // with the problem if saving failed
+
+    // Set by access_task.c.
+    struct access *access;
+    size_t size; // of the larger struct
+    struct mono_time until;
+};
+
+// From now on runs tasks on the loop. False if the system lacks resources.
+bool access_serve(struct access *access, struct net_loop *loop);
+// True while a task uses files.
+bool access_is_busy(const struct access *access);
+
+// Zeroed memory of this size, which begins with a task.
+void *access_task_new(size_t size, const struct api_identity *who, struct now now);
+void access_task_free(struct access_task *task); // for a task that does not run; wipes the memory
+// Runs the task and then frees it. The answer comes once; with access_serve in a later turn.
+void access_task_run(struct access *access, struct access_task *task);
+
+#endif

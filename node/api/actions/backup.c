@@ -1,0 +1,163 @@
+#include "node/api/actions/backup.h"
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/base/limits.h"
+#include "node/api/actions/operate.h"
+#include "node/api/documents/report.h"
+#include "sharechain/store_copy.h"
+
+#define ENTRIES_BYTES (5u << 18) // most parts have less
+
+struct backup_task {
+    struct access_task task; // must be first
+    struct node_operate *operate;
+    bool is_first;
+};
+
+// A part of the store, read on another thread, which owns it meanwhile.
+struct backup_part {
+    struct store_copy *copy;
+    enum store_copy_part state;
+    struct buffer entries, document;
+    struct json_writer writer; // into the document
+};
+
+// ---- On another thread
+
+// Writes the last member directly: it is large, and has nothing to escape.
+static void end_document(struct backup_part *part)
+{
+    struct buffer *out = &part->document;
+    size_t size = sodium_base64_ENCODED_LEN(part->entries.size, sodium_base64_VARIANT_ORIGINAL);
+    write_text(out, ",\"entries\":\"");
+    if (buffer_reserve(out, size)) {
+        sodium_bin2base64((char *)out->data + out->size, size, part->entries.data,
+                          part->entries.size, sodium_base64_VARIANT_ORIGINAL);
+        out->size += size - 1; // without the final zero
+    }
+    write_text(out, "\"}");
+}
+
+static void read_part(void *files, struct net_blocking_call *call)
+{
+    struct backup_part *part = files;
+    (void)call;
+    part->state = store_copy_next(part->copy, &part->entries);
+    json_write_bool(&part->writer, "is_last", part->state == STORE_COPY_LAST);
+    end_document(part);
+    if (part->entries.failed || part->document.failed)
+        part->state = STORE_COPY_FAILED;
+}
+
+static void free_part(void *files)
+{
+    struct backup_part *part = files;
+    store_copy_end(part->copy);
+    if (part->document.data != NULL)
+        sodium_memzero(part->document.data, part->document.size);
+    buffer_clear(&part->document);
+    buffer_clear(&part->entries);
+    free(part);
+}
+
+// ---- On the event loop
+
+static bool check(struct access_task *task)
+{
+    struct node_operate *operate = ((struct backup_task *)task)->operate;
+    struct backup_part *part = task->files;
+    struct api_problem *problem = &task->change.problem;
+    if (part->state == STORE_COPY_SLOW)
+        return api_problem_set(problem, 503, NULL,
+                               "The backup is too slow: the node has stored more than 64 MB since "
+                               "the last part. Use a faster disk.");
+    if (part->state == STORE_COPY_FAILED)
+        return api_problem_set(problem, 503, NULL,
+                               "The store cannot be read: check the disk of the data directory.");
+    struct buffer empty = task->document;
+    task->document = part->document;
+    part->document = empty;
+    if (part->state == STORE_COPY_MORE && operate->copy_ticket == task->caller.ticket) {
+        operate->copy = part->copy;
+        part->copy = NULL;
+    }
+    return !((struct backup_task *)task)->is_first ||
+           access_change_plan(&task->change, NULL, "backup", "");
+}
+
+static void write_secret_text(struct json_writer *writer, const char *name, struct buffer *text)
+{
+    json_write_text_sized(writer, name, (const char *)text->data, text->size);
+    sodium_memzero(text->data, text->size);
+    buffer_clear(text);
+}
+
+static void write_files(const struct node_operate *operate, struct json_writer *writer)
+{
+    struct buffer config, pool;
+    buffer_init(&config, LIMIT_CONFIG_FILE_SIZE);
+    buffer_init(&pool, LIMIT_POOL_FILE_SIZE);
+    config_write_setup(operate->config, &config);
+    pool_write_text(operate->pool, &pool);
+    json_write_u64(writer, "schema", STORE_SCHEMA);
+    write_secret_text(writer, "config", &config);
+    write_secret_text(writer, "pool", &pool);
+}
+
+static struct backup_part *make_part(struct node_operate *operate, bool is_first)
+{
+    struct backup_part *part = memory_new(1, sizeof(*part));
+    part->copy = operate->copy;
+    operate->copy = NULL;
+    // Memory that the thread allocated itself would stay in an arena of its own.
+    buffer_init(&part->entries, REPORT_SIZE_MAX);
+    buffer_init(&part->document, REPORT_SIZE_MAX);
+    (void)buffer_reserve(&part->entries, ENTRIES_BYTES);
+    (void)buffer_reserve(&part->document, ENTRIES_BYTES * 3 / 2);
+    json_writer_init(&part->writer, &part->document);
+    json_begin_object(&part->writer, NULL);
+    json_write_text(&part->writer, "document", is_first ? "backup/begin" : "backup/next");
+    if (is_first)
+        write_files(operate, &part->writer);
+    return part;
+}
+
+void backup_end(struct node_operate *operate, uint64_t ticket)
+{
+    if (operate->copy_ticket != ticket)
+        return;
+    store_copy_end(operate->copy);
+    operate->copy = NULL;
+    operate->copy_ticket = 0;
+}
+
+bool backup_answer(struct node_operate *operate, const char *command,
+                   const struct access_caller *caller)
+{
+    bool is_first = strcmp(command, "backup/begin") == 0;
+    struct api_identity owner = access_local();
+    if (!is_first && strcmp(command, "backup/next") != 0)
+        return false;
+    struct backup_task *task = access_task_new(sizeof(*task), &owner, net_loop_now(operate->loop));
+    task->task.caller = *caller;
+    task->operate = operate;
+    task->is_first = is_first;
+    if (is_first && (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
+        store_copy_end(operate->copy);
+        operate->copy = store_copy_begin(operate->store);
+        operate->copy_ticket = caller->ticket;
+    }
+    if (operate->copy != NULL && operate->copy_ticket == caller->ticket) {
+        task->task.read = read_part;
+        task->task.free_files = free_part;
+        task->task.files = make_part(operate, is_first);
+        task->task.check = check;
+    } else {
+        api_problem_set(&task->task.change.problem, 409, NULL,
+                        "Another backup is in progress. Try again when it has ended.");
+    }
+    access_task_run(operate->access, &task->task);
+    return true;
+}

@@ -1,0 +1,22 @@
+// The part of `shoal backup` that a running node does: hands its configuration, its pool file and
+// its store to the command, over the control socket. The command writes the files, because a system
+// service may write to its data directory only.
+//
+// The answer to {"command":"backup/begin"} has the members schema, config and pool. This answer,
+// and that to each {"command":"backup/next"}, also has `entries`, a part of the store in base64
+// (store_copy.h), and `is_last`. Only one client at a time makes a backup.
+#ifndef SHOAL_NODE_API_ACTIONS_BACKUP_H
+#define SHOAL_NODE_API_ACTIONS_BACKUP_H
+
+#include <stdbool.h>
+#include "node/api/accounts/access_task.h"
+
+struct node_operate;
+
+// Answers a request in a later turn. False if the command is another one; then no answer follows.
+bool backup_answer(struct node_operate *operate, const char *command,
+                   const struct access_caller *caller);
+// The client with this ticket has disconnected.
+void backup_end(struct node_operate *operate, uint64_t ticket);
+
+#endif

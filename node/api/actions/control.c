@@ -1,0 +1,255 @@
+// A request is a line. The node reads the next one only after the client has received the answer,
+// so a client holds at most one answer in memory. At a limit the client that has been idle longest
+// is disconnected, so that hanging clients do not lock out the operator.
+#include "node/api/actions/control.h"
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/queue.h>
+#include "node/base/memory.h"
+#include "node/io/net/tcp.h"
+#include "node/api/actions/backup.h"
+#include "node/api/actions/operate.h"
+#include "node/api/documents/report.h"
+
+#define LINE_SIZE_MAX   4096
+#define CONNECTIONS_MAX 256
+#define UNREAD_MAX      (2u * REPORT_SIZE_MAX) // bytes of all answers that clients have not read
+#define IDLE_MS         60000
+
+struct control {
+    struct node_operate *operate;
+    struct net_listener *listener;
+    TAILQ_HEAD(control_clients, control_client) clients; // most recently active first
+    size_t clients_count;
+    uint64_t last_number;
+};
+
+struct control_client {
+    struct control *control; // NULL after the control socket was freed
+    struct net_connection *connection;
+    struct net_timer *idle;
+    TAILQ_ENTRY(control_client) link;
+    uint64_t number;
+    bool is_waiting; // for the answer of a task; input is not read meanwhile
+    bool is_ended;   // closed by the node; ignore further input
+    size_t size;
+    char line[LINE_SIZE_MAX];
+};
+
+static void client_forget(struct control_client *client)
+{
+    assert(client->control != NULL);
+    backup_end(client->control->operate, client->number);
+    TAILQ_REMOVE(&client->control->clients, client, link);
+    client->control->clients_count--;
+    client->control = NULL;
+}
+
+static void client_is_active(struct control_client *client)
+{
+    struct control *control = client->control;
+    struct now now = net_loop_now(control->operate->loop);
+    TAILQ_REMOVE(&control->clients, client, link);
+    TAILQ_INSERT_HEAD(&control->clients, client, link);
+    net_timer_start(client->idle, mono_after(now.mono, IDLE_MS));
+}
+
+// The close is reported in a later turn, when the control socket may be freed.
+static void client_drop(struct control_client *client)
+{
+    client_forget(client);
+    client->is_ended = true;
+    net_timer_stop(client->idle);
+    net_connection_reset(client->connection);
+}
+
+// ---- Limits
+
+// For clients that do not read their answers. The newest answer is always allowed.
+static void drop_unread(struct control *control)
+{
+    struct control_client *quietest = NULL;
+    size_t unread = 0;
+    for (struct control_client *at = TAILQ_FIRST(&control->clients); at != NULL;
+         at = TAILQ_NEXT(at, link)) {
+        size_t queued = net_connection_queued(at->connection);
+        unread += queued;
+        quietest = queued > 0 ? at : quietest;
+    }
+    if (unread > UNREAD_MAX)
+        client_drop(quietest);
+}
+
+// ---- Requests
+
+static void write_answer(struct control_client *client, struct buffer *out)
+{
+    write_u8(out, '\n');
+    if (out->failed)
+        net_connection_reset(client->connection);
+    else
+        net_connection_write(client->connection, out->data, out->size);
+    drop_unread(client->control);
+}
+
+static void answer_lines(struct control_client *client);
+
+static void on_answer(struct access_task *task)
+{
+    const struct control *control = task->caller.context;
+    struct control_client *client = TAILQ_FIRST(&control->clients);
+    while (client != NULL && client->number != task->caller.ticket)
+        client = TAILQ_NEXT(client, link);
+    if (client == NULL || client->is_ended) // the change was made nevertheless
+        return;
+    if (task->change.problem.status != 0)
+        api_problem_write(task->change.problem.detail, &task->document);
+    client->is_waiting = false;
+    client_is_active(client);
+    write_answer(client, &task->document);
+    answer_lines(client);
+}
+
+static void answer(struct control_client *client, size_t size)
+{
+    struct node_operate *operate = client->control->operate;
+    const struct access_caller caller = {
+        .answer = on_answer, .context = client->control, .ticket = client->number};
+    client->is_waiting = operate_answer(operate, client->line, size, &caller);
+    if (client->is_waiting)
+        return;
+    struct buffer out;
+    buffer_init(&out, REPORT_SIZE_MAX);
+    report_answer(operate->sources, client->line, size, &out);
+    write_answer(client, &out);
+    buffer_clear(&out);
+}
+
+static bool is_busy(const struct control_client *client)
+{
+    return client->is_waiting || net_connection_queued(client->connection) > 0;
+}
+
+// Answers the received lines one at a time, while the client reads the answers. An answer can make
+// the node drop the client.
+static void answer_lines(struct control_client *client)
+{
+    while (!client->is_ended && !is_busy(client)) {
+        char *end = memchr(client->line, '\n', client->size);
+        if (end == NULL)
+            break;
+        size_t size = (size_t)(end - client->line);
+        answer(client, size);
+        client->size -= size + 1;
+        memmove(client->line, end + 1, client->size);
+    }
+    if (!client->is_ended)
+        net_connection_pause(client->connection, is_busy(client));
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    static const char too_long[] = "{\"error\":\"the request is longer than 4095 characters\"}\n";
+    struct control_client *client = context;
+    client_is_active(client);
+    while (size > 0 && !client->is_ended) {
+        size_t room = LINE_SIZE_MAX - client->size;
+        size_t taken = size < room ? size : room;
+        memcpy(client->line + client->size, data, taken);
+        client->size += taken;
+        data += taken;
+        size -= taken;
+        answer_lines(client);
+        // The line is too long, or the client sent too many requests without reading answers.
+        if (client->size == LINE_SIZE_MAX) {
+            net_connection_write(connection, too_long, sizeof(too_long) - 1);
+            net_connection_close(connection);
+            client->is_ended = true;
+        }
+    }
+}
+
+static void on_drained(void *context, struct net_connection *connection)
+{
+    struct control_client *client = context;
+    (void)connection;
+    client_is_active(client);
+    if (!client->is_ended)
+        answer_lines(client);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    struct control_client *client = context;
+    (void)connection;
+    (void)reason;
+    if (client->control != NULL)
+        client_forget(client);
+    net_timer_free(client->idle);
+    free(client);
+}
+
+static const struct net_connection_events client_events = {
+    .received = on_received,
+    .drained = on_drained,
+    .closed = on_closed,
+};
+
+static void on_idle(void *context, struct now now)
+{
+    (void)now;
+    struct control_client *client = context;
+    net_connection_reset(client->connection);
+}
+
+static void on_accepted(void *context, struct net_connection *connection)
+{
+    struct control *control = context;
+    struct control_client *client = memory_new(1, sizeof(*client));
+    client->control = control;
+    control->last_number++;
+    client->number = control->last_number;
+    client->connection = connection;
+    client->idle = net_timer_new(control->operate->loop, on_idle, client);
+    if (control->clients_count >= CONNECTIONS_MAX)
+        client_drop(TAILQ_LAST(&control->clients, control_clients));
+    TAILQ_INSERT_HEAD(&control->clients, client, link);
+    control->clients_count++;
+    client_is_active(client);
+    net_connection_begin(connection, &client_events, client);
+}
+
+struct control *control_new(struct node_operate *operate, char *error)
+{
+    struct control *control = memory_new(1, sizeof(*control));
+    char address[CONFIG_TEXT_SIZE + 32], reason[NET_ERROR_SIZE];
+    snprintf(address, sizeof(address), "unix:%s/control.sock", operate->config->data);
+    struct net_listen_options options = {
+        .address = address,
+        .send_bytes_max = REPORT_SIZE_MAX + LINE_SIZE_MAX,
+        .accepted = on_accepted,
+        .context = control,
+        .log = operate->log,
+    };
+    control->operate = operate;
+    TAILQ_INIT(&control->clients);
+    control->listener = net_listener_open(operate->loop, &options, reason);
+    if (control->listener != NULL)
+        return control;
+    snprintf(error, NODE_ERROR_SIZE, "data: cannot open the control socket: %s", reason);
+    free(control);
+    return NULL;
+}
+
+void control_free(struct control *control)
+{
+    if (control == NULL)
+        return;
+    net_listener_close(control->listener);
+    while (!TAILQ_EMPTY(&control->clients))
+        client_drop(TAILQ_FIRST(&control->clients));
+    free(control);
+}

@@ -1,0 +1,15 @@
+// The local control socket DATA/control.sock (mode 0600). Each request is a line and is answered by
+// one JSON document: the documents of report.h, the actions of operate.h and those of
+// access_action.h. Clients have the rights of an admin, because only the owner of the node can open
+// the socket. Created by node.c.
+#ifndef SHOAL_NODE_API_ACTIONS_CONTROL_H
+#define SHOAL_NODE_API_ACTIONS_CONTROL_H
+
+struct control;
+struct node_operate;
+
+// NULL with a sentence (at most NODE_ERROR_SIZE characters).
+struct control *control_new(struct node_operate *operate, char *error);
+void control_free(struct control *control); // NULL is allowed
+
+#endif

@@ -1,0 +1,222 @@
+// config/reload: reads file and environment again, with the original arguments. An invalid
+// configuration changes nothing. A valid one changes all keys that config_table.c marks as
+// reloadable; the answer lists the others. A key that the node cannot apply keeps its old value.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include "node/base/memory.h"
+#include "node/config/config_table.h"
+#include "node/mining/daemons.h"
+#include "node/api/server/dashboard.h"
+#include "node/mining/merged.h"
+#include "node/mining/miners.h"
+#include "node/api/notify/notify.h"
+#include "node/api/actions/operate.h"
+#include "node/mining/upgrade/upgrade.h"
+#include "node/mining/upstream/feeds.h"
+
+// ---- Files, read on another thread
+
+struct reload_files {
+    int argc;
+    const char *const *argv;
+    char config_file[CONFIG_TEXT_SIZE]; // of the running configuration
+    struct config fresh;
+    struct dashboard_files dashboard;
+    struct api_problem problem;
+};
+
+// A pipe, as from `--config <(command)`, is already empty, or blocks until it has a writer.
+static bool can_be_read_again(const char *key, const char *path, struct api_problem *problem)
+{
+    struct stat status;
+    if (path[0] == '\0' || stat(path, &status) != 0 || !S_ISFIFO(status.st_mode))
+        return true;
+    return api_problem_set(problem, 409, NULL,
+                           "Nothing was changed: %s: \"%.300s\" is a pipe, which can be read only "
+                           "once. Use a regular file to reload.",
+                           key, path);
+}
+
+static bool read_config(struct reload_files *files)
+{
+    struct config_error error;
+    const struct config *fresh = &files->fresh;
+    struct api_problem *problem = &files->problem;
+    if (!can_be_read_again("config", files->config_file, problem))
+        return false;
+    if (!config_read(files->argc, files->argv, &files->fresh, &error))
+        return api_problem_set(problem, 409, NULL, "Nothing was changed: %.480s", error.text);
+    return can_be_read_again("http-tls-cert", fresh->http_tls_cert, problem) &&
+           can_be_read_again("http-tls-key", fresh->http_tls_key, problem);
+}
+
+static void read_files(void *data, struct net_blocking_call *call)
+{
+    struct reload_files *files = data;
+    (void)call;
+    if (read_config(files))
+        dashboard_files_read(&files->dashboard, &files->fresh);
+}
+
+static void free_files(void *data)
+{
+    struct reload_files *files = data;
+    dashboard_files_clear(&files->dashboard);
+    free(files);
+}
+
+void operate_reload_prepare(struct operation *operation)
+{
+    const struct node_operate *operate = operation->operate;
+    struct reload_files *files = memory_new(1, sizeof(*files));
+    files->argc = operate->argc;
+    files->argv = operate->argv;
+    snprintf(files->config_file, sizeof(files->config_file), "%s", operate->config->config_file);
+    operation->task.files = files;
+    operation->task.read = read_files;
+    operation->task.free_files = free_files;
+}
+
+bool operate_reload_check(struct operation *operation)
+{
+    const struct reload_files *files = operation->task.files;
+    operation->task.change.problem = files->problem;
+    return files->problem.status == 0;
+}
+
+#define PARTS_COUNT (CONFIG_DASHBOARD + 1)
+
+struct reload {
+    struct node_operate *operate;
+    const struct reload_files *files;
+    struct config *before;
+    struct json_writer *answer;
+    bool has_news[PARTS_COUNT];
+    char problems[PARTS_COUNT][NODE_ERROR_SIZE]; // empty: applied
+};
+
+// Applies the configuration to the parts of the node; false with a sentence.
+static bool apply_part(const struct reload *reload, enum config_reload part,
+                       char error[NODE_ERROR_SIZE])
+{
+    struct node_operate *operate = reload->operate;
+    switch (part) {
+    case CONFIG_RESTART:
+        break;
+    case CONFIG_AT_ONCE:
+        log_set_level(operate->log, operate->config->log_level);
+        miners_set_limits(operate->miners);
+        miners_configure_devices(operate->miners);
+        daemons_configure(operate->daemons);
+        feeds_configure(operate->feeds, operate->config);
+        if (operate->notify != NULL)
+            notify_configure(operate->notify, operate->config);
+        break;
+    case CONFIG_DAEMONS:
+        return daemons_open(operate->daemons, error);
+    case CONFIG_AUX_DAEMONS:
+        miners_set_limits(operate->miners);
+        return merged_open(operate->merged, error);
+    case CONFIG_LISTENERS:
+        miners_set_limits(operate->miners);
+        miners_close_listeners(operate->miners);
+        return miners_listen(operate->miners, error);
+    case CONFIG_DASHBOARD:
+        return dashboard_renew(operate->dashboard, reload->before, &reload->files->dashboard,
+                               error);
+    }
+    return true;
+}
+
+static void note_part(void *context, const char *key)
+{
+    struct reload *reload = context;
+    reload->has_news[config_row_find(key)->reload] = true;
+}
+
+static void change_part(struct reload *reload, enum config_reload part)
+{
+    struct node_operate *operate = reload->operate;
+    char error[NODE_ERROR_SIZE] = "";
+    config_copy_part(operate->config, &reload->files->fresh, part);
+    if (apply_part(reload, part, error))
+        return;
+    snprintf(reload->problems[part], NODE_ERROR_SIZE, "%s", error);
+    config_copy_part(operate->config, reload->before, part);
+    // Daemons and dashboard are unchanged; reopen the old Stratum ports.
+    if (part == CONFIG_LISTENERS && !apply_part(reload, part, error))
+        log_event(operate->log, LOG_ERROR, "config", "Stratum ports closed, miners cannot connect",
+                  LOG_TEXT("reason", error));
+}
+
+static void write_key(const struct reload *reload, const char *key, bool needs_restart,
+                      const char *problem)
+{
+    json_begin_object(reload->answer, NULL);
+    json_write_text(reload->answer, "key", config_row_key(config_row_find(key)));
+    json_write_text(reload->answer, "name", key);
+    json_write_bool(reload->answer, "needs_restart", needs_restart);
+    json_write_text(reload->answer, "problem", problem[0] == '\0' ? NULL : problem);
+    json_end_object(reload->answer);
+}
+
+static void report_key(void *context, const char *key)
+{
+    struct reload *reload = context;
+    enum config_reload part = config_row_find(key)->reload;
+    const char *problem = reload->problems[part];
+    const char *event = part == CONFIG_RESTART ? "changed, needs a restart"
+                        : problem[0] != '\0'   ? "not changed"
+                                               : "changed";
+    if (strcmp(key, "config") == 0)
+        return;
+    log_event(reload->operate->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN, "config",
+              event, LOG_TEXT("key", key), LOG_TEXT("reason", problem));
+    write_key(reload, key, part == CONFIG_RESTART, problem);
+}
+
+static void change(struct reload *reload)
+{
+    // Also resets log-level, which can be changed at run time.
+    *reload->before = *reload->operate->config;
+    config_compare(reload->before, &reload->files->fresh, note_part, reload);
+    for (size_t part = CONFIG_AT_ONCE; part < PARTS_COUNT; part++) {
+        if (reload->has_news[part])
+            change_part(reload, (enum config_reload)part);
+    }
+    config_compare(reload->before, &reload->files->fresh, report_key, reload);
+}
+
+// The files may have changed under the same names.
+static void renew_certificate(const struct reload *reload)
+{
+    struct node_operate *operate = reload->operate;
+    char error[NODE_ERROR_SIZE];
+    if (reload->has_news[CONFIG_DASHBOARD] ||
+        dashboard_renew_certificate(operate->dashboard, &reload->files->dashboard, error))
+        return;
+    log_event(operate->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
+              LOG_TEXT("reason", error));
+    write_key(reload, "http-tls-cert", false, error);
+}
+
+void operate_reload(struct operation *operation, struct json_writer *answer)
+{
+    struct node_operate *operate = operation->operate;
+    const struct reload_files *files = operation->task.files;
+    struct reload reload = {.operate = operate, .files = files, .answer = answer};
+    reload.before = memory_new(1, sizeof(*reload.before));
+    json_begin_array(answer, "changed");
+    change(&reload);
+    renew_certificate(&reload);
+    json_end_array(answer);
+    json_begin_array(answer, "warnings");
+    for (size_t i = 0; i < files->fresh.warnings.count; i++)
+        json_write_text(answer, NULL, files->fresh.warnings.items[i]);
+    json_end_array(answer);
+    free(reload.before);
+    upgrade_outdate(operate->upgrade);
+    log_plain(operate->log, LOG_INFO, "config", "configuration reloaded");
+}

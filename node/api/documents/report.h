@@ -1,0 +1,125 @@
+// The documents of a running node: read-only JSON views of its engines. The control socket and the
+// HTTP API serve the same documents.
+//
+// A document is a row of the table in report_table.c: name, path, parameters, required role and the
+// function that writes it. Each is written in one call; long lists are divided into pages.
+#ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_H
+#define SHOAL_NODE_API_DOCUMENTS_REPORT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/api/routing/parameter.h"
+#include "node/base/bytes.h"
+#include "node/base/coin.h"
+#include "node/base/json.h"
+#include "node/base/time.h"
+
+// What the documents show. Borrowed, set by node_join.
+struct report_sources {
+    const struct config *config;
+    const struct pool *pool;
+    struct net_loop *loop;
+    struct now started;
+    bool is_stopping;
+
+    // Engines and books
+    struct store *store;
+    struct sharechain *sharechain;
+    struct standings *standings;
+    struct stratum *stratum;
+    struct feeds *feeds;
+    struct swarm *swarm; // NULL in tests without peers
+    const struct miner_book *miner_book;
+    struct work_days *work_days;
+    struct payout_book *payout_book;
+    struct aux_book *aux_book;
+    const struct aux_paid *aux_paid;
+    const struct access *access; // NULL in tests without accounts
+    struct notify *notify;       // NULL in tests without notifications
+
+    // States of the files in node/
+    const struct node_daemons *daemons, *aux_daemons;
+    const struct node_work *work;
+    const struct node_merged *merged;
+    const struct node_miners *miners;
+    const struct node_own_shares *own_shares;
+    const struct node_blocks *blocks, *aux_blocks;
+    struct node_clock *clock;
+    const struct node_dashboard *dashboard;
+    const struct node_operate *operate;
+    const struct node_upgrade *upgrade;
+};
+
+static inline const struct node_blocks *report_blocks_of(const struct report_sources *sources,
+                                                         enum coin coin)
+{
+    return coin == COIN_AUX ? sources->aux_blocks : sources->blocks;
+}
+
+// Size limit of a document.
+#define REPORT_SIZE_MAX (16u << 20)
+
+struct report_document;
+
+// A request for a document, and its outcome.
+struct report_call {
+    const struct report_document *document;
+    struct api_value values[API_PARAMETERS_MAX]; // in the order of the document's parameters
+    enum api_role role;                          // of the caller
+    int status;                                  // 200, unless the document could not be made
+    const char *parameter;                       // the invalid parameter, or NULL
+    char detail[API_DETAIL_SIZE];                // a sentence, unless status is 200
+};
+
+// Writes the members after "document" and "now", or calls report_fail, which discards them.
+typedef void report_writer(const struct report_sources *sources, struct report_call *call,
+                           struct json_writer *writer);
+typedef void report_csv_writer(const struct report_sources *sources, struct report_call *call,
+                               struct buffer *out);
+
+struct report_document {
+    const char *name; // command of the control socket, and the member "document"
+    const char *path; // after API_PREFIX: "links/{id}"; NULL: control socket only
+    int64_t life_ms;  // how long an answer may be cached
+    const struct api_parameter *parameters; // required ones, which are part of the path, first
+    size_t parameters_count;
+    report_writer *write;
+    report_csv_writer *write_csv; // instead of `write`, for a CSV file; HTTP API only
+    bool has_private_part;        // viewers and higher roles see more than the public
+    enum api_role role;
+};
+
+// The i-th document; NULL past the end.
+const struct report_document *report_get(size_t i);
+// The document of this name; NULL if there is none.
+const struct report_document *report_find(const char *name);
+// Prepares a call with default values. The caller then sets parameters with report_set, or writes
+// validated ones to `values`.
+void report_call_init(struct report_call *call, const struct report_document *document,
+                      enum api_role role);
+// Sets a parameter from text. False if the name or the text is invalid; the call has then failed.
+bool report_set(struct report_call *call, const char *name, const char *text, size_t size);
+// Writes the document into the empty buffer `out`. On failure returns false with the reason in
+// call->status and call->detail, and leaves `out` empty.
+bool report_write(const struct report_sources *sources, struct report_call *call,
+                  struct buffer *out);
+// How long the document may be cached now. Documents about the payout window are cached longer the
+// longer the window is.
+int64_t report_life_ms(const struct report_sources *sources,
+                       const struct report_document *document);
+
+// For writers: the value of a parameter, which must be one of the document's.
+const struct api_value *report_value(const struct report_call *call, const char *name);
+uint64_t report_number(const struct report_call *call, const char *name);
+// Fails the call: 404 not found, 409 outdated, 503 not available now. The sentence says what is
+// wrong and what would be valid. parameter may be NULL.
+void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
+                 ...) __attribute__((format(printf, 4, 5)));
+
+// Answers a JSON request of the control socket, such as {"command":"blocks","from":7}: the name of
+// a document and its parameters, with the rights of an admin. Writes the document without a
+// newline, or {"error":"a sentence"}.
+void report_answer(const struct report_sources *sources, const void *request, size_t size,
+                   struct buffer *out);
+
+#endif

@@ -1,0 +1,95 @@
+// The document "hashrate": the pool's hashrate over time, computed from the credits of its links.
+// The credits of a link are spread evenly over the time since the previous link.
+#include <stdlib.h>
+#include <string.h>
+#include "node/api/documents/report_parts.h"
+
+#define POINTS_MAX 120
+// Minimum links per step: with fewer the chart would show only luck.
+#define LINKS_PER_STEP 6
+
+static const struct span {
+    const char *name;
+    int64_t length_s; // 0: the payout window that ends with the newest link
+} spans[] = {{"hour", 3600}, {"day", 86400}, {"week", 7 * 86400}, {"window", 0}};
+
+struct hashrate_history {
+    int64_t begin, end, step_s; // end: the time of the newest link
+    size_t count;
+    double work[POINTS_MAX]; // the newest first
+};
+
+uint32_t report_first_known(const struct report_sources *sources)
+{
+    uint32_t root = sharechain_root_height(sources->sharechain);
+    uint32_t height = root == 0 ? 1 : root;
+    struct link_view next;
+    while (sharechain_link_at(sources->sharechain, height + 1, &next) &&
+           u256_is_zero(&next.credits))
+        height++;
+    return height;
+}
+
+// The height of the oldest usable link.
+static uint32_t first_height(const struct report_sources *sources, const struct span *span,
+                             const struct link_view *tip)
+{
+    uint32_t first = report_first_known(sources);
+    struct window_view window;
+    if (span->length_s == 0 && sharechain_window(sources->sharechain, &tip->id, &window) &&
+        tip->height - window.links_count > first)
+        first = tip->height - window.links_count;
+    return first;
+}
+
+// Adds work, spread evenly between two times.
+static void spread(struct hashrate_history *history, int64_t from, int64_t to, double work)
+{
+    double rate = work / (double)(to - from);
+    from = from > history->begin ? from : history->begin;
+    while (from < to) {
+        size_t step = (size_t)((history->end - to) / history->step_s);
+        int64_t begin = history->end - (int64_t)(step + 1) * history->step_s;
+        begin = begin > from ? begin : from;
+        if (step < history->count)
+            history->work[step] += rate * (double)(to - begin);
+        to = begin;
+    }
+}
+
+void report_hashrate(const struct report_sources *sources, struct report_call *call,
+                     struct json_writer *writer)
+{
+    const struct span *span = spans;
+    while (strcmp(report_value(call, "span")->text, span->name) != 0)
+        span++; // the parameter is one of these words
+    struct link_view tip, before;
+    struct hashrate_history history = {0};
+    sharechain_tip(sources->sharechain, &tip);
+    uint32_t first = first_height(sources, span, &tip);
+    history.end = tip.time;
+    if (tip.height > first && sharechain_link_at(sources->sharechain, first, &before)) {
+        int64_t known_s = history.end - (int64_t)before.time;
+        int64_t length_s =
+            span->length_s != 0 && span->length_s < known_s ? span->length_s : known_s;
+        int64_t least = (int64_t)sources->pool->link_spacing * LINKS_PER_STEP;
+        int64_t even = (length_s + POINTS_MAX - 1) / POINTS_MAX;
+        history.step_s = even > least ? even : least;
+        history.count = (size_t)(length_s / history.step_s);
+        history.begin = history.end - (int64_t)history.count * history.step_s;
+    }
+    for (struct link_view link = tip;
+         history.count > 0 && link.height > first && (int64_t)link.time > history.begin &&
+         sharechain_link_at(sources->sharechain, link.height - 1, &before);
+         link = before) {
+        if (link.time > before.time)
+            spread(&history, before.time, link.time, u256_to_double(&link.credits));
+    }
+    json_write_text(writer, "span", span->name);
+    json_write_u64(writer, "step_s", (uint64_t)history.step_s);
+    json_write_i64(writer, "ends_at", history.end);
+    json_begin_array(writer, "hashrates");
+    for (size_t i = history.count; i > 0; i--)
+        json_write_estimate(writer, NULL, history.work[i - 1] / (double)history.step_s);
+    json_end_array(writer);
+}

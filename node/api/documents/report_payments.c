@@ -1,0 +1,240 @@
+// The documents "payments" and "payments_csv": what the pool's blocks have paid to an address, of
+// any age, with sums by day, month or year.
+#include <stdlib.h>
+#include <string.h>
+#include "node/coin/address_typed.h"
+#include "node/books/payments/payments.h"
+#include "node/api/documents/report_parts.h"
+#include "node/base/text/calendar.h"
+#include "node/base/text/payment_csv.h"
+
+// ---- The request
+
+struct payments_call {
+    enum coin coin;
+    struct script script;
+    int32_t offset_s; // of the time zone
+    int64_t first_day, end_day;
+    struct payment_list list;
+};
+
+bool report_days(struct report_call *call, int64_t *first, int64_t *end)
+{
+    const struct api_value *since = report_value(call, "since");
+    const struct api_value *until = report_value(call, "until");
+    int64_t ignored;
+    *first = INT64_MIN;
+    *end = INT64_MAX;
+    const char *wrong =
+        since->is_given && !calendar_read_days(since->text, first, &ignored) ? "since"
+        : until->is_given && !calendar_read_days(until->text, &ignored, end) ? "until"
+                                                                             : NULL;
+    if (wrong != NULL)
+        report_fail(call, 400, wrong,
+                    "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
+                    wrong, report_value(call, wrong)->text);
+    else if (*first >= *end)
+        report_fail(call, 400, "until", "\"until\" must not be earlier than \"since\"");
+    return call->status == 200;
+}
+
+// An address of the auxiliary chain stands for that coin. On test networks both chains have the
+// same addresses, so the parameter "coin" decides.
+static bool read_payee(const struct report_sources *sources, struct report_call *call,
+                       struct payments_call *payments)
+{
+    const char *text = report_value(call, "address")->text;
+    const struct aux_chain *aux_chain = sources->pool->aux_chain;
+    bool wants_aux = strcmp(report_value(call, "coin")->text, "aux") == 0;
+    struct address_typed typed;
+    address_typed_read(text, strlen(text), &typed);
+    payments->coin = COIN_OWN;
+    if (!wants_aux && address_decode(sources->pool->chain, typed.text, typed.size,
+                                     &payments->script) == ADDRESS_OK)
+        return true;
+    payments->coin = COIN_AUX;
+    if (aux_chain != NULL &&
+        address_decode(&aux_chain->params, typed.text, typed.size, &payments->script) == ADDRESS_OK)
+        return true;
+    if (!wants_aux)
+        return report_script(sources, call, "address", &payments->script); // fails with the reason
+    report_fail(call, 400, "address",
+                aux_chain == NULL ? "this pool has no auxiliary chain"
+                                  : "this is not an address of the auxiliary chain");
+    return false;
+}
+
+// Times of blocks are not quite in the order of their heights.
+static int compare_times(const void *a, const void *b)
+{
+    const struct payment *left = a, *right = b;
+    if (left->time != right->time)
+        return left->time < right->time ? -1 : 1;
+    return left->height < right->height ? -1 : left->height > right->height;
+}
+
+// Keeps the payments of the requested days, the oldest first.
+static void keep_days(struct payments_call *payments)
+{
+    struct payment_list *list = &payments->list;
+    size_t kept = 0;
+    for (size_t i = 0; i < list->count; i++) {
+        int64_t day = calendar_day(list->items[i].time, payments->offset_s);
+        if (day >= payments->first_day && day < payments->end_day)
+            list->items[kept++] = list->items[i];
+    }
+    list->count = kept;
+    if (kept > 0)
+        qsort(list->items, kept, sizeof(list->items[0]), compare_times);
+}
+
+// False if the call has failed. Free the items of the list in any case.
+static bool read_call(const struct report_sources *sources, struct report_call *call,
+                      struct payments_call *payments)
+{
+    const struct api_value *zone = report_value(call, "zone");
+    *payments = (struct payments_call){.offset_s = 0};
+    if (!read_payee(sources, call, payments) ||
+        !report_days(call, &payments->first_day, &payments->end_day))
+        return false;
+    if (zone->is_given && !calendar_read_zone(zone->text, &payments->offset_s)) {
+        report_fail(call, 400, "zone", "\"zone\" is \"%.20s\", but must be UTC or as +01:00",
+                    zone->text);
+        return false;
+    }
+    if (!payments_read(sources->store, payments->coin, &payments->script, &payments->list)) {
+        report_fail(call, 503, NULL, "the disk does not respond in time; try again");
+        return false;
+    }
+    keep_days(payments);
+    return true;
+}
+
+// ---- payments
+
+static void write_sum(struct json_writer *writer, int64_t day, enum calendar_unit unit,
+                      const struct payment_list *part)
+{
+    char period[CALENDAR_TEXT_SIZE];
+    uint64_t sum = 0;
+    for (size_t i = 0; i < part->count; i++)
+        sum += part->items[i].amount_sats;
+    calendar_write_day(day, unit, period);
+    json_begin_object(writer, NULL);
+    json_write_text(writer, "period", period);
+    json_write_u64(writer, "payments", part->count);
+    report_write_sats(writer, "amount_sats", sum);
+    json_end_object(writer);
+}
+
+// Member "sums", the latest period first.
+static void write_sums(struct json_writer *writer, const struct payments_call *payments,
+                       enum calendar_unit unit)
+{
+    const struct payment_list *list = &payments->list;
+    json_begin_array(writer, "sums");
+    for (size_t end = list->count; end > 0;) {
+        int64_t begin =
+            calendar_begin(calendar_day(list->items[end - 1].time, payments->offset_s), unit);
+        size_t first = end - 1;
+        while (first > 0 && calendar_day(list->items[first - 1].time, payments->offset_s) >= begin)
+            first--;
+        write_sum(writer, begin, unit,
+                  &(struct payment_list){.items = &list->items[first], .count = end - first});
+        end = first;
+    }
+    json_end_array(writer);
+}
+
+static void write_payment(const struct report_sources *sources, enum coin coin,
+                          const struct payment *payment, struct json_writer *writer)
+{
+    const struct found_block *found = blocks_find(report_blocks_of(sources, coin), &payment->id);
+    const struct mint *mint = sources->work->mint;
+    int64_t confirmations = coin == COIN_AUX ? report_aux_confirmations(sources, payment->height, 1)
+                            : mint == NULL   ? 1
+                                             : mint->height - payment->height;
+    bool is_mature = confirmations >= blocks_maturity(sources->pool, coin);
+    json_begin_object(writer, NULL);
+    json_write_i64(writer, "height", payment->height);
+    report_write_block_id(writer, "id", &payment->id);
+    report_write_sats(writer, "amount_sats", payment->amount_sats);
+    json_write_u64(writer, "found_at", payment->time);
+    json_write_bool(writer, "is_solo", found != NULL && found->is_solo);
+    report_write_place(writer, sources, coin, is_mature ? "mature" : "in_chain", confirmations);
+    json_end_object(writer);
+}
+
+// The requested page: payments are numbered from 1, the oldest, so that new ones do not move it.
+static void write_page(const struct report_sources *sources, const struct report_call *call,
+                       const struct payments_call *payments, struct json_writer *writer)
+{
+    const struct payment_list *list = &payments->list;
+    uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+    size_t end = from == 0 || from > list->count ? list->count : (size_t)from;
+    size_t first = end > limit ? end - (size_t)limit : 0;
+    json_begin_array(writer, "payments");
+    for (size_t i = end; i > first; i--)
+        write_payment(sources, payments->coin, &list->items[i - 1], writer);
+    json_end_array(writer);
+    report_write_next(writer, first > 0, first);
+}
+
+static enum calendar_unit read_unit(const struct report_call *call)
+{
+    const char *by = report_value(call, "by")->text;
+    return strcmp(by, "day") == 0     ? CALENDAR_DAY
+           : strcmp(by, "month") == 0 ? CALENDAR_MONTH
+                                      : CALENDAR_YEAR;
+}
+
+void report_payments(const struct report_sources *sources, struct report_call *call,
+                     struct json_writer *writer)
+{
+    struct payments_call payments;
+    char zone[CALENDAR_TEXT_SIZE];
+    if (read_call(sources, call, &payments)) {
+        calendar_write_zone(payments.offset_s, zone);
+        report_write_payee_of(writer, sources, payments.coin, &payments.script);
+        json_write_text(writer, "chain", report_chain_params(sources, payments.coin)->name);
+        json_write_text(writer, "coin", report_chain_params(sources, payments.coin)->coin);
+        json_write_bool(writer, "is_aux", payments.coin == COIN_AUX);
+        json_write_text(writer, "zone", zone);
+        json_write_u64(writer, "total", payments.list.count);
+        write_sums(writer, &payments, read_unit(call));
+        write_page(sources, call, &payments, writer);
+    }
+    free(payments.list.items);
+}
+
+// ---- payments_csv
+
+void report_payments_csv(const struct report_sources *sources, struct report_call *call,
+                         struct buffer *out)
+{
+    struct payments_call payments = {.offset_s = 0};
+    struct payment_csv file = {.csv.form = csv_form(report_value(call, "format")->text)};
+    const struct api_value *price = report_value(call, "price");
+    char address[ADDRESS_SIZE_MAX] = "", hash[65], error[PRICES_ERROR_SIZE];
+    if (price->is_given && !prices_read(&file.prices, price->text, error))
+        report_fail(call, 400, "price", "\"price\": %s", error);
+    else if (read_call(sources, call, &payments)) {
+        const struct chain_params *params = report_chain_params(sources, payments.coin);
+        file.offset_s = payments.offset_s;
+        address_encode(params, &payments.script, address);
+        payment_csv_begin(&file, out);
+        for (size_t i = 0; i < payments.list.count; i++) {
+            const struct payment *payment = &payments.list.items[i];
+            hash_to_display(&payment->id, hash);
+            payment_csv_add(&file, &(struct payment_csv_row){
+                                       .time_s = payment->time,
+                                       .coin = params->coin == NULL ? params->name : params->coin,
+                                       .height = payment->height,
+                                       .hash = hash,
+                                       .amount_sats = payment->amount_sats,
+                                       .address = address});
+        }
+    }
+    free(payments.list.items);
+    prices_clear(&file.prices);
+}

@@ -1,0 +1,288 @@
+// The documents "statement" and "statement_csv": the work of each worker of an address in a period,
+// and its part of a given sum.
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/api/documents/report_parts.h"
+#include "node/books/payments/statement.h"
+#include "node/base/text/calendar.h"
+#include "node/base/text/prices.h"
+#include "node/base/text/statement_csv.h"
+
+#define DECIMALS_MAX 8
+#define UNITS_MAX    (INT64_C(1) << 53)
+#define MILLION      1000000
+
+struct statement {
+    struct script script;
+    enum statement_method method;
+    int64_t first_day, last_day;
+    int64_t sum, rest; // in units of 10^-decimals
+    int decimals;
+    int64_t price, price_shares; // the fixed price in these units, for so many shares
+    double last;                 // number of shares that PPLNS counts
+    struct statement_row *rows;
+    size_t count, capacity;
+};
+
+// ---- The request
+
+// A decimal number in units of 10^-decimals. False if the call has failed.
+static bool read_units(struct report_call *call, const char *name, int decimals, int64_t *units)
+{
+    const char *text = report_value(call, name)->text;
+    struct prices number;
+    char error[PRICES_ERROR_SIZE];
+    *units = 0;
+    bool is_read = prices_read(&number, text, error) && strchr(text, '-') == NULL;
+    const char *at = is_read ? number.items[0].text : "";
+    const char *point = strchr(at, '.');
+    int missing = decimals - (point == NULL ? 0 : (int)strlen(point + 1));
+    for (; *at != '\0' && *units < UNITS_MAX; at++)
+        *units = *at == '.' ? *units : *units * 10 + (*at - '0');
+    for (; missing > 0 && *units < UNITS_MAX; missing--)
+        *units *= 10;
+    prices_clear(&number);
+    if (is_read && missing >= 0 && *units < UNITS_MAX)
+        return true;
+    report_fail(call, 400, name,
+                "\"%s\" is \"%.40s\", but must be a number such as 1234.50, with at most %d "
+                "decimals and 15 digits",
+                name, text, decimals);
+    return false;
+}
+
+static bool fail_missing(struct report_call *call, const char *name, const char *meaning)
+{
+    report_fail(call, 400, name, "this method needs \"%s\": %s", name, meaning);
+    return false;
+}
+
+static bool read_method(struct report_call *call, struct statement *statement)
+{
+    const char *method = report_value(call, "method")->text;
+    statement->method = strcmp(method, "pplns") == 0   ? STATEMENT_PPLNS
+                        : strcmp(method, "fixed") == 0 ? STATEMENT_FIXED
+                                                       : STATEMENT_PROPORTIONAL;
+    statement->decimals = (int)report_number(call, "decimals");
+    statement->last = (double)report_number(call, "last");
+    if (statement->method == STATEMENT_PPLNS && !(statement->last > 0))
+        return fail_missing(call, "last", "the number N of shares of difficulty 1 that count");
+    if (statement->method == STATEMENT_FIXED && !report_value(call, "price")->is_given)
+        return fail_missing(call, "price", "the price of a million shares of difficulty 1");
+    if (report_value(call, "sum")->is_given &&
+        !read_units(call, "sum", statement->decimals, &statement->sum))
+        return false;
+    statement->price_shares = MILLION;
+    for (int i = statement->decimals; i < DECIMALS_MAX; i++)
+        statement->price_shares *= 10;
+    return statement->method != STATEMENT_FIXED ||
+           read_units(call, "price", DECIMALS_MAX, &statement->price);
+}
+
+// By default the current month.
+static bool read_days(const struct report_sources *sources, struct report_call *call,
+                      struct statement *statement)
+{
+    int64_t first, end;
+    int64_t today = calendar_day(wall_seconds(net_loop_now(sources->loop).wall), 0);
+    if (!report_days(call, &first, &end))
+        return false;
+    statement->last_day = end - 1 < today ? end - 1 : today;
+    statement->first_day =
+        first == INT64_MIN ? calendar_begin(statement->last_day, CALENDAR_MONTH) : first;
+    if (statement->first_day < today - WORK_DAYS_KEPT)
+        statement->first_day = today - WORK_DAYS_KEPT;
+    return true;
+}
+
+// ---- The work
+
+// Adds the workers of the day that have no row yet.
+static void insert(struct statement *statement, const struct work_list *day, size_t missing,
+                   double counted)
+{
+    size_t left = statement->count, at = left + missing;
+    if (at > statement->capacity) {
+        statement->capacity = 2 * at;
+        statement->rows = memory_resize(statement->rows, 2 * at, sizeof(*statement->rows));
+    }
+    struct statement_row *rows = statement->rows;
+    statement->count = at;
+    for (size_t i = day->count; i > 0; i--) { // from the end, as rows move there
+        const struct worker_work *work = &day->items[i - 1];
+        int order = -1;
+        while (left > 0 && (order = strcmp(rows[left - 1].name, work->name)) > 0)
+            rows[--at] = rows[--left];
+        if (left > 0 && order == 0)
+            continue;
+        rows[--at] =
+            (struct statement_row){.shares = work->shares, .counted = work->shares * counted};
+        memcpy(rows[at].name, work->name, strlen(work->name));
+    }
+}
+
+// counted: the part of the day's shares that the method counts. Both lists are sorted by name.
+static void add_day(struct statement *statement, const struct work_list *day, double counted)
+{
+    size_t place = 0, missing = 0;
+    for (size_t i = 0; i < day->count; i++) {
+        const struct worker_work *work = &day->items[i];
+        int order = 1;
+        while (place < statement->count &&
+               (order = strcmp(statement->rows[place].name, work->name)) < 0)
+            place++;
+        if (place == statement->count || order != 0) {
+            missing++;
+            continue;
+        }
+        statement->rows[place].shares += work->shares;
+        statement->rows[place].counted += work->shares * counted;
+    }
+    if (missing > 0)
+        insert(statement, day, missing, counted);
+}
+
+// Reads from the last day back, because PPLNS counts the last shares.
+static bool read_work(const struct report_sources *sources, struct statement *statement)
+{
+    struct work_list list = {0};
+    double left = statement->last;
+    bool is_read = true;
+    for (int64_t day = statement->last_day; day >= statement->first_day && is_read; day--) {
+        list.count = 0;
+        is_read = work_days_read(sources->work_days, &statement->script, day, &list);
+        double shares = 0;
+        for (size_t i = 0; i < list.count; i++)
+            shares += list.items[i].shares;
+        double counted = 1;
+        if (statement->method == STATEMENT_PPLNS && shares > left)
+            counted = left / shares;
+        left -= counted * shares;
+        add_day(statement, &list, counted);
+    }
+    work_list_clear(&list);
+    return is_read;
+}
+
+static void divide(struct statement *statement)
+{
+    if (statement->method == STATEMENT_FIXED) {
+        statement->rest = statement_price(statement->rows, statement->count, statement->sum,
+                                          statement->price, statement->price_shares);
+        return;
+    }
+    statement_divide(statement->rows, statement->count, statement->sum);
+    statement->rest = statement->sum;
+    for (size_t i = 0; i < statement->count; i++)
+        statement->rest -= statement->rows[i].amount;
+}
+
+// False if the call has failed. Free the rows in any case.
+static bool make_statement(const struct report_sources *sources, struct report_call *call,
+                           struct statement *statement)
+{
+    *statement = (struct statement){.sum = 0};
+    if (!report_script(sources, call, "address", &statement->script) ||
+        !read_method(call, statement) || !read_days(sources, call, statement))
+        return false;
+    if (call->role == API_PUBLIC &&
+        !work_days_may_read(sources->work_days, net_loop_now(sources->loop))) {
+        report_fail(call, 503, NULL,
+                    "the node is busy with other statements: try again in a few seconds");
+        return false;
+    }
+    if (!read_work(sources, statement)) {
+        report_fail(call, 503, NULL, "the disk of the node does not respond in time: try again");
+        return false;
+    }
+    if (strcmp(report_value(call, "by")->text, "group") == 0)
+        statement->count = statement_group(statement->rows, statement->count);
+    divide(statement);
+    return true;
+}
+
+// ---- The answer
+
+#define AMOUNT_SIZE 32
+
+static void write_amount(int64_t units, int decimals, char out[AMOUNT_SIZE])
+{
+    char digits[AMOUNT_SIZE];
+    int64_t value = units < 0 ? -units : units;
+    int size = snprintf(digits, sizeof(digits), "%0*" PRId64, decimals + 1, value);
+    snprintf(out, AMOUNT_SIZE, "%s%.*s%s%s", units < 0 ? "-" : "", size - decimals, digits,
+             decimals > 0 ? "." : "", digits + size - decimals);
+}
+
+static double sum_counted(const struct statement *statement)
+{
+    double sum = 0;
+    for (size_t i = 0; i < statement->count; i++)
+        sum += statement->rows[i].counted;
+    return sum;
+}
+
+static void write_rows(struct json_writer *writer, const struct statement *statement)
+{
+    double total = sum_counted(statement);
+    char amount[AMOUNT_SIZE];
+    json_begin_array(writer, "workers");
+    for (size_t i = 0; i < statement->count; i++) {
+        const struct statement_row *row = &statement->rows[i];
+        write_amount(row->amount, statement->decimals, amount);
+        json_begin_object(writer, NULL);
+        json_write_text(writer, "name", row->name);
+        json_write_estimate(writer, "shares", row->shares);
+        json_write_estimate(writer, "part", total > 0 ? row->counted / total : 0);
+        json_write_text(writer, "amount", amount);
+        json_end_object(writer);
+    }
+    json_end_array(writer);
+}
+
+void report_statement(const struct report_sources *sources, struct report_call *call,
+                      struct json_writer *writer)
+{
+    struct statement statement;
+    char text[AMOUNT_SIZE], day[CALENDAR_TEXT_SIZE];
+    if (make_statement(sources, call, &statement)) {
+        report_write_payee(writer, sources, &statement.script);
+        calendar_write_day(statement.first_day, CALENDAR_DAY, day);
+        json_write_text(writer, "since", day);
+        calendar_write_day(statement.last_day, CALENDAR_DAY, day);
+        json_write_text(writer, "until", day);
+        json_write_text(writer, "method", report_value(call, "method")->text);
+        json_write_text(writer, "explanation", statement_explain(statement.method));
+        write_amount(statement.sum, statement.decimals, text);
+        json_write_text(writer, "sum", text);
+        write_amount(statement.rest, statement.decimals, text);
+        json_write_text(writer, "rest", text);
+        write_rows(writer, &statement);
+    }
+    free(statement.rows);
+}
+
+void report_statement_csv(const struct report_sources *sources, struct report_call *call,
+                          struct buffer *out)
+{
+    struct statement statement;
+    struct csv csv;
+    char amount[AMOUNT_SIZE];
+    if (make_statement(sources, call, &statement)) {
+        double total = sum_counted(&statement);
+        statement_csv_begin(&csv, csv_form(report_value(call, "format")->text), out);
+        for (size_t i = 0; i < statement.count; i++) {
+            const struct statement_row *row = &statement.rows[i];
+            write_amount(row->amount, statement.decimals, amount);
+            statement_csv_add(
+                &csv, &(struct statement_csv_row){.name = row->name,
+                                                  .shares = row->shares,
+                                                  .part = total > 0 ? row->counted / total : 0,
+                                                  .amount = amount});
+        }
+    }
+    free(statement.rows);
+}

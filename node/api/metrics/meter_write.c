@@ -1,0 +1,469 @@
+// The metrics of the node, except those of its workers: read from the engines and written at each
+// scrape.
+#include <dirent.h>
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_server.h"
+#include "node/api/metrics/meter_state.h"
+#include "node/io/net/log_output.h"
+
+// ---- The Stratum engine
+
+static void write_connections(struct metrics_text *text, const struct stratum_totals *totals)
+{
+    // STRATUM_CONNECTED is not a refusal.
+    static const char *const refusals[STRATUM_REFUSALS_COUNT] = {
+        [STRATUM_REFUSED_PAUSED] = "no_work",       [STRATUM_REFUSED_FULL] = "full",
+        [STRATUM_REFUSED_ADDRESS] = "address_full", [STRATUM_REFUSED_RATE] = "rate",
+        [STRATUM_REFUSED_BANNED] = "banned",        [STRATUM_REFUSED_MEMORY] = "out_of_memory",
+    };
+    static const char *const closes[STRATUM_CLOSES_COUNT] = {
+        [STRATUM_CLOSE_DISCONNECTED] = "disconnected",
+        [STRATUM_CLOSE_PAUSED] = "no_work",
+        [STRATUM_CLOSE_DRAINED] = "stopping",
+        [STRATUM_CLOSE_NO_FIRST_LINE] = "no_first_line",
+        [STRATUM_CLOSE_NOT_AUTHORIZED] = "not_authorized",
+        [STRATUM_CLOSE_DEVICE_REFUSED] = "device_refused",
+        [STRATUM_CLOSE_IDLE] = "idle",
+        [STRATUM_CLOSE_SLOW_READER] = "slow_reader",
+        [STRATUM_CLOSE_LINE_TOO_LONG] = "line_too_long",
+        [STRATUM_CLOSE_JUNK] = "junk",
+        [STRATUM_CLOSE_NOT_STRATUM] = "not_stratum",
+        [STRATUM_CLOSE_STRATUM_V2] = "stratum_v2",
+        [STRATUM_CLOSE_FLOOD] = "flood",
+        [STRATUM_CLOSE_INVALID_SHARES] = "invalid_shares",
+        [STRATUM_CLOSE_NO_JOB] = "no_job",
+        [STRATUM_CLOSE_MEMORY] = "out_of_memory",
+        [STRATUM_CLOSE_RESUMED] = "resumed",
+        [STRATUM_CLOSE_BUSY] = "busy",
+        [STRATUM_CLOSE_OPERATOR] = "operator",
+        [STRATUM_CLOSE_EXTRANONCE] = "extranonce",
+    };
+    metrics_write(text, "shoal_connections_total", "Accepted connections of miners.",
+                  (double)totals->connections);
+    metrics_begin(text, "shoal_connections_refused_total",
+                  "Refused connections of miners by reason.", "reason");
+    for (unsigned i = STRATUM_CONNECTED + 1; i < STRATUM_REFUSALS_COUNT; i++)
+        metrics_add(text, refusals[i], (double)totals->refusals[i]);
+    metrics_begin(text, "shoal_sessions_closed_total", "Closed connections of miners by reason.",
+                  "reason");
+    for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++)
+        metrics_add(text, closes[i], (double)totals->closes[i]);
+}
+
+static void write_miners(const struct report_sources *sources, struct metrics_text *text)
+{
+    struct now now = net_loop_now(sources->loop);
+    struct stratum_totals totals;
+    struct feeds_view feeds;
+    struct worker_counts workers = miner_book_count_workers(sources->miner_book, NULL, now);
+    stratum_totals(sources->stratum, now, &totals);
+    feeds_view(sources->feeds, &feeds);
+    metrics_begin(text, "shoal_shares_total", "Shares of this node's miners by verdict.",
+                  "verdict");
+    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        metrics_add(text, stratum_verdict_text((enum stratum_verdict)i), (double)totals.shares[i]);
+    metrics_write(text, "shoal_grains_total",
+                  "Accepted shares that are grains and enter the share-chain.",
+                  (double)totals.grains);
+    metrics_write(text, "shoal_links_total",
+                  "Links of the share-chain found by this node's miners.",
+                  (double)sources->own_shares->links);
+    metrics_write(text, "shoal_miners_served",
+                  "1 while the node serves miners, 0 while it has no work for them or is drained.",
+                  totals.is_paused ? 0 : 1);
+    metrics_write(text, "shoal_miners_upstream", "Miners that work for a fall-back pool.",
+                  (double)feeds.miners);
+    metrics_begin(text, "shoal_sessions",
+                  "Stratum sessions: connected, authorized, and parked (lost, but can be resumed).",
+                  "state");
+    metrics_add(text, "connected", totals.sessions);
+    metrics_add(text, "authorized", totals.sessions_authorized);
+    metrics_add(text, "parked", totals.sessions_parked);
+    metrics_begin(text, "shoal_workers",
+                  "Workers of this node's miners by state, as the dashboard shows it.", "state");
+    for (unsigned i = 0; i < WORKER_STATES_COUNT; i++)
+        metrics_add(text, worker_state_text((enum worker_state)i), (double)workers.of[i]);
+    write_connections(text, &totals);
+    metrics_write(text, "shoal_banned_miners", "Banned addresses of miners.", totals.bans);
+    metrics_begin(text, "shoal_hashrate_hashes_per_second",
+                  "Hashrate of this node's miners, by accepted shares.", "window");
+    metrics_add(text, "1m", totals.hashrate_1m);
+    metrics_add(text, "10m", totals.hashrate_10m);
+    metrics_add(text, "1h", totals.hashrate_1h);
+    metrics_write(text, "shoal_jobs_sent_total", "Jobs sent to miners.", (double)totals.jobs_sent);
+    metrics_write(text, "shoal_jobs_replaced_total",
+                  "Jobs replaced by a newer one before a slow connection could receive them.",
+                  (double)totals.jobs_replaced);
+    metrics_write(text, "shoal_answers_held",
+                  "Answers to miners that wait until their share is on disk.", totals.answers_held);
+    metrics_write(text, "shoal_answers_unsaved_total",
+                  "Answers sent before their share was on disk.", (double)totals.answers_unsaved);
+    metrics_write(text, "shoal_hashes_pending", "Submits that wait for a slow proof-of-work hash.",
+                  totals.hashes_pending);
+    metrics_write(text, "shoal_lines_total", "Lines received from miners.", (double)totals.lines);
+    metrics_write(text, "shoal_junk_lines_total", "Received lines that are not Stratum.",
+                  (double)totals.lines_junk);
+}
+
+// ---- Templates, daemons and found blocks
+
+static double seconds_or_nan(int64_t ms)
+{
+    return ms < 0 ? NAN : (double)ms / 1e3;
+}
+
+static void write_template(const struct meter *meter, const struct backend_view *view,
+                           struct metrics_text *text)
+{
+    const struct node_work *work = meter->sources->work;
+    const struct block_template *made = work->block_template;
+    int64_t now_ms = net_loop_now(meter->sources->loop).mono.ms;
+    bool is_behind = work->stale_since.ms != MONO_NEVER.ms;
+    bool has_work = !hash_is_zero(&work->prev) && meter->work_made_ms >= 0;
+    metrics_begin(text, "shoal_templates_total",
+                  "Templates from the daemons: for a new block, or refreshed transactions.",
+                  "kind");
+    metrics_add(text, "new_block", (double)meter->templates_new);
+    metrics_add(text, "refresh", (double)meter->templates_refreshed);
+    metrics_write(text, "shoal_template_height",
+                  "Height of the block being mined; NaN without a template.",
+                  made != NULL ? (double)made->height : NAN);
+    metrics_write(text, "shoal_template_age_seconds",
+                  "Time since the current template was requested; NaN without one.",
+                  made != NULL ? (double)view->template_age_ms / 1e3 : NAN);
+    metrics_write(text, "shoal_template_transactions",
+                  "Transactions in the template; NaN without one.",
+                  made != NULL ? (double)made->txs_count : NAN);
+    metrics_write(text, "shoal_template_value_sats",
+                  "Value of the block being mined, in satoshi; NaN without a template.",
+                  made != NULL ? (double)made->coinbase_value : NAN);
+    metrics_write(text, "shoal_network_difficulty",
+                  "Difficulty of the block being mined, on the scale of shares; NaN if unknown.",
+                  work->mint != NULL ? report_network_difficulty(meter->sources) : NAN);
+    metrics_write(text, "shoal_work_age_seconds",
+                  "Time since miners received new work; NaN without work.",
+                  has_work ? (double)(now_ms - meter->work_made_ms) / 1e3 : NAN);
+    metrics_write(text, "shoal_work_behind_seconds",
+                  "Time since a new block appeared that has no work yet; 0 if there is work.",
+                  is_behind ? (double)(now_ms - work->stale_since.ms) / 1e3 : 0);
+}
+
+static void write_daemons(const struct report_sources *sources, const struct backend_view *view,
+                          struct metrics_text *text)
+{
+    static const char *const states[] = {[DAEMON_CHECKING] = "checking",
+                                         [DAEMON_READY] = "ready",
+                                         [DAEMON_SYNCING] = "syncing",
+                                         [DAEMON_WRONG_CHAIN] = "wrong_chain",
+                                         [DAEMON_DOWN] = "down"};
+    static const char *const metrics[][2] = {
+        {"shoal_daemon_ready",
+         "1 if the daemon can supply work; numbered in the order of the configuration."},
+        {"shoal_daemon_active", "1 if the node uses the daemon's templates."},
+        {"shoal_daemon_height", "Height of the daemon's tip; NaN if unknown."},
+        {"shoal_daemon_latency_seconds",
+         "Response time of the daemon's last short call; NaN if unknown."},
+        {"shoal_daemon_silence_seconds",
+         "Time since the daemon's last answer; NaN if it never answered."},
+        {"shoal_daemon_failures_total", "Failed calls to the daemon."},
+    };
+    unsigned by_state[DAEMON_DOWN + 1] = {0};
+    for (size_t i = 0; i < view->daemons_count; i++)
+        by_state[view->daemons[i].state]++;
+    metrics_begin(text, "shoal_daemons", "Coin daemons by state.", "state");
+    for (unsigned i = 0; i <= DAEMON_DOWN; i++)
+        metrics_add(text, states[i], by_state[i]);
+    for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
+        metrics_begin(text, metrics[i][0], metrics[i][1], "daemon");
+        // Nodes have at least one daemon; tests without a daemon get the series of one.
+        for (size_t j = 0; j < sources->config->daemon.urls.count || j == 0; j++) {
+            const struct daemon_view *daemon = &view->daemons[j];
+            const double values[] = {
+                daemon->state == DAEMON_READY ? 1 : 0,
+                daemon->is_active ? 1 : 0,
+                daemon->height < 0 ? NAN : (double)daemon->height,
+                seconds_or_nan(daemon->latency_ms),
+                seconds_or_nan(daemon->answered_ms_ago),
+                (double)daemon->failures_count,
+            };
+            metrics_add(text, (const char[]){(char)('1' + j), '\0'}, values[i]);
+        }
+    }
+}
+
+// Found blocks of one coin: their number, these by fate, and accepted ones by place.
+static void write_blocks(const struct node_blocks *blocks, const char *const metrics[3][2],
+                         struct metrics_text *text)
+{
+    // Blocks without an answer follow after the fates.
+    static const char *const fates[] = {
+        [BLOCK_ACCEPTED] = "accepted",         [BLOCK_KNOWN] = "known",
+        [BLOCK_INCONCLUSIVE] = "inconclusive", [BLOCK_STALE] = "stale",
+        [BLOCK_REJECTED] = "rejected",         [BLOCK_UNREACHABLE] = "unreachable",
+        [BLOCK_UNREACHABLE + 1] = "open"};
+    static const char *const places[] = {[BLOCK_PLACE_IN_CHAIN] = "in_chain",
+                                         [BLOCK_PLACE_ORPHANED] = "orphaned",
+                                         [BLOCK_PLACE_MATURE] = "mature"};
+    unsigned by_fate[BLOCK_UNREACHABLE + 2] = {0}, by_place[BLOCK_PLACE_MATURE + 1] = {0};
+    for (size_t i = 0; i < blocks->count; i++) {
+        const struct found_block *block = &blocks->items[i];
+        by_fate[block->has_fate ? (unsigned)block->fate : BLOCK_UNREACHABLE + 1]++;
+        by_place[block->place] += blocks_is_taken(block) ? 1 : 0;
+    }
+    metrics_write(text, metrics[0][0], metrics[0][1], (double)blocks_count(blocks, false));
+    metrics_begin(text, metrics[1][0], metrics[1][1], "fate");
+    for (unsigned i = 0; i <= BLOCK_UNREACHABLE + 1; i++)
+        metrics_add(text, fates[i], by_fate[i]);
+    metrics_begin(text, metrics[2][0], metrics[2][1], "place");
+    for (unsigned i = 0; i <= BLOCK_PLACE_MATURE; i++)
+        metrics_add(text, places[i], by_place[i]);
+}
+
+static void write_work(const struct meter *meter, struct metrics_text *text)
+{
+    static const char *const metrics[3][2] = {
+        {"shoal_blocks_found_total",
+         "Blocks found by this node's miners, including those before a restart."},
+        {"shoal_blocks",
+         "Blocks found by this node's miners by the daemons' answer; open: no answer yet."},
+        {"shoal_blocks_placed", "Accepted blocks by their current place in the coin's chain."}};
+    struct backend_view view = {.daemons_count = 0};
+    backend_get_view(meter->sources->daemons->backend, &view);
+    write_template(meter, &view, text);
+    write_daemons(meter->sources, &view, text);
+    metrics_write(text, "shoal_block_submissions_open",
+                  "Block submissions without an answer, counted per block and daemon.",
+                  (double)view.submissions_count);
+    write_blocks(meter->sources->blocks, metrics, text);
+    metrics_write(text, "shoal_solo_blocks_found_total",
+                  "Blocks of solo miners, which shoal_blocks_found_total does not count.",
+                  (double)blocks_count(meter->sources->blocks, true));
+}
+
+// Only in pools with an auxiliary chain.
+static void write_aux(const struct report_sources *sources, struct metrics_text *text)
+{
+    static const char *const metrics[3][2] = {
+        {"shoal_aux_blocks_found_total",
+         "Auxiliary blocks found by this node's miners, also before a restart."},
+        {"shoal_aux_blocks", "The same by the daemons' answer; open: no answer yet."},
+        {"shoal_aux_blocks_placed",
+         "Accepted ones by their current place in the auxiliary chain."}};
+    const struct block_template *newest = sources->merged->block_template;
+    const struct mint *mint = sources->work->mint;
+    const struct aux_tips tips = aux_book_tips(sources->aux_book);
+    struct backend_view view = {.daemons_count = 0};
+    unsigned ready = 0;
+    if (sources->aux_daemons->backend != NULL)
+        backend_get_view(sources->aux_daemons->backend, &view);
+    for (size_t i = 0; i < view.daemons_count; i++)
+        ready += view.daemons[i].state == DAEMON_READY ? 1 : 0;
+    metrics_write(text, "shoal_aux_template_height",
+                  "Height of the next block of the auxiliary chain; NaN without a template.",
+                  newest == NULL ? NAN : (double)newest->height);
+    metrics_write(text, "shoal_aux_template_value_sats",
+                  "Value of that block in base units; NaN without a template.",
+                  newest == NULL ? NAN : (double)newest->coinbase_value);
+    metrics_write(text, "shoal_aux_payouts", "Payouts of that block; NaN without work.",
+                  mint == NULL        ? NAN
+                  : mint->is_aux_solo ? 1
+                                      : (double)payout_plan_count(mint->aux_plan));
+    metrics_write(text, "shoal_aux_daemons_ready", "Auxiliary daemons that can supply work.",
+                  ready);
+    metrics_begin(text, "shoal_aux_work_ratio",
+                  "Part of the pool's work by auxiliary tip: known to our daemon, unknown, none.",
+                  "tip");
+    metrics_add(text, "known", tips.known);
+    metrics_add(text, "unknown", tips.unknown);
+    metrics_add(text, "none", tips.none);
+    write_blocks(sources->aux_blocks, metrics, text);
+}
+
+// ---- The share-chain and its store
+
+static void write_chain(const struct meter *meter, struct metrics_text *text)
+{
+    static const char *const healths[] = {[STORE_HEALTHY] = "healthy",
+                                          [STORE_DISK_FULL] = "disk_full",
+                                          [STORE_DISK_ERROR] = "disk_error"};
+    const struct report_sources *sources = meter->sources;
+    struct sharechain_counts counts;
+    struct link_view tip;
+    sharechain_counts(sources->sharechain, &counts);
+    sharechain_tip(sources->sharechain, &tip);
+    double now_s = (double)net_loop_now(sources->loop).wall.ms / 1e3;
+    metrics_write(text, "shoal_chain_height", "Height of the best link of the share-chain.",
+                  tip.height);
+    metrics_write(text, "shoal_chain_tip_age_seconds",
+                  "Time since the timestamp of the best link; NaN before the first link.",
+                  tip.height > 0 ? fmax(now_s - tip.time, 0) : NAN);
+    metrics_write(text, "shoal_chain_spacing_seconds", "Target time between links.",
+                  sources->pool->link_spacing);
+    metrics_write(text, "shoal_chain_block_height",
+                  "Height of the coin's block on which the best link is built.",
+                  (double)tip.tip_height);
+    metrics_write(text, "shoal_chain_root_height",
+                  "Height of the oldest link that is stored completely.",
+                  sharechain_root_height(sources->sharechain));
+    metrics_write(text, "shoal_chain_links", "Valid links in memory.", (double)counts.links);
+    metrics_write(text, "shoal_chain_shares", "Valid shares in memory.", (double)counts.shares);
+    metrics_write(text, "shoal_chain_loose_shares",
+                  "Valid shares that no link of the best chain has credited yet.",
+                  (double)counts.loose);
+    metrics_write(text, "shoal_chain_headers", "Headers of the coin in memory.",
+                  (double)counts.headers);
+    metrics_write(text, "shoal_chain_scripts", "Different payout scripts in memory.",
+                  (double)counts.scripts);
+    metrics_write(text, "shoal_chain_waiting_objects",
+                  "Objects that wait for a missing parent or reference.", (double)counts.waiting);
+    metrics_write(text, "shoal_chain_waiting_bytes", "Size of the waiting objects.",
+                  (double)counts.waiting_bytes);
+    metrics_write(text, "shoal_chain_reorganisations_total",
+                  "Reorganisations: switches to a branch with more work.",
+                  (double)meter->reorganisations);
+    metrics_write(text, "shoal_chain_links_left_total",
+                  "Links removed from the best chain by reorganisations.",
+                  (double)meter->links_left);
+    metrics_write(text, "shoal_pool_hashrate_hashes_per_second",
+                  "Hashrate of the whole pool, from the newest links.",
+                  report_pool_hashrate(sources, &tip));
+    metrics_begin(text, "shoal_store_health",
+                  "1 for the current state of the store, 0 for the others.", "state");
+    for (unsigned i = 0; i <= STORE_DISK_ERROR; i++)
+        metrics_add(text, healths[i], i == store_health(sources->store) ? 1 : 0);
+    metrics_write(text, "shoal_store_pending_bytes", "Data that is not on disk yet.",
+                  (double)store_pending_bytes(sources->store));
+    metrics_write(text, "shoal_store_committed_bytes_total",
+                  "Data written to disk, without the overhead of database pages.",
+                  (double)meter->committed_bytes);
+}
+
+// ---- The HTTP server, which also serves /metrics itself
+
+static void write_web(const struct node_dashboard *dashboard, struct metrics_text *text)
+{
+    struct http_server_counts counts = {.connections = 0};
+    if (dashboard->server != NULL)
+        web_server_counts(dashboard->server, &counts);
+    metrics_write(text, "shoal_http_connections", "Connections to the dashboard and the API.",
+                  (double)counts.connections);
+    metrics_write(text, "shoal_http_streams", "Connections that receive live events.",
+                  (double)counts.streams);
+    metrics_write(text, "shoal_http_requests_total", "Requests to the dashboard and the API.",
+                  (double)counts.requests);
+    metrics_write(text, "shoal_http_refused_total", "Connections refused because of a limit.",
+                  (double)counts.refused);
+    metrics_write(text, "shoal_http_streams_dropped_total",
+                  "Event streams closed because the client was too slow.", (double)counts.dropped);
+}
+
+// ---- The process, with the standard names of Prometheus client libraries
+
+// Newer kernels report the number of files as the size of the directory. On older ones count the
+// entries, without ".", ".." and the descriptor that reads them.
+static double count_files(void)
+{
+    struct stat status;
+    if (stat("/proc/self/fd", &status) == 0 && status.st_size > 0)
+        return (double)status.st_size;
+    DIR *folder = opendir("/proc/self/fd");
+    if (folder == NULL)
+        return NAN;
+    double count = -3;
+    while (readdir(folder) != NULL)
+        count++;
+    closedir(folder);
+    return count;
+}
+
+static void write_process(const struct meter *meter, struct metrics_text *text)
+{
+    struct rusage usage = {0};
+    struct rlimit limit = {0};
+    char line[128] = "";
+    char *at = line;
+    getrusage(RUSAGE_SELF, &usage);
+    bool has_limit = getrlimit(RLIMIT_NOFILE, &limit) == 0;
+    FILE *file = fopen("/proc/self/statm", "r");
+    bool is_read = file != NULL && fgets(line, sizeof(line), file) != NULL;
+    if (file != NULL)
+        fclose(file);
+    // The first two numbers of statm are pages of virtual and resident memory.
+    double page_size = is_read ? (double)sysconf(_SC_PAGESIZE) : NAN;
+    double virtual = (double)strtoull(at, &at, 10) * page_size;
+    metrics_write(text, "process_cpu_seconds_total", "Processor time used, user and system.",
+                  (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+                      (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6);
+    metrics_write(text, "process_resident_memory_bytes", "Resident memory.",
+                  (double)strtoull(at, NULL, 10) * page_size);
+    metrics_write(text, "process_virtual_memory_bytes", "Virtual memory.", virtual);
+    metrics_write(text, "process_open_fds", "Open files and sockets.", count_files());
+    metrics_write(text, "process_max_fds", "Limit of open files and sockets.",
+                  has_limit ? (double)limit.rlim_cur : NAN);
+    metrics_write(text, "process_start_time_seconds",
+                  "Start time of the process, in seconds since 1970.",
+                  (double)meter->sources->started.wall.ms / 1e3);
+    metrics_begin(text, "shoal_build_info", "1, with the version of the program as label.",
+                  "version");
+    metrics_add(text, SHOAL_VERSION, 1);
+    metrics_begin(text, "shoal_pool_info", "1, with the name of the pool as label.", "pool");
+    metrics_add(text, meter->sources->pool->name, 1);
+    metrics_write(text, "shoal_log_lines_dropped_total",
+                  "Log lines dropped because the output was not read.",
+                  meter->log_output == NULL ? 0 : (double)log_output_dropped(meter->log_output));
+}
+
+// ---- All of them
+
+static void write_stages(const struct meter *meter, struct metrics_text *text)
+{
+    // In the order of enum meter_stage. Stages with the same name are values of one label.
+    static const struct {
+        const char *name, *help, *label, *value;
+    } stages[STAGES_COUNT] = {
+        [STAGE_SUBMIT] = {"shoal_submit_answer_seconds",
+                          "Time from receiving a submit to its answer, disk write included.", NULL,
+                          NULL},
+        [STAGE_WORK_MADE] = {"shoal_new_block_seconds",
+                             "Time from the daemon's report of a new block to each stage.", "stage",
+                             "work_made"},
+        [STAGE_FIRST_NOTIFIED] = {.value = "first_notified"},
+        [STAGE_LAST_NOTIFIED] = {.value = "last_notified"},
+        [STAGE_FIRST_PEER] = {"shoal_share_relay_seconds",
+                              "Time from a miner's share to its first and last peer.", "stage",
+                              "first_peer"},
+        [STAGE_LAST_PEER] = {.value = "last_peer"},
+        [STAGE_BLOCK] = {"shoal_block_answer_seconds",
+                         "Time from finding a block to the first daemon's answer.", NULL, NULL},
+        [STAGE_COMMIT] = {"shoal_store_commit_seconds", "Duration of a synced write to disk.", NULL,
+                          NULL},
+        [STAGE_TURN] = {"shoal_loop_turn_seconds",
+                        "Duration of one turn of the event loop; new events wait meanwhile.", NULL,
+                        NULL},
+    };
+    for (size_t i = 0; i < STAGES_COUNT; i++) {
+        if (stages[i].name != NULL)
+            metrics_begin_histogram(text, stages[i].name, stages[i].help, stages[i].label);
+        metrics_add_histogram(text, stages[i].value, &meter->stages[i]);
+    }
+}
+
+void meter_write(const struct meter *meter, struct buffer *out)
+{
+    struct metrics_text text = {.out = out};
+    write_miners(meter->sources, &text);
+    write_work(meter, &text);
+    write_chain(meter, &text);
+    meter_write_network(meter->sources, &text);
+    write_web(meter->sources->dashboard, &text);
+    write_process(meter, &text);
+    write_stages(meter, &text);
+    if (meter->sources->pool->aux_chain != NULL)
+        write_aux(meter->sources, &text);
+}

@@ -1,0 +1,243 @@
+#include "node/api/notify/format.h"
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+#include "node/base/json.h"
+#include "node/base/plain_text.h"
+#include "node/base/text/units.h"
+
+// Limits of the receivers: ntfy 4096 bytes, Telegram 4096 characters, Discord 2000 characters.
+#define PLAIN_SIZE_MAX   4000
+#define DISCORD_SIZE_MAX 2000
+// Later messages name their delay, because their texts count from when they were written.
+#define LATE_MS (INT64_C(5) * 60 * 1000)
+// A line has at most 78 characters (RFC 5322) and an encoded word 75 (RFC 2047).
+#define WORD_BYTES 36
+#define LINE_BYTES 57 // 76 characters in base64 (RFC 2045)
+
+// Title and text; the title alone if there is no text.
+static void write_plain(const struct format_options *options, const struct notify_message *message,
+                        bool has_title, struct buffer *out)
+{
+    int64_t late_ms = options->now.wall.ms - message->at.ms;
+    write_format(out, "%s%s%s", has_title ? message->title : "",
+                 has_title && message->text[0] != '\0' ? "\n" : "", message->text);
+    if (late_ms < LATE_MS)
+        return;
+    char delay[UNITS_TEXT_SIZE];
+    units_duration(late_ms / 1000, delay);
+    write_format(out, "\nThis message is %s late.", delay);
+}
+
+// Cuts the text before the character that would exceed the limit.
+static void cut(struct buffer *text, size_t size_max)
+{
+    size_t size = text->size < size_max ? text->size : size_max;
+    while (size < text->size && size > 0 && (text->data[size] & 0xc0) == 0x80)
+        size--;
+    text->size = size;
+}
+
+static void write_member(struct json_writer *writer, const char *name, const struct buffer *text)
+{
+    json_write_text_sized(writer, name, (const char *)text->data, text->size);
+}
+
+// ---- Webhook
+
+static void write_webhook(const struct format_options *options,
+                          const struct notify_message *message, struct json_writer *writer)
+{
+    static const char *const levels[] = {
+        [MESSAGE_BAD] = "problem", [MESSAGE_GOOD] = "good", [MESSAGE_INFO] = "info"};
+    char sats[24];
+    snprintf(sats, sizeof(sats), "%" PRIu64, message->sats);
+    json_write_text(writer, "event", message_event_text(message->kind));
+    json_write_text(writer, "level", levels[message_level(message->kind)]);
+    json_write_text(writer, "title", message->title);
+    json_write_text(writer, "text", message->text);
+    json_write_u64(writer, "number", options->number);
+    json_write_i64(writer, "at", wall_seconds(message->at));
+    json_write_text(writer, "pool", options->pool);
+    json_write_text(writer, "address", message->address[0] == '\0' ? NULL : message->address);
+    json_write_text(writer, "code", message->code[0] == '\0' ? NULL : message->code);
+    const char *name = message->workers;
+    json_begin_array(writer, "workers");
+    for (const char *end; (end = strchr(name, '\n')) != NULL; name = end + 1)
+        json_write_text_sized(writer, NULL, name, (size_t)(end - name));
+    json_end_array(writer);
+    json_write_u64(writer, "workers_count", message->workers_count);
+    json_write_text(writer, "amount_sats", message->sats == 0 ? NULL : sats);
+    if (message->height == 0)
+        json_write_null(writer, "height");
+    else
+        json_write_i64(writer, "height", message->height);
+}
+
+// ---- ntfy, Telegram, Discord
+
+static void write_ntfy(const struct format_options *options, const struct notify_message *message,
+                       struct json_writer *writer)
+{
+    // Priorities of ntfy: 4 high, 3 default, 2 without sound. Its tags become symbols.
+    static const struct {
+        int64_t priority;
+        const char *tag;
+    } levels[] = {[MESSAGE_BAD] = {4, "warning"},
+                  [MESSAGE_GOOD] = {3, "white_check_mark"},
+                  [MESSAGE_INFO] = {2, "pick"}};
+    enum message_level level = message_level(message->kind);
+    struct buffer text;
+    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    write_plain(options, message, false, &text);
+    cut(&text, PLAIN_SIZE_MAX);
+    json_write_text(writer, "topic", options->topic);
+    json_write_text(writer, "title", message->title);
+    write_member(writer, "message", &text);
+    json_write_i64(writer, "priority", levels[level].priority);
+    json_begin_array(writer, "tags");
+    json_write_text(writer, NULL, levels[level].tag);
+    json_end_array(writer);
+    buffer_clear(&text);
+}
+
+// Without parse_mode, Telegram reads neither Markdown nor HTML.
+static void write_telegram(const struct format_options *options,
+                           const struct notify_message *message, struct json_writer *writer)
+{
+    struct buffer text;
+    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    write_plain(options, message, true, &text);
+    cut(&text, PLAIN_SIZE_MAX);
+    json_write_text(writer, "chat_id", options->receiver->to);
+    write_member(writer, "text", &text);
+    json_write_bool(writer, "disable_notification", message_level(message->kind) == MESSAGE_INFO);
+    json_begin_object(writer, "link_preview_options");
+    json_write_bool(writer, "is_disabled", true);
+    json_end_object(writer);
+    buffer_clear(&text);
+}
+
+// Discord's Markdown takes punctuation literally after a backslash. A name must not become a link
+// or a mention either.
+static bool is_markdown(const struct buffer *text, size_t i)
+{
+    char c = (char)text->data[i];
+    bool is_first = i == 0 || text->data[i - 1] == '\n';
+    bool is_link = i + 2 < text->size && memcmp(text->data + i, "://", 3) == 0;
+    return is_link || strchr("\\*_~`|<>[", c) != NULL || (is_first && strchr("-+#", c) != NULL);
+}
+
+static void write_discord(const struct format_options *options,
+                          const struct notify_message *message, struct json_writer *writer)
+{
+    struct buffer text, escaped;
+    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    buffer_init(&escaped, 4 * PLAIN_SIZE_MAX);
+    write_plain(options, message, true, &text);
+    for (size_t i = 0; i < text.size; i++) {
+        if (is_markdown(&text, i))
+            write_u8(&escaped, '\\');
+        write_u8(&escaped, text.data[i]);
+    }
+    cut(&escaped, DISCORD_SIZE_MAX);
+    write_member(writer, "content", &escaped);
+    json_begin_object(writer, "allowed_mentions");
+    json_begin_array(writer, "parse");
+    json_end_array(writer);
+    json_end_object(writer);
+    buffer_clear(&text);
+    buffer_clear(&escaped);
+}
+
+// ---- E-mail
+
+static void write_base64(const void *data, size_t size, struct buffer *out)
+{
+    char text[4 * (LINE_BYTES / 3) + 1];
+    sodium_bin2base64(text, sizeof(text), data, size, sodium_base64_VARIANT_ORIGINAL);
+    write_text(out, text);
+}
+
+// The subject as encoded words (RFC 2047), whatever it contains: no name can add a header.
+static void write_subject(const struct format_options *options,
+                          const struct notify_message *message, struct buffer *out)
+{
+    char subject[MESSAGE_TITLE_SIZE + 80];
+    int written = snprintf(subject, sizeof(subject), "[%.64s] %s", options->pool, message->title);
+    size_t size = written < 0 ? 0 : strnlen(subject, sizeof(subject)), at = 0;
+    write_text(out, "Subject:");
+    while (at < size) {
+        size_t step = size - at < WORD_BYTES ? size - at : WORD_BYTES;
+        while (at + step < size && step > 1 && (subject[at + step] & 0xc0) == 0x80)
+            step--; // a word ends between two characters
+        write_text(out, " =?UTF-8?B?");
+        write_base64(subject + at, step, out);
+        write_text(out, at + step < size ? "?=\r\n" : "?=");
+        at += step;
+    }
+    write_text(out, "\r\n");
+}
+
+static void write_mail(const struct format_options *options, const struct notify_message *message,
+                       struct buffer *out)
+{
+    const struct receiver *receiver = options->receiver;
+    struct buffer text;
+    static const char *const days[] = {"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
+    static const char *const months[] = {"Jan", "Feb", "Mar", "Apr", "May", "Jun",
+                                         "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+    time_t seconds = (time_t)wall_seconds(message->at);
+    struct tm utc = {.tm_mday = 1};
+    gmtime_r(&seconds, &utc);
+    write_format(out, "Date: %s, %02d %s %d %02d:%02d:%02d +0000\r\n", days[utc.tm_wday],
+                 utc.tm_mday, months[utc.tm_mon], 1900 + utc.tm_year, utc.tm_hour, utc.tm_min,
+                 utc.tm_sec);
+    write_format(out, "From: shoal <%s>\r\nTo: <%s>\r\n", receiver->from, receiver->to);
+    write_subject(options, message, out);
+    write_format(out, "Message-ID: <%" PRIu64 ".%" PRId64 "%s>\r\n", options->number,
+                 message->at.ms, strrchr(receiver->from, '@'));
+    write_text(out, "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n"
+                    "Content-Type: text/plain; charset=utf-8\r\n"
+                    "Content-Transfer-Encoding: base64\r\n\r\n");
+    buffer_init(&text, 2 * PLAIN_SIZE_MAX);
+    write_plain(options, message, true, &text);
+    write_text(&text, "\n");
+    for (size_t at = 0; at < text.size; at += LINE_BYTES) {
+        size_t left = text.size - at;
+        write_base64(text.data + at, left < LINE_BYTES ? left : LINE_BYTES, out);
+        write_text(out, "\r\n");
+    }
+    buffer_clear(&text);
+}
+
+void format_message(const struct format_options *options, const struct notify_message *message,
+                    struct buffer *out)
+{
+    struct json_writer writer;
+    if (options->receiver->kind == RECEIVER_MAIL) {
+        write_mail(options, message, out);
+        return;
+    }
+    json_writer_init(&writer, out);
+    json_begin_object(&writer, NULL);
+    switch (options->receiver->kind) {
+    case RECEIVER_WEBHOOK:
+        write_webhook(options, message, &writer);
+        break;
+    case RECEIVER_NTFY:
+        write_ntfy(options, message, &writer);
+        break;
+    case RECEIVER_TELEGRAM:
+        write_telegram(options, message, &writer);
+        break;
+    case RECEIVER_DISCORD:
+        write_discord(options, message, &writer);
+        break;
+    case RECEIVER_MAIL:
+        break;
+    }
+    json_end_object(&writer);
+}

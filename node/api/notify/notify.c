@@ -1,0 +1,552 @@
+#include "node/api/notify/notify.h"
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include "node/base/hex.h"
+#include "node/config/config_check.h"
+#include "node/api/notify/format.h"
+#include "node/api/notify/sender.h"
+#include "node/api/notify/watch_money.h"
+#include "node/api/notify/watch_node.h"
+#include "node/api/notify/watch_workers.h"
+#include "node/base/memory.h"
+
+#define RECEIVERS_MAX  100
+#define BODY_SIZE_MAX  32768
+#define STATE_SIZE_MAX (8u << 20)
+#define TICK_MS        1000
+#define LOOK_MS_MAX    30000
+#define LOOKS_PER_AWAY 20
+#define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
+#define TOPIC_SIZE     65
+#define SECRET_KEY     "notify-key"
+#define STATE_KEY      "notify-state"
+#define RECEIVER_KEY   "notify-to" // with the id behind it: the text of an added receiver
+#define STATE_VERSION  2
+
+struct to {
+    struct notify *notify;
+    struct receiver receiver;
+    char text[CONFIG_TEXT_SIZE];
+    bool is_configured;   // in the file; else added in the dashboard
+    struct script payout; // size 0: everything, or each owner
+    struct outbox_lane lane;
+    struct sender *sender;
+    int64_t answers;
+};
+
+struct notify {
+    struct notify_options options;
+    struct http_client *client;
+    struct net_timer *timer;
+    struct outbox *outbox;
+    struct watch_workers *workers;
+    struct watch_money *money;
+    struct watch_node node;
+    struct to *to[RECEIVERS_MAX];
+    size_t to_count;
+    bool is_idle; // there are no receivers
+    int64_t away_ms;
+    struct mono_time look_at;
+    uint8_t secret[32]; // of the owners' topics
+};
+
+static struct now now_of(const struct notify *notify)
+{
+    return net_loop_now(notify->options.loop);
+}
+
+static bool is_for_owners(const struct to *to)
+{
+    return strcmp(to->receiver.audience, RECEIVER_OWNERS) == 0;
+}
+
+// ---- Owners' topics
+
+static void open_secret(struct notify *notify)
+{
+    struct buffer saved;
+    buffer_init(&saved, sizeof(notify->secret));
+    struct store *store = notify->options.store;
+    if (store_get(store, STORE_META, SECRET_KEY, strlen(SECRET_KEY), &saved) &&
+        saved.size == sizeof(notify->secret)) {
+        memcpy(notify->secret, saved.data, saved.size);
+    } else {
+        env_random_bytes(notify->options.env, notify->secret, sizeof(notify->secret));
+        store_put(store, STORE_META, SECRET_KEY, strlen(SECRET_KEY), notify->secret,
+                  sizeof(notify->secret));
+        store_flush(store); // the topics of miners derive from it
+    }
+    buffer_clear(&saved);
+}
+
+// Nothing but this node can compute the topic of an address, and the topic does not reveal it.
+static void topic_of(const struct notify *notify, const struct script *payout, char out[TOPIC_SIZE])
+{
+    uint8_t hash[16];
+    char hex[2 * sizeof(hash) + 1];
+    crypto_generichash(hash, sizeof(hash), payout->bytes, payout->size, notify->secret,
+                       sizeof(notify->secret));
+    hex_encode(hash, sizeof(hash), hex);
+    snprintf(out, TOPIC_SIZE, "shoal-%s", hex);
+}
+
+bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600])
+{
+    char topic[TOPIC_SIZE];
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (!is_for_owners(notify->to[i]))
+            continue;
+        topic_of(notify, payout, topic);
+        snprintf(out, 600, "%s%s", notify->to[i]->receiver.url, topic);
+        return true;
+    }
+    return false;
+}
+
+// ---- Sending
+
+static void on_answered(void *context, const struct outbox_answer *answer, int64_t wait_ms)
+{
+    struct to *to = context;
+    const struct notify *notify = to->notify;
+    struct outbox_answer timed = *answer;
+    char name[RECEIVER_NAME_SIZE];
+    timed.at = now_of(notify).wall;
+    to->answers++;
+    outbox_answered(notify->outbox, &to->lane, &timed, wait_ms, now_of(notify));
+    if (answer->result == OUTBOX_DELIVERED || to->lane.failures > 1)
+        return;
+    receiver_describe(&to->receiver, name);
+    log_event(notify->options.env->log, LOG_WARN, "notify", "notification not delivered",
+              LOG_TEXT("receiver", name), LOG_TEXT("reason", answer->text),
+              LOG_BOOL("is_repeated", answer->result == OUTBOX_FAILED));
+}
+
+static void send(struct to *to, struct now now)
+{
+    const struct notify *notify = to->notify;
+    const struct waiting_message *waiting = outbox_take(notify->outbox, &to->lane, now);
+    struct buffer body;
+    if (waiting == NULL)
+        return;
+    struct format_options options = {
+        .receiver = &to->receiver,
+        .topic = waiting->topic[0] != '\0' ? waiting->topic : to->receiver.to,
+        .pool = notify->options.pool,
+        .number = waiting->number,
+        .now = now,
+    };
+    buffer_init(&body, BODY_SIZE_MAX);
+    format_message(&options, &waiting->message, &body);
+    if (!body.failed && sender_start(to->sender, &body))
+        return;
+    buffer_clear(&body);
+    struct outbox_answer answer = {.result = OUTBOX_FAILED, .text = "the last request still runs"};
+    on_answered(to, &answer, 0);
+}
+
+// ---- Events
+
+static void add_for_owner(void *context, const struct script *payout,
+                          const struct notify_message *message)
+{
+    struct to *to = context;
+    char topic[TOPIC_SIZE];
+    topic_of(to->notify, payout, topic);
+    outbox_add(to->notify->outbox, &to->lane, topic, message);
+}
+
+static void on_event(void *context, const struct notify_event *event)
+{
+    const struct notify *notify = context;
+    struct notify_message message;
+    log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
+              LOG_TEXT("about", message_event_text(event->kind)), LOG_U64("count", event->count));
+    for (size_t i = 0; i < notify->to_count; i++) {
+        struct to *to = notify->to[i];
+        const struct script *payout = to->payout.size > 0 ? &to->payout : NULL;
+        if (is_for_owners(to))
+            message_make_each(event, &notify->options.source, add_for_owner, to);
+        else if (message_make(event, &notify->options.source, payout, &message))
+            outbox_add(notify->outbox, &to->lane, "", &message);
+    }
+}
+
+void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t links_left)
+{
+    const struct notify_fact fact = {.links_left = links_left};
+    const struct notify_event event = {
+        .kind = kind, .at = now_of(notify).wall, .facts = &fact, .count = 1};
+    if (notify->to_count > 0)
+        on_event(notify, &event);
+}
+
+// ---- State over a restart
+
+static void save_state(struct notify *notify)
+{
+    bool has_changed = watch_workers_has_changed(notify->workers);
+    has_changed = watch_money_has_changed(notify->money) || has_changed;
+    has_changed = watch_node_has_changed(&notify->node) || has_changed;
+    if (!has_changed)
+        return;
+    struct buffer out;
+    buffer_init(&out, STATE_SIZE_MAX);
+    write_u8(&out, STATE_VERSION);
+    watch_node_save(&notify->node, &out);
+    watch_money_save(notify->money, &out);
+    watch_workers_save(notify->workers, &out);
+    if (!out.failed)
+        store_put(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), out.data,
+                  out.size);
+    buffer_clear(&out);
+}
+
+static void load_state(struct notify *notify, struct now now)
+{
+    struct buffer saved;
+    buffer_init(&saved, STATE_SIZE_MAX);
+    store_get(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), &saved);
+    struct reader reader = reader_init(saved.data, saved.size);
+    if (read_u8(&reader) == STATE_VERSION) {
+        watch_node_load(&notify->node, &reader, now);
+        watch_money_load(notify->money, &reader);
+        watch_workers_load(notify->workers, &reader, now);
+    }
+    buffer_clear(&saved);
+}
+
+static void begin_watches(struct notify *notify)
+{
+    const struct env *env = notify->options.env;
+    watch_workers_free(notify->workers);
+    watch_money_free(notify->money);
+    notify->workers = watch_workers_new(env, on_event, notify, now_of(notify));
+    notify->money = watch_money_new(env, on_event, notify);
+    notify->node = (struct watch_node){.happened = on_event, .context = notify};
+}
+
+// Without receivers nothing is watched, and what happens meanwhile is no news later.
+static void set_idle(struct notify *notify, bool is_idle)
+{
+    if (notify->is_idle == is_idle)
+        return;
+    notify->is_idle = is_idle;
+    if (is_idle)
+        store_remove(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY));
+    else
+        begin_watches(notify);
+}
+
+// ---- The clock
+
+static int64_t zone_seconds(struct now now)
+{
+    time_t seconds = (time_t)wall_seconds(now.wall);
+    struct tm local = {.tm_gmtoff = 0};
+    localtime_r(&seconds, &local);
+    return local.tm_gmtoff;
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct notify *notify = context;
+    set_idle(notify, notify->to_count == 0);
+    if (!notify->is_idle && mono_is_due(notify->look_at, now)) {
+        const struct notify_source *source = &notify->options.source;
+        int64_t wait_ms = notify->away_ms / LOOKS_PER_AWAY;
+        notify->look_at = mono_after(now.mono, wait_ms < LOOK_MS_MAX ? wait_ms : LOOK_MS_MAX);
+        watch_node_look(&notify->node, source, notify->away_ms / 10, now);
+        watch_workers_look(notify->workers, source, notify->away_ms, now);
+        watch_money_look(notify->money, source, zone_seconds(now), now);
+        save_state(notify);
+        struct outbox_lane *lanes[RECEIVERS_MAX];
+        for (size_t i = 0; i < notify->to_count; i++)
+            lanes[i] = &notify->to[i]->lane;
+        outbox_clean(notify->outbox, lanes, notify->to_count, now);
+    }
+    for (size_t i = 0; i < notify->to_count; i++)
+        send(notify->to[i], now);
+    int64_t look_ms = notify->away_ms / LOOKS_PER_AWAY;
+    net_timer_start(notify->timer, mono_after(now.mono, look_ms < TICK_MS ? look_ms : TICK_MS));
+}
+
+// ---- Receivers
+
+static struct receiver_id id_of(const char *text)
+{
+    struct receiver_id id;
+    uint8_t hash[crypto_generichash_BYTES];
+    crypto_generichash(hash, sizeof(hash), (const uint8_t *)text, strlen(text), NULL, 0);
+    memcpy(id.bytes, hash, sizeof(id.bytes));
+    return id;
+}
+
+static void write_id(const struct to *to, char out[NOTIFY_ID_SIZE])
+{
+    hex_encode(to->lane.id.bytes, sizeof(to->lane.id.bytes), out);
+}
+
+static struct to *find(const struct notify *notify, const char *id)
+{
+    for (size_t i = 0; i < notify->to_count; i++) {
+        char text[NOTIFY_ID_SIZE];
+        write_id(notify->to[i], text);
+        if (strcmp(text, id) == 0)
+            return notify->to[i];
+    }
+    return NULL;
+}
+
+static void free_to(struct to *to, int64_t wait_ms)
+{
+    sender_free(to->sender, wait_ms);
+    explicit_bzero(to, sizeof(*to));
+    free(to);
+}
+
+bool notify_check(const struct notify *notify, const char *text, char problem[NOTIFY_PROBLEM_SIZE])
+{
+    struct receiver receiver;
+    struct script payout;
+    char wrong[CONFIG_MESSAGE_SIZE];
+    const char *reason;
+    const struct notify_source *source = &notify->options.source;
+    if (strlen(text) >= CONFIG_TEXT_SIZE || !config_check_receiver(text, wrong)) {
+        snprintf(problem, NOTIFY_PROBLEM_SIZE, "The receiver %.80s; it must be " RECEIVER_RANGE ".",
+                 strlen(text) >= CONFIG_TEXT_SIZE ? "is too long" : wrong);
+        return false;
+    }
+    receiver_parse(text, &receiver, &reason);
+    bool has_address =
+        receiver.audience[0] != '\0' && strcmp(receiver.audience, RECEIVER_OWNERS) != 0;
+    if (has_address && !source->script(source->context, receiver.audience, &payout)) {
+        snprintf(problem, NOTIFY_PROBLEM_SIZE,
+                 "\"%.90s\" before the URL is not a payout address of this pool.",
+                 receiver.audience);
+        return false;
+    }
+    if (notify->to_count >= RECEIVERS_MAX) {
+        snprintf(problem, NOTIFY_PROBLEM_SIZE, "There are already %d receivers; remove one.",
+                 RECEIVERS_MAX);
+        return false;
+    }
+    return true;
+}
+
+// For a text that notify_check accepts. NULL if the system lacks resources.
+static struct to *open_to(struct notify *notify, const char *text, bool is_configured)
+{
+    const struct notify_source *source = &notify->options.source;
+    const char *wrong;
+    struct to *to = memory_new(1, sizeof(*to));
+    to->notify = notify;
+    to->is_configured = is_configured;
+    snprintf(to->text, sizeof(to->text), "%s", text);
+    receiver_parse(text, &to->receiver, &wrong);
+    if (to->receiver.audience[0] != '\0' && !is_for_owners(to))
+        source->script(source->context, to->receiver.audience, &to->payout);
+    to->lane.id = id_of(text);
+    to->lane.waiting_max = is_for_owners(to) ? OUTBOX_TOPICS_MAX : OUTBOX_QUEUE_MAX;
+    outbox_open_lane(notify->outbox, &to->lane);
+    to->sender = sender_new(notify->client, &to->receiver, on_answered, to);
+    if (to->sender != NULL)
+        return to;
+    free_to(to, 0);
+    return NULL;
+}
+
+static struct to *add(struct notify *notify, const char *text, bool is_configured)
+{
+    char id[NOTIFY_ID_SIZE], problem[NOTIFY_PROBLEM_SIZE];
+    struct receiver_id bytes = id_of(text);
+    hex_encode(bytes.bytes, sizeof(bytes.bytes), id);
+    struct to *to = find(notify, id);
+    if (to != NULL)
+        return to; // the same text twice
+    if (!notify_check(notify, text, problem)) {
+        log_event(notify->options.env->log, LOG_ERROR, "notify", "receiver ignored",
+                  LOG_TEXT("reason", problem));
+        return NULL;
+    }
+    to = open_to(notify, text, is_configured);
+    if (to != NULL)
+        notify->to[notify->to_count++] = to;
+    return to;
+}
+
+static void remove_to(struct notify *notify, size_t i)
+{
+    free_to(notify->to[i], 0);
+    notify->to_count--;
+    memmove(&notify->to[i], &notify->to[i + 1], (notify->to_count - i) * sizeof(struct to *));
+}
+
+static size_t saved_key(const struct to *to, char key[64])
+{
+    char id[NOTIFY_ID_SIZE];
+    write_id(to, id);
+    return (size_t)snprintf(key, 64, "%s%s", RECEIVER_KEY, id);
+}
+
+bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE])
+{
+    char key[64];
+    struct to *to = add(notify, text, false);
+    if (to == NULL)
+        return false;
+    write_id(to, id);
+    if (!to->is_configured)
+        store_put(notify->options.store, STORE_META, key, saved_key(to, key), text, strlen(text));
+    store_flush(notify->options.store);
+    return true;
+}
+
+bool notify_can_remove(const struct notify *notify, const char *id)
+{
+    const struct to *to = find(notify, id);
+    return to != NULL && !to->is_configured;
+}
+
+void notify_remove(struct notify *notify, const char *id)
+{
+    char key[64];
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (notify->to[i] != find(notify, id))
+            continue;
+        store_remove(notify->options.store, STORE_META, key, saved_key(notify->to[i], key));
+        remove_to(notify, i);
+        store_flush(notify->options.store);
+        break;
+    }
+}
+
+bool notify_has(const struct notify *notify, const char *id)
+{
+    return find(notify, id) != NULL;
+}
+
+int64_t notify_test(struct notify *notify, const char *id)
+{
+    struct to *to = find(notify, id);
+    struct now now = now_of(notify);
+    struct notify_event event = {.kind = NOTIFY_TEST, .at = now.wall};
+    struct notify_message message;
+    if (to == NULL)
+        return -1;
+    if (message_make(&event, &notify->options.source, NULL, &message))
+        outbox_add(notify->outbox, &to->lane, is_for_owners(to) ? "shoal-test" : "", &message);
+    to->lane.next_at = now.mono;
+    send(to, now);
+    return to->answers;
+}
+
+void notify_configure(struct notify *notify, const struct config *config)
+{
+    notify->away_ms = (int64_t)(config->notify_away_minutes * 60000);
+    for (size_t i = notify->to_count; i > 0; i--) {
+        size_t j = 0;
+        while (j < config->notify.count &&
+               strcmp(config->notify.items[j], notify->to[i - 1]->text) != 0)
+            j++;
+        if (notify->to[i - 1]->is_configured && j == config->notify.count)
+            remove_to(notify, i - 1);
+    }
+    for (size_t i = 0; i < config->notify.count; i++)
+        add(notify, config->notify.items[i], true);
+    net_timer_start(notify->timer, now_of(notify).mono);
+}
+
+// ---- The document
+
+static void write_answer(const struct outbox_answer *answer, struct json_writer *writer)
+{
+    static const char *const results[] = {
+        [OUTBOX_DELIVERED] = "delivered", [OUTBOX_REFUSED] = "refused", [OUTBOX_FAILED] = "failed"};
+    if (answer->at.ms == 0) {
+        json_write_null(writer, "answer");
+        return;
+    }
+    json_begin_object(writer, "answer");
+    json_write_text(writer, "result", results[answer->result]);
+    json_write_text(writer, "text", answer->text);
+    json_write_i64(writer, "at", wall_seconds(answer->at));
+    json_end_object(writer);
+}
+
+void notify_write(const struct notify *notify, struct json_writer *writer)
+{
+    for (size_t i = 0; i < notify->to_count; i++) {
+        const struct to *to = notify->to[i];
+        char id[NOTIFY_ID_SIZE], name[RECEIVER_NAME_SIZE];
+        const char *audience = to->receiver.audience;
+        write_id(to, id);
+        receiver_describe(&to->receiver, name);
+        json_begin_object(writer, NULL);
+        json_write_text(writer, "id", id);
+        json_write_text(writer, "kind", receiver_kind_text(to->receiver.kind));
+        json_write_text(writer, "name", name);
+        json_write_text(writer, "audience", audience[0] == '\0' ? NULL : audience);
+        json_write_bool(writer, "is_configured", to->is_configured);
+        json_write_u64(writer, "waiting", to->lane.waiting);
+        json_write_i64(writer, "answers", to->answers);
+        write_answer(&to->lane.answer, writer);
+        json_end_object(writer);
+    }
+}
+
+// ---- Life
+
+static bool load_receiver(void *context, const void *key, size_t key_size, const void *value,
+                          size_t value_size)
+{
+    char text[CONFIG_TEXT_SIZE];
+    if (key_size < strlen(RECEIVER_KEY) || memcmp(key, RECEIVER_KEY, strlen(RECEIVER_KEY)) != 0)
+        return false; // past the last
+    if (value_size >= sizeof(text))
+        return true;
+    memcpy(text, value, value_size);
+    text[value_size] = '\0';
+    (void)add(context, text, false);
+    explicit_bzero(text, sizeof(text));
+    return true;
+}
+
+struct notify *notify_new(const struct notify_options *options)
+{
+    struct notify *notify = memory_new(1, sizeof(*notify));
+    notify->options = *options;
+    notify->client = http_client_new(options->loop);
+    notify->timer = net_timer_new(options->loop, on_timer, notify);
+    notify->outbox = outbox_new(options->store);
+    if (notify->client == NULL) {
+        notify_free(notify);
+        return NULL;
+    }
+    begin_watches(notify);
+    open_secret(notify);
+    load_state(notify, now_of(notify));
+    store_each(options->store, STORE_META, RECEIVER_KEY, strlen(RECEIVER_KEY), load_receiver,
+               notify);
+    return notify;
+}
+
+void notify_free(struct notify *notify)
+{
+    if (notify == NULL)
+        return;
+    for (size_t i = 0; i < notify->to_count; i++)
+        sender_cancel(notify->to[i]->sender);
+    for (size_t i = 0; i < notify->to_count; i++)
+        free_to(notify->to[i], STOP_WAIT_MS);
+    net_timer_free(notify->timer);
+    http_client_free(notify->client);
+    outbox_free(notify->outbox);
+    watch_workers_free(notify->workers);
+    watch_money_free(notify->money);
+    explicit_bzero(notify->secret, sizeof(notify->secret));
+    free(notify);
+}

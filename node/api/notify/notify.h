@@ -1,0 +1,58 @@
+// Notifications: tells operators and owners of miners what happened, on their phones or by mail.
+// docs/notifications.md is the manual.
+//
+//   watch_*    what happened (from source.h)     message  how it reads
+//   outbox     waits, repeats, survives restarts  format, sender  how each receiver gets it
+//
+// Only operators choose receivers, in the configuration or by the actions notifications/*. What
+// visitors type never reaches this module: owners subscribe to a topic that the node derives.
+#ifndef SHOAL_NODE_API_NOTIFY_NOTIFY_H
+#define SHOAL_NODE_API_NOTIFY_NOTIFY_H
+
+#include "node/base/json.h"
+#include "node/config/config.h"
+#include "node/io/net/loop.h"
+#include "node/api/notify/event.h"
+#include "node/api/notify/source.h"
+#include "sharechain/store.h"
+
+struct notify;
+
+struct notify_options {
+    struct net_loop *loop;
+    const struct env *env;
+    struct store *store;
+    const char *pool; // its name
+    struct notify_source source;
+};
+
+#define NOTIFY_ID_SIZE      17 // 16 hex digits
+#define NOTIFY_PROBLEM_SIZE 300
+
+// All pointers are borrowed. NULL if the system lacks resources.
+struct notify *notify_new(const struct notify_options *options);
+void notify_free(struct notify *notify); // NULL is allowed
+// Applies the keys `notify` and `notify-away`.
+void notify_configure(struct notify *notify, const struct config *config);
+
+// Receivers added by operators, which are saved. The text is that of the key `notify`. False with a
+// sentence.
+bool notify_check(const struct notify *notify, const char *text, char problem[NOTIFY_PROBLEM_SIZE]);
+bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE]);
+// False if there is none with this id, or if it is set in the configuration.
+bool notify_can_remove(const struct notify *notify, const char *id);
+void notify_remove(struct notify *notify, const char *id);
+bool notify_has(const struct notify *notify, const char *id);
+// Sends a test message at once. Returns the number of answers so far, so that the next one can be
+// recognised; -1: no receiver has this id.
+int64_t notify_test(struct notify *notify, const char *id);
+
+// Sends NOTIFY_CHAIN_REPLACED or NOTIFY_DEEP_FORK to the operator's receivers.
+void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t links_left);
+
+// Writes an object for each receiver, without secrets.
+void notify_write(const struct notify *notify, struct json_writer *writer);
+// The page of ntfy with the messages of a payout address. False if the operator offers none.
+bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600]);
+
+#endif

@@ -1,0 +1,29 @@
+// Sends a formatted message to one receiver, without blocking the loop: HTTP by libcurl's
+// asynchronous client, mail on a thread of its own. One message at a time.
+#ifndef SHOAL_NODE_API_NOTIFY_SENDER_H
+#define SHOAL_NODE_API_NOTIFY_SENDER_H
+
+#include "node/config/receiver.h"
+#include "node/io/http/http_client.h"
+#include "node/api/notify/outbox.h"
+
+struct sender;
+
+// Called once, in a later turn of the loop. wait_ms: what the receiver asks for; 0: nothing.
+typedef void sender_answered(void *context, const struct outbox_answer *answer, int64_t wait_ms);
+
+// receiver and client are borrowed. NULL if the system lacks resources.
+struct sender *sender_new(struct http_client *client, const struct receiver *receiver,
+                          sender_answered *answered, void *context);
+// Makes a running mail end soon, before sender_free waits for it.
+void sender_cancel(struct sender *sender);
+// Ends a running request without an answer; waits at most wait_ms for the thread of a mail. NULL is
+// allowed.
+void sender_free(struct sender *sender, int64_t wait_ms);
+// Takes over the content of `body`. False if it cannot start; no answer follows then.
+bool sender_start(struct sender *sender, struct buffer *body);
+
+// What an HTTP answer means. Separate for tests.
+struct outbox_answer sender_read_answer(int status, const struct buffer *body, int64_t *wait_ms);
+
+#endif

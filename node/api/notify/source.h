@@ -1,0 +1,79 @@
+// What node/api/notify reads of the node. The node passes these functions in; each reports what the
+// dashboard shows, so that a notification and the page never disagree. All borrowed for the call.
+#ifndef SHOAL_NODE_API_NOTIFY_SOURCE_H
+#define SHOAL_NODE_API_NOTIFY_SOURCE_H
+
+#include "node/base/coin.h"
+#include "node/base/time.h"
+#include "node/coin/script.h"
+
+struct notify_worker {
+    const struct script *payout;
+    const char *name;            // "" for none
+    bool is_mining;              // connected, with recent shares
+    struct wall_time stopped_at; // unless it is mining
+    struct wall_time share_at;   // its last accepted share
+    // Compared with its usual hashrate; see worker_pace.h.
+    bool is_checked, is_low, has_rejects;
+    double hashrate, usual, rejected_part;
+    // Expected income and cost of power, per day; both 0: unknown.
+    double income, cost;
+};
+typedef void notify_worker_seen(void *visitor, const struct notify_worker *worker);
+
+// A problem of the node, as the dashboard shows it.
+struct notify_problem {
+    const char *code;   // "daemon"; the same for as long as it lasts
+    const char *text;   // "No coin daemon is ready."
+    const char *advice; // what to do
+};
+typedef void notify_problem_seen(void *visitor, const struct notify_problem *problem);
+
+// The miners of a payout address.
+struct notify_miner {
+    const struct script *payout;
+    uint64_t workers, mining; // of the last seven days; now
+    double hashrate_day;
+    double best_difficulty;
+    struct wall_time best_at;
+};
+typedef void notify_miner_seen(void *visitor, const struct notify_miner *miner);
+
+// A payment to an address that mines here, or a block that a miner of this node has found.
+struct notify_payment {
+    const struct script *payout;
+    const char *coin; // "BTC"
+    int64_t height;
+    uint64_t sats;
+    int64_t at_s;     // Unix time of the block
+    const char *user; // of the miner; NULL for a payment
+    bool is_solo;     // the block pays this miner alone
+};
+typedef void notify_payment_seen(void *visitor, const struct notify_payment *payment);
+
+struct notify_source {
+    void *context;
+    // False while the node itself keeps miners away: no work, drained, or stopping.
+    bool (*is_serving)(void *context);
+    void (*each_worker)(void *context, notify_worker_seen *seen, void *visitor);
+    // The worst first. Without what the operator did: draining, stopping.
+    void (*each_problem)(void *context, notify_problem_seen *seen, void *visitor);
+    void (*each_miner)(void *context, notify_miner_seen *seen, void *visitor);
+    // Payments of blocks that are deep enough to stay, above this height. Returns the height up to
+    // which all are reported; INT64_MAX reports none.
+    // Below 0: not known yet.
+    int64_t (*each_payment)(void *context, enum coin coin, int64_t above, notify_payment_seen *seen,
+                            void *visitor);
+    // Blocks of this node's miners that a daemon has accepted, after this number. Returns the
+    // number of the last one that is decided; UINT64_MAX reports none.
+    uint64_t (*each_block)(void *context, enum coin coin, uint64_t after, notify_payment_seen *seen,
+                           void *visitor);
+    // The difficulty of a block; 0: unknown.
+    double (*block_difficulty)(void *context);
+    // False if the script has no address.
+    bool (*address)(void *context, const struct script *payout, char out[96]);
+    // False if the text is no payout address of the pool.
+    bool (*script)(void *context, const char *address, struct script *out);
+};
+
+#endif

@@ -1,0 +1,321 @@
+#include "node/api/notify/watch_money.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+#include "node/api/notify/saved_text.h"
+
+#define DAY_S        86400
+#define SUMMARY_HOUR 8 // local time
+// A miner beats its best share often in its first days; a later record is rare.
+#define RECORD_MS (INT64_C(3) * DAY_S * 1000)
+// Blocks in quick succession, as on a test chain, are one event.
+#define PAUSE_MS  (INT64_C(10) * 60 * 1000)
+#define FACTS_MAX 2048
+
+// One payout address.
+struct payee_day {
+    struct hash256 key;
+    struct script payout;
+    double best_difficulty;
+    struct wall_time best_at;
+    // Since the last summary, by coin
+    uint64_t sats[COINS_COUNT], payments;
+    uint64_t look; // number of the last look that found the address
+};
+
+struct facts {
+    struct notify_fact *items;
+    size_t count, capacity;
+};
+
+// Up to where the blocks of a coin are reported.
+struct coin_progress {
+    bool has_begun;
+    int64_t paid_height;
+    uint64_t block_number;
+    struct mono_time payments_from, blocks_from;
+};
+
+struct watch_money {
+    notify_happened *happened;
+    void *context;
+    struct map *payees; // SHA-256 of the script -> struct payee_day
+    uint64_t look;
+    struct coin_progress places[COINS_COUNT];
+    char coins[COINS_COUNT][12]; // names, known from the first payment on
+    int64_t summary_day;         // local day of the last summary
+    bool has_changed;
+};
+
+struct money_check {
+    struct watch_money *watch;
+    struct facts facts;
+    struct now now;
+};
+
+struct watch_money *watch_money_new(const struct env *env, notify_happened *happened, void *context)
+{
+    struct watch_money *watch = memory_new(1, sizeof(*watch));
+    watch->happened = happened;
+    watch->context = context;
+    watch->payees = map_new(env);
+    return watch;
+}
+
+void watch_money_free(struct watch_money *watch)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *payee;
+    if (watch == NULL)
+        return;
+    while (map_next(watch->payees, &cursor, &key, &payee))
+        free(payee);
+    map_free(watch->payees);
+    free(watch);
+}
+
+static struct payee_day *payee_of(struct watch_money *watch, const struct script *payout)
+{
+    struct hash256 key = worker_key(payout, "");
+    struct payee_day *payee = map_find(watch->payees, &key);
+    if (payee != NULL)
+        return payee;
+    payee = memory_new(1, sizeof(*payee));
+    payee->key = key;
+    payee->payout = *payout;
+    map_set(watch->payees, &payee->key, payee);
+    return payee;
+}
+
+static struct notify_fact *add_fact(struct facts *facts, const struct script *payout)
+{
+    if (facts->count >= FACTS_MAX)
+        return NULL;
+    facts->items = memory_grow(facts->items, facts->count, &facts->capacity, sizeof(*facts->items));
+    struct notify_fact *fact = &facts->items[facts->count++];
+    *fact = (struct notify_fact){.payout = *payout};
+    return fact;
+}
+
+// Reports the facts, if any, and frees them.
+static void notify(struct money_check *look, enum notify_kind kind)
+{
+    struct notify_event event = {
+        .kind = kind, .at = look->now.wall, .facts = look->facts.items, .count = look->facts.count};
+    if (event.count > 0)
+        look->watch->happened(look->watch->context, &event);
+    free(look->facts.items);
+    look->facts = (struct facts){.items = NULL};
+}
+
+// ---- Blocks and payments
+
+static void see_payment(void *visitor, const struct notify_payment *payment)
+{
+    struct money_check *look = visitor;
+    struct notify_fact *fact = add_fact(&look->facts, payment->payout);
+    if (fact == NULL)
+        return;
+    fact->sats = payment->sats;
+    fact->height = payment->height;
+    fact->is_solo = payment->is_solo;
+    snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
+    snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
+}
+
+static void look_for_payments(struct money_check *look, const struct notify_source *source,
+                              enum coin coin)
+{
+    struct coin_progress *place = &look->watch->places[coin];
+    if (!mono_is_due(place->payments_from, look->now))
+        return;
+    int64_t height =
+        source->each_payment(source->context, coin, place->paid_height, see_payment, look);
+    if (height >= 0 && height != place->paid_height) {
+        place->paid_height = height;
+        look->watch->has_changed = true;
+    }
+    if (look->facts.count > 0)
+        place->payments_from = mono_after(look->now.mono, PAUSE_MS);
+    for (size_t i = 0; i < look->facts.count; i++) {
+        const struct notify_fact *fact = &look->facts.items[i];
+        struct payee_day *payee = payee_of(look->watch, &fact->payout);
+        payee->sats[coin] += fact->sats;
+        payee->payments++;
+        memcpy(look->watch->coins[coin], fact->coin, sizeof(fact->coin));
+    }
+    notify(look, NOTIFY_PAYMENT);
+}
+
+static void look_for_blocks(struct money_check *look, const struct notify_source *source,
+                            enum coin coin)
+{
+    struct coin_progress *place = &look->watch->places[coin];
+    if (!mono_is_due(place->blocks_from, look->now))
+        return;
+    uint64_t number =
+        source->each_block(source->context, coin, place->block_number, see_payment, look);
+    if (number != place->block_number)
+        look->watch->has_changed = true;
+    place->block_number = number;
+    if (look->facts.count > 0)
+        place->blocks_from = mono_after(look->now.mono, PAUSE_MS);
+    notify(look, NOTIFY_BLOCK);
+}
+
+// ---- Best shares and the summary
+
+static void see_best(void *visitor, const struct notify_miner *miner)
+{
+    struct money_check *look = visitor;
+    struct payee_day *payee = payee_of(look->watch, miner->payout);
+    payee->look = look->watch->look;
+    if (miner->best_difficulty <= payee->best_difficulty)
+        return;
+    bool is_record =
+        payee->best_difficulty > 0 && miner->best_at.ms - payee->best_at.ms >= RECORD_MS;
+    struct notify_fact *fact = is_record ? add_fact(&look->facts, miner->payout) : NULL;
+    if (fact != NULL) {
+        fact->value = miner->best_difficulty;
+        fact->since = payee->best_at;
+    }
+    payee->best_difficulty = miner->best_difficulty;
+    payee->best_at = miner->best_at;
+}
+
+static void see_day(void *visitor, const struct notify_miner *miner)
+{
+    struct money_check *look = visitor;
+    struct payee_day *payee = payee_of(look->watch, miner->payout);
+    if (miner->workers == 0 && payee->payments == 0)
+        return;
+    struct notify_fact *fact = add_fact(&look->facts, miner->payout);
+    if (fact == NULL)
+        return;
+    fact->workers = miner->workers;
+    fact->mining = miner->mining;
+    fact->value = miner->hashrate_day;
+    fact->payments = payee->payments;
+    fact->sats = payee->sats[COIN_OWN];
+    fact->aux_sats = payee->sats[COIN_AUX];
+    memcpy(fact->coin, look->watch->coins[COIN_OWN], sizeof(fact->coin));
+    memcpy(fact->aux_coin, look->watch->coins[COIN_AUX], sizeof(fact->aux_coin));
+    payee->sats[COIN_OWN] = payee->sats[COIN_AUX] = payee->payments = 0;
+}
+
+static void look_for_summary(struct money_check *look, const struct notify_source *source,
+                             int64_t zone_s)
+{
+    struct watch_money *watch = look->watch;
+    int64_t day = (wall_seconds(look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
+    if (day == watch->summary_day)
+        return;
+    bool is_first = watch->summary_day == 0;
+    watch->summary_day = day;
+    watch->has_changed = true;
+    if (is_first)
+        return;
+    source->each_miner(source->context, see_day, look);
+    notify(look, NOTIFY_SUMMARY);
+}
+
+void watch_money_look(struct watch_money *watch, const struct notify_source *source, int64_t zone_s,
+                      struct now now)
+{
+    struct money_check look = {.watch = watch, .now = now};
+    watch->look++;
+    for (int i = 0; i < COINS_COUNT; i++) {
+        if (!watch->places[i].has_begun) {
+            // History is no news.
+            enum coin coin = (enum coin)i;
+            struct coin_progress *place = &watch->places[i];
+            place->paid_height =
+                source->each_payment(source->context, coin, INT64_MAX, see_payment, &look);
+            place->block_number =
+                source->each_block(source->context, coin, UINT64_MAX, see_payment, &look);
+            place->has_begun = place->paid_height >= 0;
+            watch->has_changed = watch->has_changed || place->has_begun;
+            continue;
+        }
+        look_for_blocks(&look, source, (enum coin)i);
+        look_for_payments(&look, source, (enum coin)i);
+    }
+    source->each_miner(source->context, see_best, &look);
+    double difficulty = source->block_difficulty(source->context);
+    for (size_t i = 0; i < look.facts.count; i++)
+        look.facts.items[i].usual = difficulty;
+    notify(&look, NOTIFY_BEST_SHARE);
+    look_for_summary(&look, source, zone_s);
+    // Remove addresses that the node has forgotten: strangers can invent any number.
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    while (map_next(watch->payees, &cursor, &key, &at)) {
+        const struct payee_day *payee = at;
+        if (payee->look != watch->look)
+            free(map_remove(watch->payees, &payee->key));
+    }
+}
+
+// ---- Over a restart
+
+bool watch_money_has_changed(struct watch_money *watch)
+{
+    bool has_changed = watch->has_changed;
+    watch->has_changed = false;
+    return has_changed;
+}
+
+void watch_money_save(const struct watch_money *watch, struct buffer *out)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    for (int i = 0; i < COINS_COUNT; i++) {
+        const struct coin_progress *place = &watch->places[i];
+        write_u8(out, place->has_begun);
+        write_u64(out, (uint64_t)place->paid_height);
+        write_u64(out, place->block_number);
+        saved_text_write(out, watch->coins[i]);
+    }
+    write_u64(out, (uint64_t)watch->summary_day);
+    while (map_next(watch->payees, &cursor, &key, &at)) {
+        const struct payee_day *payee = at;
+        if (payee->payments == 0)
+            continue;
+        write_u8(out, payee->payout.size);
+        write_bytes(out, payee->payout.bytes, payee->payout.size);
+        write_u64(out, payee->sats[COIN_OWN]);
+        write_u64(out, payee->sats[COIN_AUX]);
+        write_u64(out, payee->payments);
+    }
+    write_u8(out, 0);
+}
+
+void watch_money_load(struct watch_money *watch, struct reader *reader)
+{
+    for (int i = 0; i < COINS_COUNT; i++) {
+        struct coin_progress *place = &watch->places[i];
+        place->has_begun = read_u8(reader) != 0;
+        place->paid_height = (int64_t)read_u64(reader);
+        place->block_number = read_u64(reader);
+        saved_text_read(reader, watch->coins[i], sizeof(watch->coins[i]));
+    }
+    watch->summary_day = (int64_t)read_u64(reader);
+    for (size_t size; (size = read_u8(reader)) != 0 && !reader->failed;) {
+        struct script payout;
+        const uint8_t *bytes = read_view(reader, size);
+        uint64_t own = read_u64(reader), aux = read_u64(reader);
+        uint64_t payments = read_u64(reader);
+        if (reader->failed || !script_from_bytes(&payout, bytes, size))
+            return;
+        struct payee_day *payee = payee_of(watch, &payout);
+        payee->sats[COIN_OWN] = own;
+        payee->sats[COIN_AUX] = aux;
+        payee->payments = payments;
+    }
+}

@@ -1,0 +1,58 @@
+// Live events of the node for HTTP clients: a short history and a fan-out. An event is formatted
+// once as JSON for all clients. A client that reconnects gives the number of its last event and
+// receives the missed ones, or a notice that some are lost.
+//
+// No I/O: the owner (node/api/server/web_events.c) sends the events and drops slow clients.
+#ifndef SHOAL_NODE_API_ROUTING_EVENTS_H
+#define SHOAL_NODE_API_ROUTING_EVENTS_H
+
+#include <stdint.h>
+#include "node/base/bytes.h"
+#include "node/base/json.h"
+#include "node/base/time.h"
+#include "node/io/http/http_server.h"
+
+// docs/api.md describes the members of each.
+enum api_event_kind {
+    API_EVENT_SHARE,      // a miner's share got its verdict
+    API_EVENT_GRAIN,      // a valid share entered the share-chain
+    API_EVENT_LINK,       // the best chain has a new tip
+    API_EVENT_BLOCK,      // a block was found here, or its fate or place changed
+    API_EVENT_AUX_BLOCK,  // the same for a block of the auxiliary chain
+    API_EVENT_JOB,        // miners received a new job
+    API_EVENT_MINER_UP,   // a miner was authorized
+    API_EVENT_MINER_DOWN, // its connection ended, with the reason
+    API_EVENT_PEER_UP,
+    API_EVENT_PEER_DOWN,
+    API_EVENT_DAEMON, // a coin daemon's state changed
+    API_EVENT_STATUS, // main numbers of the node, every two seconds
+    API_EVENTS_COUNT
+};
+const char *api_event_text(enum api_event_kind kind); // "share", "miner_up"
+
+struct api_events;
+
+// `sent` is called for every new event, which is borrowed for the call.
+typedef void api_event_sink(void *context, enum api_event_kind kind, struct http_message *message);
+
+// Keeps the newest `history_max` events, at most `bytes_max` in total. Event numbers start from the
+// current time, so they are larger than those before a restart.
+struct api_events *api_events_new(size_t history_max, size_t bytes_max, api_event_sink *sent,
+                                  void *context, struct now now);
+void api_events_free(struct api_events *events);
+
+// Whether the rate limit allows another event of this kind: 10 shares per second, 20 of other
+// frequent kinds. Skipped events are counted in the member "skipped" of the next one.
+bool api_events_wanted(struct api_events *events, enum api_event_kind kind, struct now now);
+
+// Writes an event: begin returns the writer after {"event":…,"number":…,"at":…, and end closes and
+// sends the event. Call no other function of this object in between.
+struct json_writer *api_event_begin(struct api_events *events, enum api_event_kind kind,
+                                    struct now now);
+void api_event_end(struct api_events *events);
+
+// Calls `sent` for all stored events after `number`, oldest first; false if some are lost.
+bool api_events_replay(const struct api_events *events, uint64_t number, api_event_sink *sent,
+                       void *context);
+
+#endif

@@ -1,0 +1,229 @@
+#include "node/api/routing/parameter.h"
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include "node/base/hex.h"
+
+#define GIVEN_SHOWN_MAX 40
+
+const struct api_parameter *api_parameter_find(const struct api_parameter *parameters, size_t count,
+                                               const char *name)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(parameters[i].name, name) == 0)
+            return &parameters[i];
+    }
+    return NULL;
+}
+
+void api_parameter_default(const struct api_parameter *parameter, struct api_value *value)
+{
+    *value = (struct api_value){.number = parameter->number};
+    if (parameter->kind == API_WORD)
+        snprintf(value->text, sizeof(value->text), "%.*s", (int)strcspn(parameter->words, " "),
+                 parameter->words);
+}
+
+bool api_parameter_is_hash(const char *text, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        if (hex_digit(text[i]) < 0)
+            return false;
+    }
+    return size == 64;
+}
+
+static bool read_number(const char *text, size_t size, uint64_t *number)
+{
+    *number = 0;
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] < '0' || text[i] > '9')
+            return false;
+        uint64_t digit = (uint64_t)(text[i] - '0');
+        if (*number > (UINT64_MAX - digit) / 10)
+            return false;
+        *number = *number * 10 + digit;
+    }
+    return size > 0;
+}
+
+static bool is_one_of(const char *words, const char *text, size_t size)
+{
+    for (const char *word = words; *word != '\0';) {
+        size_t word_size = strcspn(word, " ");
+        if (word_size == size && memcmp(word, text, size) == 0)
+            return true;
+        word += word_size;
+        word += strspn(word, " ");
+    }
+    return false;
+}
+
+// Describes the valid values.
+static void describe(const struct api_parameter *parameter, struct buffer *out)
+{
+    switch (parameter->kind) {
+    case API_NUMBER:
+        write_format(out, "a whole number from %" PRIu64 " to %" PRIu64, parameter->min,
+                     parameter->max);
+        return;
+    case API_HASH:
+        write_text(out, "64 hex digits");
+        return;
+    case API_WORD:
+        write_format(out, "one of these words: %s", parameter->words);
+        return;
+    case API_NAME:
+        write_text(out, "text of ");
+        if (parameter->min != parameter->max)
+            write_format(out, "%" PRIu64 " to ", parameter->min == 0 ? 1 : parameter->min);
+        write_format(out, "%" PRIu64 " bytes, UTF-8 without control characters", parameter->max);
+        return;
+    }
+}
+
+static bool refuse(const struct api_parameter *parameter, const char *text, size_t size,
+                   char detail[API_DETAIL_SIZE])
+{
+    char given[GIVEN_SHOWN_MAX + 1];
+    size_t shown = size < GIVEN_SHOWN_MAX ? size : GIVEN_SHOWN_MAX;
+    for (size_t i = 0; i < shown; i++)
+        given[i] = (char)(text[i] >= 0x20 && text[i] < 0x7f ? text[i] : '?');
+    given[shown] = '\0';
+    struct buffer out;
+    buffer_init_fixed(&out, detail, API_DETAIL_SIZE);
+    write_format(&out, "\"%s\" is \"%s%s\", but must be ", parameter->name, given,
+                 shown < size ? "..." : "");
+    describe(parameter, &out);
+    detail[out.size < API_DETAIL_SIZE ? out.size : API_DETAIL_SIZE - 1] = '\0';
+    return false;
+}
+
+static bool is_right(const struct api_parameter *parameter, const char *text, size_t size,
+                     struct api_value *value)
+{
+    switch (parameter->kind) {
+    case API_NUMBER:
+        return read_number(text, size, &value->number) && value->number >= parameter->min &&
+               value->number <= parameter->max;
+    case API_HASH:
+        return api_parameter_is_hash(text, size);
+    case API_WORD:
+        return size > 0 && is_one_of(parameter->words, text, size);
+    case API_NAME:
+        return size > 0 && size >= parameter->min && size <= parameter->max &&
+               json_text_is_plain(text, size);
+    }
+    return false;
+}
+
+bool api_parameter_read(const struct api_parameter *parameter, const char *text, size_t size,
+                        struct api_value *value, char detail[API_DETAIL_SIZE])
+{
+    *value = (struct api_value){.is_given = true};
+    if (size >= sizeof(value->text) || memchr(text, '\0', size) != NULL ||
+        !is_right(parameter, text, size, value))
+        return refuse(parameter, text, size, detail);
+    memcpy(value->text, text, size);
+    return true;
+}
+
+// ---- Problems
+
+bool api_problem_set(struct api_problem *problem, int status, const char *parameter,
+                     const char *format, ...)
+{
+    problem->status = status;
+    problem->parameter = parameter;
+    problem->retry_after_s = 0;
+    va_list args;
+    va_start(args, format);
+    vsnprintf(problem->detail, sizeof(problem->detail), format, args);
+    va_end(args);
+    return false;
+}
+
+void api_problem_write(const char *sentence, struct buffer *out)
+{
+    struct json_writer writer;
+    buffer_reset(out);
+    json_writer_init(&writer, out);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "error", sentence);
+    json_end_object(&writer);
+}
+
+// ---- Members of a JSON object
+
+static const struct api_member *find_member(const struct api_body *body, const char *name,
+                                            size_t size)
+{
+    for (size_t i = 0; i < body->count; i++) {
+        const char *own = body->members[i].row.name;
+        if (strlen(own) == size && memcmp(own, name, size) == 0)
+            return &body->members[i];
+    }
+    return NULL;
+}
+
+static bool refuse_unknown(const struct api_body *body, struct api_problem *problem)
+{
+    char names[256] = "none";
+    size_t size = 0;
+    for (size_t i = 0; i < body->count && size < sizeof(names); i++)
+        size += (size_t)snprintf(names + size, sizeof(names) - size, "%s%s", i == 0 ? "" : ", ",
+                                 body->members[i].row.name);
+    return api_problem_set(problem, 400, NULL, "Unknown member. Valid members: %s.", names);
+}
+
+static bool read_member(const struct api_member *member, struct json_value given,
+                        struct api_value *value, struct api_problem *problem)
+{
+    char text[API_TEXT_SIZE], detail[API_DETAIL_SIZE];
+    const char *name = member->row.name, *raw = text;
+    size_t size;
+    if (value->is_given)
+        return api_problem_set(problem, 400, name, "\"%s\" is given twice.", name);
+    if (json_is_text(given)) {
+        if (!json_to_text(given, text, sizeof(text)))
+            return api_problem_set(problem, 400, name, "\"%s\" is longer than %d bytes.", name,
+                                   API_TEXT_SIZE - 1);
+        size = strlen(text);
+    } else if (json_is_number(given) && member->row.kind == API_NUMBER) {
+        json_raw(given, &raw, &size);
+    } else {
+        return api_problem_set(problem, 400, name, "\"%s\" must be a %s.", name,
+                               member->row.kind == API_NUMBER ? "number" : "text");
+    }
+    return api_parameter_read(&member->row, raw, size, value, detail) ||
+           api_problem_set(problem, 400, name, "%s.", detail);
+}
+
+bool api_body_read(const struct api_body *body, struct json_value object, struct api_value *values,
+                   struct api_problem *problem)
+{
+    for (size_t i = 0; i < body->count; i++)
+        api_parameter_default(&body->members[i].row, &values[i]);
+    for (struct json_value v = json_first(object); json_exists(v); v = json_next(v)) {
+        const char *name;
+        size_t size;
+        json_name(v, &name, &size);
+        const struct api_member *member = find_member(body, name, size);
+        if (member != NULL) {
+            if (!read_member(member, v, &values[member - body->members], problem))
+                return false;
+            continue;
+        }
+        if (body->command == NULL || strlen(body->command) != size ||
+            memcmp(body->command, name, size) != 0)
+            return refuse_unknown(body, problem);
+    }
+    for (size_t i = 0; i < body->count; i++) {
+        const char *name = body->members[i].row.name;
+        if (body->members[i].is_required && !values[i].is_given)
+            return api_problem_set(problem, 400, name, "\"%s\" is missing: %s", name,
+                                   body->members[i].row.meaning);
+    }
+    return true;
+}

@@ -1,0 +1,21 @@
+// Limits the requests of an address (IPv4, or IPv6 /64): 50 per second with bursts of 200. The
+// table has a fixed size; a new address replaces one that has been idle longest. No I/O.
+#ifndef SHOAL_NODE_API_ROUTING_RATE_H
+#define SHOAL_NODE_API_ROUTING_RATE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/base/env.h"
+#include "node/base/time.h"
+
+#define API_RATE_PER_SECOND 50
+#define API_RATE_BURST      200
+
+struct api_rate;
+
+struct api_rate *api_rate_new(const struct env *env);
+void api_rate_free(struct api_rate *rate);
+// Counts a request; false if it exceeds the limit. address: without port.
+bool api_rate_take(struct api_rate *rate, const char *address, struct mono_time now);
+
+#endif

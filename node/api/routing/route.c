@@ -1,0 +1,324 @@
+#include "node/api/routing/route.h"
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include "node/api/routing/parameter.h"
+#include "node/base/hex.h"
+#include "node/base/memory.h"
+
+#define BODY_TOKENS_MAX 128
+#define DETAIL_SIZE     384
+
+struct api_router {
+    const char *prefix;
+    const struct api_route **routes;
+    size_t count;
+};
+
+// ---- Roles
+
+const char *api_role_text(enum api_role role)
+{
+    switch (role) {
+    case API_PUBLIC:
+        return "public";
+    case API_VIEWER:
+        return "viewer";
+    case API_OPERATOR:
+        return "operator";
+    case API_ADMIN:
+        return "admin";
+    }
+    abort();
+}
+
+bool api_role_from_text(const char *text, enum api_role *role)
+{
+    static const enum api_role roles[] = {API_PUBLIC, API_VIEWER, API_OPERATOR, API_ADMIN};
+    for (size_t i = 0; i < sizeof(roles) / sizeof(roles[0]); i++) {
+        if (strcmp(text, api_role_text(roles[i])) != 0)
+            continue;
+        *role = roles[i];
+        return true;
+    }
+    return false;
+}
+
+// ---- The table
+
+struct api_router *api_router_new(const char *prefix)
+{
+    struct api_router *router = memory_new(1, sizeof(*router));
+    router->prefix = prefix;
+    return router;
+}
+
+void api_router_free(struct api_router *router)
+{
+    if (router == NULL)
+        return;
+    free(router->routes);
+    free(router);
+}
+
+static bool has_name(const struct api_route *route)
+{
+    return strchr(route->path, '{') != NULL;
+}
+
+void api_router_add(struct api_router *router, const struct api_route *routes, size_t count)
+{
+    router->routes =
+        memory_resize(router->routes, router->count + count, sizeof(const struct api_route *));
+    for (size_t i = 0; i < count; i++) {
+        assert(routes[i].answer != NULL && routes[i].parameters_count <= API_PARAMETERS_MAX);
+        assert(!has_name(&routes[i]) || routes[i].parameters_count > 0);
+        router->routes[router->count] = &routes[i];
+        router->count++;
+    }
+}
+
+const struct api_route *api_router_get(const struct api_router *router, size_t i)
+{
+    return i < router->count ? router->routes[i] : NULL;
+}
+
+// ---- Finding a route
+
+// Whether the path matches the pattern; copies the part for {name} to *name.
+static bool path_matches(const char *form, const char *path, const char **name, size_t *name_size)
+{
+    const char *brace = strchr(form, '{');
+    if (brace == NULL)
+        return strcmp(form, path) == 0;
+    size_t before = (size_t)(brace - form);
+    if (strncmp(form, path, before) != 0)
+        return false;
+    *name = path + before;
+    *name_size = strcspn(*name, "/");
+    return *name_size > 0 && strcmp(strchr(brace, '}') + 1, *name + *name_size) == 0;
+}
+
+static bool fail_method(const bool allowed[HTTP_OTHER], struct http_reply *reply)
+{
+    static const char *const names[HTTP_OTHER] = {[HTTP_GET] = "GET, HEAD",
+                                                  [HTTP_POST] = "POST",
+                                                  [HTTP_PUT] = "PUT",
+                                                  [HTTP_DELETE] = "DELETE"};
+    char detail[128];
+    size_t size = 0;
+    for (size_t i = 0; i < HTTP_OTHER; i++) {
+        if (allowed[i])
+            size += (size_t)snprintf(reply->allow + size, sizeof(reply->allow) - size, "%s%s",
+                                     size == 0 ? "" : ", ", names[i]);
+    }
+    snprintf(detail, sizeof(detail), "This path accepts only %s.", reply->allow);
+    return http_reply_fail(reply, 405, NULL, detail);
+}
+
+bool api_router_find(const struct api_router *router, struct api_call *call,
+                     struct http_reply *reply)
+{
+    const char *path = call->request->path + strlen(router->prefix);
+    enum http_method method = call->request->method == HTTP_HEAD ? HTTP_GET : call->request->method;
+    bool allowed[HTTP_OTHER] = {false};
+    bool is_exact = false, is_there = false;
+    for (size_t i = 0; i < router->count && !is_exact; i++) {
+        const struct api_route *route = router->routes[i];
+        const char *name = "";
+        size_t name_size = 0;
+        if (!path_matches(route->path, path, &name, &name_size) || name_size >= sizeof(call->name))
+            continue;
+        is_there = true;
+        allowed[route->method] = true;
+        if (route->method != method)
+            continue;
+        call->route = route;
+        memcpy(call->name, name, name_size);
+        call->name[name_size] = '\0';
+        is_exact = !has_name(route);
+    }
+    if (call->route != NULL)
+        return true;
+    if (is_there)
+        return fail_method(allowed, reply);
+    return http_reply_fail(reply, 404, NULL,
+                           "Nothing at this path. " API_PREFIX "openapi.json lists all paths.");
+}
+
+bool api_call_permitted(const struct api_call *call, enum api_role role_min,
+                        struct http_reply *reply)
+{
+    enum api_role wanted = call->route->role;
+    if (!call->route->is_open && wanted < role_min)
+        wanted = role_min;
+    if (call->identity.role >= wanted)
+        return true;
+    char detail[192];
+    bool has_no_account = call->identity.role == API_PUBLIC;
+    snprintf(detail, sizeof(detail),
+             has_no_account
+                 ? "This requires the role %s. Sign in, or send \"Authorization: Bearer\" with "
+                   "a token of that role."
+                 : "This requires the role %s, which your account or token does not have.",
+             api_role_text(wanted));
+    return http_reply_fail(reply, has_no_account ? 401 : 403, NULL, detail);
+}
+
+// ---- Parameters
+
+static bool percent_decode(const char *text, size_t size, bool is_query, char out[API_TEXT_SIZE])
+{
+    size_t count = 0;
+    for (size_t i = 0; i < size; i++) {
+        char c = text[i];
+        if (c == '%') {
+            int byte = hex_percent(text + i, size - i);
+            if (byte <= 0) // a zero byte would truncate the text
+                return false;
+            c = (char)byte;
+            i += 2;
+        } else if (c == '+' && is_query) {
+            c = ' ';
+        }
+        if (count + 1 == API_TEXT_SIZE)
+            return false;
+        out[count] = c;
+        count++;
+    }
+    out[count] = '\0';
+    return true;
+}
+
+static bool read_value(const struct api_parameter *parameter, const char *text,
+                       struct api_value *value, struct http_reply *reply)
+{
+    char detail[API_DETAIL_SIZE];
+    if (api_parameter_read(parameter, text, strlen(text), value, detail))
+        return true;
+    return http_reply_fail(reply, 400, parameter->name, detail);
+}
+
+static bool fail_escapes(const struct api_parameter *parameter, struct http_reply *reply)
+{
+    char detail[DETAIL_SIZE];
+    snprintf(
+        detail, sizeof(detail),
+        "The value of \"%s\" is too long or has invalid percent-encoding (%%00 is not allowed).",
+        parameter->name);
+    return http_reply_fail(reply, 400, parameter->name, detail);
+}
+
+// Repeats an unknown name in the message only if it is plain text.
+static bool fail_unknown(const struct api_route *route, const char *name, struct http_reply *reply)
+{
+    char detail[DETAIL_SIZE];
+    int count = 0;
+    for (size_t i = 0; i < route->parameters_count && count >= 0; i++) {
+        size_t at = (size_t)count;
+        if (at >= sizeof(detail))
+            break;
+        count += snprintf(detail + at, sizeof(detail) - at, "%s\"%s\"",
+                          i == 0 ? "Unknown parameter. Valid parameters: " : ", ",
+                          route->parameters[i].name);
+    }
+    if (route->parameters_count == 0)
+        snprintf(detail, sizeof(detail), "This path has no parameters.");
+    return http_reply_fail(reply, 400, name, detail);
+}
+
+// ---- Path and query
+
+static bool read_path(struct api_call *call, struct http_reply *reply)
+{
+    char text[API_TEXT_SIZE];
+    const struct api_parameter *parameter = call->route->parameters;
+    if (!has_name(call->route))
+        return true;
+    if (!percent_decode(call->name, strlen(call->name), false, text))
+        return fail_escapes(parameter, reply);
+    return read_value(parameter, text, &call->values[0], reply);
+}
+
+static bool read_pair(struct api_call *call, const char *pair, size_t size,
+                      struct http_reply *reply)
+{
+    const struct api_route *route = call->route;
+    const char *equals = memchr(pair, '=', size);
+    size_t name_size = equals == NULL ? size : (size_t)(equals - pair);
+    size_t value_size = equals == NULL ? 0 : size - name_size - 1;
+    char name[API_TEXT_SIZE], text[API_TEXT_SIZE];
+    if (!percent_decode(pair, name_size, true, name))
+        return fail_unknown(route, "?", reply);
+    size_t in_path = has_name(route) ? 1 : 0;
+    const struct api_parameter *first = in_path > 0 ? &route->parameters[1] : route->parameters;
+    const struct api_parameter *parameter =
+        api_parameter_find(first, route->parameters_count - in_path, name);
+    if (parameter == NULL)
+        return fail_unknown(route, name, reply);
+    struct api_value *value = &call->values[parameter - route->parameters];
+    if (value->is_given) {
+        return http_reply_fail(reply, 400, parameter->name, "Give this parameter only once.");
+    }
+    if (!percent_decode(pair + size - value_size, value_size, true, text))
+        return fail_escapes(parameter, reply);
+    return read_value(parameter, text, value, reply);
+}
+
+static bool read_query(const char *query, struct api_call *call, struct http_reply *reply)
+{
+    while (*query != '\0') {
+        size_t size = strcspn(query, "&");
+        if (size > 0 && !read_pair(call, query, size, reply))
+            return false;
+        query += size;
+        query += *query == '&' ? 1 : 0;
+    }
+    return true;
+}
+
+// ---- Body
+
+static bool is_json(const char *content_type)
+{
+    static const char json[] = "application/json";
+    size_t size = sizeof(json) - 1;
+    return strncasecmp(content_type, json, size) == 0 &&
+           (content_type[size] == '\0' || content_type[size] == ';' || content_type[size] == ' ');
+}
+
+static bool read_body(struct api_call *call, struct http_reply *reply)
+{
+    const struct http_request *request = call->request;
+    if (!call->route->has_body)
+        return request->body_size == 0 ||
+               http_reply_fail(reply, 400, NULL, "This request must not have a body.");
+    // This also blocks forms of other sites: browsers let them send this type only with permission.
+    if (!is_json(request->fields[HTTP_CONTENT_TYPE]))
+        return http_reply_fail(
+            reply, 415, NULL,
+            "The body must be a JSON object, sent with \"Content-Type: application/json\".");
+    call->document = json_parse(request->body, request->body_size, BODY_TOKENS_MAX);
+    if (call->document != NULL)
+        call->body = json_root(call->document);
+    return json_is_object(call->body) ||
+           http_reply_fail(reply, 400, NULL,
+                           "The body is not a valid JSON object, or has too many members.");
+}
+
+bool api_call_read(struct api_call *call, struct http_reply *reply)
+{
+    for (size_t i = 0; i < call->route->parameters_count; i++)
+        api_parameter_default(&call->route->parameters[i], &call->values[i]);
+    return read_path(call, reply) && read_query(call->request->query, call, reply) &&
+           read_body(call, reply);
+}
+
+void api_call_clear(struct api_call *call)
+{
+    json_free(call->document);
+    call->document = NULL;
+    call->body = (struct json_value){0};
+}

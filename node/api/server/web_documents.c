@@ -1,0 +1,268 @@
+// API routes for the documents. Identical requests within the life of an answer share it, so the
+// load does not grow with the number of readers.
+#include "node/api/server/web_documents.h"
+#include <assert.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_server.h"
+#include "node/api/documents/report_parts.h"
+#include "node/web/web.h"
+
+#define CACHE_MAX       64
+#define CACHE_BYTES_MAX (32u << 20)
+
+// A cached answer.
+struct cached_document {
+    const struct report_document *document;
+    bool is_private;
+    uint8_t question[16]; // a hash of the parameters' values
+    struct http_body *body;
+    struct mono_time good_until;
+};
+
+struct web_documents {
+    const struct report_sources *sources;
+    struct api_route *routes; // for each, context is a struct web_document
+    struct web_document *documents;
+    size_t count;
+    struct cached_document cache[CACHE_MAX];
+    size_t cache_count;
+    size_t cache_bytes;
+};
+
+// The context of a route.
+struct web_document {
+    struct web_documents *owner;
+    const struct report_document *document;
+};
+
+// ---- Cache
+
+static void forget(struct web_documents *documents, size_t i)
+{
+    struct http_body *body = documents->cache[i].body;
+    assert(body != NULL);
+    documents->cache_bytes -= body->size;
+    http_body_unref(body);
+    documents->cache_count--;
+    documents->cache[i] = documents->cache[documents->cache_count];
+}
+
+static void forget_old(struct web_documents *documents, struct mono_time now)
+{
+    for (size_t i = documents->cache_count; i > 0; i--) {
+        if (documents->cache[i - 1].good_until.ms <= now.ms)
+            forget(documents, i - 1);
+    }
+}
+
+static void hash_question(const struct api_call *call, uint8_t out[16])
+{
+    crypto_generichash_state state;
+    crypto_generichash_init(&state, NULL, 0, 16);
+    for (size_t i = 0; i < call->route->parameters_count; i++) {
+        const struct api_value *value = &call->values[i];
+        uint8_t is_given = value->is_given;
+        crypto_generichash_update(&state, &is_given, 1);
+        crypto_generichash_update(&state, (const uint8_t *)value->text, strlen(value->text) + 1);
+    }
+    crypto_generichash_final(&state, out, 16);
+}
+
+static const struct cached_document *find(const struct web_documents *documents,
+                                          const struct cached_document *wanted)
+{
+    for (size_t i = 0; i < documents->cache_count; i++) {
+        const struct cached_document *cached = &documents->cache[i];
+        if (cached->document == wanted->document && cached->is_private == wanted->is_private &&
+            memcmp(cached->question, wanted->question, sizeof(cached->question)) == 0)
+            return cached;
+    }
+    return NULL;
+}
+
+static void keep(struct web_documents *documents, const struct cached_document *made)
+{
+    while (documents->cache_count > 0 &&
+           (documents->cache_count == CACHE_MAX ||
+            documents->cache_bytes + made->body->size > CACHE_BYTES_MAX))
+        forget(documents, 0);
+    documents->cache[documents->cache_count] = *made;
+    documents->cache_count++;
+    documents->cache_bytes += made->body->size;
+}
+
+// ---- Answering
+
+static struct http_body *make(struct web_documents *documents, const struct api_call *call,
+                              const struct report_document *document, struct http_reply *reply)
+{
+    struct report_call report;
+    report_call_init(&report, document, call->identity.role);
+    memcpy(report.values, call->values, sizeof(report.values));
+    if (!report_write(documents->sources, &report, reply->text)) {
+        http_reply_fail(reply, report.status, report.parameter, report.detail);
+        return NULL;
+    }
+    struct http_body *body = http_body_new(reply->text->data, reply->text->size);
+    buffer_reset(reply->text);
+    return body;
+}
+
+static void answer_document(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    const struct web_document *route = context;
+    struct web_documents *documents = route->owner;
+    const struct report_document *document = route->document;
+    struct cached_document wanted = {
+        .document = document,
+        .is_private = document->has_private_part && call->identity.role > API_PUBLIC,
+    };
+    hash_question(call, wanted.question);
+    forget_old(documents, call->now.mono);
+    const struct cached_document *found = find(documents, &wanted);
+    if (found == NULL) {
+        wanted.body = make(documents, call, document, reply);
+        if (wanted.body == NULL)
+            return;
+        int64_t life_ms = report_life_ms(documents->sources, document);
+        wanted.good_until = mono_after(call->now.mono, life_ms);
+        keep(documents, &wanted);
+        found = &wanted;
+    }
+    if (document->write_csv != NULL)
+        reply->content_type = "text/csv; charset=utf-8";
+    reply->body = http_body_ref(found->body);
+    if (call->identity.role == API_PUBLIC)
+        reply->good_ms = found->good_until.ms - call->now.mono.ms;
+}
+
+// ---- Routes
+
+struct web_documents *web_documents_new(const struct report_sources *sources)
+{
+    struct web_documents *documents = memory_new(1, sizeof(*documents));
+    size_t count = 0;
+    while (report_get(count) != NULL)
+        count++;
+    documents->sources = sources;
+    documents->routes = memory_new(count, sizeof(struct api_route));
+    documents->documents = memory_new(count, sizeof(struct web_document));
+    for (size_t i = 0; i < count; i++) {
+        const struct report_document *document = report_get(i);
+        if (document->path == NULL)
+            continue;
+        struct web_document *route = &documents->documents[documents->count];
+        *route = (struct web_document){documents, document};
+        documents->routes[documents->count] = (struct api_route){
+            .method = HTTP_GET,
+            .path = document->path,
+            .role = document->role,
+            .parameters = document->parameters,
+            .parameters_count = document->parameters_count,
+            .answer = answer_document,
+            .context = route,
+        };
+        documents->count++;
+    }
+    return documents;
+}
+
+void web_documents_free(struct web_documents *documents)
+{
+    if (documents == NULL)
+        return;
+    while (documents->cache_count > 0)
+        forget(documents, 0);
+    free(documents->routes);
+    free(documents->documents);
+    free(documents);
+}
+
+const struct api_route *web_documents_routes(const struct web_documents *documents, size_t *count)
+{
+    *count = documents->count;
+    return documents->routes;
+}
+
+// ---- Their description. The document "routes" lets tests compare openapi.json with the program.
+
+static const char *kind_text(enum api_kind kind)
+{
+    switch (kind) {
+    case API_NUMBER:
+        return "number";
+    case API_HASH:
+        return "hash";
+    case API_WORD:
+        return "word";
+    case API_NAME:
+        return "name";
+    }
+    return "";
+}
+
+static void write_parameter(struct json_writer *writer, const struct api_parameter *parameter)
+{
+    json_begin_object(writer, NULL);
+    json_write_text(writer, "name", parameter->name);
+    json_write_text(writer, "kind", kind_text(parameter->kind));
+    json_write_u64(writer, "min", parameter->min);
+    json_write_u64(writer, "max", parameter->max);
+    json_write_u64(writer, "number", parameter->number);
+    json_write_text(writer, "words", parameter->kind == API_WORD ? parameter->words : NULL);
+    json_end_object(writer);
+}
+
+static void write_route(struct json_writer *writer, const struct api_route *route)
+{
+    static const char *const methods[HTTP_OTHER] = {
+        [HTTP_GET] = "get", [HTTP_POST] = "post", [HTTP_PUT] = "put", [HTTP_DELETE] = "delete"};
+    json_begin_object(writer, NULL);
+    json_write_text(writer, "method", methods[route->method]);
+    json_write_text(writer, "path", route->path);
+    json_write_text(writer, "role", api_role_text(route->role));
+    json_write_bool(writer, "has_body", route->has_body);
+    json_begin_array(writer, "parameters");
+    for (size_t i = 0; i < route->parameters_count; i++)
+        write_parameter(writer, &route->parameters[i]);
+    json_end_array(writer);
+    json_end_object(writer);
+}
+
+void report_routes(const struct report_sources *sources, struct report_call *call,
+                   struct json_writer *writer)
+{
+    const struct api_route *route;
+    (void)call;
+    json_begin_array(writer, "routes");
+    for (size_t i = 0; sources->dashboard->server != NULL &&
+                       (route = web_server_route(sources->dashboard->server, i)) != NULL;
+         i++)
+        write_route(writer, route);
+    json_end_array(writer);
+}
+
+static void answer_openapi(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    const struct web_file *file;
+    (void)context;
+    (void)call;
+    for (size_t i = 0; (file = web_file_get(i)) != NULL; i++) {
+        if (strcmp(file->path, API_PREFIX "openapi.json") == 0)
+            write_bytes(reply->text, file->data, file->size);
+    }
+}
+
+const struct api_route *web_openapi_route(void)
+{
+    static const struct api_route route = {
+        .method = HTTP_GET,
+        .path = "openapi.json",
+        .answer = answer_openapi,
+    };
+    return &route;
+}

@@ -1,0 +1,202 @@
+// The answers follow public-pool's src/app.controller.ts and src/controllers/client at commit
+// f02840a. Tools convert all values to numbers, so an unknown value is left out, never null.
+#include "node/api/server/web_public_pool.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/address_typed.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
+#include "node/api/documents/report_parts.h"
+#include "node/base/text/calendar.h"
+
+#define LIFE_MS     1000 // of an answer in the cache
+#define WORKERS_MAX 2000 // of a farm; workersCount counts all
+
+static void begin(struct json_writer *writer, const struct api_call *call, struct http_reply *reply)
+{
+    if (call->identity.role == API_PUBLIC)
+        reply->good_ms = LIFE_MS;
+    json_writer_init(writer, reply->text);
+    json_begin_object(writer, NULL);
+}
+
+// "2026-12-31T23:59:59.000Z", as JavaScript writes dates.
+static void write_date(struct json_writer *writer, const char *name, struct wall_time time)
+{
+    char text[CALENDAR_TEXT_SIZE], date[CALENDAR_TEXT_SIZE + 8];
+    calendar_write_time(wall_seconds(time), 0, text);
+    *strchr(text, ' ') = 'T';
+    snprintf(date, sizeof(date), "%s.000Z", text);
+    json_write_text(writer, name, date);
+}
+
+// ---- client/{address}
+
+struct worker_writer {
+    struct json_writer *writer;
+    size_t count;
+};
+
+// Connections of the same name are one worker here, so its id follows from the name.
+static void write_worker(void *context, const struct worker_view *worker)
+{
+    struct worker_writer *list = context;
+    struct json_writer *writer = list->writer;
+    struct hash256 id;
+    char best[64];
+    if (worker->connections == 0 || list->count++ >= WORKERS_MAX)
+        return;
+    sha256_once(worker->name, strlen(worker->name), &id);
+    snprintf(best, sizeof(best), "%.2f", worker->figures.best_difficulty);
+    json_begin_object(writer, NULL);
+    json_write_hex(writer, "sessionId", id.bytes, 4);
+    json_write_text(writer, "name", worker->name[0] == '\0' ? "worker" : worker->name);
+    json_write_text(writer, "bestDifficulty", best);
+    json_write_estimate(writer, "hashRate", worker->figures.hashrates[RATE_10M]);
+    write_date(writer, "startTime", worker->since);
+    write_date(writer, "lastSeen",
+               worker->figures.share_at.ms > 0 ? worker->figures.share_at : worker->since);
+    json_end_object(writer);
+}
+
+static void answer_client(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    const struct report_sources *sources = context;
+    const char *text = call->values[0].text;
+    struct now now = call->now;
+    struct address_typed typed;
+    struct script payout;
+    struct miner_view miner;
+    struct json_writer writer;
+    address_typed_read(text, strlen(text), &typed);
+    if (address_decode(sources->pool->chain, typed.text, typed.size, &payout) != ADDRESS_OK) {
+        char why[ADDRESS_WHY_SIZE];
+        address_typed_explain(sources->pool->chain, text, why);
+        http_reply_fail(reply, 404, "address", why);
+        return;
+    }
+    begin(&writer, call, reply);
+    if (miner_book_find(sources->miner_book, &payout, now, &miner))
+        json_write_double(&writer, "bestDifficulty", miner.figures.best_difficulty);
+    struct worker_writer list = {.writer = &writer};
+    json_begin_array(&writer, "workers");
+    miner_book_each_worker(sources->miner_book, &payout, now, write_worker, &list);
+    json_end_array(&writer);
+    json_write_u64(&writer, "workersCount", list.count);
+    json_end_object(&writer);
+}
+
+// ---- pool
+
+// The node does not know the workers of other nodes.
+static void write_blocks(struct json_writer *writer, const struct report_sources *sources)
+{
+    int64_t confirmations;
+    json_begin_array(writer, "blocksFound");
+    for (size_t i = 0; i < payout_book_count(sources->payout_book); i++) {
+        const struct paid_block *block = payout_book_get(sources->payout_book, i);
+        const char *place = report_paid_place(sources, block, &confirmations);
+        if (place != NULL && strcmp(place, "orphaned") == 0)
+            continue;
+        char address[ADDRESS_SIZE_MAX];
+        bool has_address = address_encode(sources->pool->chain, &block->payout_script, address);
+        json_begin_object(writer, NULL);
+        json_write_i64(writer, "height", block->height);
+        json_write_text(writer, "minerAddress", has_address ? address : "");
+        json_write_text(writer, "worker", "");
+        json_write_text(writer, "sessionId", "");
+        json_end_object(writer);
+    }
+    json_end_array(writer);
+}
+
+static void answer_pool(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    const struct report_sources *sources = context;
+    struct link_view tip;
+    struct stratum_totals totals;
+    struct json_writer writer;
+    sharechain_tip(sources->sharechain, &tip);
+    stratum_totals(sources->stratum, call->now, &totals);
+    const struct mint *mint = sources->work->mint;
+    begin(&writer, call, reply);
+    json_write_estimate(&writer, "totalHashRate", report_forecast_hashrate(sources));
+    json_write_i64(&writer, "blockHeight", mint != NULL ? mint->height - 1 : tip.tip_height);
+    json_write_u64(&writer, "totalMiners", totals.sessions_authorized);
+    write_blocks(&writer, sources);
+    json_write_u64(&writer, "fee", 0);
+    json_end_object(&writer);
+}
+
+// ---- network: getmininginfo of the daemon
+
+static void answer_network(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    const struct report_sources *sources = context;
+    const struct chain_params *chain = sources->pool->chain;
+    const struct block_template *work = sources->work->block_template;
+    struct json_writer writer;
+    struct u256 target;
+    if (work == NULL || !target_expand(work->bits, &target)) {
+        http_reply_fail(reply, 503, NULL,
+                        "The coin daemon has not supplied work yet. Try again later.");
+        return;
+    }
+    struct u256 hashes = target_work(&target);
+    begin(&writer, call, reply);
+    json_write_i64(&writer, "blocks", (int64_t)work->height - 1);
+    // Daemons of all coins use Bitcoin's scale.
+    json_write_double(&writer, "difficulty",
+                      target_to_difficulty(&target, pow_algorithm(POW_SHA256D)));
+    json_write_estimate(&writer, "networkhashps", u256_to_double(&hashes) / chain->spacing);
+    json_write_text(&writer, "chain", chain->rpc_chain_names[0]);
+    json_end_object(&writer);
+}
+
+// ---- Routes
+
+static const struct api_parameter client_parameters[] = {
+    {"address", API_NAME, 1, 160, 0, NULL, "Payout address on the chain of the pool."},
+};
+
+static const struct api_route forms[] = {
+    {.path = "client/{address}",
+     .parameters = client_parameters,
+     .parameters_count = 1,
+     .answer = answer_client},
+    {.path = "pool", .answer = answer_pool},
+    {.path = "network", .answer = answer_network},
+};
+#define ROUTES_COUNT (sizeof(forms) / sizeof(forms[0]))
+
+struct web_public_pool {
+    struct api_route routes[ROUTES_COUNT];
+    struct api_router *router;
+};
+
+struct web_public_pool *web_public_pool_new(struct report_sources *sources)
+{
+    struct web_public_pool *pool = memory_new(1, sizeof(*pool));
+    for (size_t i = 0; i < ROUTES_COUNT; i++) {
+        pool->routes[i] = forms[i];
+        pool->routes[i].context = sources;
+    }
+    pool->router = api_router_new(WEB_PUBLIC_POOL_PREFIX);
+    api_router_add(pool->router, pool->routes, ROUTES_COUNT);
+    return pool;
+}
+
+void web_public_pool_free(struct web_public_pool *pool)
+{
+    if (pool == NULL)
+        return;
+    api_router_free(pool->router);
+    free(pool);
+}
+
+const struct api_router *web_public_pool_router(const struct web_public_pool *pool)
+{
+    return pool->router;
+}

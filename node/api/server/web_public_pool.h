@@ -1,0 +1,19 @@
+// The part of public-pool's API that home automations and displays read, with its paths, member
+// names and types: they then work with this node if its address is entered as that of their pool.
+// The API of this node is at API_PREFIX. Created by web_server.c.
+#ifndef SHOAL_NODE_API_SERVER_WEB_PUBLIC_POOL_H
+#define SHOAL_NODE_API_SERVER_WEB_PUBLIC_POOL_H
+
+#include "node/api/routing/route.h"
+
+struct report_sources;
+
+#define WEB_PUBLIC_POOL_PREFIX "/api/"
+
+struct web_public_pool;
+struct web_public_pool *web_public_pool_new(struct report_sources *sources);
+void web_public_pool_free(struct web_public_pool *pool); // NULL is allowed
+// Its routes, without the prefix.
+const struct api_router *web_public_pool_router(const struct web_public_pool *pool);
+
+#endif

@@ -1,0 +1,355 @@
+#include "node/api/server/web_server.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/api/routing/rate.h"
+#include "node/base/memory.h"
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_documents.h"
+#include "node/api/server/web_events.h"
+#include "node/api/server/web_files.h"
+#include "node/api/server/web_public_pool.h"
+#include "node/api/metrics/meter.h"
+#include "node/api/documents/report.h"
+#include "stratum/stratum.h"
+
+#define WORKERS_LIFE_MS 1000
+
+struct web_server {
+    struct node_dashboard *dashboard;
+    struct http_server *http;
+    struct api_router *router;
+    struct api_rate *rate;
+    struct web_documents *documents;
+    struct web_events *events;
+    struct web_files *files;
+    struct web_public_pool *public_pool;
+    struct http_body *workers; // the last answer of /metrics/workers; NULL before the first
+    struct mono_time workers_until;
+};
+
+// Sets the defaults of an API reply. Browsers revalidate it each time and download it only if it
+// has changed.
+static void begin_api_reply(struct http_reply *reply)
+{
+    reply->content_type = "application/json";
+    reply->cache_control = "no-cache";
+    reply->has_etag = true;
+}
+
+void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
+                       void (*fill)(void *context, struct http_reply *reply), void *context)
+{
+    if (dashboard->server == NULL)
+        return;
+    struct buffer text;
+    struct http_reply reply;
+    buffer_init(&text, REPORT_SIZE_MAX);
+    http_reply_init(&reply, &text);
+    begin_api_reply(&reply);
+    fill(context, &reply);
+    http_server_answer(dashboard->server->http, ticket, &reply);
+    buffer_clear(&text);
+}
+
+// ---- Authentication
+
+static bool check_credentials(struct web_server *web, struct api_call *call,
+                              struct http_reply *reply)
+{
+    const struct http_request *request = call->request;
+    bool changes_something = call->route->method != HTTP_GET;
+    struct access_credentials credentials = {
+        .authorization = request->fields[HTTP_AUTHORIZATION],
+        .cookie = request->fields[HTTP_COOKIE],
+        .address = request->address,
+        .changes_something = changes_something,
+        .csrf = request->fields[HTTP_CSRF],
+    };
+    if (web->dashboard->access == NULL)
+        return true;
+    switch (access_check(web->dashboard->access, &credentials, call->now, &call->identity,
+                         &reply->retry_after_s)) {
+    case ACCESS_GRANTED:
+        return true;
+    case ACCESS_LIMITED:
+        return http_reply_fail(reply, 429, NULL,
+                               "Too many wrong attempts from this address. Try again later.");
+    case ACCESS_WRONG:
+        break;
+    }
+    // A browser with an expired session keeps public access and can sign in again.
+    call->identity.role = API_PUBLIC;
+    if (credentials.authorization[0] == '\0' && (!changes_something || call->route->is_open))
+        return true;
+    return http_reply_fail(
+        reply, 401, NULL,
+        "The token or session is unknown, expired or revoked, or the header X-Shoal-Csrf of "
+        "the session is missing. Sign in again, or use another token.");
+}
+
+// The lowest role that may read.
+static enum api_role role_min(const struct web_server *web)
+{
+    return web->dashboard->config->http_public ? API_PUBLIC : API_VIEWER;
+}
+
+// ---- The API
+
+static bool begins_with(const char *path, const char *prefix)
+{
+    return strncmp(path, prefix, strlen(prefix)) == 0;
+}
+
+static void answer_api(struct web_server *web, const struct http_request *request,
+                       struct http_reply *reply)
+{
+    struct api_call call = {.request = request, .now = net_loop_now(web->dashboard->loop)};
+    const struct api_router *router = begins_with(request->path, API_PREFIX)
+                                          ? web->router
+                                          : web_public_pool_router(web->public_pool);
+    begin_api_reply(reply);
+    snprintf(call.identity.address, sizeof(call.identity.address), "%s", request->address);
+    if (api_router_find(router, &call, reply) && check_credentials(web, &call, reply) &&
+        api_call_permitted(&call, role_min(web), reply) && api_call_read(&call, reply))
+        call.route->answer(call.route->context, &call, reply);
+    api_call_clear(&call);
+}
+
+// ---- Health
+
+// Why miners are not served; NULL while they are.
+static const char *not_ready(const struct node_dashboard *dashboard, struct stratum_totals *totals)
+{
+    stratum_totals(dashboard->sources->stratum, net_loop_now(dashboard->loop), totals);
+    return totals->is_paused ? totals->pause_reason : NULL;
+}
+
+static void answer_ready(const struct node_dashboard *dashboard, struct http_reply *reply)
+{
+    struct stratum_totals totals;
+    const char *reason = not_ready(dashboard, &totals);
+    if (reason == NULL) {
+        if (totals.pause_reason == NULL)
+            write_text(reply->text, "ready: miners are served\n");
+        else
+            write_format(reply->text, "ready: miners work for another pool: %s\n",
+                         totals.pause_reason);
+        return;
+    }
+    reply->status = 503;
+    write_format(reply->text, "not ready: %s\n", reason);
+}
+
+static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)
+{
+    struct json_writer writer;
+    struct stratum_totals totals;
+    const char *reason = not_ready(dashboard, &totals);
+    reply->status = reason == NULL ? 200 : 503;
+    reply->content_type = "application/json";
+    json_writer_init(&writer, reply->text);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "status", reason == NULL ? "ok" : "failing");
+    json_write_bool(&writer, "is_live", true);
+    json_write_bool(&writer, "is_ready", reason == NULL);
+    json_begin_array(&writer, "reasons");
+    if (reason != NULL)
+        json_write_text(&writer, NULL, reason);
+    json_end_array(&writer);
+    json_end_object(&writer);
+}
+
+// All clients share this text for a second: with thousands of workers it takes long to write.
+static struct http_body *workers_metrics(struct web_server *web)
+{
+    struct mono_time now = net_loop_now(web->dashboard->loop).mono;
+    if (web->workers != NULL && now.ms < web->workers_until.ms)
+        return http_body_ref(web->workers);
+    struct buffer text;
+    http_body_unref(web->workers);
+    buffer_init(&text, METER_WORKERS_SIZE_MAX);
+    meter_write_workers(web->dashboard->sources, &text);
+    web->workers = text.failed ? NULL : http_body_new(text.data, text.size);
+    web->workers_until = mono_after(now, WORKERS_LIFE_MS);
+    buffer_clear(&text);
+    return web->workers == NULL ? NULL : http_body_ref(web->workers);
+}
+
+static void answer_metrics(struct web_server *web, const struct http_request *request,
+                           struct http_reply *reply)
+{
+    static const struct api_route route = {.method = HTTP_GET, .path = "metrics"};
+    struct api_call call = {
+        .request = request, .route = &route, .now = net_loop_now(web->dashboard->loop)};
+    if (!check_credentials(web, &call, reply) || !api_call_permitted(&call, role_min(web), reply))
+        return;
+    reply->content_type = METER_CONTENT_TYPE;
+    if (strcmp(request->path, "/metrics") == 0) {
+        meter_write(web->dashboard->meter, reply->text);
+        return;
+    }
+    reply->body = workers_metrics(web);
+    if (reply->body == NULL)
+        http_reply_fail(reply, 503, NULL, "The metrics of workers are larger than 32 MB.");
+}
+
+// ---- Requests
+
+static void answer_page(struct web_server *web, const struct http_request *request,
+                        struct http_reply *reply)
+{
+    const char *path = request->path;
+    if (web_files_answer(web->files, path, request, reply))
+        return;
+    if (strcmp(path, "/livez") == 0)
+        write_text(reply->text, "alive\n");
+    else if (strcmp(path, "/readyz") == 0)
+        answer_ready(web->dashboard, reply);
+    else if (strcmp(path, "/healthz") == 0)
+        answer_health(web->dashboard, reply);
+    else if (strcmp(path, "/metrics") == 0 || strcmp(path, "/metrics/workers") == 0)
+        answer_metrics(web, request, reply);
+    else
+        http_reply_fail(
+            reply, 404, NULL,
+            "Nothing at this path. Available: the dashboard at /, the API under " API_PREFIX
+            ", /livez, /readyz, /healthz, /metrics and /metrics/workers.");
+}
+
+static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+{
+    struct web_server *web = context;
+    if (begins_with(request->path, WEB_PUBLIC_POOL_PREFIX)) { // API_PREFIX begins like this, too
+        answer_api(web, request, reply);
+        return;
+    }
+    answer_page(web, request, reply);
+    if (reply->status == 404 || http_request_is_reading(request))
+        return;
+    http_body_unref(reply->body);
+    reply->body = NULL;
+    reply->is_gzip = false;
+    http_reply_fail(reply, 405, NULL, "Use GET or HEAD for this path.");
+    snprintf(reply->allow, sizeof(reply->allow), "GET, HEAD");
+}
+
+static bool is_in_time(void *context, const char *address, struct mono_time now)
+{
+    return api_rate_take(context, address, now);
+}
+
+static void on_stream_opened(void *context, uint64_t ticket)
+{
+    struct web_server *web = context;
+    web_events_stream_opened(web->events, ticket);
+}
+
+static void on_stream_closed(void *context, uint64_t ticket)
+{
+    struct web_server *web = context;
+    web_events_stream_closed(web->events, ticket);
+}
+
+// ---- Set-up
+
+// The style sheet belongs to the page that reports an unknown host name.
+static const char *const open_paths[] = {"/livez", "/readyz", "/healthz", "/style.css"};
+
+static bool listen_at(struct web_server *web, char *error)
+{
+    const struct config *config = web->dashboard->config;
+    bool is_secure = web->dashboard->identity != NULL;
+    struct http_server_options options = {
+        .address = config->http_listen,
+        .names_count = config->http_host.count,
+        .origins_count = config->http_origin.count,
+        .open_paths = open_paths,
+        .open_paths_count = sizeof(open_paths) / sizeof(open_paths[0]),
+        .identity = web->dashboard->identity,
+        .is_home_only = !is_secure && !config->http_plain,
+        .body_size_max = API_BODY_SIZE_MAX,
+        .reply_size_max = REPORT_SIZE_MAX,
+        .handler = on_request,
+        .limiter = is_in_time,
+        .limiter_context = web->rate,
+        .stream_opened = on_stream_opened,
+        .stream_closed = on_stream_closed,
+        .context = web,
+        .log = web->dashboard->log,
+    };
+    for (size_t i = 0; i < config->http_host.count; i++)
+        options.names[i] = config->http_host.items[i];
+    for (size_t i = 0; i < config->http_origin.count; i++)
+        options.origins[i] = config->http_origin.items[i];
+    char reason[HTTP_SERVER_ERROR_SIZE];
+    web->http = http_server_open(web->dashboard->loop, &options, reason);
+    if (web->http == NULL) {
+        snprintf(error, NODE_ERROR_SIZE, "http-listen: %s", reason);
+        return false;
+    }
+    char url[CONFIG_TEXT_SIZE + 16];
+    snprintf(url, sizeof(url), "%s://%s/", is_secure ? "https" : "http", config->http_listen);
+    log_event(web->dashboard->log, LOG_INFO, "http", "dashboard", LOG_TEXT("url", url));
+    return true;
+}
+
+struct web_server *web_server_new(struct node_dashboard *dashboard, char *error)
+{
+    struct web_server *web = memory_new(1, sizeof(*web));
+    size_t count;
+    web->dashboard = dashboard;
+    web->router = api_router_new(API_PREFIX);
+    web->rate = api_rate_new(dashboard->env);
+    web->files = web_files_new();
+    web->public_pool = web_public_pool_new(dashboard->sources);
+    web->documents = web_documents_new(dashboard->sources);
+    web->events = web_events_new(dashboard);
+    const struct api_route *routes = web_documents_routes(web->documents, &count);
+    api_router_add(web->router, routes, count);
+    api_router_add(web->router, web_events_route(web->events), 1);
+    api_router_add(web->router, web_openapi_route(), 1);
+    if (!listen_at(web, error)) {
+        web_server_free(web);
+        return NULL;
+    }
+    web_events_serve(web->events, web->http);
+    dashboard->events = web->events;
+    return web;
+}
+
+void web_server_renew(struct web_server *web, struct tls_identity *identity)
+{
+    http_server_renew(web->http, identity);
+}
+
+void web_server_free(struct web_server *web)
+{
+    if (web == NULL)
+        return;
+    web->dashboard->events = NULL;
+    http_server_close(web->http);
+    web_events_free(web->events);
+    web_documents_free(web->documents);
+    api_router_free(web->router);
+    api_rate_free(web->rate);
+    web_files_free(web->files);
+    web_public_pool_free(web->public_pool);
+    http_body_unref(web->workers);
+    free(web);
+}
+
+void web_server_add(struct web_server *web, const struct api_route *routes, size_t count)
+{
+    api_router_add(web->router, routes, count);
+}
+
+const struct api_route *web_server_route(const struct web_server *web, size_t i)
+{
+    return api_router_get(web->router, i);
+}
+
+void web_server_counts(const struct web_server *web, struct http_server_counts *counts)
+{
+    http_server_counts(web->http, counts);
+}

@@ -1,0 +1,47 @@
+// The HTTP server of the node: the files of node/web; under /api/v1 the documents of report.h, the
+// events, and routes added by other modules; /livez, /readyz and /healthz for monitoring. It
+// connects node/io/http/http_server with node/api and authenticates requests with
+// dashboard->access.
+//
+// Created by dashboard.c if http-listen is set; otherwise dashboard->server is NULL.
+#ifndef SHOAL_NODE_API_SERVER_WEB_SERVER_H
+#define SHOAL_NODE_API_SERVER_WEB_SERVER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include "node/api/accounts/access.h"
+#include "node/api/routing/route.h"
+#include "node/io/http/http_server.h"
+
+struct node_dashboard;
+struct web_access;
+struct web_server;
+
+// NULL with a sentence (at most NODE_ERROR_SIZE characters).
+struct web_server *web_server_new(struct node_dashboard *dashboard, char *error);
+void web_server_free(struct web_server *web); // NULL is allowed
+
+// Uses another certificate for new connections of an HTTPS server.
+void web_server_renew(struct web_server *web, struct tls_identity *identity);
+
+// Adds routes, which the server borrows with their contexts until it is freed. Call it before the
+// loop runs.
+void web_server_add(struct web_server *web, const struct api_route *routes, size_t count);
+
+// Answers a request whose route has set is_held. ticket: call->request->ticket; nothing happens if
+// its client has disconnected, or if the server was replaced. Calls `fill` at once with an empty
+// reply.
+void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
+                       void (*fill)(void *context, struct http_reply *reply), void *context);
+
+// The i-th route of the API; NULL past the end.
+const struct api_route *web_server_route(const struct web_server *web, size_t i);
+
+void web_server_counts(const struct web_server *web, struct http_server_counts *counts);
+
+// web_access.c: adds the routes that change something to the server.
+struct web_access *web_access_new(struct node_dashboard *dashboard, struct web_server *web);
+// Call it after freeing the server, which borrows the routes.
+void web_access_free(struct web_access *access); // NULL is allowed
+
+#endif

@@ -1,0 +1,27 @@
+// Payments as a CSV file, for tax records: the same from the API and from `shoal payouts --csv`.
+#ifndef SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
+#define SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
+
+#include "node/base/text/csv.h"
+#include "node/base/text/prices.h"
+
+struct payment_csv {
+    struct csv csv;
+    int32_t offset_s;     // of the time zone
+    struct prices prices; // without any, the columns price and value are missing
+};
+
+struct payment_csv_row {
+    int64_t time_s;
+    const char *coin; // "BTC"; on test networks the name of the chain
+    int64_t height;
+    const char *hash;
+    uint64_t amount_sats;
+    const char *address;
+};
+
+// Set all members but the buffer of `csv` before.
+void payment_csv_begin(struct payment_csv *file, struct buffer *out);
+void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row);
+
+#endif

@@ -1,0 +1,28 @@
+// Formats hashrates, amounts and times for terminals. API documents and logs use plain numbers.
+#ifndef SHOAL_NODE_BASE_TEXT_UNITS_H
+#define SHOAL_NODE_BASE_TEXT_UNITS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define UNITS_TEXT_SIZE 48
+
+// "12.3 TH/s"; "-" if unknown (0, negative or not a number).
+void units_hashrate(double hashes_per_second, char out[UNITS_TEXT_SIZE]);
+// "12.3M": a count without a unit.
+void units_count(double count, char out[UNITS_TEXT_SIZE]);
+// "45 s", "12 min", "3 h 20 min", "5 d 3 h".
+void units_duration(int64_t seconds, char out[UNITS_TEXT_SIZE]);
+// "42 % done, about 3 min left"; without the estimate if remaining_s is negative.
+#define UNITS_PROGRESS_SIZE 96
+void units_progress(int64_t done_percent, int64_t remaining_s, char out[UNITS_PROGRESS_SIZE]);
+// "45 s ago"; "never" if then_s is 0; "in 5 s" for future times.
+void units_ago(int64_t now_s, int64_t then_s, char out[UNITS_TEXT_SIZE]);
+// Satoshi as coins with all eight digits: "0.00050000".
+void units_coins(uint64_t sats, char out[UNITS_TEXT_SIZE]);
+// "90d", "12h", "30m", "45s" or "45" (seconds), up to ten years. False if invalid or 0.
+bool units_parse_duration(const char *text, int64_t *seconds);
+// "500", "1.5T", "200 GH/s", "2e12": hashes per second. False if invalid or 0.
+bool units_parse_hashrate(const char *text, double *hashes_per_second);
+
+#endif

@@ -1,0 +1,440 @@
+#include "node/books/miners/miner_book.h"
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+#include "node/books/miners/miner_book_parts.h"
+
+// Records are saved in turns, so that the load on the disk and the event loop stays even.
+#define TURN_MS INT64_C(1000)
+#define KEEP_MS INT64_C(60000)
+// A worker is silent after this multiple of its average time between shares.
+#define SILENT_SHARES 10
+// Time for which a worker that was left out counts as a problem.
+#define LEFT_OUT_MS (INT64_C(3600) * 1000)
+// Histories are saved once an hour, within this time of its beginning.
+#define HISTORIES_MS INT64_C(600000)
+
+struct hash256 miner_session_key(uint64_t session)
+{
+    struct hash256 key = {{0}};
+    memcpy(key.bytes, &session, sizeof(session));
+    return key;
+}
+
+struct payout_group *miner_book_miner(const struct miner_book *book, const struct script *payout)
+{
+    struct hash256 key = worker_key(payout, "");
+    return map_find(book->by_payout, &key);
+}
+
+// ---- Histories
+
+void histories_init(struct history histories[2])
+{
+    histories[MINER_DAY] = (struct history){.count = 144, .length_s = 600};
+    histories[MINER_WEEK] = (struct history){.count = 168, .length_s = 3600};
+}
+
+void histories_clear(struct history histories[2])
+{
+    for (size_t i = 0; i < 2; i++)
+        free(histories[i].buckets);
+}
+
+void history_open(struct history *history)
+{
+    if (history->buckets == NULL)
+        history->buckets = memory_new((size_t)history->count, sizeof(*history->buckets));
+}
+
+static void history_settle(struct history *history)
+{
+    if (history->buckets == NULL)
+        return;
+    struct bucket *newest = &history->buckets[history->number % history->count];
+    newest->hashes += history->latest.hashes;
+    newest->accepted += history->latest.accepted;
+    newest->rejected += history->latest.rejected;
+    history->latest = (struct bucket){0};
+}
+
+void histories_settle(struct history histories[2])
+{
+    for (size_t i = 0; i < 2; i++)
+        history_settle(&histories[i]);
+}
+
+// Begins the bucket of this number. After the clock was set back the newest one stays, unless the
+// whole history is in the future: it then begins anew.
+static void history_move(struct history *history, int64_t number)
+{
+    int64_t skipped = number - history->number;
+    if (skipped > history->count || skipped < -history->count)
+        skipped = history->count;
+    history_settle(history);
+    for (int64_t i = 0; i < skipped; i++)
+        history->buckets[(number - i) % history->count] = (struct bucket){0};
+    if (skipped > 0)
+        history->number = number;
+}
+
+// Counts a share. hashes: its work; 0 if it was rejected.
+static void histories_add(struct history histories[2], double hashes, struct now now)
+{
+    for (size_t i = 0; i < 2; i++) {
+        struct history *history = &histories[i];
+        int64_t number = wall_seconds(now.wall) / history->length_s;
+        history_open(history);
+        if (number != history->number)
+            history_move(history, number);
+        history->latest.hashes += (float)hashes;
+        history->latest.accepted += hashes > 0 ? 1 : 0;
+        history->latest.rejected += hashes > 0 ? 0 : 1;
+    }
+}
+
+// ---- Addresses and workers
+
+static void miner_free(struct payout_group *miner)
+{
+    histories_clear(miner->histories);
+    free(miner->workers.items);
+    free(miner);
+}
+
+static void forget_idlest_miner(struct miner_book *book, struct now now)
+{
+    size_t idlest = book->miners_count;
+    for (size_t i = 0; i < book->miners_count; i++) {
+        const struct payout_group *miner = book->miners[i];
+        if (miner->connections > 0)
+            continue;
+        if (idlest == book->miners_count || miner->seen_at.ms < book->miners[idlest]->seen_at.ms)
+            idlest = i;
+    }
+    miner_book_left_out(
+        book, idlest == book->miners_count ? now.wall : book->miners[idlest]->seen_at, now);
+    if (idlest == book->miners_count)
+        return;
+    struct payout_group *miner = book->miners[idlest];
+    struct hash256 key = worker_key(&miner->payout, "");
+    while (miner->idle.first != NULL)
+        worker_forget(book, miner->idle.first);
+    map_remove(book->by_payout, &key);
+    miner_book_drop(book, miner);
+    miner_free(miner);
+    book->miners_count--;
+    book->miners[idlest] = book->miners[book->miners_count];
+}
+
+struct payout_group *miner_book_add(struct miner_book *book, const struct script *payout,
+                                    struct now now)
+{
+    if (book->miners_count >= book->options.addresses_max)
+        forget_idlest_miner(book, now);
+    if (book->miners_count >= book->options.addresses_max)
+        return NULL;
+    struct payout_group *miner = memory_new(1, sizeof(*miner));
+    miner->payout = *payout;
+    miner->seen_at = now.wall;
+    rate_init(&miner->tally.rate, now.mono);
+    histories_init(miner->histories);
+    book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
+                               sizeof(struct payout_group *));
+    book->miners[book->miners_count++] = miner;
+    struct hash256 key = worker_key(payout, "");
+    map_set(book->by_payout, &key, miner);
+    return miner;
+}
+
+size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
+                         struct now now)
+{
+    const struct payout_group *miner = miner_book_miner(book, payout);
+    size_t removed = 0;
+    if (name != NULL) {
+        struct worker *worker = miner_worker(book, payout, name);
+        if (worker == NULL || worker_connections(book, worker, now) > 0)
+            return 0;
+        worker_forget(book, worker);
+        return 1;
+    }
+    struct worker *next = miner == NULL ? NULL : miner->idle.first;
+    while (next != NULL) {
+        struct worker *worker = next;
+        next = worker->idle.after;
+        if (worker_connections(book, worker, now) > 0)
+            continue;
+        worker_forget(book, worker);
+        removed++;
+    }
+    return removed;
+}
+
+// ---- Events
+
+void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
+                          struct now now)
+{
+    struct hash256 key = miner_session_key(session->session);
+    if (session->payout == NULL || map_find(book->sessions, &key) != NULL)
+        return;
+    struct payout_group *miner = miner_book_miner(book, session->payout);
+    if (miner == NULL)
+        miner = miner_book_add(book, session->payout, now);
+    if (miner == NULL)
+        return;
+    struct worker *worker = miner_worker(book, session->payout, session->worker);
+    if (worker == NULL)
+        worker = miner_add_worker(book, miner, session->worker, now);
+    struct session_place *place = memory_new(1, sizeof(*place));
+    *place = (struct session_place){miner, worker};
+    map_set(book->sessions, &key, place);
+    miner->connections++;
+    miner->seen_at = now.wall;
+    miner->is_changed = true;
+    if (worker == NULL)
+        return;
+    // Reconnecting without a share does not end a worker's silence.
+    if (worker->connections == 0 && now.wall.ms - worker->seen_at.ms >= SILENT_MS_MIN)
+        worker->silent_since = now.mono;
+    if (worker->connections == 0)
+        worker_begin(worker, now);
+    snprintf(worker->device, sizeof(worker->device), "%s", session->kind);
+    team_from_text(session->team, strlen(session->team), &worker->team);
+    worker->solo_percent = (uint8_t)session->solo_percent;
+    worker_arrive(book, worker, session->address, now);
+}
+
+void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
+{
+    struct hash256 key = miner_session_key(session);
+    struct session_place *place = map_remove(book->sessions, &key);
+    if (place == NULL)
+        return;
+    place->miner->connections--;
+    place->miner->seen_at = now.wall;
+    place->miner->is_changed = true;
+    if (place->worker != NULL)
+        worker_leave(book, place->worker, now);
+    free(place);
+}
+
+double miner_book_speed(const struct miner_book *book, uint64_t session)
+{
+    struct hash256 key = miner_session_key(session);
+    const struct session_place *place = map_find(book->sessions, &key);
+    return place != NULL && place->worker != NULL ? place->worker->speed : 0;
+}
+
+void miner_book_set_speed(struct miner_book *book, uint64_t session, double hashrate)
+{
+    struct hash256 key = miner_session_key(session);
+    struct session_place *place = map_find(book->sessions, &key);
+    if (place == NULL || place->worker == NULL)
+        return;
+    place->worker->speed = hashrate;
+    place->worker->is_changed = true;
+}
+
+static void tally_add(struct tally *tally, const struct stratum_checked_share *checked,
+                      double hashes, struct now now)
+{
+    tally->shares[checked->verdict]++;
+    if (checked->verdict != STRATUM_ACCEPTED)
+        return;
+    // A worker behind a proxy appears with its first share. Its hashrate follows from the later
+    // ones.
+    if (tally->rate.started.ms != now.mono.ms)
+        rate_add(&tally->rate, hashes, now.mono);
+    tally->work_accepted += hashes;
+    tally->share_at = now.wall;
+    if (checked->hash_difficulty <= tally->best_difficulty)
+        return;
+    tally->best_difficulty = checked->hash_difficulty;
+    tally->best_at = now.wall;
+}
+
+bool worker_is_silent(const struct worker *worker, struct now now)
+{
+    const struct rate *rate = &worker->tally.rate;
+    int64_t silence_ms = now.mono.ms - worker->silent_since.ms;
+    if (silence_ms < SILENT_MS_MIN)
+        return false;
+    double hashrate = rate_get(rate, RATE_1H, rate->at);
+    double share_ms = hashrate > 0 ? 1000 * worker->share_work / hashrate : 0;
+    return (double)silence_ms >= SILENT_SHARES * share_ms;
+}
+
+static void worker_add(struct worker *worker, const struct stratum_checked_share *checked,
+                       double hashes, struct now now)
+{
+    bool is_good = checked->verdict == STRATUM_ACCEPTED;
+    if (is_good && worker_is_silent(worker, now))
+        worker_begin(worker, now);
+    tally_add(&worker->tally, checked, hashes, now);
+    histories_add(worker->histories, is_good ? hashes : 0, now);
+    worker->is_changed = worker->has_new_history = true;
+    if (checked->verdict != STRATUM_BUSY) // the fault of this node
+        worker_pace_add(&worker->pace, &worker->tally.rate, is_good ? hashes : 0, now);
+    if (!is_good)
+        return;
+    worker->share_work = hashes;
+    worker->silent_since = now.mono;
+}
+
+// The worker named by the share: a proxy's connection carries shares of many.
+static struct worker *worker_of_share(struct miner_book *book, const struct session_place *place,
+                                      const struct stratum_checked_share *checked, struct now now)
+{
+    struct worker *own = place->worker;
+    if (own != NULL && strncmp(own->name, checked->worker, sizeof(own->name) - 1) == 0)
+        return own;
+    struct worker *worker = miner_worker(book, &place->miner->payout, checked->worker);
+    // Clients can invent names: create a worker only for accepted work.
+    if (worker == NULL && checked->verdict == STRATUM_ACCEPTED)
+        worker = miner_add_worker(book, place->miner, checked->worker, now);
+    if (worker == NULL)
+        return NULL;
+    worker->proxy = checked->session;
+    worker->solo_percent = own == NULL ? 0 : own->solo_percent;
+    worker_touch(worker, now);
+    if (worker->device[0] == '\0' && own != NULL)
+        memcpy(worker->device, own->device, sizeof(worker->device));
+    return worker;
+}
+
+void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
+                        struct now now)
+{
+    struct hash256 key = miner_session_key(checked->session);
+    struct session_place *place = map_find(book->sessions, &key);
+    if (place == NULL)
+        return;
+    bool is_good = checked->verdict == STRATUM_ACCEPTED;
+    double hashes = checked->difficulty * book->options.hashes_per_difficulty;
+    struct payout_group *miner = place->miner;
+    tally_add(&miner->tally, checked, hashes, now);
+    struct worker *worker = worker_of_share(book, place, checked, now);
+    if (worker != NULL)
+        worker_add(worker, checked, hashes, now);
+    if (place->worker != NULL && is_good)
+        place->worker->silent_since = now.mono; // a proxy may not mine itself
+    histories_add(miner->histories, is_good ? hashes : 0, now);
+    miner->is_changed = true;
+}
+
+// ---- The book
+
+struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now)
+{
+    struct miner_book *book = memory_new(1, sizeof(*book));
+    book->options = *options;
+    book->by_payout = map_new(options->env);
+    book->by_name = map_new(options->env);
+    book->hosts = map_new(options->env);
+    book->sessions = map_new(options->env);
+    book->left_out_until = now.mono;
+    book->turn_at = mono_after(now.mono, TURN_MS);
+    book->miners_round.at = book->workers_round.at = book->histories_round.at = now.mono;
+    if (options->store != NULL)
+        miner_book_load(book, now);
+    return book;
+}
+
+// How many items the round visits now.
+static size_t round_take(struct round *round, size_t count, int64_t period_ms, struct now now)
+{
+    double part = (double)(now.mono.ms - round->at.ms) / (double)period_ms;
+    round->at = now.mono;
+    return part < 1 ? (size_t)ceil(part * (double)count) : count;
+}
+
+static void keep_miners(struct miner_book *book, size_t visits, struct now now)
+{
+    for (; visits > 0; visits--) {
+        size_t i = book->miners_round.next++ % book->miners_count;
+        if (book->miners[i]->is_changed)
+            miner_book_keep(book, book->miners[i], now);
+    }
+}
+
+static void keep_workers(struct miner_book *book, size_t visits, struct now now)
+{
+    for (; visits > 0; visits--) {
+        struct worker *worker =
+            book->workers.items[book->workers_round.next++ % book->workers.count];
+        if (worker->is_changed)
+            miner_book_keep_worker(book, worker, now);
+    }
+}
+
+// Saves histories that were last saved before this hour.
+static void keep_histories(struct miner_book *book, int64_t hour, size_t visits, struct now now)
+{
+    for (; visits > 0; visits--) {
+        struct worker *worker =
+            book->workers.items[book->histories_round.next++ % book->workers.count];
+        if (worker->has_new_history && worker->history_hour < hour)
+            miner_book_keep_history(book, worker, now);
+    }
+}
+
+void miner_book_tick(struct miner_book *book, struct now now)
+{
+    if (!mono_is_due(book->turn_at, now))
+        return;
+    book->turn_at = mono_after(now.mono, TURN_MS);
+    miner_book_forget_inactive(book, now);
+    if (book->options.store == NULL)
+        return;
+    size_t workers = book->workers.count;
+    keep_miners(book, round_take(&book->miners_round, book->miners_count, KEEP_MS, now), now);
+    keep_workers(book, round_take(&book->workers_round, workers, KEEP_MS, now), now);
+    keep_histories(book, wall_seconds(now.wall) / 3600,
+                   round_take(&book->histories_round, workers, HISTORIES_MS, now), now);
+}
+
+void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now)
+{
+    if (now.wall.ms - seen_at.ms < WORKER_INACTIVE_MS)
+        book->left_out_until = mono_after(now.mono, LEFT_OUT_MS);
+}
+
+bool miner_book_is_full(const struct miner_book *book, struct now now)
+{
+    return now.mono.ms < book->left_out_until.ms;
+}
+
+void miner_book_save(struct miner_book *book, struct now now)
+{
+    if (book->options.store == NULL)
+        return;
+    keep_miners(book, book->miners_count, now);
+    keep_workers(book, book->workers.count, now);
+    keep_histories(book, INT64_MAX, book->workers.count, now);
+}
+
+void miner_book_free(struct miner_book *book, struct now now)
+{
+    if (book == NULL)
+        return;
+    miner_book_save(book, now);
+    size_t cursor = 0;
+    struct hash256 key;
+    void *place;
+    while (map_next(book->sessions, &cursor, &key, &place))
+        free(place);
+    miner_book_clear_workers(book);
+    for (size_t i = 0; i < book->miners_count; i++)
+        miner_free(book->miners[i]);
+    free(book->miners);
+    map_free(book->by_payout);
+    map_free(book->by_name);
+    map_free(book->hosts);
+    map_free(book->sessions);
+    free(book);
+}

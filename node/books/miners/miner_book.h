@@ -1,0 +1,169 @@
+// Statistics of this node's miners by payout address and worker, independent of their connections:
+// hashrates, verdicts, best share, and a history of a day and a week. miners.c passes in the events
+// of the Stratum engine; the documents read the book.
+//
+// The book has fixed limits and drops the addresses and workers that have been idle longest. Each
+// record in STORE_WORKERS is saved once a minute and at the end, so a crash loses a minute of
+// statistics, and an hour of the histories of workers.
+// Payouts do not depend on it. The book does no I/O of its own; the caller passes in the time.
+#ifndef SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
+#define SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
+
+#include "node/base/limits.h"
+#include "node/books/miners/worker_pace.h"
+#include "sharechain/store.h"
+#include "stratum/rate.h"
+#include "stratum/stratum.h"
+
+#define MINER_NAME_SIZE (LIMIT_WORKER_NAME + 1)
+#define MINER_KIND_SIZE 48
+
+struct miner_book;
+
+struct miner_book_options {
+    const struct env *env;
+    struct store *store;          // may be NULL: nothing is saved
+    double hashes_per_difficulty; // work of a share of difficulty 1
+    size_t addresses_max;
+    size_t workers_max; // in total; at the limit the address with most workers loses its idlest
+};
+
+// Loads the saved book. env and store are borrowed.
+struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now);
+// Saves all changes. NULL is allowed.
+void miner_book_free(struct miner_book *book, struct now now);
+
+// Events of the Stratum engine: a session was authorized, has ended, or one of its shares got a
+// verdict. Unknown sessions are ignored.
+void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
+                          struct now now);
+void miner_book_gone(struct miner_book *book, uint64_t session, struct now now);
+void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
+                        struct now now);
+// The last hashrate of one device of the session's worker, in hashes per second: sets its initial
+// difficulty. 0 if unknown.
+double miner_book_speed(const struct miner_book *book, uint64_t session);
+void miner_book_set_speed(struct miner_book *book, uint64_t session, double hashrate);
+// Removes an absent worker, or with the name NULL all absent workers of the address. Returns their
+// number.
+size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
+                         struct now now);
+// Saves a part of the changes. Call it regularly.
+void miner_book_tick(struct miner_book *book, struct now now);
+// Whether a worker or address in use was left out in the last hour, because the book is at its
+// limit.
+bool miner_book_is_full(const struct miner_book *book, struct now now);
+
+// Saves all changes at once.
+void miner_book_save(struct miner_book *book, struct now now);
+
+// ---- Reading
+
+struct miner_figures {
+    double hashrates[RATE_SPANS];
+    uint64_t shares[STRATUM_VERDICTS_COUNT];
+    double work_accepted;   // hashes
+    double best_difficulty; // of the best accepted share ever; 0: none
+    struct wall_time best_at;
+    struct wall_time share_at; // the last accepted one; 0: none
+};
+
+struct miner_view {
+    struct script payout;
+    size_t workers_count;
+    uint32_t connections;
+    struct miner_figures figures;
+};
+
+// The states of a worker, the most urgent first.
+enum worker_state {
+    WORKER_AWAY,   // not connected, with an accepted share since WORKER_INACTIVE_MS
+    WORKER_SILENT, // connected, but no accepted share for a long time
+    WORKER_LOW,    // below WORKER_LOW_PART of its usual hashrate
+    WORKER_MINING,
+    WORKER_INACTIVE, // away for so long that it is no longer expected
+    WORKER_STATES_COUNT
+};
+
+// "away"
+const char *worker_state_text(enum worker_state state);
+
+struct worker_view {
+    const char *name;   // "" for none
+    const char *device; // of the last connection
+    const char *team;   // "" for none
+    unsigned solo_percent;
+    uint32_t connections; // of its own, or the one of its proxy
+    enum worker_state state;
+    struct wall_time since; // when the state began; of a mining worker: when it connected
+    // Of a connected worker: is_low, has_rejects and the figures behind them.
+    const struct worker_pace *pace;
+    struct miner_figures figures;
+};
+
+struct worker_counts {
+    size_t of[WORKER_STATES_COUNT];
+};
+
+// A period of the history.
+struct miner_stretch {
+    int64_t begins_at; // s since 1970
+    int64_t length_s;
+    int64_t passed_s; // part of it after the first share of the address; 0: it started later
+    double hashes;
+    uint32_t accepted, rejected;
+};
+
+enum miner_history { MINER_DAY, MINER_WEEK }; // 144 times ten minutes, 168 hours
+
+size_t miner_book_count(const struct miner_book *book);
+// Calls `visit` for every address, in no particular order.
+void miner_book_each(const struct miner_book *book, struct now now,
+                     void (*visit)(void *context, const struct miner_view *view), void *context);
+// False if the address has never mined here, or was dropped.
+bool miner_book_find(const struct miner_book *book, const struct script *payout, struct now now,
+                     struct miner_view *view);
+// Calls `visit` for every worker of the address, in the order of their names.
+void miner_book_each_worker(const struct miner_book *book, const struct script *payout,
+                            struct now now,
+                            void (*visit)(void *context, const struct worker_view *view),
+                            void *context);
+// The part of an address's hashrate that works for itself alone, from 0 to 1.
+double miner_book_solo_part(const struct miner_book *book, const struct script *payout,
+                            struct now now);
+bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
+                            const char *name, struct now now, struct worker_view *view);
+
+struct worker;
+
+// What a long list needs to choose workers and to sort them.
+struct worker_line {
+    const struct worker *worker; // for miner_book_view_worker; valid until the book changes
+    const struct script *payout;
+    const char *name, *device;
+    enum worker_state state;
+    struct wall_time since;
+};
+// Fills in the lines in the order of names; numbers in names are compared as numbers. Returns the
+// number of workers, which may exceed the capacity. payout: NULL for all addresses.
+size_t miner_book_list_workers(const struct miner_book *book, const struct script *payout,
+                               struct now now, struct worker_line *lines, size_t capacity);
+void miner_book_view_worker(const struct miner_book *book, const struct worker *worker,
+                            struct now now, struct worker_view *view);
+// Numbers of workers by state. payout: NULL for all addresses.
+struct worker_counts miner_book_count_workers(const struct miner_book *book,
+                                              const struct script *payout, struct now now);
+
+struct miner_span {
+    enum miner_history history;
+    struct now now;
+    const char *worker; // NULL: all of the address
+};
+// The periods of the span up to now, oldest first, including those without shares. The newest is
+// still running.
+void miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
+                             const struct miner_span *span,
+                             void (*visit)(void *context, const struct miner_stretch *stretch),
+                             void *context);
+
+#endif

@@ -1,0 +1,178 @@
+// Internal to miner_book*.c: the structures of the book of miners.
+#ifndef SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_PARTS_H
+#define SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_PARTS_H
+
+#include "node/base/map.h"
+#include "node/base/team.h"
+#include "node/books/miners/miner_book.h"
+
+// A worker is silent after this time at the earliest.
+#define SILENT_MS_MIN (INT64_C(5) * 60 * 1000)
+
+// The statistics of a worker or an address.
+struct tally {
+    struct rate rate;
+    uint64_t shares[STRATUM_VERDICTS_COUNT];
+    double work_accepted, best_difficulty;
+    struct wall_time best_at, share_at;
+};
+
+struct bucket {
+    float hashes;
+    uint32_t accepted, rejected;
+};
+
+// A ring of buckets. The newest is at number % count; skipped numbers have empty buckets.
+struct history {
+    int64_t number;         // number of the newest bucket: seconds since 1970 / length
+    struct bucket *buckets; // NULL: all are empty, as for a miner that never finds a share
+    // Shares not yet added to the newest bucket. With thousands of workers, the buckets are in no
+    // cache, so a share does not touch them.
+    struct bucket latest;
+    int64_t count;
+    int64_t length_s;
+};
+
+// Workers in a list of their own, linked by worker->links.
+struct worker_list {
+    struct worker *first, *last;
+};
+
+struct worker_links {
+    struct worker *before, *after;
+};
+
+// Workers in the order of their names, and of their addresses for equal names.
+struct worker_order {
+    struct worker **items;
+    size_t count, capacity;
+};
+
+// The workers of an address that connected from the same IP address, the latest change first.
+struct worker_host {
+    struct hash256 key;
+    struct worker_list present, absent;
+};
+
+// The members that a list of workers reads of each one come first, in few cache lines.
+struct worker {
+    struct payout_group *miner;
+    struct wall_time seen_at;
+    struct wall_time mining_since; // the last connection or end of a silence
+    // The time of its last accepted share, or of its connection: the worker is silent since then.
+    struct mono_time silent_since;
+    uint64_t proxy; // session of its last share, if it belongs to another worker; else 0
+    uint32_t connections;
+    bool is_changed;      // since it was last saved
+    bool has_new_history; // the same
+    uint8_t solo_percent; // of its last connection; not saved
+    char name[MINER_NAME_SIZE];
+    char device[MINER_KIND_SIZE];
+    struct tally tally;
+    struct worker_pace pace; // not saved
+    double share_work;       // hashes of its last accepted share
+    // By enum miner_history. What a share changes ends here.
+    struct history histories[2];
+    double speed; // of one device, as several can mine under one name
+    struct team team;
+    struct worker_links idle;     // in miner->idle, while it is not connected
+    struct worker_links neighbor; // in one list of its host
+    struct worker_host *host;     // NULL: unknown or shared
+    int64_t history_hour;         // hours since 1970 when it was last saved; 0: never
+};
+
+struct payout_group {
+    struct script payout;
+    struct worker_order workers;
+    struct worker_list idle; // workers without a connection, the idlest first
+    uint32_t connections;
+    struct wall_time seen_at;
+    struct tally tally;
+    struct history histories[2]; // by enum miner_history
+    bool is_changed;             // since it was last saved
+};
+
+// A walk through a list that grows and shrinks. It reaches each item about once in its period.
+struct round {
+    size_t next;
+    struct mono_time at;
+};
+
+struct miner_book {
+    struct miner_book_options options;
+    struct payout_group **miners;
+    size_t miners_count, miners_capacity;
+    struct worker_order workers;     // of all addresses
+    struct map *by_payout;           // SHA-256 of a script -> struct payout_group
+    struct map *by_name;             // worker_key -> struct worker
+    struct map *hosts;               // the same of a script and IP address -> struct worker_host
+    struct map *sessions;            // session id -> struct session_place
+    struct mono_time left_out_until; // see miner_book_is_full
+    struct mono_time turn_at;        // the next step of the rounds
+    struct round miners_round, workers_round, histories_round;
+};
+
+struct session_place {
+    struct payout_group *miner;
+    struct worker *worker; // NULL: over the limit of workers
+};
+
+// miner_book.c
+// At the limit an idle one is dropped; NULL if there is none.
+struct payout_group *miner_book_add(struct miner_book *book, const struct script *payout,
+                                    struct now now);
+struct payout_group *miner_book_miner(const struct miner_book *book, const struct script *payout);
+struct hash256 miner_session_key(uint64_t session);
+// At the limit a worker or address had to go, last seen then, or found no place. Reported to the
+// operator unless it is inactive.
+void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);
+// For a connected worker: no accepted share for a long time.
+bool worker_is_silent(const struct worker *worker, struct now now);
+// Histories: a day and a week, by enum miner_history.
+void histories_init(struct history histories[2]);
+void histories_clear(struct history histories[2]);
+// Adds the latest shares to the newest buckets. Call it before reading buckets.
+void histories_settle(struct history histories[2]);
+// Makes room for the buckets.
+void history_open(struct history *history);
+
+// miner_book_workers.c
+// NULL at the limit if all workers are connected.
+struct worker *miner_add_worker(struct miner_book *book, struct payout_group *miner,
+                                const char *name, struct now now);
+struct worker *miner_worker(const struct miner_book *book, const struct script *payout,
+                            const char *name);
+// It mines from now on. Time without work does not count for its pace.
+void worker_begin(struct worker *worker, struct now now);
+// One more connection, from this address with port (NULL: unknown), or one less.
+void worker_arrive(struct miner_book *book, struct worker *worker, const char *address,
+                   struct now now);
+void worker_leave(struct miner_book *book, struct worker *worker, struct now now);
+// A worker without a connection has work: it becomes the last to be forgotten.
+void worker_touch(struct worker *worker, struct now now);
+void worker_forget(struct miner_book *book, struct worker *worker);
+// Removes workers that have been away for a month.
+void miner_book_forget_inactive(struct miner_book *book, struct now now);
+// For loading: adds a worker beyond the limit, if need be. Call miner_book_settle after the last.
+struct worker *miner_load_worker(struct miner_book *book, struct payout_group *miner,
+                                 const char *name, struct now now);
+void miner_book_settle(struct miner_book *book, struct now now);
+// Frees all workers.
+void miner_book_clear_workers(struct miner_book *book);
+
+// miner_book_view.c
+// Its own, or the one of its proxy.
+uint32_t worker_connections(const struct miner_book *book, const struct worker *worker,
+                            struct now now);
+
+// miner_book_store.c
+void miner_book_load(struct miner_book *book, struct now now);
+void miner_book_keep(const struct miner_book *book, struct payout_group *miner, struct now now);
+void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);
+// Histories of workers have records of their own: they are large and change with every share.
+void miner_book_keep_history(const struct miner_book *book, struct worker *worker, struct now now);
+// Removes the records of an address without workers, or of a worker.
+void miner_book_drop(const struct miner_book *book, const struct payout_group *miner);
+void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker);
+
+#endif

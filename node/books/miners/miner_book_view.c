@@ -1,0 +1,240 @@
+// Views of the book of miners: figures, and the states of workers.
+#include <string.h>
+#include "node/books/miners/miner_book_parts.h"
+
+static void view_tally(const struct tally *tally, struct now now, struct miner_figures *figures)
+{
+    *figures = (struct miner_figures){
+        .work_accepted = tally->work_accepted,
+        .best_difficulty = tally->best_difficulty,
+        .best_at = tally->best_at,
+        .share_at = tally->share_at,
+    };
+    for (int i = 0; i < RATE_SPANS; i++)
+        figures->hashrates[i] = rate_get(&tally->rate, (enum rate_span)i, now.mono);
+    memcpy(figures->shares, tally->shares, sizeof(figures->shares));
+}
+
+static void view_miner(const struct payout_group *miner, struct now now, struct miner_view *view)
+{
+    view->payout = miner->payout;
+    view->workers_count = miner->workers.count;
+    view->connections = miner->connections;
+    view_tally(&miner->tally, now, &view->figures);
+}
+
+size_t miner_book_count(const struct miner_book *book)
+{
+    return book->miners_count;
+}
+
+void miner_book_each(const struct miner_book *book, struct now now,
+                     void (*visit)(void *context, const struct miner_view *view), void *context)
+{
+    for (size_t i = 0; i < book->miners_count; i++) {
+        struct miner_view view;
+        view_miner(book->miners[i], now, &view);
+        visit(context, &view);
+    }
+}
+
+bool miner_book_find(const struct miner_book *book, const struct script *payout, struct now now,
+                     struct miner_view *view)
+{
+    const struct payout_group *miner = miner_book_miner(book, payout);
+    if (miner != NULL)
+        view_miner(miner, now, view);
+    return miner != NULL;
+}
+
+// ---- The states of workers
+
+// A proxy does not report workers that left, so long silence counts as disconnected.
+uint32_t worker_connections(const struct miner_book *book, const struct worker *worker,
+                            struct now now)
+{
+    if (worker->connections > 0 || worker->proxy == 0 ||
+        now.wall.ms - worker->tally.share_at.ms >= WORKER_INACTIVE_MS)
+        return worker->connections;
+    struct hash256 proxy = miner_session_key(worker->proxy);
+    return map_find(book->sessions, &proxy) != NULL ? 1 : 0;
+}
+
+const char *worker_state_text(enum worker_state state)
+{
+    static const char *const texts[] = {
+        [WORKER_AWAY] = "away",     [WORKER_SILENT] = "silent",     [WORKER_LOW] = "low",
+        [WORKER_MINING] = "mining", [WORKER_INACTIVE] = "inactive",
+    };
+    return texts[state];
+}
+
+static struct wall_time to_wall(struct mono_time time, struct now now)
+{
+    return (struct wall_time){now.wall.ms - (now.mono.ms - time.ms)};
+}
+
+// Sets the state and its beginning. The one definition for pages, commands and notifications.
+static void view_state(const struct worker *worker, struct now now, struct worker_view *view)
+{
+    struct wall_time share_at = worker->tally.share_at;
+    if (view->connections == 0) {
+        bool is_away = now.wall.ms - share_at.ms < WORKER_INACTIVE_MS;
+        view->state = is_away ? WORKER_AWAY : WORKER_INACTIVE;
+        view->since = worker->seen_at.ms > share_at.ms ? worker->seen_at : share_at;
+    } else if (worker_is_silent(worker, now)) {
+        view->state = WORKER_SILENT;
+        view->since = to_wall(worker->silent_since, now);
+    } else if (worker->pace.is_low) {
+        view->state = WORKER_LOW;
+        view->since = to_wall(worker->pace.low_since, now);
+    } else {
+        view->state = WORKER_MINING;
+        view->since = worker->mining_since;
+    }
+}
+
+void miner_book_view_worker(const struct miner_book *book, const struct worker *worker,
+                            struct now now, struct worker_view *view)
+{
+    *view = (struct worker_view){
+        .name = worker->name,
+        .device = worker->device,
+        .team = worker->team.name,
+        .solo_percent = worker->solo_percent,
+        .connections = worker_connections(book, worker, now),
+        .pace = &worker->pace,
+    };
+    view_state(worker, now, view);
+    view_tally(&worker->tally, now, &view->figures);
+}
+
+bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
+                            const char *name, struct now now, struct worker_view *view)
+{
+    const struct worker *worker = miner_worker(book, payout, name);
+    if (worker != NULL)
+        miner_book_view_worker(book, worker, now, view);
+    return worker != NULL;
+}
+
+// The workers of an address in the order of their names, or with NULL those of all.
+static struct worker_order workers_of(const struct miner_book *book, const struct script *payout)
+{
+    const struct payout_group *miner = payout == NULL ? NULL : miner_book_miner(book, payout);
+    if (payout == NULL)
+        return book->workers;
+    return miner == NULL ? (struct worker_order){0} : miner->workers;
+}
+
+void miner_book_each_worker(const struct miner_book *book, const struct script *payout,
+                            struct now now,
+                            void (*visit)(void *context, const struct worker_view *view),
+                            void *context)
+{
+    struct worker_order workers = workers_of(book, payout);
+    for (size_t i = 0; i < workers.count; i++) {
+        struct worker_view view;
+        miner_book_view_worker(book, workers.items[i], now, &view);
+        visit(context, &view);
+    }
+}
+
+double miner_book_solo_part(const struct miner_book *book, const struct script *payout,
+                            struct now now)
+{
+    struct worker_order workers = workers_of(book, payout);
+    double solo = 0, all = 0;
+    for (size_t i = 0; i < workers.count; i++) {
+        const struct worker *worker = workers.items[i];
+        double hashrate = rate_get(&worker->tally.rate, RATE_1H, now.mono);
+        solo += hashrate * worker->solo_percent / 100;
+        all += hashrate;
+    }
+    return all > 0 ? solo / all : 0;
+}
+
+size_t miner_book_list_workers(const struct miner_book *book, const struct script *payout,
+                               struct now now, struct worker_line *lines, size_t capacity)
+{
+    struct worker_order workers = workers_of(book, payout);
+    for (size_t i = 0; i < workers.count && i < capacity; i++) {
+        const struct worker *worker = workers.items[i];
+        struct worker_view view = {.connections = worker_connections(book, worker, now)};
+        view_state(worker, now, &view);
+        lines[i] = (struct worker_line){.worker = worker,
+                                        .payout = &worker->miner->payout,
+                                        .name = worker->name,
+                                        .device = worker->device,
+                                        .state = view.state,
+                                        .since = view.since};
+    }
+    return workers.count;
+}
+
+struct worker_counts miner_book_count_workers(const struct miner_book *book,
+                                              const struct script *payout, struct now now)
+{
+    struct worker_counts counts = {{0}};
+    struct worker_order workers = workers_of(book, payout);
+    for (size_t i = 0; i < workers.count; i++) {
+        const struct worker *worker = workers.items[i];
+        struct worker_view view = {.connections = worker_connections(book, worker, now)};
+        view_state(worker, now, &view);
+        counts.of[view.state]++;
+    }
+    return counts;
+}
+
+// ---- Histories
+
+// The time before the first share does not count as idle. After a jump of the clock the whole
+// period counts.
+static int64_t passed_seconds(const struct tally *tally, const struct miner_stretch *stretch,
+                              struct now now)
+{
+    int64_t now_s = wall_seconds(now.wall);
+    int64_t came_at = now_s - (now.mono.ms - tally->rate.started.ms) / 1000;
+    int64_t begin = stretch->begins_at, end = stretch->begins_at + stretch->length_s;
+    if (came_at >= end && stretch->accepted + stretch->rejected == 0)
+        return 0;
+    if (came_at > begin && came_at < end)
+        begin = came_at;
+    if (end > now_s)
+        end = now_s;
+    return end > begin ? end - begin : stretch->length_s;
+}
+
+void miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
+                             const struct miner_span *span,
+                             void (*visit)(void *context, const struct miner_stretch *stretch),
+                             void *context)
+{
+    struct payout_group *miner = miner_book_miner(book, payout);
+    struct worker *worker =
+        miner == NULL || span->worker == NULL ? NULL : miner_worker(book, payout, span->worker);
+    if (miner == NULL || (span->worker != NULL && worker == NULL))
+        return;
+    const struct tally *tally = worker == NULL ? &miner->tally : &worker->tally;
+    struct history *histories = worker == NULL ? miner->histories : worker->histories;
+    const struct history *history = &histories[span->history];
+    histories_settle(histories);
+    int64_t last = wall_seconds(span->now.wall) / history->length_s;
+    if (history->number > last)
+        last = history->number; // the clock was set back
+    for (int64_t number = last - history->count + 1; number <= last; number++) {
+        bool is_kept = history->buckets != NULL && number <= history->number &&
+                       number > history->number - history->count;
+        struct bucket bucket =
+            is_kept ? history->buckets[number % history->count] : (struct bucket){.hashes = 0};
+        struct miner_stretch stretch = {
+            .begins_at = number * history->length_s,
+            .length_s = history->length_s,
+            .hashes = (double)bucket.hashes,
+            .accepted = bucket.accepted,
+            .rejected = bucket.rejected,
+        };
+        stretch.passed_s = passed_seconds(tally, &stretch, span->now);
+        visit(context, &stretch);
+    }
+}

@@ -1,0 +1,315 @@
+// The workers in the book of miners. Maps find them by address and name, so that a share or a
+// connection costs the same for a farm of any size. Lists keep them in the order of their names and
+// in the order in which they are forgotten.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+#include "node/books/miners/miner_book_parts.h"
+
+// ---- Order by name
+
+// Numbers in names are compared as numbers: "s19-9" comes before "s19-10".
+static int compare_workers(const struct worker *a, const struct worker *b)
+{
+    int order = strverscmp(a->name, b->name);
+    return order != 0 ? order : script_compare(&a->miner->payout, &b->miner->payout);
+}
+
+// The place of the first worker that does not come before this one.
+static size_t order_find(const struct worker_order *order, const struct worker *worker)
+{
+    size_t low = 0, high = order->count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (compare_workers(order->items[middle], worker) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+// Moves pointers only: 20,000 of them take a few microseconds, once for each new name.
+static void order_add(struct worker_order *order, struct worker *worker)
+{
+    order->items =
+        memory_grow(order->items, order->count, &order->capacity, sizeof(struct worker *));
+    size_t place = order_find(order, worker);
+    struct worker **at = order->items + place;
+    memmove(at + 1, at, (order->count - place) * sizeof(struct worker *));
+    *at = worker;
+    order->count++;
+}
+
+static void order_remove(struct worker_order *order, const struct worker *worker)
+{
+    size_t place = order_find(order, worker);
+    struct worker **at = order->items + place;
+    order->count--;
+    memmove(at, at + 1, (order->count - place) * sizeof(struct worker *));
+}
+
+// ---- Lists
+
+static void idle_add(struct worker *worker)
+{
+    struct worker_list *list = &worker->miner->idle;
+    worker->idle = (struct worker_links){.before = list->last};
+    *(list->last == NULL ? &list->first : &list->last->idle.after) = worker;
+    list->last = worker;
+}
+
+static void idle_remove(const struct worker *worker)
+{
+    struct worker_list *list = &worker->miner->idle;
+    const struct worker_links *links = &worker->idle;
+    *(links->before == NULL ? &list->first : &links->before->idle.after) = links->after;
+    *(links->after == NULL ? &list->last : &links->after->idle.before) = links->before;
+}
+
+static struct worker_list *neighbors(const struct worker *worker)
+{
+    return worker->connections > 0 ? &worker->host->present : &worker->host->absent;
+}
+
+static void neighbor_add(struct worker *worker)
+{
+    if (worker->host == NULL)
+        return;
+    struct worker_list *list = neighbors(worker);
+    worker->neighbor = (struct worker_links){.after = list->first};
+    *(list->first == NULL ? &list->last : &list->first->neighbor.before) = worker;
+    list->first = worker;
+}
+
+static void neighbor_remove(const struct worker *worker)
+{
+    if (worker->host == NULL)
+        return;
+    struct worker_list *list = neighbors(worker);
+    const struct worker_links *links = &worker->neighbor;
+    *(links->before == NULL ? &list->first : &links->before->neighbor.after) = links->after;
+    *(links->after == NULL ? &list->last : &links->after->neighbor.before) = links->before;
+}
+
+// ---- Hosts
+
+// The IP address of a connection, without its port. Miners of this machine have none, because many
+// can share it.
+static struct worker_host *get_host(struct miner_book *book, const struct worker *worker,
+                                    const char *address)
+{
+    const char *port = address == NULL ? NULL : strrchr(address, ':');
+    char text[MINER_NAME_SIZE];
+    if (port == NULL || strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]", 5) == 0)
+        return NULL;
+    snprintf(text, sizeof(text), "%.*s", (int)(port - address), address);
+    struct hash256 key = worker_key(&worker->miner->payout, text);
+    struct worker_host *host = map_find(book->hosts, &key);
+    if (host != NULL)
+        return host;
+    host = memory_new(1, sizeof(*host));
+    host->key = key;
+    map_set(book->hosts, &key, host);
+    return host;
+}
+
+static void release_host(struct miner_book *book, struct worker_host *host)
+{
+    if (host == NULL || host->present.first != NULL || host->absent.first != NULL)
+        return;
+    map_remove(book->hosts, &host->key);
+    free(host);
+}
+
+// ---- Workers
+
+struct worker *miner_worker(const struct miner_book *book, const struct script *payout,
+                            const char *name)
+{
+    struct hash256 key = worker_key(payout, name);
+    return map_find(book->by_name, &key);
+}
+
+void worker_begin(struct worker *worker, struct now now)
+{
+    worker->mining_since = now.wall;
+    worker_pace_restart(&worker->pace, now);
+}
+
+static void worker_free(struct worker *worker)
+{
+    histories_clear(worker->histories);
+    free(worker);
+}
+
+void worker_forget(struct miner_book *book, struct worker *worker)
+{
+    struct hash256 key = worker_key(&worker->miner->payout, worker->name);
+    miner_book_drop_worker(book, worker);
+    map_remove(book->by_name, &key);
+    order_remove(&worker->miner->workers, worker);
+    order_remove(&book->workers, worker);
+    if (worker->connections == 0)
+        idle_remove(worker);
+    neighbor_remove(worker);
+    release_host(book, worker->host);
+    worker_free(worker);
+}
+
+// Clients can invent names, so the address with most workers makes room.
+static bool make_room(struct miner_book *book, struct now now)
+{
+    const struct payout_group *most = book->miners[0];
+    for (size_t i = 1; i < book->miners_count; i++) {
+        if (book->miners[i]->workers.count > most->workers.count)
+            most = book->miners[i];
+    }
+    struct worker *idlest = most->idle.first;
+    miner_book_left_out(book, idlest == NULL ? now.wall : idlest->seen_at, now);
+    if (idlest != NULL)
+        worker_forget(book, idlest);
+    return idlest != NULL;
+}
+
+struct worker *miner_load_worker(struct miner_book *book, struct payout_group *miner,
+                                 const char *name, struct now now)
+{
+    struct worker *worker = memory_new(1, sizeof(*worker));
+    snprintf(worker->name, sizeof(worker->name), "%s", name);
+    worker->miner = miner;
+    worker->seen_at = now.wall;
+    worker->silent_since = now.mono;
+    worker_begin(worker, now);
+    rate_init(&worker->tally.rate, now.mono);
+    histories_init(worker->histories);
+    struct hash256 key = worker_key(&miner->payout, worker->name);
+    map_set(book->by_name, &key, worker);
+    order_add(&miner->workers, worker);
+    order_add(&book->workers, worker);
+    idle_add(worker);
+    return worker;
+}
+
+struct worker *miner_add_worker(struct miner_book *book, struct payout_group *miner,
+                                const char *name, struct now now)
+{
+    bool has_room = book->workers.count < book->options.workers_max || make_room(book, now);
+    return has_room ? miner_load_worker(book, miner, name, now) : NULL;
+}
+
+// ---- Forgetting
+
+// The first of the list, if it is the only one, or the only one since then.
+static struct worker *only_one(const struct worker_list *list, struct wall_time since)
+{
+    struct worker *first = list->first;
+    const struct worker *second = first == NULL ? NULL : first->neighbor.after;
+    bool is_alone = second == NULL || second->seen_at.ms <= since.ms;
+    return first != NULL && first->seen_at.ms > since.ms && is_alone ? first : NULL;
+}
+
+// A renamed device comes back as a new worker from the same IP address. Its old name would count as
+// away, so it is forgotten. Several devices behind one router cannot be told apart and keep their
+// names.
+static void forget_renamed(struct miner_book *book, const struct worker_host *host, struct now now)
+{
+    if (host == NULL)
+        return;
+    const struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
+    struct worker *old = only_one(&host->absent, (struct wall_time){now.wall.ms - WORKER_AWAY_MS});
+    if (fresh != NULL && old != NULL && strcmp(old->device, fresh->device) == 0 &&
+        fresh->tally.rate.started.ms >= old->silent_since.ms)
+        worker_forget(book, old);
+}
+
+void miner_book_forget_inactive(struct miner_book *book, struct now now)
+{
+    for (size_t i = 0; i < book->miners_count; i++) {
+        struct worker *idlest = book->miners[i]->idle.first;
+        while (idlest != NULL && now.wall.ms - idlest->seen_at.ms >= WORKER_FORGOTTEN_MS) {
+            worker_forget(book, idlest);
+            idlest = book->miners[i]->idle.first;
+        }
+    }
+}
+
+// ---- Connections
+
+void worker_arrive(struct miner_book *book, struct worker *worker, const char *address,
+                   struct now now)
+{
+    struct worker_host *before = worker->host;
+    if (worker->connections == 0)
+        idle_remove(worker);
+    neighbor_remove(worker);
+    worker->connections++;
+    worker->seen_at = now.wall;
+    worker->is_changed = true;
+    worker->host = get_host(book, worker, address);
+    neighbor_add(worker);
+    if (before != worker->host)
+        release_host(book, before);
+    forget_renamed(book, worker->host, now);
+}
+
+void worker_leave(struct miner_book *book, struct worker *worker, struct now now)
+{
+    neighbor_remove(worker);
+    worker->connections--;
+    worker->seen_at = now.wall;
+    worker->is_changed = true;
+    neighbor_add(worker);
+    if (worker->connections == 0)
+        idle_add(worker);
+    // Connections are cheap to make, so names without accepted work are not saved.
+    if (worker->connections == 0 && worker->speed <= 0 && worker->tally.work_accepted <= 0)
+        worker_forget(book, worker);
+    else
+        forget_renamed(book, worker->host, now);
+}
+
+void worker_touch(struct worker *worker, struct now now)
+{
+    worker->seen_at = now.wall;
+    if (worker->connections > 0)
+        return;
+    idle_remove(worker);
+    idle_add(worker);
+}
+
+// ---- All
+
+static int compare_seen(const void *a, const void *b)
+{
+    const struct worker *left = *(struct worker *const *)a, *right = *(struct worker *const *)b;
+    return left->seen_at.ms < right->seen_at.ms ? -1 : left->seen_at.ms > right->seen_at.ms;
+}
+
+void miner_book_settle(struct miner_book *book, struct now now)
+{
+    size_t count = book->workers.count;
+    struct worker **sorted = memory_copy(book->workers.items, count * sizeof(struct worker *));
+    qsort(sorted, count, sizeof(struct worker *), compare_seen);
+    for (size_t i = 0; i < count; i++) {
+        idle_remove(sorted[i]);
+        idle_add(sorted[i]);
+    }
+    free(sorted);
+    while (book->workers.count > book->options.workers_max && make_room(book, now))
+        continue;
+}
+
+void miner_book_clear_workers(struct miner_book *book)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *host;
+    while (map_next(book->hosts, &cursor, &key, &host))
+        free(host);
+    for (size_t i = 0; i < book->workers.count; i++)
+        worker_free(book->workers.items[i]);
+    free(book->workers.items);
+}

@@ -1,0 +1,48 @@
+// Whether a worker mines as usual: its work in the current stretch of time, compared with its
+// average of a day, and the part of its shares that is rejected. Also the limits of the states away
+// and low, for notifications and pages. The book of miners owns a pace for each worker.
+//
+// A stretch is checked once it is long enough that luck alone does not explain the result (see
+// worker_pace.c). No I/O; the caller passes in the time.
+#ifndef SHOAL_NODE_BOOKS_MINERS_WORKER_PACE_H
+#define SHOAL_NODE_BOOKS_MINERS_WORKER_PACE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "stratum/rate.h"
+
+// A worker without accepted shares for this long is away. Before that it may be reconnecting.
+#define WORKER_AWAY_MS (INT64_C(10) * 60 * 1000)
+// An absent worker is expected back for this time, which covers a weekend. Then it is inactive.
+#define WORKER_INACTIVE_MS (INT64_C(3) * 86400 * 1000)
+// An inactive worker is forgotten after this time.
+#define WORKER_FORGOTTEN_MS (INT64_C(30) * 86400 * 1000)
+// Parts of the usual hashrate: below the first a worker is low, from the second on no longer.
+#define WORKER_LOW_PART  0.5
+#define WORKER_WELL_PART 0.75
+// A worker has many rejects from this part of its shares on.
+#define WORKER_REJECTED_PART 0.1
+
+struct worker_pace {
+    // The current stretch
+    struct mono_time began;
+    double hashes;
+    double share_hashes_max;     // the largest share, which limits the precision
+    uint32_t accepted, rejected; // since rejects were last checked
+    // Results
+    bool is_checked;      // hashrate and is_low are known
+    bool is_low;          // below WORKER_LOW_PART of usual
+    bool has_rejects;     // at least WORKER_REJECTED_PART
+    double hashrate;      // hashes per second
+    double usual;         // what it was compared with; stays the same while the worker is low
+    double rejected_part; // of all shares
+    struct mono_time low_since;
+};
+
+// Begins a new stretch: after a connection or a silence, time without work does not count.
+void worker_pace_restart(struct worker_pace *pace, struct now now);
+// A share got its verdict. rate: the worker's averages. hashes: its work; 0 if it was rejected.
+void worker_pace_add(struct worker_pace *pace, const struct rate *rate, double hashes,
+                     struct now now);
+
+#endif

@@ -1,0 +1,298 @@
+#include "node/books/payments/aux_book.h"
+#include <stdlib.h>
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/coin/pow/sha256.h"
+
+// Blocks until credits count for payouts (docs/protocol.md, section 8).
+#define EPOCH_BLOCKS 6
+// Auxiliary blocks of one link; more are ignored.
+#define BLOCKS_SIZE_MAX (1u << 20)
+// Links per call.
+#define LINKS_AT_ONCE 4
+// Links whose work is compared with the tips of the own daemon: half an hour.
+#define TIPS_LINKS 60
+// Enough for these links, at one block a minute.
+#define TIPS_MAX 128
+// Links after the first known tip that can still build on an earlier one.
+#define TIPS_DELAY 4
+
+// A part of one link's work.
+struct aux_part {
+    struct aux_pair *pair;
+    struct hash256 tip;
+    struct u256 work;
+    uint64_t shares;
+};
+
+struct aux_link {
+    struct aux_link *older, *newer;
+    struct hash256 id;
+    uint32_t height;
+    struct aux_part *parts;
+    size_t count, capacity;
+};
+
+struct aux_book {
+    struct sharechain *chain;
+    struct aux_paid *paid;
+    struct map *pairs;
+    struct aux_link *oldest, *newest;  // one after another on the best chain
+    struct hash256 tip;                // of the chain when all its links were read
+    struct hash256 aux_tips[TIPS_MAX]; // of the own daemon, a ring
+    size_t aux_tips_count;             // of all times
+    uint32_t aux_tips_from;            // the first link that is compared with them
+    bool has_more;
+};
+
+// ---- Pairs
+
+static void pair_key(const struct script *payout, const struct script *aux, struct hash256 *key)
+{
+    struct sha256 sha;
+    sha256_init(&sha);
+    sha256_update(&sha, &payout->size, sizeof(payout->size));
+    sha256_update(&sha, payout->bytes, payout->size);
+    sha256_update(&sha, aux->bytes, aux->size);
+    sha256_final(&sha, key);
+}
+
+static struct aux_pair *pair_get(struct aux_book *book, const struct credited_share *share)
+{
+    struct hash256 key;
+    pair_key(&share->payout_script, &share->aux_script, &key);
+    struct aux_pair *pair = map_find(book->pairs, &key);
+    if (pair != NULL)
+        return pair;
+    pair = memory_new(1, sizeof(*pair));
+    pair->payout = share->payout_script;
+    pair->aux = share->aux_script;
+    map_set(book->pairs, &key, pair);
+    return pair;
+}
+
+static void pair_take(struct aux_book *book, const struct aux_part *part)
+{
+    struct aux_pair *pair = part->pair;
+    struct hash256 key;
+    pair->work = u256_subtract(&pair->work, &part->work);
+    pair->shares -= part->shares;
+    if (pair->shares > 0)
+        return;
+    pair_key(&pair->payout, &pair->aux, &key);
+    map_remove(book->pairs, &key);
+    free(pair);
+}
+
+// ---- Links
+
+struct link_read {
+    struct aux_book *book;
+    struct aux_link *link;
+    struct buffer blocks; // struct credited_share of each auxiliary block
+};
+
+static struct aux_part *part_get(struct aux_link *link, struct aux_pair *pair,
+                                 const struct hash256 *tip)
+{
+    for (size_t i = 0; i < link->count; i++) {
+        if (link->parts[i].pair == pair && hash_equal(&link->parts[i].tip, tip))
+            return &link->parts[i];
+    }
+    link->parts = memory_grow(link->parts, link->count, &link->capacity, sizeof(*link->parts));
+    link->parts[link->count] = (struct aux_part){.pair = pair, .tip = *tip};
+    return &link->parts[link->count++];
+}
+
+static void read_share(void *context, const struct credited_share *share)
+{
+    struct link_read *reading = context;
+    if (share->is_aux_block)
+        write_bytes(&reading->blocks, share, sizeof(*share));
+    struct aux_pair *pair = pair_get(reading->book, share);
+    struct aux_part *part = part_get(reading->link, pair, &share->aux_prev);
+    part->work = u256_add(&part->work, &share->weight);
+    part->shares++;
+    pair->work = u256_add(&pair->work, &share->weight);
+    pair->shares++;
+}
+
+static void link_free(struct aux_book *book, struct aux_link *link)
+{
+    for (size_t i = 0; i < link->count; i++)
+        pair_take(book, &link->parts[i]);
+    free(link->parts);
+    free(link);
+}
+
+// NULL if there is no such link, or if the disk does not respond in time.
+static struct aux_link *link_read(struct aux_book *book, uint32_t height)
+{
+    uint64_t reads_refused = sharechain_reads_refused(book->chain);
+    struct link_view view;
+    if (!sharechain_link_at(book->chain, height, &view))
+        return NULL;
+    struct aux_link *link = memory_new(1, sizeof(*link));
+    link->id = view.id;
+    link->height = height;
+    struct link_read reading = {.book = book, .link = link};
+    buffer_init(&reading.blocks, BLOCKS_SIZE_MAX);
+    sharechain_link_shares(book->chain, &view.id, read_share, &reading);
+    struct reader blocks = reader_init(reading.blocks.data, reading.blocks.size);
+    for (struct credited_share share; blocks.left > 0;) {
+        read_bytes(&blocks, &share, sizeof(share));
+        aux_paid_add(book->paid, book->chain, &share, view.time);
+    }
+    buffer_clear(&reading.blocks);
+    if (sharechain_reads_refused(book->chain) == reads_refused)
+        return link;
+    link_free(book, link);
+    return NULL;
+}
+
+static void link_remove(struct aux_book *book, struct aux_link *link)
+{
+    *(link->older == NULL ? &book->oldest : &link->older->newer) = link->newer;
+    *(link->newer == NULL ? &book->newest : &link->newer->older) = link->older;
+    link_free(book, link);
+}
+
+// ---- The book
+
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain,
+                              struct aux_paid *paid)
+{
+    struct aux_book *book = memory_new(1, sizeof(*book));
+    book->chain = chain;
+    book->paid = paid;
+    book->pairs = map_new(env);
+    return book;
+}
+
+void aux_book_free(struct aux_book *book)
+{
+    if (book == NULL)
+        return;
+    while (book->oldest != NULL)
+        link_remove(book, book->oldest);
+    map_free(book->pairs);
+    free(book);
+}
+
+// The first link of the window that the next block pays.
+static uint32_t first_height(const struct aux_book *book, const struct link_view *tip)
+{
+    struct link_view epoch = *tip;
+    struct window_view window;
+    while (epoch.height > 0 && epoch.tip_height > tip->tip_height - EPOCH_BLOCKS &&
+           sharechain_link_at(book->chain, epoch.height - 1, &epoch))
+        ;
+    uint32_t known_from = sharechain_whole_from(book->chain) + 1;
+    if (!sharechain_window(book->chain, &epoch.id, &window))
+        return known_from;
+    uint32_t first = window.epoch_height + 1 - window.links_count;
+    return first > known_from ? first : known_from;
+}
+
+static void drop_links(struct aux_book *book, uint32_t first)
+{
+    struct link_view there;
+    while (book->newest != NULL &&
+           (!sharechain_link_at(book->chain, book->newest->height, &there) ||
+            !hash_equal(&there.id, &book->newest->id)))
+        link_remove(book, book->newest);
+    while (book->oldest != NULL && book->oldest->height < first)
+        link_remove(book, book->oldest);
+}
+
+// Reads the next newer link, or the next older one. False if there is none.
+static bool add_link(struct aux_book *book, uint32_t first, uint32_t last)
+{
+    struct aux_link *newest = book->newest, *oldest = book->oldest;
+    bool is_newer = newest == NULL || newest->height < last;
+    if (last < first || (!is_newer && oldest->height <= first))
+        return false;
+    uint32_t height = newest == NULL ? last : is_newer ? newest->height + 1 : oldest->height - 1;
+    struct aux_link *link = link_read(book, height);
+    if (link == NULL)
+        return false;
+    link->older = is_newer ? newest : NULL;
+    link->newer = is_newer ? NULL : oldest;
+    *(link->older == NULL ? &book->oldest : &link->older->newer) = link;
+    *(link->newer == NULL ? &book->newest : &link->newer->older) = link;
+    return true;
+}
+
+static bool is_known_tip(const struct aux_book *book, const struct hash256 *tip)
+{
+    size_t count = book->aux_tips_count < TIPS_MAX ? book->aux_tips_count : TIPS_MAX;
+    for (size_t i = 0; i < count; i++) {
+        if (hash_equal(&book->aux_tips[i], tip))
+            return true;
+    }
+    return false;
+}
+
+bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
+{
+    struct link_view tip;
+    sharechain_tip(book->chain, &tip);
+    size_t tips = book->aux_tips_count;
+    bool is_new_tip = aux_tip != NULL &&
+                      (tips == 0 || !hash_equal(&book->aux_tips[(tips - 1) % TIPS_MAX], aux_tip));
+    if (is_new_tip) {
+        if (tips == 0)
+            book->aux_tips_from = tip.height + TIPS_DELAY;
+        book->aux_tips[book->aux_tips_count++ % TIPS_MAX] = *aux_tip;
+    }
+    book->has_more = false;
+    if (sharechain_pool(book->chain)->aux_chain == NULL || hash_equal(&tip.id, &book->tip))
+        return is_new_tip;
+    uint32_t first = first_height(book, &tip);
+    struct link_view known;
+    if (book->newest != NULL && !sharechain_link(book->chain, &book->newest->id, &known))
+        book->aux_tips_from = tip.height + TIPS_DELAY; // the chain was replaced, and its heights
+    drop_links(book, first);
+    uint64_t reads_refused = sharechain_reads_refused(book->chain);
+    for (unsigned i = 0; i < LINKS_AT_ONCE; i++) {
+        if (add_link(book, first, tip.height))
+            continue;
+        if (sharechain_reads_refused(book->chain) == reads_refused)
+            book->tip = tip.id;
+        return is_new_tip; // without the tip: the next call continues
+    }
+    book->has_more = true;
+    return is_new_tip;
+}
+
+bool aux_book_has_more(const struct aux_book *book)
+{
+    return book->has_more;
+}
+
+const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor)
+{
+    struct hash256 key;
+    void *pair;
+    return map_next(book->pairs, cursor, &key, &pair) ? pair : NULL;
+}
+
+struct aux_tips aux_book_tips(const struct aux_book *book)
+{
+    struct aux_tips tips = {0};
+    unsigned links = 0;
+    for (const struct aux_link *link = book->newest;
+         link != NULL && book->aux_tips_count > 0 && link->height >= book->aux_tips_from &&
+         links < TIPS_LINKS;
+         link = link->older, links++) {
+        for (size_t i = 0; i < link->count; i++) {
+            const struct aux_part *part = &link->parts[i];
+            *(hash_is_zero(&part->tip)         ? &tips.none
+              : is_known_tip(book, &part->tip) ? &tips.known
+                                               : &tips.unknown) += u256_to_double(&part->work);
+        }
+    }
+    double sum = tips.known + tips.unknown + tips.none;
+    return sum > 0 ? (struct aux_tips){tips.known / sum, tips.unknown / sum, tips.none / sum}
+                   : tips;
+}

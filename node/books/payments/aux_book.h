@@ -1,0 +1,44 @@
+// Auxiliary addresses beside each payout address, from the shares of the payout window and all
+// newer links. A node could write its operator's own auxiliary address into the shares of its
+// miners: here every other node shows it.
+//
+// The book follows the best chain link by link. It is empty in a pool without an auxiliary chain.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_AUX_BOOK_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_AUX_BOOK_H
+
+#include "node/books/payments/aux_paid.h"
+
+struct aux_book;
+
+// Shares with the same two addresses.
+struct aux_pair {
+    struct script payout;
+    struct script aux; // size 0: none
+    struct u256 work;
+    uint64_t shares;
+};
+
+// env, chain and paid are borrowed; paid receives the blocks that shares prove.
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain,
+                              struct aux_paid *paid);
+void aux_book_free(struct aux_book *book); // NULL is allowed
+// Reads a limited number of links per call. Call it at every turn of the event loop; it is cheap if
+// there is nothing new. tip: that of the node's own auxiliary daemon; NULL: none. Returns true if
+// this tip is new.
+bool aux_book_follow(struct aux_book *book, const struct hash256 *tip);
+// True if the last call stopped at its limit, so that the next one should follow soon.
+bool aux_book_has_more(const struct aux_book *book);
+
+// All pairs, in arbitrary order; start with cursor 0. NULL after the last one.
+const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor);
+
+// The work of the newest links by the tip of the auxiliary chain that it builds on. Fractions of
+// it; all 0 while unknown.
+struct aux_tips {
+    double known;   // to the node's own auxiliary daemon
+    double unknown; // blocks found on such a tip may be worthless
+    double none;    // of nodes without an auxiliary daemon
+};
+struct aux_tips aux_book_tips(const struct aux_book *book);
+
+#endif

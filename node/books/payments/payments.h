@@ -1,0 +1,44 @@
+// Payments of the pool's blocks by payout address, for records of any age. payout_book and aux_paid
+// know only the newest blocks; what these paid stays here.
+//
+// Only blocks on the chain of this node's coin daemon count. The payments are in STORE_META:
+//   "payment" || coin || size of script || script || be32 height || be16 output || block id
+//   -> version || time || amount
+// so that those of one address are read without any others.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
+
+#include "node/base/coin.h"
+#include "node/coin/coinbase.h"
+#include "sharechain/store.h"
+
+struct paying_block {
+    enum coin coin;
+    struct hash256 id;
+    int64_t height;
+    uint32_t time;
+    const struct coinbase_output *outputs;
+    size_t outputs_count;
+};
+
+// Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
+// Saved ones are not written again.
+void payments_set(struct store *store, const struct paying_block *block, bool is_in_chain);
+
+struct payment {
+    struct hash256 id; // of the block
+    int64_t height;
+    uint32_t time;
+    uint64_t amount_sats;
+};
+
+struct payment_list {
+    struct payment *items; // lowest block first; the caller frees them
+    size_t count, capacity;
+};
+
+// Reads all payments to a script. False if the disk cannot be read or does not respond in time.
+bool payments_read(struct store *store, enum coin coin, const struct script *script,
+                   struct payment_list *list);
+
+#endif

@@ -1,0 +1,121 @@
+#include "node/books/payments/statement.h"
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+
+// The characters that end the name of a group, as in the lists of workers.
+#define SEPARATORS "-_./:# "
+#define AMOUNT_MAX 9e18
+
+const char *statement_explain(enum statement_method method)
+{
+    static const char *const texts[] = {
+        [STATEMENT_PROPORTIONAL] =
+            "Each worker gets the part of the sum that it has of all work in "
+            "the period.",
+        [STATEMENT_PPLNS] = "Only the last N shares of the period count, and each worker gets the "
+                            "part of the sum that it has of them.",
+        [STATEMENT_FIXED] = "Each worker gets a fixed price for each of its shares in the period, "
+                            "and the rest of the sum stays with the site.",
+    };
+    return texts[method];
+}
+
+// ---- Groups
+
+// The beginning that all names have in common cannot tell groups apart.
+static size_t common_size(const struct statement_row *rows, size_t count)
+{
+    const char *first = rows[0].name, *last = rows[count - 1].name;
+    size_t size = 0;
+    while (first[size] != '\0' && first[size] == last[size])
+        size++;
+    while (size > 0 && strchr(SEPARATORS, first[size - 1]) == NULL)
+        size--;
+    return size;
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    const struct statement_row *left = a, *right = b;
+    return strcmp(left->name, right->name);
+}
+
+size_t statement_group(struct statement_row *rows, size_t count)
+{
+    size_t common = count < 2 ? 0 : common_size(rows, count), groups = 0;
+    for (size_t i = 0; i < count; i++) {
+        size_t size = common + strcspn(rows[i].name + common, SEPARATORS);
+        memset(rows[i].name + size, 0, sizeof(rows[i].name) - size);
+    }
+    if (count > 0) // "ana2-1" is between "ana-1" and "ana_2"
+        qsort(rows, count, sizeof(*rows), compare_names);
+    for (size_t i = 0; i < count; i++) {
+        struct statement_row *last = groups == 0 ? NULL : &rows[groups - 1];
+        if (last == NULL || strcmp(last->name, rows[i].name) != 0) {
+            rows[groups++] = rows[i];
+            continue;
+        }
+        last->shares += rows[i].shares;
+        last->counted += rows[i].counted;
+    }
+    return groups;
+}
+
+// ---- Amounts
+
+struct remainder {
+    size_t row;
+    double part; // of a unit that rounding has cut off
+};
+
+static int compare_remainders(const void *a, const void *b)
+{
+    const struct remainder *left = a, *right = b;
+    if (left->part < right->part || left->part > right->part)
+        return left->part > right->part ? -1 : 1;
+    return left->row < right->row ? -1 : left->row > right->row;
+}
+
+void statement_divide(struct statement_row *rows, size_t count, int64_t sum)
+{
+    double total = 0;
+    int64_t left = sum;
+    for (size_t i = 0; i < count; i++)
+        total += rows[i].counted;
+    if (count == 0 || total <= 0)
+        return;
+    struct remainder *remainders = memory_new(count, sizeof(*remainders));
+    for (size_t i = 0; i < count; i++) {
+        long double exact = (long double)sum * (long double)(rows[i].counted / total);
+        rows[i].amount = (int64_t)exact;
+        remainders[i] = (struct remainder){i, (double)(exact - (long double)rows[i].amount)};
+        left -= rows[i].amount;
+    }
+    // The units that are left go to the rows that lost most by rounding.
+    qsort(remainders, count, sizeof(*remainders), compare_remainders);
+    for (size_t i = 0; left != 0; i = (i + 1) % count) {
+        struct statement_row *row = &rows[remainders[i].row];
+        if (!(row->counted > 0))
+            continue;
+        int64_t unit = left > 0 ? 1 : -1;
+        row->amount += unit;
+        left -= unit;
+    }
+    free(remainders);
+}
+
+int64_t statement_price(struct statement_row *rows, size_t count, int64_t sum, int64_t price,
+                        int64_t shares)
+{
+    long double most = AMOUNT_MAX / (long double)count;
+    for (size_t i = 0; i < count; i++) {
+        // The division comes last: a rounded price of one share would cost a unit of whole amounts.
+        long double amount =
+            floorl((long double)rows[i].counted * (long double)price / (long double)shares);
+        rows[i].amount = (int64_t)(amount < most ? amount : most);
+        sum -= rows[i].amount;
+    }
+    return sum;
+}

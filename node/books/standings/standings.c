@@ -1,0 +1,327 @@
+// Follows the best chain with two states. The settled one stays some links behind the tip and is
+// the one that is saved. The current one continues it up to the tip, and is made from it again
+// after a reorganisation. The links between them stay in memory.
+#include "node/books/standings/standings.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/log.h"
+#include "node/base/memory.h"
+#include "node/books/standings/standings_state.h"
+
+#define SETTLED_LINKS  240u // between the settled state and the tip: two hours
+#define READ_COUNT     256u // of the newest links: more than SETTLED_LINKS
+#define SAVE_LINKS     720u // between two saves: six hours
+#define SAVE_LINKS_MIN 15u
+// The effort of one step, in shares that are counted. Reading one from the store costs more.
+#define STEP_EFFORT 4096u
+#define READ_EFFORT 8u
+
+struct standings {
+    const struct env *env;
+    struct sharechain *chain;
+    struct standings_state settled;
+    struct standings_state current; // not known while the settled one is far behind
+    struct saved_states saved;
+    uint32_t links_unsaved; // of the settled state
+    bool is_save_wanted;
+    struct hash256 followed;               // the tip when nothing was left to count
+    size_t effort;                         // of this step so far
+    struct counted_link *read[READ_COUNT]; // by height
+    uint64_t rebuilds;
+};
+
+const struct standings_state *standings_state(const struct standings *standings)
+{
+    return standings->current.at.is_known ? &standings->current : &standings->settled;
+}
+
+const char *milestone_kind_text(enum milestone_kind kind)
+{
+    static const char *const texts[] = {
+        [MILESTONE_FIRST_GRAIN] = "first_grain",
+        [MILESTONE_GRAINS] = "grains",
+        [MILESTONE_BLOCK] = "block",
+        [MILESTONE_BEST_SHARE] = "best_share",
+        [MILESTONE_STREAK] = "streak",
+    };
+    return texts[kind];
+}
+
+// ---- Links
+
+static void counted_link_free(struct counted_link *link)
+{
+    if (link != NULL)
+        free(link->shares);
+    free(link);
+}
+
+static void note_share(void *context, const struct credited_share *credited)
+{
+    struct counted_link *link = context;
+    link->shares = memory_grow(link->shares, link->shares_count, &link->shares_capacity,
+                               sizeof(*link->shares));
+    struct counted_share *share = &link->shares[link->shares_count++];
+    *share = (struct counted_share){
+        .id = credited->id,
+        .pow = credited->pow,
+        .script = credited->payout_script,
+        .weight = credited->weight,
+        .fee = credited->fee,
+        .is_credited = credited->is_credited,
+        .is_block = credited->is_block,
+    };
+    team_from_tag(credited->node_tag, &share->team);
+}
+
+// The link of the best chain at this height, from memory or from the chain; NULL if unavailable.
+static const struct counted_link *link_read(struct standings *standings, uint32_t height)
+{
+    struct link_view view;
+    struct counted_link **place = &standings->read[height % READ_COUNT];
+    if (!sharechain_link_at(standings->chain, height, &view))
+        return NULL;
+    if (*place != NULL && hash_equal(&(*place)->id, &view.id))
+        return *place;
+    struct counted_link *link = memory_new(1, sizeof(*link));
+    *link = (struct counted_link){.id = view.id, .height = view.height, .time = view.time};
+    if (!sharechain_link_shares(standings->chain, &view.id, note_share, link)) {
+        counted_link_free(link);
+        return NULL;
+    }
+    standings->effort += READ_EFFORT * link->shares_count;
+    counted_link_free(*place);
+    *place = link;
+    return link;
+}
+
+// ---- A new place on the chain
+
+// Counting starts after this link; false while it is missing.
+static bool begin(struct standings *standings, uint32_t height)
+{
+    struct link_view below;
+    if (!sharechain_link_at(standings->chain, height, &below))
+        return false;
+    state_clear(&standings->current);
+    state_reset(&standings->settled);
+    standings->settled.at = (struct standings_view){
+        .is_known = true,
+        .height = below.height,
+        .id = below.id,
+        .time = below.time,
+        .since = below.height + 1,
+        .since_time = below.time,
+    };
+    return true;
+}
+
+// True if the counted links are now a side branch of a chain that is known from the same beginning.
+static bool can_count_again(const struct standings *standings)
+{
+    const struct standings_view *at = &standings->settled.at;
+    struct link_view link;
+    return sharechain_link(standings->chain, &at->id, &link) &&
+           at->since > sharechain_whole_from(standings->chain) &&
+           sharechain_link_at(standings->chain, at->since - 1, &link) &&
+           link.time == at->since_time;
+}
+
+static void settle_current(struct standings *standings)
+{
+    if (!standings->current.at.is_known)
+        return;
+    standings->links_unsaved += standings->current.at.height - standings->settled.at.height;
+    state_move(&standings->settled, &standings->current);
+}
+
+// Keeps all counts and continues with the first link that is later than the last one counted.
+// Heights of two chains cannot be compared, but times can. False while there is no such link.
+static bool carry_over(struct standings *standings, const struct link_view *tip)
+{
+    struct link_view link;
+    uint32_t time = standings_state(standings)->at.time;
+    uint32_t low = sharechain_whole_from(standings->chain), high = tip->height;
+    if (tip->time <= time || low >= high)
+        return false;
+    while (high - low > 1) {
+        uint32_t middle = low + (high - low) / 2;
+        if (sharechain_link_at(standings->chain, middle, &link) && link.time > time)
+            high = middle;
+        else
+            low = middle;
+    }
+    if (!sharechain_link_at(standings->chain, low, &link))
+        return false;
+    settle_current(standings);
+    standings->settled.at.height = link.height;
+    standings->settled.at.id = link.id;
+    standings->is_save_wanted = true;
+    return true;
+}
+
+// For a settled state that cannot continue. False if the chain has no place for it yet.
+static bool rebuild(struct standings *standings, const struct link_view *tip)
+{
+    const struct standings_view *at = &standings->settled.at;
+    bool is_placed = standings_state(standings)->rows_count == 0
+                         ? begin(standings, sharechain_whole_from(standings->chain))
+                     : can_count_again(standings) ? begin(standings, at->since - 1)
+                                                  : carry_over(standings, tip);
+    if (!is_placed)
+        return false;
+    standings->rebuilds++;
+    log_event(standings->env->log, LOG_DEBUG, "standings", "counting continues",
+              LOG_U64("height", at->height), LOG_U64("since", at->since),
+              LOG_BOOL("was_kept", standings->settled.rows_count > 0));
+    return true;
+}
+
+// ---- Following the chain
+
+// False if the step ends below this height: its effort is spent, or the store failed.
+static bool count_to(struct standings *standings, struct standings_state *state, uint32_t height)
+{
+    while (state->at.height < height && standings->effort < STEP_EFFORT) {
+        const struct counted_link *link = link_read(standings, state->at.height + 1);
+        if (link == NULL)
+            return false;
+        state_count(state, link);
+        standings->effort += link->shares_count;
+        standings->links_unsaved += state == &standings->settled ? 1 : 0;
+    }
+    return state->at.height >= height;
+}
+
+// The links whose credits are known. The saved state must stay among them, also in a pool with a
+// short history.
+static uint32_t known_links(const struct standings *standings, const struct link_view *tip)
+{
+    return tip->height - sharechain_whole_from(standings->chain);
+}
+
+static bool count_step(struct standings *standings, const struct link_view *tip)
+{
+    struct standings_state *current = &standings->current;
+    uint32_t lag = known_links(standings, tip) / 4;
+    uint32_t settled_height = tip->height - (lag < SETTLED_LINKS ? lag : SETTLED_LINKS);
+    if (current->at.is_known && !state_can_continue(current, standings->chain)) {
+        state_clear(current);
+        standings->rebuilds++;
+    }
+    if (!standings->saved.is_saving) {
+        if (current->at.height < settled_height) // far behind: count each link once
+            settle_current(standings);
+        if (!count_to(standings, &standings->settled, settled_height))
+            return false;
+    }
+    if (!current->at.is_known)
+        state_copy(current, &standings->settled);
+    return count_to(standings, current, tip->height);
+}
+
+static bool is_save_due(const struct standings *standings, const struct link_view *tip,
+                        bool is_catching_up)
+{
+    uint32_t known = known_links(standings, tip);
+    if (standings->is_save_wanted)
+        return true;
+    if (standings->links_unsaved < SAVE_LINKS_MIN)
+        return false;
+    if (is_catching_up)
+        return known < tip->height && standings->links_unsaved >= known / 2;
+    return standings->links_unsaved >= SAVE_LINKS || standings->links_unsaved >= known / 4;
+}
+
+bool standings_follow(struct standings *standings, bool is_catching_up)
+{
+    struct saved_states *saved = &standings->saved;
+    struct link_view tip;
+    sharechain_tip(standings->chain, &tip);
+    bool was_saving = saved->is_saving;
+    if (was_saving)
+        saved_step(saved, &standings->settled);
+    if (!hash_equal(&standings->followed, &tip.id)) {
+        standings->followed = (struct hash256){{0}};
+        standings->effort = 0;
+        if (!state_can_continue(&standings->settled, standings->chain) &&
+            (saved->is_saving || !rebuild(standings, &tip)))
+            return saved->is_saving;
+        // A disk that does not respond is asked again at the next call, without haste.
+        if (!count_step(standings, &tip))
+            return saved->is_saving || standings->effort >= STEP_EFFORT;
+        standings->followed = tip.id;
+    }
+    if (!was_saving && is_save_due(standings, &tip, is_catching_up)) {
+        standings->is_save_wanted = false;
+        standings->links_unsaved = 0;
+        saved_begin(saved, &standings->settled);
+    }
+    return saved->is_saving;
+}
+
+// ---- Creation
+
+struct standings *standings_new(const struct env *env, struct sharechain *chain,
+                                struct store *store)
+{
+    struct standings *standings = memory_new(1, sizeof(*standings));
+    standings->env = env;
+    standings->chain = chain;
+    standings->saved.store = store;
+    standings->settled.env = standings->current.env = env;
+    state_reset(&standings->settled);
+    saved_load(&standings->saved, chain, &standings->settled);
+    return standings;
+}
+
+void standings_free(struct standings *standings)
+{
+    if (standings == NULL)
+        return;
+    for (size_t i = 0; i < READ_COUNT; i++)
+        counted_link_free(standings->read[i]);
+    state_clear(&standings->settled);
+    state_clear(&standings->current);
+    free(standings);
+}
+
+// ---- Reading
+
+void standings_view(const struct standings *standings, struct standings_view *view)
+{
+    *view = standings_state(standings)->at;
+}
+
+bool standings_milestone(const struct standings *standings, size_t i, struct milestone *milestone)
+{
+    const struct standings_state *state = standings_state(standings);
+    if (i >= state->milestones_count || i >= STANDINGS_MILESTONES_MAX)
+        return false;
+    *milestone = state->milestones[state->milestones_count - 1 - i];
+    return true;
+}
+
+static size_t state_bytes(const struct standings_state *state)
+{
+    return state->rows_count * sizeof(struct standings_row) +
+           state->rows_capacity * sizeof(struct standings_row *) +
+           state->milestones_capacity * sizeof(struct milestone);
+}
+
+void standings_stats(const struct standings *standings, struct standings_stats *stats)
+{
+    const struct standings_state *state = standings_state(standings);
+    *stats = (struct standings_stats){
+        .milestones = state->milestones_count,
+        .bytes = sizeof(*standings) + state_bytes(&standings->settled) +
+                 state_bytes(&standings->current),
+        .rebuilds = standings->rebuilds,
+    };
+    memcpy(stats->rows, state->counts, sizeof(stats->rows));
+    for (size_t i = 0; i < READ_COUNT; i++) {
+        const struct counted_link *link = standings->read[i];
+        if (link != NULL)
+            stats->bytes += sizeof(*link) + link->shares_capacity * sizeof(*link->shares);
+    }
+}

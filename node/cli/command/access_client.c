@@ -1,0 +1,131 @@
+#include "node/cli/command/access_client.h"
+#include <errno.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "node/io/net/loop.h"
+#include "node/api/actions/access_action.h"
+#include "node/api/documents/report.h"
+
+#define REQUEST_SIZE_MAX 4096
+#define TOKENS_MAX       65536
+
+struct access_client {
+    struct node_client *node; // NULL: no node runs; then the rest is used
+    struct net_loop *loop;
+    struct env env;
+    struct log *log;
+    struct access *access;
+    struct buffer request;
+    struct json_writer writer; // of the request
+    struct buffer answer;      // may contain secrets
+};
+
+static bool open_files(struct access_client *client, const char *data,
+                       char error[CLIENT_ERROR_SIZE])
+{
+    struct stat status;
+    if (stat(data, &status) != 0 || !S_ISDIR(status.st_mode)) {
+        snprintf(error, CLIENT_ERROR_SIZE,
+                 "no node runs, and the data directory \"%.300s\" does not exist; set --data DIR",
+                 data);
+        return false;
+    }
+    // As root, this would create files that the node cannot read, and follow its user's links.
+    if (status.st_uid != geteuid()) {
+        snprintf(error, CLIENT_ERROR_SIZE,
+                 "no node runs, and the data directory \"%.300s\" belongs to another user; start "
+                 "the node, or run this as that user (sudo -u \\#%u shoal ...)",
+                 data, (unsigned)status.st_uid);
+        return false;
+    }
+    client->loop = net_loop_new();
+    client->log = log_new_silent();
+    if (client->loop == NULL)
+        snprintf(error, CLIENT_ERROR_SIZE, "cannot start the event loop: %s", strerror(errno));
+    else if (!net_env_init(&client->env, client->log))
+        snprintf(error, CLIENT_ERROR_SIZE, "no random numbers from the system");
+    else
+        client->access = access_open(data, &client->env, error);
+    return client->access != NULL;
+}
+
+struct access_client *access_client_open(const char *data, char error[CLIENT_ERROR_SIZE])
+{
+    struct access_client *client = memory_new(1, sizeof(*client));
+    buffer_init(&client->request, REQUEST_SIZE_MAX);
+    buffer_init(&client->answer, REPORT_SIZE_MAX);
+    client->node = node_client_open(data, error);
+    if (client->node != NULL || open_files(client, data, error))
+        return client;
+    access_client_close(client);
+    return NULL;
+}
+
+static void wipe(struct buffer *buffer)
+{
+    if (buffer->data != NULL)
+        sodium_memzero(buffer->data, buffer->size);
+    buffer_reset(buffer);
+}
+
+void access_client_close(struct access_client *client)
+{
+    if (client == NULL)
+        return;
+    node_client_close(client->node);
+    access_close(client->access);
+    log_free(client->log);
+    net_loop_free(client->loop);
+    buffer_clear(&client->request);
+    wipe(&client->answer);
+    buffer_clear(&client->answer);
+    free(client);
+}
+
+struct json_writer *access_client_request(struct access_client *client, const char *command)
+{
+    if (client->node != NULL)
+        return node_client_request(client->node, command);
+    buffer_reset(&client->request);
+    json_writer_init(&client->writer, &client->request);
+    json_begin_object(&client->writer, NULL);
+    json_write_text(&client->writer, "command", command);
+    return &client->writer;
+}
+
+static void on_answered(struct access_task *task)
+{
+    struct access_client *client = task->caller.context;
+    if (task->change.problem.status != 0)
+        api_problem_write(task->change.problem.detail, &client->answer);
+    else
+        write_bytes(&client->answer, task->document.data, task->document.size);
+}
+
+struct json *access_client_answer(struct access_client *client, char error[CLIENT_ERROR_SIZE])
+{
+    if (client->node != NULL)
+        return node_client_answer(client->node, error);
+    json_end_object(&client->writer);
+    if (client->request.failed) {
+        snprintf(error, CLIENT_ERROR_SIZE, "the request is too long");
+        return NULL;
+    }
+    struct json *request =
+        json_parse((const char *)client->request.data, client->request.size, TOKENS_MAX);
+    struct access_call *call = access_call_read(json_root(request), net_loop_now(client->loop));
+    json_free(request);
+    if (call == NULL) {
+        snprintf(error, CLIENT_ERROR_SIZE, "this command needs a running node");
+        return NULL;
+    }
+    wipe(&client->answer);
+    call->task.caller = (struct access_caller){.answer = on_answered, .context = client};
+    access_call_run(client->access, call);
+    return node_client_parse(&client->answer, error);
+}

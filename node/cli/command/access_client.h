@@ -1,0 +1,18 @@
+// Manages accounts, tokens and the audit log: through the node that runs on the data directory, or
+// in its files, under the same lock, if none runs. Used by the commands and by the first start.
+#ifndef SHOAL_NODE_CLI_COMMAND_ACCESS_CLIENT_H
+#define SHOAL_NODE_CLI_COMMAND_ACCESS_CLIENT_H
+
+#include "node/cli/command/node_client.h"
+
+struct access_client;
+
+// NULL with an error: no node runs, and its files are not accessible.
+struct access_client *access_client_open(const char *data, char error[CLIENT_ERROR_SIZE]);
+void access_client_close(struct access_client *client); // accepts NULL
+
+// As node_client_request and node_client_answer.
+struct json_writer *access_client_request(struct access_client *client, const char *command);
+struct json *access_client_answer(struct access_client *client, char error[CLIENT_ERROR_SIZE]);
+
+#endif

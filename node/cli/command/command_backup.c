@@ -1,0 +1,375 @@
+// `shoal backup`: writes everything that a node needs to a new folder, while it runs or not.
+#include <errno.h>
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/hash.h"
+#include "node/base/memory.h"
+#include "node/cli/command/backup_folder.h"
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_text.h"
+#include "node/cli/command/node_client.h"
+#include "node/cli/command/pool_file.h"
+#include "node/config/config.h"
+#include "node/base/limits.h"
+#include "node/io/net/loop.h"
+#include "node/api/documents/report.h"
+#include "sharechain/pool.h"
+#include "sharechain/store_copy.h"
+
+#define NICENESS 10 // the node's work for miners comes first
+
+// The store keeps in memory what its disk has not written yet.
+#define PENDING_MAX (16u << 20)
+#define WAIT_MS     1000
+// A slow disk may need seconds for a commit, a broken one never finishes it.
+#define HANG_WAITS 60
+
+// What is saved besides small files. It comes from the running node (node/api/actions/backup.h), or
+// from its files if none runs.
+struct backup_source {
+    struct node_client *client; // NULL: no node runs
+    struct store *store;        // then, as the next one
+    struct store_copy *copy;
+    struct buffer config, pool;
+    struct buffer part; // of the store, for store_copy_apply
+    bool is_last;       // part
+};
+
+struct backup {
+    const char *folder; // absolute
+    struct backup_source source;
+    struct store *store; // in the folder
+    char error[BACKUP_ERROR_SIZE];
+};
+
+// ---- The source: a running node
+
+// Appends a string without escapes.
+static bool read_base64(struct json_value value, struct buffer *out)
+{
+    const char *text;
+    size_t text_size, size = 0;
+    if (!json_is_text(value))
+        return false;
+    json_raw(value, &text, &text_size);
+    if (!buffer_reserve(out, text_size) ||
+        sodium_base642bin(out->data + out->size, text_size, text, text_size, NULL, &size, NULL,
+                          sodium_base64_VARIANT_ORIGINAL) != 0)
+        return false;
+    out->size += size;
+    return true;
+}
+
+static bool read_text(struct json_value value, struct buffer *out)
+{
+    const char *raw;
+    size_t size;
+    if (!json_is_text(value))
+        return false;
+    json_raw(value, &raw, &size);
+    if (!buffer_reserve(out, size + 1) || !json_to_text(value, (char *)out->data, size + 1))
+        return false;
+    out->size = strlen((const char *)out->data);
+    return true;
+}
+
+static bool read_node(struct backup_source *source, const char *command,
+                      char error[BACKUP_ERROR_SIZE])
+{
+    uint64_t schema = STORE_SCHEMA;
+    struct json *json = node_client_get(source->client, command, error);
+    if (json == NULL)
+        return false;
+    struct json_value root = json_root(json);
+    bool is_first = json_to_u64(json_get(root, "schema"), &schema);
+    buffer_reset(&source->part);
+    bool is_good = json_to_bool(json_get(root, "is_last"), &source->is_last) &&
+                   read_base64(json_get(root, "entries"), &source->part);
+    if (is_good && is_first)
+        is_good = read_text(json_get(root, "config"), &source->config) &&
+                  read_text(json_get(root, "pool"), &source->pool);
+    json_free(json);
+    if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
+        snprintf(error, BACKUP_ERROR_SIZE,
+                 "the running node has another version than this command: run \"shoal upgrade\" "
+                 "first, or restart the node");
+    return is_good && schema <= STORE_SCHEMA;
+}
+
+// ---- The source: files
+
+static bool read_pool(struct backup_source *source, const char *path, char error[BACKUP_ERROR_SIZE])
+{
+    struct pool pool;
+    char wrong[POOL_FILE_ERROR_SIZE];
+    if (pool_file_read(path, &pool, wrong)) {
+        pool_write_text(&pool, &source->pool);
+        return true;
+    }
+    snprintf(error, BACKUP_ERROR_SIZE,
+             "pool: %.400s; start the node, or add the flags with which it runs, such as --pool "
+             "or --config",
+             wrong);
+    return false;
+}
+
+static bool read_files(struct backup_source *source, char error[BACKUP_ERROR_SIZE])
+{
+    buffer_reset(&source->part);
+    enum store_copy_part state =
+        source->copy == NULL ? STORE_COPY_FAILED : store_copy_next(source->copy, &source->part);
+    source->is_last = state == STORE_COPY_LAST;
+    if (source->is_last || state == STORE_COPY_MORE)
+        return true;
+    snprintf(error, BACKUP_ERROR_SIZE, "the store cannot be read: check the disk");
+    return false;
+}
+
+static bool open_files(struct backup_source *source, const struct config *config,
+                       char error[BACKUP_ERROR_SIZE])
+{
+    char chain[BACKUP_PATH_SIZE], data[BACKUP_PATH_SIZE];
+    backup_path(config->data, "chain", chain);
+    backup_path(chain, "store.mdb", data);
+    backup_use_rights_of(config->data);
+    bool has_store = access(data, F_OK) == 0;
+    if (has_store)
+        source->store =
+            store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error, BACKUP_ERROR_SIZE);
+    else
+        snprintf(error, BACKUP_ERROR_SIZE,
+                 "no node runs, and \"%.400s\" has no store that this user can read; set --data "
+                 "DIR or use sudo",
+                 config->data);
+    backup_use_own_rights();
+    if (source->store == NULL || !read_pool(source, config->pool, error))
+        return false;
+    struct store_notice notice;
+    if (store_next_notice(source->store, &notice) && notice.kind == STORE_REPAIRED)
+        fprintf(stderr,
+                "shoal: warning: the store was damaged and is repaired; lost: %s; check the disk\n",
+                notice.lost);
+    config_write_setup(config, &source->config);
+    source->copy = store_copy_begin(source->store);
+    return read_files(source, error);
+}
+
+// Sets everything, including the first part. False with an error. Close it in any case.
+static bool source_open(struct backup_source *source, const struct config *config,
+                        char error[BACKUP_ERROR_SIZE])
+{
+    *source = (struct backup_source){.client = node_client_open(config->data, error)};
+    buffer_init(&source->config, LIMIT_CONFIG_FILE_SIZE * 2);
+    buffer_init(&source->pool, LIMIT_POOL_FILE_SIZE * 2);
+    buffer_init(&source->part, REPORT_SIZE_MAX);
+    return source->client != NULL ? read_node(source, "backup/begin", error)
+                                  : open_files(source, config, error);
+}
+
+static void source_close(struct backup_source *source)
+{
+    node_client_close(source->client);
+    store_copy_end(source->copy);
+    store_close(source->store);
+    if (source->config.data != NULL)
+        sodium_memzero(source->config.data, source->config.size);
+    buffer_clear(&source->config);
+    buffer_clear(&source->pool);
+    buffer_clear(&source->part);
+}
+
+// ---- The folder
+
+static bool make_folder(struct backup *backup, const char *path, bool *is_new)
+{
+    *is_new = mkdir(path, 0700) == 0;
+    if (*is_new || (errno == EEXIST && backup_is_empty(path)))
+        return true;
+    if (errno == EEXIST) {
+        char document[BACKUP_PATH_SIZE];
+        backup_path(path, BACKUP_DOCUMENT, document);
+        bool is_backup = access(document, F_OK) == 0;
+        snprintf(backup->error, sizeof(backup->error),
+                 "\"%.400s\" %s: name a new directory, such as one with today's date", path,
+                 is_backup ? "already has a backup" : "exists and is not an empty directory");
+        return false;
+    }
+    snprintf(backup->error, sizeof(backup->error),
+             "cannot create the directory \"%.400s\": %s; its parent directory must exist and be "
+             "writable for this user",
+             path, strerror(errno));
+    return false;
+}
+
+// ---- The store
+
+static bool is_stuck(struct backup *backup, enum store_health health, unsigned waits)
+{
+    if (health == STORE_HEALTHY || (health == STORE_DISK_ERROR && waits < HANG_WAITS))
+        return false;
+    if (health == STORE_DISK_FULL)
+        snprintf(backup->error, sizeof(backup->error),
+                 "the disk of \"%.400s\" is full: free some space, or use another one",
+                 backup->folder);
+    else
+        snprintf(backup->error, sizeof(backup->error),
+                 "cannot write to \"%.400s\": check its disk or network mount", backup->folder);
+    return true;
+}
+
+// Waits until at most `pending` bytes are not on disk.
+static bool wait_for_disk(struct backup *backup, uint64_t pending)
+{
+    uint64_t durable = store_durable(backup->store);
+    for (unsigned waits = 0; store_pending_bytes(backup->store) > pending; waits++) {
+        (void)store_settle(backup->store, WAIT_MS);
+        if (store_durable(backup->store) != durable)
+            waits = 0;
+        durable = store_durable(backup->store);
+        if (is_stuck(backup, store_health(backup->store), waits))
+            return false;
+    }
+    return true;
+}
+
+static bool copy_parts(struct backup *backup)
+{
+    struct backup_source *source = &backup->source;
+    for (;;) {
+        if (!store_copy_apply(backup->store, source->part.data, source->part.size)) {
+            snprintf(backup->error, sizeof(backup->error), "the node sent damaged data");
+            return false;
+        }
+        if (!wait_for_disk(backup, source->is_last ? 0 : PENDING_MAX))
+            return false;
+        if (source->is_last)
+            return true;
+        if (!(source->client != NULL ? read_node(source, "backup/next", backup->error)
+                                     : read_files(source, backup->error)))
+            return false;
+    }
+}
+
+static bool copy_store(struct backup *backup)
+{
+    char path[BACKUP_PATH_SIZE], lock[BACKUP_PATH_SIZE];
+    backup_path(backup->folder, "chain", path);
+    backup_path(backup->folder, "chain/store.lock", lock);
+    backup->store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, backup->error,
+                                    sizeof(backup->error));
+    bool is_copied = backup->store != NULL && copy_parts(backup);
+    (void)store_close(backup->store);
+    unlink(lock);
+    return is_copied;
+}
+
+// ---- The document
+
+static uint64_t store_size(const char *folder)
+{
+    char path[BACKUP_PATH_SIZE];
+    struct stat status;
+    backup_path(folder, "chain/store.mdb", path);
+    return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
+}
+
+static bool write_document(struct backup *backup, struct buffer *out)
+{
+    struct json_writer writer;
+    struct pool pool;
+    struct pool_error wrong;
+    const struct buffer *file = &backup->source.pool;
+    if (!pool_parse((const char *)file->data, file->size, &pool, &wrong)) {
+        snprintf(backup->error, sizeof(backup->error), "the pool file is damaged: %s", wrong.text);
+        return false;
+    }
+    json_writer_init(&writer, out);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "document", "backup");
+    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
+    json_write_text(&writer, "version", SHOAL_VERSION);
+    json_write_u64(&writer, "schema", STORE_SCHEMA);
+    json_write_text(&writer, "pool", pool.name);
+    json_write_hex(&writer, "pool_id", pool.id.bytes, sizeof(pool.id.bytes));
+    json_write_text(&writer, "directory", backup->folder);
+    json_write_u64(&writer, "store_bytes", store_size(backup->folder));
+    json_end_object(&writer);
+    write_text(out, "\n");
+    return true;
+}
+
+// ---- The command
+
+// The store comes last but one: it is the only file that changes all the time.
+static bool write_backup(struct backup *backup, const struct config *config,
+                         struct buffer *document)
+{
+    char *error = backup->error;
+    const struct backup_source *source = &backup->source;
+    return source_open(&backup->source, config, error) &&
+           backup_write(backup->folder, BACKUP_POOL, &source->pool, error) &&
+           backup_write(backup->folder, CONFIG_SETUP_FILE, &source->config, error) &&
+           backup_copy_files(config->data, backup->folder, error) && copy_store(backup) &&
+           write_document(backup, document) &&
+           backup_write(backup->folder, BACKUP_DOCUMENT, document, error);
+}
+
+static int print_result(const struct command_line *line, const char *folder,
+                        struct buffer *document)
+{
+    // FAT and some network mounts have no permissions of their own.
+    char path[BACKUP_PATH_SIZE];
+    struct stat status;
+    backup_path(folder, BACKUP_DOCUMENT, path);
+    if (stat(path, &status) == 0 && (status.st_mode & 077) != 0)
+        fprintf(stderr,
+                "shoal: warning: other users can read this backup, because its file system has no "
+                "permissions; it contains keys and passwords\n");
+    if (!command_line_has(line, "json")) {
+        buffer_reset(document);
+        write_format(document, "backup complete: %s, %" PRIu64 " MB\n", folder,
+                     (store_size(folder) >> 20) + 1);
+    }
+    return command_print(document);
+}
+
+static int run_backup(const struct command_line *line, struct backup *backup)
+{
+    const char *path = line->arguments[0];
+    bool is_new;
+    struct buffer document;
+    if (!make_folder(backup, path, &is_new))
+        return command_fail(EXIT_FAILED, "%s", backup->error);
+    char *folder = realpath(path, NULL);
+    backup->folder = folder == NULL ? path : folder;
+    buffer_init(&document, BACKUP_PATH_SIZE * 8);
+    bool is_written = write_backup(backup, &line->config, &document);
+    source_close(&backup->source);
+    int status;
+    if (is_written) {
+        status = print_result(line, backup->folder, &document);
+    } else {
+        backup_remove_files(backup->folder);
+        if (is_new)
+            (void)rmdir(backup->folder);
+        buffer_clear(&document);
+        status = command_fail(EXIT_FAILED, "no backup was made: %s", backup->error);
+    }
+    free(folder);
+    return status;
+}
+
+int command_backup(struct command_line *line)
+{
+    struct backup *backup = memory_new(1, sizeof(*backup));
+    setpriority(PRIO_PROCESS, 0, NICENESS);
+    int status = run_backup(line, backup);
+    free(backup);
+    return status;
+}

@@ -1,0 +1,44 @@
+// `shoal config`: reads the configuration as `shoal node` does and prints all values.
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_text.h"
+#include "node/cli/command/pool_file.h"
+#include "node/config/config.h"
+#include "node/cli/setup/setup.h"
+
+// Only warnings: these files may be created later.
+static void warn_of_files(const struct config *config)
+{
+    struct pool pool;
+    char error[POOL_FILE_ERROR_SIZE];
+    const char *cookie = config->daemon.cookie;
+    if (!pool_file_read(config->pool, &pool, error))
+        fprintf(stderr, "shoal: warning: pool: %s\n", error);
+    if (cookie[0] != '\0' && access(cookie, R_OK) != 0)
+        fprintf(stderr,
+                "shoal: warning: daemon-cookie: cannot read \"%s\": %s; start the daemon and give "
+                "this user read access\n",
+                cookie, strerror(errno));
+}
+
+int command_config(struct command_line *line)
+{
+    struct config *config = &line->config;
+    struct config_error error;
+    // What the first start in a browser will ask for is not missing.
+    bool is_read =
+        (config_read_partly(line->argc, line->argv, config, &error) && setup_is_needed(config)) ||
+        config_read(line->argc, line->argv, config, &error);
+    if (!is_read)
+        return command_fail(EXIT_MISUSED, "%s", error.text);
+    for (size_t i = 0; i < config->warnings.count; i++)
+        fprintf(stderr, "shoal: warning: %s\n", config->warnings.items[i]);
+    warn_of_files(config);
+    struct buffer text;
+    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    config_write_values(config, &text);
+    return command_print(&text);
+}

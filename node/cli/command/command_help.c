@@ -1,0 +1,268 @@
+// `shoal help` and `shoal version`.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_text.h"
+#include "node/config/config_table.h"
+#include "node/base/text/text.h"
+#include "sharechain/pool.h"
+
+#define WIDTH_USUAL 80
+#define WIDTH_MAX   100
+#define NAME_COLUMN 13 // of commands, with the two spaces in front
+#define INDENT      6
+
+#define TABLE_TEXT_MAX  (1u << 24)
+#define ANSWER_TEXT_MAX (1u << 30)
+
+static const char exit_text[] =
+    "Exit status: 0 success; 1 failure, or a negative answer; 2 wrong arguments or configuration; "
+    "3 no running node.\n";
+
+void command_write_list(struct buffer *out, size_t width)
+{
+    write_format(out,
+                 "shoal %s: node of a decentralized mining pool\n\n"
+                 "Usage: shoal COMMAND [ARGUMENT ...] [--flag value ...]\n",
+                 SHOAL_VERSION);
+    const struct command *command;
+    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
+        if (command_group_begins(i) != NULL)
+            write_format(out, "\n%s:\n", command_group_begins(i));
+        // "  name        meaning": the meaning is wrapped within its column.
+        struct buffer text;
+        buffer_init(&text, COMMAND_TEXT_MAX);
+        text_wrap(&text, command->meaning, NAME_COLUMN + 2, width);
+        write_u8(&text, '\0');
+        write_text(out, "  ");
+        text_write_column(out, command->name, NAME_COLUMN);
+        if (!text.failed)
+            write_text(out, (const char *)text.data + NAME_COLUMN + 2);
+        buffer_clear(&text);
+    }
+    write_text(out, "\n\"shoal COMMAND --help\" describes a command, \"shoal help config\" all "
+                    "configuration keys.\n");
+    text_wrap(out, exit_text, 0, width);
+}
+
+// ---- One command
+
+void command_sentence(const char *text, char out[COMMAND_SENTENCE_SIZE])
+{
+    snprintf(out, COMMAND_SENTENCE_SIZE, "%s.", text);
+    if (out[0] >= 'a' && out[0] <= 'z')
+        out[0] = (char)(out[0] - 'a' + 'A');
+}
+
+static void write_sentence(struct buffer *out, const char *text, size_t width)
+{
+    char sentence[COMMAND_SENTENCE_SIZE];
+    command_sentence(text, sentence);
+    text_wrap(out, sentence, INDENT, width);
+}
+
+static void write_options(const struct command_option *options, struct buffer *out)
+{
+    for (; options != NULL && options->name != NULL; options++)
+        write_format(out, " %s--%s%s%s%s", options->is_required ? "" : "[", options->name,
+                     options->value == NULL ? "" : " ",
+                     options->value == NULL ? "" : options->value, options->is_required ? "" : "]");
+}
+
+void command_write_usage(const struct command *command, const struct command_verb *verb,
+                         struct buffer *out)
+{
+    const char *arguments = verb == NULL ? command->arguments : verb->arguments;
+    write_text(out, command->name);
+    write_format(out, "%s%s", verb == NULL ? "" : " ", verb == NULL ? "" : verb->name);
+    write_format(out, "%s%s", arguments[0] == '\0' ? "" : " ", arguments);
+    if (verb != NULL)
+        write_options(verb->options, out);
+    write_options(command->options, out);
+    switch (command->keys) {
+    case COMMAND_KEYS_NONE:
+        return;
+    case COMMAND_KEYS_DATA:
+        write_text(out, " [--data DIR] [--config FILE]");
+        return;
+    case COMMAND_KEYS_ALL:
+        write_text(out, " [--key value ...]");
+        return;
+    }
+}
+
+static void write_flag(struct buffer *out, const char *name, const char *value, const char *meaning,
+                       size_t width)
+{
+    write_format(out, "  --%s%s%s\n", name, value == NULL ? "" : " ", value == NULL ? "" : value);
+    write_sentence(out, meaning, width);
+}
+
+static void write_flags(const struct command_option *options, struct buffer *out, size_t width)
+{
+    for (; options != NULL && options->name != NULL; options++)
+        write_flag(out, options->name, options->value, options->meaning, width);
+}
+
+static void write_pool_keys(struct buffer *out, size_t width)
+{
+    struct command_pool_key key;
+    write_text(out, "\nKeys of pool files, set by flags of \"shoal pool new\":\n");
+    for (size_t i = 0; command_pool_key(i, &key); i++) {
+        char meaning[512];
+        bool has_default = key.info.default_text[0] != '\0';
+        snprintf(meaning, sizeof(meaning), "%s: %s%s%s", key.info.meaning, key.info.range,
+                 has_default ? ". Default: " : "", key.info.default_text);
+        write_flag(out, key.flag, "VALUE", meaning, width);
+    }
+}
+
+static void write_all_flags(const struct command *command, struct buffer *out, size_t width)
+{
+    bool has_data = command->keys == COMMAND_KEYS_DATA;
+    if (command->options != NULL || has_data)
+        write_text(out, "\nFlags:\n");
+    write_flags(command->options, out, width);
+    if (has_data) {
+        write_flag(
+            out, "data", "DIR",
+            "data directory of the node. Default: ~/.shoal, or else that of the system service",
+            width);
+        write_flag(out, "config", "FILE", "configuration file that sets the data directory", width);
+    }
+    if (strcmp(command->name, "pool") == 0)
+        write_pool_keys(out, width);
+    if (command->keys == COMMAND_KEYS_ALL) {
+        write_text(out, "\n");
+        config_write_help(out, width);
+    }
+}
+
+void command_write_help(const struct command *command, struct buffer *out, size_t width)
+{
+    struct buffer usage;
+    buffer_init(&usage, COMMAND_TEXT_MAX);
+    write_format(out, "shoal %s: %s\n\n", command->name, command->meaning);
+    if (command->verbs == NULL) {
+        write_text(&usage, "Usage: shoal ");
+        command_write_usage(command, NULL, &usage);
+    }
+    write_u8(&usage, '\0');
+    if (command->verbs == NULL && !usage.failed)
+        text_wrap(out, (const char *)usage.data, 0, width);
+    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+         verb++) {
+        buffer_reset(&usage);
+        write_text(&usage, "shoal ");
+        command_write_usage(command, verb, &usage);
+        write_u8(&usage, '\0');
+        if (!usage.failed)
+            text_wrap(out, (const char *)usage.data, 2, width);
+        write_sentence(out, verb->meaning, width);
+    }
+    buffer_clear(&usage);
+    write_text(out, "\n");
+    text_wrap(out, command->description, 0, width);
+    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
+         verb++) {
+        if (verb->options != NULL)
+            write_format(out, "\nFlags of \"shoal %s %s\":\n", command->name, verb->name);
+        write_flags(verb->options, out, width);
+    }
+    write_all_flags(command, out, width);
+}
+
+// ---- The terminal
+
+size_t console_width(void)
+{
+    struct winsize size;
+    if (!isatty(STDOUT_FILENO))
+        return 0;
+    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
+        return WIDTH_USUAL;
+    return size.ws_col;
+}
+
+bool console_has_colours(void)
+{
+    const char *none = getenv("NO_COLOR"), *terminal = getenv("TERM");
+    return isatty(STDOUT_FILENO) && (none == NULL || none[0] == '\0') && terminal != NULL &&
+           strcmp(terminal, "dumb") != 0;
+}
+
+// ---- The commands
+
+static size_t help_width(void)
+{
+    size_t width = console_width();
+    return width == 0 ? WIDTH_USUAL : width > WIDTH_MAX ? WIDTH_MAX : width;
+}
+
+int command_print(struct buffer *text)
+{
+    bool is_whole = !text->failed && fwrite(text->data, 1, text->size, stdout) == text->size;
+    if (text->failed)
+        command_fail(EXIT_FAILED, "the answer is too long to print");
+    buffer_clear(text);
+    return is_whole ? EXIT_OK : EXIT_FAILED;
+}
+
+int command_print_table(struct text_table *table, const char *empty)
+{
+    struct buffer text;
+    buffer_init(&text, TABLE_TEXT_MAX);
+    text_table_write(
+        table, &(struct text_table_look){console_width(), console_has_colours(), empty}, &text);
+    text_table_free(table);
+    return command_print(&text);
+}
+
+int command_print_answer(const struct command_line *line, const struct command_answer *answer)
+{
+    const struct show_coins *coins = answer->coins;
+    struct buffer text;
+    struct show_out out = {&text, console_width(), console_has_colours(),
+                           coins == NULL ? NULL : coins->own, coins == NULL ? NULL : coins->aux};
+    buffer_init(&text, ANSWER_TEXT_MAX);
+    if (command_line_has(line, "json") || !show_document(answer->name, answer->document, &out)) {
+        write_bytes(&text, answer->text->data, answer->text->size);
+        write_text(&text, "\n");
+    }
+    return command_print(&text);
+}
+
+int command_unknown(const char *name)
+{
+    const struct command *nearest = command_nearest(name);
+    if (nearest != NULL)
+        return command_fail(EXIT_MISUSED,
+                            "unknown command \"%s\"; did you mean \"%s\"? \"shoal help\" lists all",
+                            name, nearest->name);
+    return command_fail(EXIT_MISUSED, "unknown command \"%s\"; \"shoal help\" lists all", name);
+}
+
+int command_help(struct command_line *line)
+{
+    struct buffer text;
+    buffer_init(&text, COMMAND_TEXT_MAX);
+    const char *name = line->arguments[0];
+    const struct command *command = name == NULL ? NULL : command_find(name);
+    if (name != NULL && command == NULL)
+        return command_unknown(name);
+    if (command != NULL)
+        command_write_help(command, &text, help_width());
+    else
+        command_write_list(&text, help_width());
+    return command_print(&text);
+}
+
+int command_version(struct command_line *line)
+{
+    (void)line;
+    printf("shoal %s\nCopyright (c) 2026 The shoal developers\nLicence: MIT\n", SHOAL_VERSION);
+    return EXIT_OK;
+}

@@ -1,0 +1,182 @@
+// `shoal node`: reads configuration and pool file, creates log, event loop and node, and runs them
+// until a signal arrives.
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/pool_file.h"
+#include "node/io/net/log_output.h"
+#include "node/io/net/service.h"
+#include "node/io/net/tcp.h"
+#include "node/node.h"
+#include "node/api/actions/operate.h"
+#include "node/cli/setup/setup.h"
+#include "node/mining/upgrade/takeover.h"
+
+// Open files besides miner connections: daemons, store, control socket, listeners, log.
+#define FILES_RESERVED 64
+
+struct program {
+    struct command_line *line; // its arguments are read again by reloads
+    struct pool pool;
+    struct log_output *output;
+    struct log *log; // of the output
+    struct net_loop *loop;
+    struct node *node;
+    struct takeover *takeover; // NULL unless it continues for a running process
+};
+
+// EXIT_OK, or the status after an error, which has been reported.
+static int read_all(struct program *program)
+{
+    struct config_error error;
+    struct command_line *line = program->line;
+    if (!config_read(line->argc, line->argv, &line->config, &error)) {
+        fprintf(stderr, "shoal: %s\n", error.text);
+        return EXIT_MISUSED;
+    }
+    char text[POOL_FILE_ERROR_SIZE];
+    if (!pool_file_read(line->config.pool, &program->pool, text)) {
+        fprintf(stderr, "shoal: pool: %s\n", text);
+        return EXIT_FAILED;
+    }
+    return EXIT_OK;
+}
+
+static void log_start(struct program *program)
+{
+    const struct config *config = &program->line->config;
+    char pool_id[65];
+    hash_to_hex(&program->pool.id, pool_id);
+    log_event(program->log, LOG_INFO, "node", "starting", LOG_TEXT("version", SHOAL_VERSION),
+              LOG_TEXT("pool", program->pool.name), LOG_TEXT("pool_id", pool_id),
+              LOG_TEXT("chain", program->pool.chain->name), LOG_TEXT("data", config->data));
+    for (size_t i = 0; i < config->warnings.count; i++)
+        log_event(program->log, LOG_WARN, "config", "suspicious configuration value",
+                  LOG_TEXT("what", config->warnings.items[i]));
+    size_t files_max = net_open_files_max();
+    if (files_max < (size_t)config->stratum_connections + FILES_RESERVED)
+        log_event(program->log, LOG_WARN, "config",
+                  "limit of open files is too low for stratum-connections",
+                  LOG_U64("open_files", files_max),
+                  LOG_U64("stratum_connections", config->stratum_connections),
+                  LOG_TEXT("what_to_do", "raise the limit (ulimit -n, LimitNOFILE of systemd) or "
+                                         "lower stratum-connections"));
+    size_t backlog_max = net_backlog_max();
+    if (backlog_max < config->stratum_connections)
+        log_event(program->log, LOG_WARN, "config",
+                  "system limit delays miners that reconnect at the same time",
+                  LOG_U64("somaxconn", backlog_max),
+                  LOG_U64("stratum_connections", config->stratum_connections),
+                  LOG_TEXT("what_to_do",
+                           "set net.core.somaxconn to 65535 with sysctl, then restart "
+                           "the node"));
+}
+
+// ---- Signals
+
+static void on_signal(void *context, enum net_signal which)
+{
+    struct program *program = context;
+    switch (which) {
+    case NET_SIGNAL_INTERRUPT:
+    case NET_SIGNAL_TERMINATE:
+        net_service_notify("STOPPING=1\nSTATUS=asking miners to reconnect");
+        node_stop(program->node);
+        return;
+    case NET_SIGNAL_HANGUP:
+        node_reload(program->node);
+        return;
+    }
+}
+
+// ---- Running
+
+// The next version has sockets and store: closing them here would end its connections.
+static void on_replaced(void *context)
+{
+    struct program *program = context;
+    log_plain(program->log, LOG_INFO, "node", "replaced by the installed version");
+    log_output_free(program->output);
+    net_service_leave();
+    _exit(EXIT_OK);
+}
+
+static int run_node(struct program *program)
+{
+    struct node_options options = {.config = &program->line->config,
+                                   .argc = program->line->argc,
+                                   .argv = program->line->argv,
+                                   .pool = &program->pool,
+                                   .loop = program->loop,
+                                   .log = program->log,
+                                   .log_output = program->output,
+                                   .takeover = program->takeover,
+                                   .replaced = on_replaced,
+                                   .context = program};
+    char error[NODE_ERROR_SIZE];
+    // Before creating the node: a signal during the long read of the chain must wait for the loop.
+    if (!net_loop_catch_signals(program->loop, on_signal, program)) {
+        log_plain(program->log, LOG_ERROR, "node", "cannot start: no signal handlers");
+        return EXIT_FAILED;
+    }
+    program->node = node_new(&options, error);
+    if (program->node == NULL) {
+        log_event(program->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error));
+        return EXIT_FAILED;
+    }
+    takeover_free(program->takeover);
+    log_plain(program->log, LOG_INFO, "node", "running");
+    // Miners can connect.
+    struct net_service *service = net_service_new(program->loop, program->log, "running");
+    net_loop_run(program->loop);
+    net_service_free(service);
+    node_free(program->node);
+    log_plain(program->log, LOG_INFO, "node", "stopped");
+    return EXIT_OK;
+}
+
+// Serves the page of the first start if it is needed. False with the exit status if the node must
+// not start. read_all reports invalid values.
+static bool set_up(struct program *program, int *status)
+{
+    struct config_error error;
+    struct command_line *line = program->line;
+    return !config_read_partly(line->argc, line->argv, &line->config, &error) ||
+           !setup_is_needed(&line->config) || setup_run(&line->config, status);
+}
+
+static int run_program(struct program *program)
+{
+    int status = EXIT_OK;
+    program->takeover = takeover_new();
+    if (program->takeover == NULL && !set_up(program, &status))
+        return status;
+    status = read_all(program);
+    if (status != EXIT_OK)
+        return status;
+    takeover_begin(program->takeover);
+    const struct config *config = &program->line->config;
+    program->output = log_output_new(STDERR_FILENO, config->log_level, config->log_form);
+    if (program->output == NULL) {
+        fprintf(stderr, "shoal: cannot start the log: no thread\n");
+        return EXIT_FAILED;
+    }
+    program->log = log_output_log(program->output);
+    program->loop = net_loop_new();
+    if (program->loop == NULL) {
+        log_plain(program->log, LOG_ERROR, "node", "cannot start: no event loop");
+        return EXIT_FAILED;
+    }
+    log_start(program);
+    return run_node(program);
+}
+
+int command_node(struct command_line *line)
+{
+    struct program program = {.line = line};
+    int status = run_program(&program);
+    net_loop_free(program.loop);
+    log_output_free(program.output);
+    return status;
+}

@@ -1,0 +1,165 @@
+// Options of the commands with most of them, and keys of pool files as options.
+#include "node/cli/command/command_table.h"
+#include <stdio.h>
+#include <string.h>
+
+#define POOL_DAEMON_OPTIONS                                                                        \
+    {"daemon-user", "NAME", "RPC user, as for \"shoal node\"", false},                             \
+        {"daemon-password", "TEXT",                                                                \
+         "RPC password. Flags are visible to all users of the machine: set "                       \
+         "SHOAL_DAEMON_PASSWORD instead",                                                          \
+         false},                                                                                   \
+    {                                                                                              \
+        "daemon-cookie", "FILE", "cookie file of the daemon, as for \"shoal node\"", false         \
+    }
+
+static const struct command_option pool_new_options[] = {
+    {"hashrate", "RATE",
+     "expected hashrate of the pool, for example 500T. Sets --easiest-bits for a tenth of it, or "
+     "for all of it with --link-spacing 1, where that target never becomes harder. Default on test "
+     "chains: one processor core",
+     false},
+    {"daemon", "URL",
+     "running coin daemon that provides --anchor-height, --anchor-header and --anchor-prev-time: "
+     "the last block at a multiple of 2016 that is at least 144 blocks deep and that the pool "
+     "can start from",
+     false},
+    POOL_DAEMON_OPTIONS,
+    {0},
+};
+
+static const struct command_option pool_upgrade_options[] = {
+    {"daemon", "URL", "running coin daemon that provides the new anchor, as for \"pool new\"",
+     true},
+    POOL_DAEMON_OPTIONS,
+    {"aux-chain", "CHAIN",
+     "second coin that the same work mines, as for \"pool new\". Default: that of the old pool; "
+     "after version 1, dogecoin on litecoin",
+     false},
+    {0},
+};
+
+const struct command_verb command_pool_verbs[] = {
+    {"new", "FILE",
+     "create a pool file. Its keys are set by flags. FILE - writes to standard output. "
+     "--genesis-time defaults to the current time",
+     pool_new_options, true},
+    {"upgrade", "FILE NEW-FILE",
+     "create the successor of a pool that uses protocol version 1 or 2, with the new defaults for "
+     "grains and otherwise the same settings, and "
+     "print how to move to it",
+     pool_upgrade_options, false},
+    {"show", "FILE", "print all keys of a pool file with their meaning", NULL, false},
+    {"check", "FILE", "check a pool file and print its pool id", NULL, false},
+    {"secret", "", "create a secret for a private pool; all its nodes need the same one", NULL,
+     false},
+    {0},
+};
+
+// ---- Accounts and tokens
+
+static const struct command_option account_add_options[] = {
+    {"role", "viewer|operator|admin", "permissions of the account", true},
+    {0},
+};
+
+static const struct command_option account_totp_options[] = {
+    {"remove", NULL, "turn two-factor sign-in off", false},
+    {0},
+};
+
+const struct command_verb command_account_verbs[] = {
+    {"add", "NAME", "create an account; asks for its password", account_add_options, false},
+    {"list", "", "list all accounts and their roles", NULL, false},
+    {"remove", "NAME", "remove an account with its sessions and tokens", NULL, false},
+    {"password", "NAME", "change the password of an account and end its sessions", NULL, false},
+    {"totp", "NAME", "turn two-factor sign-in with time-based codes (TOTP) on",
+     account_totp_options, false},
+    {0},
+};
+
+static const struct command_option token_create_options[] = {
+    {"role", "viewer|operator|admin", "permissions of the token", true},
+    {"label", "TEXT", "purpose of the token, shown in lists", true},
+    {"expires", "TIME", "lifetime, for example 30d or 12h, or never. Default: 90d", false},
+    {0},
+};
+
+const struct command_verb command_token_verbs[] = {
+    {"create", "", "create a token and print it, once only", token_create_options, false},
+    {"list", "", "list all tokens, without their secrets", NULL, false},
+    {"revoke", "ID", "revoke a token", NULL, false},
+    {0},
+};
+
+// ---- Records of payments and work
+
+#define DATE_OPTIONS                                                                               \
+    {"from", "DATE", "first day: 2026-12-31, 2026-12 or 2026", false},                             \
+    {                                                                                              \
+        "to", "DATE", "last day, in the same format", false                                        \
+    }
+
+#define FORMAT_OPTION                                                                              \
+    {                                                                                              \
+        "format", "comma|semicolon|decimal-comma",                                                 \
+            "CSV format that your spreadsheet expects. Most of Europe and South "                  \
+            "America: decimal-comma; Switzerland: semicolon. Default: comma",                      \
+            false                                                                                  \
+    }
+
+const struct command_option command_payouts_options[] = {
+    {"csv", NULL, "print all payments as a CSV file, for tax records", false},
+    DATE_OPTIONS,
+    {"zone", "OFFSET", "time zone of all dates, such as +01:00. Default: UTC", false},
+    {"price", "PRICE",
+     "price of a coin, or a file with a date and a price in each line; adds the columns price and "
+     "value",
+     false},
+    FORMAT_OPTION,
+    {"json", NULL, "print the whole document as JSON", false},
+    {0},
+};
+
+const struct command_option command_statement_options[] = {
+    DATE_OPTIONS,
+    {"sum", "SUM", "sum to divide, such as 1234.50, in any currency", false},
+    {"method", "proportional|pplns|fixed",
+     "division of the sum. Default: proportional, by all work of the period", false},
+    {"last", "N", "number of difficulty-1 shares that pplns counts", false},
+    {"price", "PRICE", "price of a million difficulty-1 shares, for fixed", false},
+    {"decimals", "N", "decimals of the amounts. Default: 8; 2 for most currencies", false},
+    {"groups", NULL, "group workers by name prefix: ana-1 and ana-2 are the group ana", false},
+    {"csv", NULL, "print a CSV file", false},
+    FORMAT_OPTION,
+    {"json", NULL, "print the whole document as JSON", false},
+    {0},
+};
+
+// "shoal pool new" chooses newer values for these than those of a file that omits them.
+static const char *new_pool_default(const struct pool_key_info *info)
+{
+    static const char *const defaults[][2] = {
+        {"version", "3"},
+        {"grains_per_link", "8, on scrypt chains 16"},
+        {"body_grains_max", "64, on scrypt chains 128; at least 8 times grains-per-link"},
+        {"window_blocks", "1008, on scrypt chains 1152"},
+        {"aux_chain", "dogecoin on litecoin, none on other chains"},
+    };
+    for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]); i++) {
+        if (strcmp(info->name, defaults[i][0]) == 0)
+            return defaults[i][1];
+    }
+    return info->default_text;
+}
+
+bool command_pool_key(size_t i, struct command_pool_key *key)
+{
+    if (!pool_key_row(i, &key->info))
+        return false;
+    key->info.default_text = new_pool_default(&key->info);
+    snprintf(key->flag, sizeof(key->flag), "%s", key->info.name);
+    for (char *at = key->flag; (at = strchr(at, '_')) != NULL;)
+        *at = '-';
+    return true;
+}

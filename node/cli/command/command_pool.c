@@ -1,0 +1,372 @@
+// `shoal pool new|upgrade|show|check|secret`: creates and reads pool files, and creates secrets for
+// private pools. Needs no running node.
+#include <sodium.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include "node/base/hex.h"
+#include "node/base/memory.h"
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_pool.h"
+#include "node/cli/command/command_text.h"
+#include "node/cli/command/pool_file.h"
+#include "node/config/config.h"
+#include "node/config/config_check.h"
+#include "node/coin/pow/target.h"
+#include "node/base/text/text.h"
+#include "node/base/text/text_table.h"
+#include "node/base/text/units.h"
+
+// The easiest link target fits a tenth of the expected hashrate: the pool may shrink, and the value
+// stays well within the factor of 100 that the protocol allows.
+#define EASIEST_PART 10.0
+// Hashrate of one processor core, the default for pools on test chains.
+#define CORE_SHA256D 1e6
+#define CORE_SCRYPT  2e3
+
+// Prints advice to standard error: standard output has only the pool id, for scripts.
+__attribute__((format(printf, 1, 2))) static void advise(const char *format, ...)
+{
+    va_list args;
+    fflush(stdout);
+    va_start(args, format);
+    vfprintf(stderr, format, args);
+    va_end(args);
+    fputc('\n', stderr);
+}
+
+// ---- show and check
+
+static const char *gains_since_1(const struct pool *pool)
+{
+    return pool->chain->pow == POW_SCRYPT
+               ? "It also adds merged mining: the same work earns Dogecoin too. "
+               : "It also lets some devices mine in pools with more payouts, such as a Bitaxe. ";
+}
+
+static int show_command(const struct command_line *line)
+{
+    struct pool pool;
+    char error[POOL_FILE_ERROR_SIZE], id[65];
+    if (!pool_file_read(line->arguments[0], &pool, error))
+        return command_fail(EXIT_FAILED, "%s", error);
+    struct text_table *table = text_table_new("key|meaning|value");
+    struct pool_key_info key;
+    for (size_t i = 0; pool_key_row(i, &key); i++) {
+        char value[2 * HEADER_SIZE + 1];
+        pool_get(&pool, key.name, value, sizeof(value));
+        text_table_add(table, key.name);
+        text_table_add(table, key.meaning);
+        text_table_add(table, value);
+    }
+    int status = command_print_table(table, NULL);
+    hash_to_hex(&pool.id, id);
+    printf("\npool_id %s\n", id);
+    if (pool.version < POOL_VERSION_MAX)
+        advise("This pool uses protocol version %u. Version %u needs less memory and disk, and "
+               "recovers sooner when a large miner leaves. %s\"shoal pool upgrade %s NEW-FILE\" "
+               "creates a successor.",
+               pool.version, POOL_VERSION_MAX, pool.version == 1 ? gains_since_1(&pool) : "",
+               line->arguments[0]);
+    return status;
+}
+
+static int check_command(const struct command_line *line)
+{
+    struct pool pool;
+    char error[POOL_FILE_ERROR_SIZE], id[65];
+    if (!pool_file_read(line->arguments[0], &pool, error))
+        return command_fail(EXIT_FAILED, "%s", error);
+    hash_to_hex(&pool.id, id);
+    printf("%s\n", id);
+    advise("pool \"%s\" on %s; all its nodes must have this pool id", pool.name, pool.chain->name);
+    return EXIT_OK;
+}
+
+// ---- secret
+
+static int secret_command(const struct command_line *line)
+{
+    (void)line;
+    uint8_t secret[CONFIG_SECRET_SIZE];
+    char text[2 * CONFIG_SECRET_SIZE + 1];
+    if (sodium_init() < 0)
+        return command_fail(EXIT_FAILED, "no random numbers from the system");
+    randombytes_buf(secret, sizeof(secret));
+    hex_encode(secret, sizeof(secret), text);
+    printf("%s\n", text);
+    sodium_memzero(secret, sizeof(secret));
+    sodium_memzero(text, sizeof(text));
+    return EXIT_OK;
+}
+
+// ---- new
+
+static bool set_keys(const struct command_line *line, struct pool *pool)
+{
+    struct pool_key_info key;
+    struct pool_error error;
+    for (size_t i = 0; pool_key_row(i, &key); i++) {
+        const char *value = command_line_value(line, key.name);
+        if (value == NULL || pool_set(pool, key.name, value, &error))
+            continue;
+        command_fail(EXIT_MISUSED, "%s: %s", error.key, error.text);
+        return false;
+    }
+    return true;
+}
+
+// Sets the keys of the flags, and the others to their defaults. These depend on chain and version;
+// the versions before the newest have those of a pool file.
+static bool set_new_keys(const struct command_line *line, struct pool *pool)
+{
+    pool_defaults(pool);
+    pool->version = POOL_VERSION_MAX;
+    if (!set_keys(line, pool))
+        return false;
+    if (pool->chain == NULL || pool->version < POOL_VERSION_MAX)
+        return true;
+    pool_defaults_new(pool, pool->chain);
+    // More grains need more room in links, or some would never be credited.
+    uint32_t room = pool->body_grains_max / pool->grains_per_link;
+    bool is_set = set_keys(line, pool);
+    room *= pool->grains_per_link;
+    if (!command_line_has(line, "body_grains_max") && room > pool->body_grains_max)
+        pool->body_grains_max =
+            (uint16_t)(room < POOL_BODY_GRAINS_MAX ? room : POOL_BODY_GRAINS_MAX);
+    return is_set;
+}
+
+uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
+{
+    // Link times differ by at least one second. With a spacing of one second, links therefore never
+    // come too fast and the target cannot become harder: it must fit from the start.
+    double hashes = hashrate * link_spacing / (link_spacing == 1 ? 1 : EASIEST_PART);
+    // The protocol's easiest target is 2^255: two hashes.
+    struct u256 one = u256_from_u64(1), target = u256_shift_left(&one, 255);
+    if (hashes > 2) {
+        struct u256 divisor = u256_from_u64((uint64_t)(hashes < 1e19 ? hashes : 1e19));
+        struct u256 max = u256_max();
+        target = u256_divide(&max, &divisor, NULL);
+    }
+    return target_compact(&target);
+}
+
+// Settings without a flag come from the environment, as for "shoal node": flags are visible to all
+// users, so a password belongs there.
+static bool read_anchor(const struct command_line *line, struct pool *pool,
+                        char error[POOL_FILE_ERROR_SIZE])
+{
+    struct config *config = memory_new(1, sizeof(*config));
+    struct config_error wrong;
+    struct pool_daemon daemon = {
+        .url = command_line_value(line, "daemon"),
+        .user = command_line_value(line, "daemon-user"),
+        .password = command_line_value(line, "daemon-password"),
+        .cookie_file = command_line_value(line, "daemon-cookie"),
+    };
+    bool is_good = config_read_partly(0, NULL, config, &wrong);
+    if (is_good) {
+        if (daemon.user == NULL && daemon.cookie_file == NULL && strchr(daemon.url, '@') == NULL) {
+            daemon.user = config->daemon.user;
+            daemon.cookie_file = config->daemon.cookie;
+        }
+        if (daemon.password == NULL)
+            daemon.password = config->daemon.password;
+        is_good = pool_daemon_anchor(&daemon, pool, error);
+    } else {
+        snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong.text);
+    }
+    free(config);
+    return is_good;
+}
+
+// Litecoin's miners earn most of their income from Dogecoin, which needs no work of its own.
+const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain)
+{
+    return chain->code == CHAIN_LITECOIN ? aux_chain_by_name("dogecoin") : NULL;
+}
+
+static uint32_t current_time(void)
+{
+    return (uint32_t)wall_seconds(net_wall_clock(NULL));
+}
+
+// EXIT_OK, or the status after an error, which has been reported.
+static int fill_in(const struct command_line *line, struct pool *pool)
+{
+    char error[POOL_FILE_ERROR_SIZE];
+    const char *hashrate_text = command_line_value(line, "hashrate");
+    double hashrate = 0;
+    bool has_daemon = command_line_has(line, "daemon");
+    bool has_anchor = command_line_has(line, "anchor_height") ||
+                      command_line_has(line, "anchor_header") ||
+                      command_line_has(line, "anchor_prev_time");
+    if (hashrate_text != NULL && !units_parse_hashrate(hashrate_text, &hashrate))
+        return command_fail(EXIT_MISUSED,
+                            "hashrate: \"%.60s\" must be a hashrate such as 500T or 2e15",
+                            hashrate_text);
+    if (has_daemon && has_anchor)
+        return command_fail(EXIT_MISUSED, "use either --daemon or the --anchor flags, not both");
+    if (has_daemon && pool->chain == NULL)
+        return command_fail(EXIT_MISUSED,
+                            "chain: missing; --daemon needs --chain to check the daemon's chain");
+    if (hashrate > 0 && command_line_has(line, "easiest_bits"))
+        return command_fail(EXIT_MISUSED, "use either --hashrate or --easiest-bits, not both");
+    if (has_daemon && !read_anchor(line, pool, error))
+        return command_fail(EXIT_FAILED, "%s", error);
+    if (hashrate_text == NULL && !command_line_has(line, "easiest_bits") && pool->chain != NULL &&
+        chain_is_toy(pool->chain))
+        hashrate = pool->chain->pow == POW_SCRYPT ? CORE_SCRYPT : CORE_SHA256D;
+    if (hashrate > 0)
+        pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
+    if (!command_line_has(line, "genesis_time"))
+        pool->genesis_time = current_time();
+    if (!command_line_has(line, "aux_chain") && pool->chain != NULL && pool->version >= 2)
+        pool->aux_chain = pool_usual_aux_chain(pool->chain);
+    return EXIT_OK;
+}
+
+// Reports an invalid key; for a missing one, suggests the flag that sets it.
+static int refuse(const struct command_line *line, const struct pool_error *wrong)
+{
+    bool is_missing = !command_line_has(line, wrong->key);
+    if (is_missing && strcmp(wrong->key, "easiest_bits") == 0 &&
+        !command_line_has(line, "hashrate"))
+        return command_fail(EXIT_MISUSED, "hashrate: missing; set the expected hashrate of the "
+                                          "whole pool, for example --hashrate 500T");
+    if (is_missing && strcmp(wrong->key, "anchor_header") == 0 && !command_line_has(line, "daemon"))
+        return command_fail(EXIT_MISUSED, "anchor_header: missing; --daemon URL reads it from a "
+                                          "running coin daemon");
+    return command_fail(EXIT_MISUSED, "%s: %s", wrong->key, wrong->text);
+}
+
+// What miners earn besides the pool's own coin cannot be changed later, and needs their addresses.
+static void advise_on_aux_chain(const struct pool *pool)
+{
+    if (pool->aux_chain != NULL)
+        advise("Merged mining: %s. Run %s beside each node (--aux-daemon). Each miner adds "
+               "doge=ADDRESS to its password. For a pool without it, use --aux-chain none.",
+               pool->aux_chain->params.name, pool->aux_chain->params.daemon_name);
+    else if (pool->chain->pow == POW_SCRYPT && pool->version >= 2)
+        advise("Merged mining: none. Miners earn the coin of %s only; --aux-chain adds another.",
+               pool->chain->name);
+}
+
+// Writes the file and prints the pool id, unless the file goes to standard output.
+static int write_pool(const char *path, const struct pool *pool)
+{
+    char error[POOL_FILE_ERROR_SIZE], id[65];
+    if (!pool_file_write(path, pool, error))
+        return command_fail(EXIT_FAILED, "%s", error);
+    hash_to_hex(&pool->id, id);
+    if (strcmp(path, "-") != 0)
+        printf("pool_id %s\n", id);
+    return EXIT_OK;
+}
+
+static int new_command(const struct command_line *line)
+{
+    struct pool pool;
+    struct pool_error wrong;
+    int status = set_new_keys(line, &pool) ? fill_in(line, &pool) : EXIT_MISUSED;
+    if (status != EXIT_OK)
+        return status;
+    if (!pool_finish(&pool, &wrong))
+        return refuse(line, &wrong);
+    status = write_pool(line->arguments[0], &pool);
+    if (status != EXIT_OK)
+        return status;
+    advise("Copy this file to all other nodes. Creating another file with the same options "
+           "creates a different pool.");
+    advise_on_aux_chain(&pool);
+    return EXIT_OK;
+}
+
+// ---- upgrade
+
+// Work recorded in the old pool is paid by later blocks of that pool only, within its window.
+static void advise_on_move(const struct pool *old, const char *old_path, const char *new_path)
+{
+    char window[UNITS_TEXT_SIZE];
+    units_duration((int64_t)old->window_blocks * old->chain->spacing, window);
+    advise("\nThis is the successor of the pool in %s. Next steps:\n"
+           "1. Copy %s to all nodes; they need this release of shoal or a newer one.\n"
+           "2. Announce a time at which all nodes and miners move. Move together: work recorded\n"
+           "   in the old pool is paid only by blocks found there.\n"
+           "3. At that time, start one node with the new file, a new data directory and\n"
+           "   --first-node, and the others with its seed line (\"shoal dht\").\n"
+           "4. Keep a node of the old pool running for one payout window, at most %s here,\n"
+           "   for miners that have not moved yet.\n"
+           "A node with the old file cannot connect to the new pool.",
+           old_path, new_path, window);
+}
+
+static int set_successor(const struct command_line *line, struct pool *pool)
+{
+    struct pool_error wrong;
+    char error[POOL_FILE_ERROR_SIZE];
+    const char *aux_chain = command_line_value(line, "aux-chain");
+    struct pool usual;
+    pool_defaults_new(&usual, pool->chain);
+    if (pool->version == 1) // later versions have made their choice
+        pool->aux_chain = pool_usual_aux_chain(pool->chain);
+    pool->version = usual.version;
+    pool->grains_per_link = usual.grains_per_link;
+    pool->body_grains_max = usual.body_grains_max;
+    pool->genesis_time = current_time();
+    pool->anchor_prev_time = 0;
+    if (aux_chain != NULL && !pool_set(pool, "aux_chain", aux_chain, &wrong))
+        return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
+    if (!read_anchor(line, pool, error))
+        return command_fail(EXIT_FAILED, "%s", error);
+    if (!pool_finish(pool, &wrong))
+        return command_fail(EXIT_MISUSED, "%s: %s", wrong.key, wrong.text);
+    return EXIT_OK;
+}
+
+static int upgrade_command(const struct command_line *line)
+{
+    struct pool old;
+    char error[POOL_FILE_ERROR_SIZE];
+    const char *old_path = line->arguments[0], *new_path = line->arguments[1];
+    if (!pool_file_read(old_path, &old, error))
+        return command_fail(EXIT_FAILED, "%s", error);
+    if (old.version >= POOL_VERSION_MAX)
+        return command_fail(EXIT_FAILED,
+                            "the pool in \"%.300s\" already uses version %u, the "
+                            "newest one",
+                            old_path, old.version);
+    if (!command_line_has(line, "daemon"))
+        return command_fail(EXIT_MISUSED, "daemon: missing; --daemon URL reads the new anchor from "
+                                          "a running coin daemon");
+    struct pool pool = old;
+    int status = set_successor(line, &pool);
+    if (status == EXIT_OK)
+        status = write_pool(new_path, &pool);
+    if (status != EXIT_OK)
+        return status;
+    if (pool.grains_per_link != old.grains_per_link)
+        advise("Grains per link: %u instead of %u. Expected earnings stay the same.",
+               pool.grains_per_link, old.grains_per_link);
+    advise_on_aux_chain(&pool);
+    advise_on_move(&old, old_path, new_path);
+    return EXIT_OK;
+}
+
+int command_pool(struct command_line *line)
+{
+    static const struct {
+        const char *name;
+        int (*run)(const struct command_line *line);
+    } verbs[] = {
+        {"new", new_command},     {"upgrade", upgrade_command}, {"show", show_command},
+        {"check", check_command}, {"secret", secret_command},
+    };
+    size_t i = 0;
+    while (strcmp(verbs[i].name, line->verb->name) != 0)
+        i++;
+    return verbs[i].run(line);
+}

@@ -1,0 +1,35 @@
+// Values that `shoal pool new` calculates or reads from a coin daemon.
+#ifndef SHOAL_NODE_CLI_COMMAND_COMMAND_POOL_H
+#define SHOAL_NODE_CLI_COMMAND_COMMAND_POOL_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/cli/command/pool_file.h"
+#include "node/io/net/loop.h"
+
+struct pool_daemon {
+    const char *url; // NULL: none
+    const char *user;
+    const char *password;
+    const char *cookie_file;
+};
+
+// The aux_chain of new pools on this chain; NULL: none.
+const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain);
+// The easiest link target for a pool of this expected hashrate (hashes a second).
+uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing);
+// What a daemon reports about its chain.
+struct pool_daemon_state {
+    bool is_reached;  // something listens there, even if the check failed
+    bool is_accepted; // the same for the credentials
+    int64_t height;
+    bool is_syncing;
+};
+// Checks that a daemon accepts the credentials and runs this chain. False with an error.
+bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
+                       struct pool_daemon_state *state, char error[POOL_FILE_ERROR_SIZE]);
+// Sets the anchor keys from a running daemon; pool->chain must be set. False with an error.
+bool pool_daemon_anchor(const struct pool_daemon *daemon, struct pool *pool,
+                        char error[POOL_FILE_ERROR_SIZE]);
+
+#endif

@@ -1,0 +1,229 @@
+// `shoal status` and the other queries to a running node: requests a document over the control
+// socket and prints it as text, or as it is with --json.
+#include <stdio.h>
+#include <string.h>
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_text.h"
+#include "node/cli/command/node_client.h"
+
+// Attempts at a long answer, which starts again if the share-chain changes meanwhile.
+#define TRIES_MAX 5
+#define SHOWN_MAX (1u << 30)
+
+static bool is_hash(const char *text)
+{
+    return strspn(text, "0123456789abcdefABCDEF") == 64 && text[64] == '\0';
+}
+
+static int fail(const char *error)
+{
+    return command_fail(EXIT_FAILED, "%s", error);
+}
+
+// ---- Documents in pages
+
+struct pages {
+    struct node_client *client;
+    const char *command;
+    const char *array;   // the paged member
+    const char *address; // payout address, or NULL
+    const char *states;  // of workers, or NULL
+    uint64_t from;       // first element of the next page
+    char tip[65];        // the chain tip of all pages; "" if the document has none
+    struct buffer whole;
+};
+
+// All members except the array and the next page's number, then the start of the array.
+static void write_head(struct json_value root, const char *array, struct buffer *out)
+{
+    write_text(out, "{");
+    for (struct json_value v = json_first(root); json_exists(v); v = json_next(v)) {
+        const char *name, *text, *quote = json_is_text(v) ? "\"" : "";
+        size_t size, text_size;
+        json_name(v, &name, &size);
+        json_raw(v, &text, &text_size);
+        bool is_array = size == strlen(array) && memcmp(name, array, size) == 0;
+        if (is_array || (size == 4 && memcmp(name, "next", 4) == 0))
+            continue;
+        write_format(out, "\"%.*s\":%s", (int)size, name, quote);
+        write_bytes(out, text, text_size);
+        write_format(out, "%s,", quote);
+    }
+    write_format(out, "\"%s\":[", array);
+}
+
+static void write_elements(struct json_value array, bool is_first, struct buffer *out)
+{
+    const char *text;
+    size_t size;
+    json_raw(array, &text, &size);
+    if (json_size(array) == 0)
+        return;
+    write_text(out, is_first ? "" : ",\n");
+    write_bytes(out, text + 1, size - 2); // without the brackets
+}
+
+// Sets *is_last with the last page. False with an error.
+static bool add_page(struct pages *pages, bool *is_last, char error[CLIENT_ERROR_SIZE])
+{
+    struct json_writer *request = node_client_request(pages->client, pages->command);
+    if (pages->from != 0)
+        json_write_u64(request, "from", pages->from);
+    if (pages->tip[0] != '\0')
+        json_write_text(request, "tip", pages->tip);
+    if (pages->address != NULL)
+        json_write_text(request, "address", pages->address);
+    if (pages->states != NULL)
+        json_write_text(request, "state", pages->states);
+    struct json *json = node_client_answer(pages->client, error);
+    if (json == NULL)
+        return false;
+    struct json_value root = json_root(json);
+    bool is_first = pages->whole.size == 0;
+    if (is_first)
+        write_head(root, pages->array, &pages->whole);
+    write_elements(json_get(root, pages->array), is_first, &pages->whole);
+    json_to_text(json_get(json_get(root, "tip"), "id"), pages->tip, sizeof(pages->tip));
+    *is_last = !json_to_u64(json_get(root, "next"), &pages->from);
+    json_free(json);
+    return true;
+}
+
+static bool gather_pages(struct pages *pages, char error[CLIENT_ERROR_SIZE])
+{
+    bool is_last = false;
+    buffer_reset(&pages->whole);
+    pages->from = 0;
+    pages->tip[0] = '\0';
+    while (!is_last) {
+        if (!add_page(pages, &is_last, error))
+            return false;
+    }
+    write_text(&pages->whole, "]}");
+    return true;
+}
+
+static int print_pages(const char *name, struct node_client *client, const char *array)
+{
+    struct pages pages = {.client = client, .command = name, .array = array};
+    char error[CLIENT_ERROR_SIZE];
+    bool is_whole = false;
+    buffer_init(&pages.whole, SHOWN_MAX);
+    // If the best branch changes between two pages, they do not fit together.
+    for (int i = 0; i < TRIES_MAX && !is_whole; i++)
+        is_whole = gather_pages(&pages, error);
+    write_text(&pages.whole, "\n");
+    if (is_whole)
+        return command_print(&pages.whole);
+    buffer_clear(&pages.whole);
+    return fail(error);
+}
+
+// ---- Workers
+
+// The selected states as in "away,low"; "" without options.
+static void write_states(const struct command_line *line, char out[32])
+{
+    static const char *const states[] = {"away", "silent", "low"};
+    size_t used = 0;
+    out[0] = '\0';
+    for (size_t i = 0; i < 3; i++) {
+        if (command_line_has(line, states[i]))
+            used +=
+                (size_t)snprintf(out + used, 32 - used, "%s%s", used == 0 ? "" : ",", states[i]);
+    }
+}
+
+static int print_workers(const struct command_line *line, struct node_client *client)
+{
+    char states[32], error[CLIENT_ERROR_SIZE];
+    write_states(line, states);
+    struct pages pages = {.client = client,
+                          .command = "workers",
+                          .array = "workers",
+                          .address = line->arguments[0],
+                          .states = states[0] == '\0' ? NULL : states};
+    buffer_init(&pages.whole, SHOWN_MAX);
+    bool is_whole = gather_pages(&pages, error);
+    struct json *json = is_whole ? node_client_parse(&pages.whole, error) : NULL;
+    if (json == NULL) {
+        buffer_clear(&pages.whole);
+        return fail(error);
+    }
+    bool has_some = json_size(json_get(json_root(json), "workers")) > 0;
+    int status = command_print_answer(
+        line, &(struct command_answer){"workers", json_root(json), &pages.whole, NULL});
+    json_free(json);
+    buffer_clear(&pages.whole);
+    return status == EXIT_OK && states[0] != '\0' && has_some ? EXIT_FAILED : status;
+}
+
+// ---- Documents in one piece
+
+// Reads the pool's coins from the status, as the units for amounts.
+static struct show_coins read_coins(struct node_client *client)
+{
+    char error[CLIENT_ERROR_SIZE];
+    struct json *status = node_client_get(client, "status", error);
+    struct json_value none = {0};
+    struct show_coins coins = show_coins(status == NULL ? none : json_root(status));
+    json_free(status);
+    return coins;
+}
+
+// A negative answer: an unknown block, or with --check a node that serves no miners.
+static bool is_negative(const struct command_line *line, struct json_value document)
+{
+    bool is_paused = true;
+    if (strcmp(line->command->name, "block") == 0)
+        return json_is_null(json_get(document, "found")) &&
+               json_is_null(json_get(document, "outputs"));
+    json_to_bool(json_get(json_get(document, "stratum"), "is_paused"), &is_paused);
+    return command_line_has(line, "check") && is_paused;
+}
+
+static int print_document(const struct command_line *line, struct node_client *client)
+{
+    const char *name = line->command->name;
+    char error[CLIENT_ERROR_SIZE];
+    struct show_coins coins = read_coins(client);
+    struct json_writer *request = node_client_request(client, name);
+    if (line->arguments[0] != NULL)
+        json_write_text(request, strcmp(name, "block") == 0 ? "id" : "address", line->arguments[0]);
+    struct json *json = node_client_answer(client, error);
+    if (json == NULL)
+        return fail(error);
+    int status = command_print_answer(
+        line, &(struct command_answer){name, json_root(json), node_client_text(client), &coins});
+    if (status == EXIT_OK && is_negative(line, json_root(json)))
+        status = EXIT_FAILED;
+    json_free(json);
+    return status;
+}
+
+int command_query(struct command_line *line)
+{
+    const char *name = line->command->name;
+    char error[CLIENT_ERROR_SIZE];
+    if (strcmp(name, "block") == 0 && !is_hash(line->arguments[0]))
+        return command_fail(EXIT_MISUSED,
+                            "\"%.80s\" is not a block hash: it must be 64 hex digits, as \"shoal "
+                            "blocks\" shows them",
+                            line->arguments[0]);
+    struct node_client *client = node_client_open(line->config.data, error);
+    if (client == NULL)
+        return command_fail_unreached(line, error);
+    bool is_list = strcmp(name, "blocks") == 0 || strcmp(name, "miners") == 0 ||
+                   strcmp(name, "addresses") == 0 || strcmp(name, "standings") == 0;
+    int status;
+    if (strcmp(name, "credits") == 0)
+        status = print_pages(name, client, "links");
+    else if (strcmp(name, "workers") == 0)
+        status = print_workers(line, client);
+    else if (is_list && command_line_has(line, "json"))
+        status = print_pages(name, client, name);
+    else
+        status = print_document(line, client);
+    node_client_close(client);
+    return status;
+}

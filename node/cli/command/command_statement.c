@@ -1,0 +1,68 @@
+// `shoal statement`: the work of each worker of an address, and its part of a sum.
+#include <stdlib.h>
+#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_text.h"
+#include "node/cli/command/node_client.h"
+#include "node/base/text/statement_csv.h"
+
+#define TEXT_SIZE_MAX (1u << 28)
+
+static struct json *get_statement(const struct command_line *line, struct node_client *client,
+                                  char error[CLIENT_ERROR_SIZE])
+{
+    static const char *const options[][2] = {
+        {"since", "from"}, {"until", "to"},    {"sum", "sum"},          {"method", "method"},
+        {"last", "last"},  {"price", "price"}, {"decimals", "decimals"}};
+    struct json_writer *request = node_client_request(client, "statement");
+    json_write_text(request, "address", line->arguments[0]);
+    json_write_text(request, "by", command_line_has(line, "groups") ? "group" : "worker");
+    for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
+        const char *value = command_line_value(line, options[i][1]);
+        if (value != NULL)
+            json_write_text(request, options[i][0], value);
+    }
+    return node_client_answer(client, error);
+}
+
+static int run(const struct command_line *line, struct node_client *client)
+{
+    char error[CLIENT_ERROR_SIZE];
+    struct json *json = get_statement(line, client, error);
+    if (json == NULL)
+        return command_fail(EXIT_FAILED, "%s", error);
+    int status;
+    if (command_line_has(line, "csv")) {
+        struct buffer text;
+        buffer_init(&text, TEXT_SIZE_MAX);
+        struct csv csv;
+        statement_csv_begin(&csv, csv_form(command_line_value(line, "format")), &text);
+        struct json_value workers = json_get(json_root(json), "workers");
+        for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v)) {
+            char name[256] = "", amount[64] = "";
+            struct statement_csv_row row = {.name = name, .amount = amount};
+            json_to_text(json_get(v, "name"), name, sizeof(name));
+            json_to_text(json_get(v, "amount"), amount, sizeof(amount));
+            json_to_double(json_get(v, "shares"), &row.shares);
+            json_to_double(json_get(v, "part"), &row.part);
+            statement_csv_add(&csv, &row);
+        }
+        status = command_print(&text);
+    } else {
+        status =
+            command_print_answer(line, &(struct command_answer){"statement", json_root(json),
+                                                                node_client_text(client), NULL});
+    }
+    json_free(json);
+    return status;
+}
+
+int command_statement(struct command_line *line)
+{
+    char error[CLIENT_ERROR_SIZE];
+    struct node_client *client = node_client_open(line->config.data, error);
+    if (client == NULL)
+        return command_fail_unreached(line, error);
+    int status = run(line, client);
+    node_client_close(client);
+    return status;
+}

@@ -1,0 +1,35 @@
+// The commands of `shoal`, one function each. They receive their parsed arguments and return the
+// exit status. command_table.c has their rows; command_line_run calls them.
+#ifndef SHOAL_NODE_CLI_COMMAND_COMMANDS_H
+#define SHOAL_NODE_CLI_COMMAND_COMMANDS_H
+
+// Exit statuses, as in docs/commands.md and the man page.
+#define EXIT_OK        0
+#define EXIT_FAILED    1 // failure, or a negative answer of the node
+#define EXIT_MISUSED   2 // wrong arguments or configuration
+#define EXIT_UNREACHED 3 // no running node
+
+struct command_line;
+typedef int command_run(struct command_line *line);
+
+command_run command_node, command_config, command_pool;
+// status, miners, blocks and the other documents of report.h.
+command_run command_query;
+command_run command_top;
+// payouts, also of past blocks.
+command_run command_payouts;
+// statement: parts of a sum for the workers of an address.
+command_run command_statement;
+// account, token, audit: through the running node, or in its files if none runs.
+command_run command_account, command_token, command_audit;
+// ban, unban, disconnect, log-level, reload, drain, undrain, new-block.
+command_run command_operate;
+// upgrade: the installed version takes over from the running one.
+command_run command_upgrade;
+// notify-test: a test message to each receiver of notifications.
+command_run command_notify_test;
+// backup, restore: a node's data in a folder of its own.
+command_run command_backup, command_restore;
+command_run command_help, command_version, command_man, command_completion;
+
+#endif

@@ -1,0 +1,254 @@
+#include "node/cli/command/node_client.h"
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/io/net/tcp.h"
+#include "node/api/documents/report.h"
+
+#define ANSWER_WAIT_MS    15000
+#define ANSWER_TOKENS_MAX 4000000
+#define REQUEST_SIZE_MAX  4096
+#define ADDRESS_SIZE      2048
+#define ROWS_SHOWN        500 // the maximum of one answer
+
+struct node_client {
+    struct net_loop *loop;
+    bool owns_loop;
+    char address[ADDRESS_SIZE];        // "unix:.../control.sock"
+    struct net_connection *connection; // NULL: not connected
+    bool is_connected;
+    bool has_timed_out;
+    bool is_closed; // by the caller; freed once the connection has closed
+    struct net_timer *timeout;
+    struct buffer request;     // the line to send once connected; empty: nothing to send
+    struct json_writer writer; // of the request
+    struct buffer answer;
+    node_client_answered *answered;
+    void *context;
+    // Results of node_client_open and node_client_answer, which block.
+    struct json *json;
+    char *error;
+};
+
+static void client_free(struct node_client *client)
+{
+    net_timer_free(client->timeout);
+    buffer_clear(&client->request);
+    buffer_clear(&client->answer);
+    free(client);
+}
+
+static void finish(struct node_client *client, struct json *json, const char *error)
+{
+    net_timer_stop(client->timeout);
+    buffer_reset(&client->request);
+    client->answered(client->context, json, error);
+}
+
+// ---- The answer
+
+struct json *node_client_parse(const struct buffer *answer, char error[CLIENT_ERROR_SIZE])
+{
+    struct json *json = json_parse((const char *)answer->data, answer->size, ANSWER_TOKENS_MAX);
+    struct json_value problem =
+        json == NULL ? (struct json_value){0} : json_get(json_root(json), "error");
+    char text[CLIENT_ERROR_SIZE - 16] = "the answer is not valid JSON";
+    if (json != NULL && !json_exists(problem))
+        return json;
+    if (json != NULL && !json_to_text(problem, text, sizeof(text)))
+        snprintf(text, sizeof(text), "error without a message");
+    snprintf(error, CLIENT_ERROR_SIZE, "error from the node: %s", text);
+    json_free(json);
+    return NULL;
+}
+
+static void send_request(struct node_client *client)
+{
+    buffer_reset(&client->answer);
+    net_connection_write(client->connection, client->request.data, client->request.size);
+}
+
+static void on_connected(void *context, struct net_connection *connection)
+{
+    struct node_client *client = context;
+    (void)connection;
+    client->is_connected = true;
+    if (client->request.size > 0)
+        send_request(client);
+    else
+        finish(client, NULL, NULL); // node_client_open only waits for the connection
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    struct node_client *client = context;
+    if (client->is_closed || client->request.size == 0)
+        return; // no request is pending
+    write_bytes(&client->answer, data, size);
+    if (client->answer.failed) {
+        net_connection_reset(connection);
+    } else if (size > 0 && data[size - 1] == '\n') {
+        char error[CLIENT_ERROR_SIZE] = "";
+        client->answer.size--; // the newline
+        struct json *json = node_client_parse(&client->answer, error);
+        finish(client, json, error);
+    }
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    struct node_client *client = context;
+    bool was_connected = client->is_connected;
+    (void)connection;
+    if (client->has_timed_out)
+        reason = "timed out";
+    client->connection = NULL;
+    client->is_connected = false;
+    if (client->is_closed) {
+        client_free(client);
+        return;
+    }
+    if (was_connected && client->request.size == 0)
+        return; // no request is pending
+    char error[CLIENT_ERROR_SIZE];
+    if (was_connected)
+        snprintf(error, sizeof(error), "the node gave no answer: %.200s", reason);
+    else
+        snprintf(error, sizeof(error),
+                 "no node answers at %.300s (%.60s): check that \"shoal node\" runs as this user "
+                 "and with this --data",
+                 client->address + 5, reason);
+    finish(client, NULL, error);
+}
+
+static const struct net_connection_events events = {
+    .connected = on_connected,
+    .received = on_received,
+    .closed = on_closed,
+};
+
+// Closes the connection: a late answer would be mistaken for the answer to the next request.
+static void on_timeout(void *context, struct now now)
+{
+    struct node_client *client = context;
+    (void)now;
+    client->has_timed_out = true;
+    net_connection_reset(client->connection);
+}
+
+// ---- On a loop
+
+struct node_client *node_client_new(struct net_loop *loop, const char *data,
+                                    node_client_answered *answered, void *context)
+{
+    struct node_client *client = memory_new(1, sizeof(*client));
+    client->loop = loop;
+    client->answered = answered;
+    client->context = context;
+    buffer_init(&client->answer, REPORT_SIZE_MAX + 1);
+    buffer_init(&client->request, REQUEST_SIZE_MAX);
+    snprintf(client->address, sizeof(client->address), "unix:%s/control.sock", data);
+    client->timeout = net_timer_new(loop, on_timeout, client);
+    return client;
+}
+
+static void begin_connect(struct node_client *client)
+{
+    struct net_connect_options options = {.host = client->address, .timeout_ms = ANSWER_WAIT_MS};
+    client->connection = net_connect(client->loop, &options, &events, client);
+}
+
+struct json_writer *node_client_request(struct node_client *client, const char *command)
+{
+    buffer_reset(&client->request);
+    json_writer_init(&client->writer, &client->request);
+    json_begin_object(&client->writer, NULL);
+    json_write_text(&client->writer, "command", command);
+    // Lists of miners are shown whole; other lists begin with the newest entries.
+    if (strcmp(command, "miners") == 0 || strcmp(command, "addresses") == 0 ||
+        strcmp(command, "standings") == 0 || strcmp(command, "workers") == 0)
+        json_write_u64(&client->writer, "limit", ROWS_SHOWN);
+    return &client->writer;
+}
+
+bool node_client_send(struct node_client *client)
+{
+    json_end_object(&client->writer);
+    write_u8(&client->request, '\n');
+    if (client->request.failed)
+        return false;
+    client->has_timed_out = false;
+    net_timer_start(client->timeout, mono_after(net_loop_now(client->loop).mono, ANSWER_WAIT_MS));
+    if (client->is_connected)
+        send_request(client);
+    else if (client->connection == NULL)
+        begin_connect(client);
+    return true;
+}
+
+// ---- Waiting
+
+static void on_answered(void *context, struct json *answer, const char *error)
+{
+    struct node_client *client = context;
+    client->json = answer;
+    snprintf(client->error, CLIENT_ERROR_SIZE, "%s", error == NULL ? "" : error);
+    net_loop_stop(client->loop);
+}
+
+struct node_client *node_client_open(const char *data, char error[CLIENT_ERROR_SIZE])
+{
+    struct net_loop *loop = net_loop_new();
+    if (loop == NULL) {
+        snprintf(error, CLIENT_ERROR_SIZE, "cannot start the event loop: %s", strerror(errno));
+        return NULL;
+    }
+    struct node_client *client = node_client_new(loop, data, on_answered, NULL);
+    client->owns_loop = true;
+    client->context = client;
+    client->error = error;
+    begin_connect(client);
+    net_loop_run(loop);
+    if (client->is_connected)
+        return client;
+    node_client_close(client);
+    return NULL;
+}
+
+void node_client_close(struct node_client *client)
+{
+    if (client == NULL)
+        return;
+    struct net_loop *loop = client->owns_loop ? client->loop : NULL;
+    client->is_closed = true;
+    if (client->connection != NULL)
+        net_connection_reset(client->connection); // on_closed frees the rest
+    else
+        client_free(client);
+    net_loop_free(loop);
+}
+
+struct json *node_client_answer(struct node_client *client, char error[CLIENT_ERROR_SIZE])
+{
+    client->error = error;
+    client->json = NULL;
+    snprintf(error, CLIENT_ERROR_SIZE, "the request is too long");
+    if (node_client_send(client))
+        net_loop_run(client->loop);
+    return client->json;
+}
+
+struct json *node_client_get(struct node_client *client, const char *command,
+                             char error[CLIENT_ERROR_SIZE])
+{
+    node_client_request(client, command);
+    return node_client_answer(client, error);
+}
+
+const struct buffer *node_client_text(const struct node_client *client)
+{
+    return &client->answer;
+}

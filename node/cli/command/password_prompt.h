@@ -1,0 +1,17 @@
+// Reads a password from the terminal without echo, or for scripts the first line of standard input.
+// Never from arguments, which are visible to all users of the machine.
+#ifndef SHOAL_NODE_CLI_COMMAND_PASSWORD_PROMPT_H
+#define SHOAL_NODE_CLI_COMMAND_PASSWORD_PROMPT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#define PASSWORD_PROMPT_SIZE 256
+
+// Prompts with `text` ("Password: "). False without input, for a line that is too long, and after
+// Ctrl-C.
+bool password_prompt_read(const char *text, char out[PASSWORD_PROMPT_SIZE]);
+// True if standard input is a terminal: new passwords are then asked for twice.
+bool password_prompt_is_terminal(void);
+
+#endif

@@ -1,0 +1,16 @@
+// The operator's account, created while no node runs. Blocks; used by job.c.
+#ifndef SHOAL_NODE_CLI_SETUP_ACCOUNT_H
+#define SHOAL_NODE_CLI_SETUP_ACCOUNT_H
+
+#include <stdbool.h>
+#include "node/cli/command/node_client.h"
+
+// Both create the data directory if it is missing. False with an error.
+// name: of the account; NULL: any.
+bool setup_account_exists(const char *data, const char *name, bool *exists,
+                          char error[CLIENT_ERROR_SIZE]);
+// Creates an account with the role admin. Changes the password if the account exists.
+bool setup_account_set(const char *data, const char *name, const char *password,
+                       char error[CLIENT_ERROR_SIZE]);
+
+#endif

@@ -1,0 +1,105 @@
+#include "node/cli/setup/daemons.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static bool is_usual_port(const struct chain_params *chain, const char *url)
+{
+    char port[8];
+    snprintf(port, sizeof(port), ":%u", (unsigned)chain->rpc_port);
+    const char *at = strstr(url, port);
+    return at != NULL && strchr("/?#", at[strlen(port)]) != NULL;
+}
+
+bool setup_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
+                        struct setup_daemon *found)
+{
+    found->error[0] = '\0';
+    bool is_good = pool_daemon_check(daemon, chain, &found->state, found->error);
+    found->chain = is_good ? chain : NULL;
+    return is_good;
+}
+
+// Several coins call their chain "main". Bitcoin's comes first: litecoind refuses its rules. The
+// usual port decides for a daemon that still downloads the chain.
+bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *found)
+{
+    const struct chain_params *chain, *usual = NULL;
+    for (size_t i = 0; usual == NULL && (chain = chain_params_row(i)) != NULL; i++)
+        usual = is_usual_port(chain, daemon->url) ? chain : NULL;
+    if (usual != NULL && setup_daemon_check(daemon, usual, found))
+        return true;
+    struct setup_daemon first = *found; // its error fits best
+    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+        if (chain != usual && setup_daemon_check(daemon, chain, found))
+            return true;
+        if (i == 0 && usual == NULL)
+            first = *found;
+        if (!found->state.is_accepted)
+            break;
+    }
+    *found = first;
+    return false;
+}
+
+// ---- Daemons on this machine
+
+// Below the data directory of bitcoind and those that descend from it.
+static const char *folder_of(const struct chain_params *chain)
+{
+    switch (chain->code) {
+    case CHAIN_TESTNET4:
+        return "testnet4/";
+    case CHAIN_REGTEST:
+    case CHAIN_LITECOIN_REGTEST:
+        return "regtest/";
+    case CHAIN_BITCOIN:
+    case CHAIN_LITECOIN:
+    case CHAIN_DEVCHAIN:
+    case CHAIN_DEVCHAIN_SCRYPT:
+        return "";
+    }
+    return "";
+}
+
+// The i-th usual place of the cookie file. False past the end.
+static bool cookie_place(const struct chain_params *chain, size_t i, char path[CONFIG_TEXT_SIZE])
+{
+    char coin[32];
+    const char *home = getenv("HOME");
+    snprintf(coin, sizeof(coin), "%.*s", (int)strlen(chain->daemon_name) - 1, chain->daemon_name);
+    const char *folder = folder_of(chain);
+    switch (i) {
+    case 0:
+        snprintf(path, CONFIG_TEXT_SIZE, "%.500s/.%s/%s.cookie", home == NULL ? "" : home, coin,
+                 folder);
+        return true;
+    case 1:
+        snprintf(path, CONFIG_TEXT_SIZE, "/var/lib/%sd/%s.cookie", coin, folder);
+        return true;
+    case 2:
+        snprintf(path, CONFIG_TEXT_SIZE, "/home/%s/.%s/%s.cookie", coin, coin, folder);
+        return true;
+    default:
+        return false;
+    }
+}
+
+bool setup_daemon_find(const struct chain_params *chain, struct setup_daemon *found)
+{
+    *found = (struct setup_daemon){.chain = NULL};
+    snprintf(found->url, sizeof(found->url), "http://127.0.0.1:%u", (unsigned)chain->rpc_port);
+    struct pool_daemon daemon = {.url = found->url};
+    bool is_good = setup_daemon_check(&daemon, chain, found);
+    if (is_good || !found->state.is_reached)
+        return is_good;
+    for (size_t i = 0; !is_good && cookie_place(chain, i, found->cookie); i++) {
+        daemon.cookie_file = found->cookie;
+        is_good = access(found->cookie, R_OK) == 0 && setup_daemon_check(&daemon, chain, found);
+    }
+    if (!is_good)
+        found->cookie[0] = '\0';
+    found->chain = chain;
+    return true;
+}

@@ -1,0 +1,357 @@
+#include "node/cli/setup/job.h"
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/api/accounts/password.h"
+#include "node/io/private_file.h"
+#include "node/base/json.h"
+#include "node/config/config_table.h"
+#include "node/io/net/tcp.h"
+#include "node/cli/setup/account.h"
+#include "node/cli/setup/daemons.h"
+
+#define POOL_NAME "pool" // file in the data directory
+
+// Messages about daemons are written for a terminal, where they begin with "daemon: ".
+static const char *without_prefix(const char *text)
+{
+    static const char prefix[] = "daemon: ";
+    return text + (strncmp(text, prefix, sizeof(prefix) - 1) == 0 ? sizeof(prefix) - 1 : 0);
+}
+
+static bool fail(struct setup_job *job, const char *about, const char *text)
+{
+    job->problem.about = about;
+    snprintf(job->problem.text, sizeof(job->problem.text), "%.639s", without_prefix(text));
+    return false;
+}
+
+// ---- Daemons
+
+// The daemon of the wish; without one the first configured.
+static struct pool_daemon daemon_of(const struct setup_job *job)
+{
+    const struct config_daemons *configured = &job->config->daemon;
+    if (job->wish.url[0] != '\0')
+        return (struct pool_daemon){.url = job->wish.url, .cookie_file = job->wish.cookie};
+    return (struct pool_daemon){configured->urls.items[0], configured->user, configured->password,
+                                configured->cookie};
+}
+
+static bool detect(struct setup_job *job, struct setup_daemon *found)
+{
+    struct pool_daemon daemon = daemon_of(job);
+    if (daemon.url[0] == '\0')
+        return fail(job, "daemon", "Enter the URL of your coin daemon.");
+    return setup_daemon_detect(&daemon, found) || fail(job, "daemon", found->error);
+}
+
+static void write_daemon(struct json_writer *writer, const char *name,
+                         const struct setup_daemon *found)
+{
+    json_begin_object(writer, name);
+    json_write_text(writer, "url", found->url);
+    json_write_text(writer, "cookie", found->cookie);
+    json_write_text(writer, "chain", found->chain == NULL ? NULL : found->chain->name);
+    json_write_text(writer, "program", found->chain == NULL ? NULL : found->chain->daemon_name);
+    json_write_i64(writer, "height", found->state.height);
+    json_write_bool(writer, "is_syncing", found->state.is_syncing);
+    json_write_text(writer, "problem",
+                    found->error[0] == '\0' ? NULL : without_prefix(found->error));
+    json_end_object(writer);
+}
+
+static bool run_test(struct setup_job *job)
+{
+    struct setup_daemon found = {.chain = NULL};
+    struct json_writer writer;
+    if (!detect(job, &found))
+        return false;
+    json_writer_init(&writer, &job->document);
+    json_begin_object(&writer, NULL);
+    write_daemon(&writer, "daemon", &found);
+    json_end_object(&writer);
+    return true;
+}
+
+// ---- What there is
+
+static void write_pool(struct json_writer *writer, const struct pool *pool)
+{
+    json_begin_object(writer, "pool");
+    json_write_text(writer, "name", pool->name);
+    json_write_text(writer, "chain", pool->chain->name);
+    json_end_object(writer);
+}
+
+static void write_configured(struct setup_job *job, struct json_writer *writer)
+{
+    struct setup_daemon found = {.chain = NULL};
+    const char *url = job->config->daemon.urls.items[0], *at = strrchr(url, '@');
+    (void)detect(job, &found);
+    snprintf(found.url, sizeof(found.url), "%s", at == NULL ? url : at + 1);
+    write_daemon(writer, "daemon", &found);
+}
+
+static void write_found(struct json_writer *writer)
+{
+    const struct chain_params *chain;
+    struct setup_daemon found;
+    json_begin_array(writer, "found");
+    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+        if (setup_daemon_find(chain, &found))
+            write_daemon(writer, NULL, &found);
+    }
+    json_end_array(writer);
+}
+
+// Whether the configuration says how the node joins its pool.
+static bool has_peers(const struct config *config)
+{
+    return config->found || config->seed.count > 0;
+}
+
+static bool run_find(struct setup_job *job)
+{
+    bool has_account;
+    struct pool pool;
+    struct json_writer writer;
+    char error[POOL_FILE_ERROR_SIZE];
+    if (!setup_account_exists(job->config->data, NULL, &has_account, error))
+        return fail(job, "account", error);
+    json_writer_init(&writer, &job->document);
+    json_begin_object(&writer, NULL);
+    json_write_bool(&writer, "has_account", has_account);
+    if (pool_file_read(job->config->pool, &pool, error))
+        write_pool(&writer, &pool);
+    json_write_bool(&writer, "has_peers", has_peers(job->config));
+    if (job->config->daemon.urls.count > 0)
+        write_configured(job, &writer);
+    else
+        write_found(&writer);
+    json_end_object(&writer);
+    return true;
+}
+
+// ---- The pool
+
+static bool read_uploaded(struct setup_job *job, struct pool *pool)
+{
+    struct pool_error wrong;
+    char text[SETUP_PROBLEM_SIZE];
+    const struct buffer *file = &job->wish.pool_file;
+    if (!pool_parse((const char *)file->data, file->size, pool, &wrong)) {
+        snprintf(text, sizeof(text), "This is not a valid pool file: line %u: %s%s%s", wrong.line,
+                 wrong.key, wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+        return fail(job, "pool", text);
+    }
+    return job->wish.seed[0] != '\0' ||
+           fail(job, "seed", "Enter the seed line of a running node of this pool.");
+}
+
+static bool create_pool(struct setup_job *job, const struct chain_params *chain, struct pool *pool)
+{
+    double hashrate;
+    struct pool_error wrong;
+    char error[POOL_FILE_ERROR_SIZE];
+    struct pool_daemon daemon = daemon_of(job);
+    if (!setup_parse_hashrate(job->wish.hashrate, &hashrate))
+        return fail(job, "pool", "Enter the expected hashrate of all miners, such as 5 TH/s.");
+    pool_defaults_new(pool, chain);
+    pool->aux_chain = pool_usual_aux_chain(chain);
+    pool->genesis_time = (uint32_t)wall_seconds(net_wall_clock(NULL));
+    pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
+    if (!pool_set(pool, "name", job->wish.pool_name, &wrong))
+        return fail(job, "pool", "The name of the pool must have 1 to 32 letters and digits.");
+    if (!pool_daemon_anchor(&daemon, pool, error))
+        return fail(job, "daemon", error);
+    return pool_finish(pool, &wrong) || fail(job, "pool", wrong.text);
+}
+
+// Reads or creates the pool, which must be on the chain of the daemon.
+static bool get_pool(struct setup_job *job, struct pool *pool, bool *is_new)
+{
+    char error[POOL_FILE_ERROR_SIZE];
+    struct setup_daemon found = {.chain = NULL};
+    struct pool_daemon daemon = daemon_of(job);
+    bool is_there = pool_file_read(job->config->pool, pool, error);
+    bool is_uploaded = !is_there && job->wish.pool_file.size > 0;
+    *is_new = !is_there && !is_uploaded;
+    if (*is_new)
+        return detect(job, &found) && create_pool(job, found.chain, pool);
+    return (!is_uploaded || read_uploaded(job, pool)) &&
+           (setup_daemon_check(&daemon, pool->chain, &found) || fail(job, "daemon", found.error));
+}
+
+static bool check_aux_daemon(struct setup_job *job, const struct pool *pool)
+{
+    struct setup_daemon found;
+    const struct pool_daemon daemon = {.url = job->wish.aux_url};
+    if (daemon.url[0] == '\0')
+        return true;
+    if (pool->aux_chain == NULL)
+        return fail(job, "daemon", "This pool mines one coin only: leave out the second daemon.");
+    return setup_daemon_check(&daemon, &pool->aux_chain->params, &found) ||
+           fail(job, "daemon", found.error);
+}
+
+// Another program, such as another pool, may use a port. The browser cannot show that error later.
+static bool check_ports(struct setup_job *job)
+{
+    const struct config_list *addresses = &job->config->stratum_listen;
+    char error[NET_ERROR_SIZE] = "cannot start another event loop: too many open files";
+    struct log *log = log_new_silent();
+    struct net_loop *loop = net_loop_new();
+    bool is_free = loop != NULL;
+    for (size_t i = 0; is_free && i < addresses->count; i++) {
+        struct net_listen_options options = {.address = addresses->items[i], .log = log};
+        struct net_listener *listener = net_listener_open(loop, &options, error);
+        is_free = listener != NULL;
+        net_listener_close(listener);
+    }
+    net_loop_free(loop);
+    log_free(log);
+    return is_free || fail(job, "", error);
+}
+
+// ---- Files
+
+// False with the problem.
+static bool write_file(struct setup_job *job, const char *name, struct buffer *text)
+{
+    char path[CONFIG_TEXT_SIZE + 32], error[PRIVATE_FILE_ERROR_SIZE] = "a file is too large";
+    snprintf(path, sizeof(path), "%s/%s", job->config->data, name);
+    bool is_written = !text->failed && private_file_write(path, text->data, text->size, error);
+    if (text->data != NULL)
+        sodium_memzero(text->data, text->size);
+    buffer_clear(text);
+    return is_written || fail(job, "", error);
+}
+
+static bool write_pool_file(struct setup_job *job, const struct pool *pool)
+{
+    struct buffer text;
+    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    pool_write_text(pool, &text);
+    return write_file(job, POOL_NAME, &text);
+}
+
+// The lines about the pool: a new one, an uploaded one, or those of an earlier first start.
+static void write_pool_keys(const struct setup_job *job, bool is_new, struct buffer *out)
+{
+    static const char *const keys[] = {"pool", "seed", "first-node", "secret"};
+    const struct config *config = job->config;
+    if (is_new || job->wish.pool_file.size > 0) {
+        char *data = realpath(config->data, NULL); // the node may start in another folder
+        write_format(out, "pool = \"%s/" POOL_NAME "\"\n", data == NULL ? config->data : data);
+        if (is_new)
+            write_text(out, "first-node = 1\n");
+        else
+            write_format(out, "seed = %s\nsecret = %s\n", job->wish.seed, job->wish.secret);
+        free(data);
+        return;
+    }
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        const struct config_row *row = config_row_find(keys[i]);
+        if (config->given[config_row_index(row)] != CONFIG_LAYER_SETUP)
+            continue;
+        write_format(out, "%s = ", keys[i]);
+        if (config_row_is_secret(row))
+            write_text(out, config->secret);
+        else
+            config_row_write(row, config, out);
+        write_text(out, "\n");
+    }
+    if (!has_peers(config) && job->wish.seed[0] != '\0')
+        write_format(out, "seed = %s\n", job->wish.seed);
+    else if (!has_peers(config))
+        write_text(out, "first-node = 1\n");
+}
+
+// Leaves out what flags, environment or file set, which would override it.
+static bool write_config(struct setup_job *job, bool is_new)
+{
+    struct buffer text;
+    const struct config *config = job->config;
+    const struct setup_wish *wish = &job->wish;
+    size_t listen = config_row_index(config_row_find("http-listen"));
+    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
+    write_text(&text,
+               "# Answers of the first start in a browser. The configuration file, environment "
+               "variables and\n# flags override them.\n");
+    write_pool_keys(job, is_new, &text);
+    if (wish->url[0] != '\0')
+        write_format(&text, "daemon = \"%s\"\n", wish->url);
+    if (wish->url[0] != '\0' && wish->cookie[0] != '\0')
+        write_format(&text, "\n[daemon]\ncookie = \"%s\"\n", wish->cookie);
+    if (wish->aux_url[0] != '\0')
+        write_format(&text, "\n[aux]\ndaemon = \"%s\"\n", wish->aux_url);
+    if (config->given[listen] <= CONFIG_LAYER_SETUP)
+        write_text(&text, "\n[http]\nlisten = " SETUP_LISTEN "\n");
+    return write_file(job, CONFIG_SETUP_FILE, &text);
+}
+
+// ---- The end
+
+// The page asks for an account unless there was one when it was opened. An account that exists
+// although the page sends a password is from an earlier attempt, which failed after creating it.
+static bool check_account(struct setup_job *job, bool *is_wanted)
+{
+    char error[CLIENT_ERROR_SIZE], text[160];
+    const char *wrong = password_wrong(job->wish.account_password);
+    bool exists;
+    if (!setup_account_exists(job->config->data, NULL, &exists, error))
+        return fail(job, "account", error);
+    *is_wanted = !exists || job->wish.account_password[0] != '\0';
+    if (!*is_wanted)
+        return true;
+    if (job->wish.account[0] == '\0')
+        return fail(job, "account", "Choose a name for your account.");
+    if (wrong == NULL)
+        return true;
+    snprintf(text, sizeof(text), "The password %s. Use 10 to 128 characters.", wrong);
+    return fail(job, "account", text);
+}
+
+static bool set_account(struct setup_job *job)
+{
+    char error[CLIENT_ERROR_SIZE];
+    const struct setup_wish *wish = &job->wish;
+    return setup_account_set(job->config->data, wish->account, wish->account_password, error) ||
+           fail(job, "account", error);
+}
+
+// The configuration is written last: it makes the node start.
+static bool run_finish(struct setup_job *job)
+{
+    bool is_new, wants_account;
+    struct pool pool;
+    struct json_writer writer;
+    if (!check_account(job, &wants_account) || !get_pool(job, &pool, &is_new) ||
+        !check_aux_daemon(job, &pool) || !check_ports(job) || (wants_account && !set_account(job)))
+        return false;
+    bool has_file = !is_new && job->wish.pool_file.size == 0;
+    if ((!has_file && !write_pool_file(job, &pool)) || !write_config(job, is_new))
+        return false;
+    json_writer_init(&writer, &job->document);
+    json_begin_object(&writer, NULL);
+    write_pool(&writer, &pool);
+    json_end_object(&writer);
+    return true;
+}
+
+void setup_job_run(struct setup_job *job)
+{
+    switch (job->task) {
+    case SETUP_FIND:
+        job->is_good = run_find(job);
+        return;
+    case SETUP_TEST:
+        job->is_good = run_test(job);
+        return;
+    case SETUP_FINISH:
+        job->is_good = run_finish(job);
+        return;
+    }
+}

@@ -1,0 +1,310 @@
+#include "node/cli/setup/setup.h"
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/api/routing/rate.h"
+#include "node/base/memory.h"
+#include "node/cli/command/pool_file.h"
+#include "node/config/config_table.h"
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_files.h"
+#include "node/io/http/http_server.h"
+#include "node/io/net/log_output.h"
+#include "node/io/net/service.h"
+#include "node/io/net/worker.h"
+#include "node/cli/setup/job.h"
+
+#define BODY_SIZE_MAX  (2 * LIMIT_POOL_FILE_SIZE + 16384)
+#define REPLY_SIZE_MAX 65536
+#define HELD_MS        120000 // a job makes up to 30 calls to a daemon
+#define LEAVE_AFTER_MS 500    // the page gets its last answer first
+#define CODE_LETTERS   "ABCDEFGHJKLMNPQRSTUVWXYZ23456789"
+#define CODE_SIZE      8 // 40 bits; the server answers 50 requests a second at most
+
+struct setup {
+    const struct config *config;
+    struct log_output *output;
+    struct log *log; // of the output
+    struct env env;
+    struct net_loop *loop;
+    struct net_service *service;
+    struct http_server *http;
+    struct api_rate *rate;
+    struct web_files *files;
+    struct net_worker *worker;
+    struct net_timer *leave;
+    char code[SETUP_CODE_SIZE]; // normalised
+    bool is_complete, is_stopped;
+};
+
+// A job with the request that waits for it.
+struct waiting_request {
+    struct setup_job job;
+    struct setup *setup;
+    uint64_t ticket;
+};
+
+bool setup_is_needed(const struct config *config)
+{
+    return config->setup && !config_is_complete(config);
+}
+
+// ---- Jobs
+
+static void held_free(struct waiting_request *held)
+{
+    setup_wish_clear(&held->job.wish);
+    buffer_clear(&held->job.document);
+    free(held);
+}
+
+static void run(void *request)
+{
+    struct waiting_request *held = request;
+    setup_job_run(&held->job);
+}
+
+static void on_done(void *request, bool was_run)
+{
+    struct waiting_request *held = request;
+    struct setup *setup = held->setup;
+    struct buffer text;
+    struct http_reply reply;
+    buffer_init(&text, REPLY_SIZE_MAX);
+    http_reply_init(&reply, &text);
+    reply.content_type = "application/json";
+    if (held->job.is_good)
+        write_bytes(&text, held->job.document.data, held->job.document.size);
+    else
+        http_reply_fail(&reply, 400, held->job.problem.about, held->job.problem.text);
+    if (was_run && setup->http != NULL)
+        http_server_answer(setup->http, held->ticket, &reply);
+    if (held->job.is_good && held->job.task == SETUP_FINISH && setup->leave != NULL) {
+        setup->is_complete = true;
+        net_timer_start(setup->leave, mono_after(net_loop_now(setup->loop).mono, LEAVE_AFTER_MS));
+    }
+    buffer_clear(&text);
+    held_free(held);
+}
+
+static void answer_task(struct setup *setup, enum setup_task task,
+                        const struct http_request *request, struct http_reply *reply)
+{
+    struct setup_problem problem = {"", "The node is busy with another request. Try again."};
+    struct waiting_request *held = memory_new(1, sizeof(*held));
+    held->setup = setup;
+    held->ticket = request->ticket;
+    held->job.task = task;
+    held->job.config = setup->config;
+    buffer_init(&held->job.document, REPLY_SIZE_MAX);
+    reply->is_held =
+        setup_wish_read(&held->job.wish, request->body, request->body_size, &problem) &&
+        !setup->is_complete && net_worker_submit(setup->worker, run, on_done, held);
+    if (reply->is_held)
+        return;
+    http_reply_fail(reply, 400, problem.about, problem.text);
+    held_free(held);
+}
+
+// ---- Requests
+
+static bool has_code(const struct setup *setup, const struct http_request *request)
+{
+    static const char scheme[] = "Bearer ";
+    char code[SETUP_CODE_SIZE];
+    const char *authorization = request->fields[HTTP_AUTHORIZATION];
+    if (strncmp(authorization, scheme, sizeof(scheme) - 1) != 0)
+        return false;
+    setup_code_normalise(authorization + sizeof(scheme) - 1, code);
+    return sodium_memcmp(code, setup->code, sizeof(code)) == 0;
+}
+
+static void answer_post(struct setup *setup, const struct http_request *request,
+                        struct http_reply *reply)
+{
+    static const struct {
+        const char *path;
+        enum setup_task task;
+    } tasks[] = {
+        {"/setup/find", SETUP_FIND}, {"/setup/test", SETUP_TEST}, {"/setup/finish", SETUP_FINISH}};
+    if (!has_code(setup, request)) {
+        http_reply_fail(reply, 401, "code", "The code is wrong.");
+        return;
+    }
+    for (size_t i = 0; i < sizeof(tasks) / sizeof(tasks[0]); i++) {
+        if (strcmp(request->path, tasks[i].path) == 0) {
+            answer_task(setup, tasks[i].task, request, reply);
+            return;
+        }
+    }
+    reply->status = 404;
+}
+
+static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+{
+    struct setup *setup = context;
+    if (request->method == HTTP_POST) {
+        answer_post(setup, request, reply);
+        return;
+    }
+    const char *path = strcmp(request->path, "/") == 0 ? "/setup.html" : request->path;
+    if (web_files_answer(setup->files, path, request, reply))
+        return;
+    if (strcmp(path, "/livez") == 0) {
+        write_text(reply->text, "alive\n");
+        return;
+    }
+    reply->status = strcmp(path, "/readyz") == 0 || strcmp(path, "/healthz") == 0 ? 503 : 404;
+    write_text(reply->text, "not ready: open the page / in a browser to set up this node\n");
+}
+
+static bool is_in_time(void *context, const char *address, struct mono_time now)
+{
+    return api_rate_take(context, address, now);
+}
+
+// ---- Start and end
+
+static void on_leave(void *context, struct now now)
+{
+    struct setup *setup = context;
+    (void)now;
+    net_loop_stop(setup->loop);
+}
+
+static void on_signal(void *context, enum net_signal which)
+{
+    struct setup *setup = context;
+    if (which == NET_SIGNAL_HANGUP)
+        return;
+    setup->is_stopped = true;
+    net_loop_stop(setup->loop);
+}
+
+// The code as it is shown: "ABCD-2345". False if the configured one is too short.
+static bool choose_code(struct setup *setup, char shown[CODE_SIZE + 2])
+{
+    const char *given = setup->config->setup_code;
+    size_t size = 0;
+    for (size_t i = 0; i < CODE_SIZE; i++) {
+        shown[size++] = CODE_LETTERS[randombytes_uniform(sizeof(CODE_LETTERS) - 1)];
+        if (i == CODE_SIZE / 2 - 1)
+            shown[size++] = '-';
+    }
+    shown[size] = '\0';
+    return setup_code_normalise(given[0] == '\0' ? shown : given, setup->code) >= SETUP_CODE_MIN;
+}
+
+// NULL with an error.
+static struct http_server *open_server(struct setup *setup, const char *address,
+                                       struct tls_identity *identity,
+                                       char error[HTTP_SERVER_ERROR_SIZE])
+{
+    const struct config *config = setup->config;
+    struct http_server_options options = {
+        .address = address,
+        .identity = identity,
+        .is_home_only = identity == NULL && !config->http_plain,
+        .names_count = config->http_host.count,
+        .body_size_max = BODY_SIZE_MAX,
+        .reply_size_max = REPLY_SIZE_MAX,
+        .held_ms = HELD_MS,
+        .handler = on_request,
+        .limiter = is_in_time,
+        .limiter_context = setup->rate,
+        .context = setup,
+        .log = setup->log,
+    };
+    for (size_t i = 0; i < config->http_host.count; i++)
+        options.names[i] = config->http_host.items[i];
+    return http_server_open(setup->loop, &options, error);
+}
+
+static bool listen_at(struct setup *setup, const char *code)
+{
+    const struct config *config = setup->config;
+    char reason[HTTP_SERVER_ERROR_SIZE], url[CONFIG_TEXT_SIZE];
+    size_t row = config_row_index(config_row_find("http-listen"));
+    bool is_default = config->given[row] == CONFIG_LAYER_DEFAULT || config->http_listen[0] == '\0';
+    const char *address = is_default ? SETUP_LISTEN : config->http_listen;
+    struct dashboard_files files = {.identity = NULL};
+    dashboard_files_read(&files, config);
+    bool is_secure = files.identity != NULL;
+    snprintf(reason, sizeof(reason), "%.255s", files.error);
+    if (files.error[0] == '\0')
+        setup->http = open_server(setup, address, files.identity, reason);
+    dashboard_files_clear(&files);
+    if (setup->http == NULL) {
+        log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", reason));
+        return false;
+    }
+    bool is_any = strncmp(address, "0.0.0.0:", 8) == 0;
+    snprintf(url, sizeof(url), "http%s://%s%.900s/", is_secure ? "s" : "",
+             is_any ? "127.0.0.1" : "", is_any ? address + 7 : address);
+    log_event(setup->log, LOG_INFO, "setup", "open this page in a browser to set up the node",
+              LOG_TEXT("url", url), LOG_TEXT("code", code),
+              LOG_TEXT("from_other_devices", "replace 127.0.0.1 by the address of this machine"));
+    return true;
+}
+
+static bool open_all(struct setup *setup)
+{
+    char code[CODE_SIZE + 2];
+    setup->loop = net_loop_new();
+    if (setup->loop == NULL || !net_env_init(&setup->env, setup->log) ||
+        !net_loop_catch_signals(setup->loop, on_signal, setup))
+        return false;
+    setup->rate = api_rate_new(&setup->env);
+    setup->files = web_files_new();
+    setup->worker = net_worker_new(setup->loop, 1);
+    setup->leave = net_timer_new(setup->loop, on_leave, setup);
+    if (!choose_code(setup, code)) {
+        log_plain(setup->log, LOG_ERROR, "setup", "setup-code has fewer than 8 letters and digits");
+        return false;
+    }
+    if (!listen_at(setup, setup->config->setup_code[0] == '\0' ? code : "that of setup-code"))
+        return false;
+    setup->service = net_service_new(setup->loop, setup->log,
+                                     "waiting for the first start in a "
+                                     "browser; the log shows its code");
+    return true;
+}
+
+// A configured pool file would override that of the page.
+static bool check_pool(const struct setup *setup)
+{
+    struct pool pool;
+    char error[POOL_FILE_ERROR_SIZE];
+    const struct config *config = setup->config;
+    if (config->given[config_row_index(config_row_find("pool"))] <= CONFIG_LAYER_SETUP ||
+        pool_file_read(config->pool, &pool, error))
+        return true;
+    log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", error));
+    return false;
+}
+
+bool setup_run(const struct config *config, int *status)
+{
+    struct setup setup = {.config = config};
+    // The code must be in the log, whatever its level.
+    enum log_level level = config->log_level < LOG_INFO ? LOG_INFO : config->log_level;
+    setup.output = log_output_new(STDERR_FILENO, level, config->log_form);
+    setup.log = setup.output == NULL ? NULL : log_output_log(setup.output);
+    bool is_open = setup.log != NULL && check_pool(&setup) && open_all(&setup);
+    *status = is_open ? 0 : 1;
+    if (is_open)
+        net_loop_run(setup.loop);
+    http_server_close(setup.http);
+    net_timer_free(setup.leave);
+    setup.http = NULL; // a job may end after this
+    setup.leave = NULL;
+    net_service_free(setup.service);
+    net_worker_free(setup.worker);
+    net_loop_free(setup.loop);
+    web_files_free(setup.files);
+    api_rate_free(setup.rate);
+    log_output_free(setup.output);
+    return setup.is_complete && !setup.is_stopped;
+}

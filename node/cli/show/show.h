@@ -1,0 +1,37 @@
+// Formats the documents of a node (report.h) as text for terminals. Called by the query commands
+// (node/cli/command) and by top.c.
+#ifndef SHOAL_NODE_CLI_SHOW_SHOW_H
+#define SHOAL_NODE_CLI_SHOW_SHOW_H
+
+#include "node/base/json.h"
+#include "node/base/text/text_table.h"
+
+struct show_out {
+    struct buffer *text;
+    size_t width; // columns of the terminal; 0 without one: text is neither cut nor wrapped
+    bool has_colours;
+    const char *coin;     // unit of amounts; NULL: use show_coins on the document
+    const char *aux_coin; // the same of the auxiliary chain
+};
+
+#define SHOW_COIN_SIZE 16
+struct show_coins {
+    char own[SHOW_COIN_SIZE], aux[SHOW_COIN_SIZE];
+};
+// The units of amounts from the document "status"; "coins" and "aux coins" if it names none.
+struct show_coins show_coins(struct json_value status);
+
+// False if the document is unknown or has no text form. The name "overview" shows the document
+// "status" without ids, URLs and storage, for small screens.
+bool show_document(const char *name, struct json_value document, struct show_out *out);
+
+// The lists of some documents as sortable tables, in the document's order.
+struct text_table *show_miners_table(struct json_value document);
+struct text_table *show_workers_table(struct json_value document);
+// coin: unit of amounts. With is_aux the blocks are those of the auxiliary chain.
+struct text_table *show_blocks_table(struct json_value document, bool is_aux, const char *coin);
+struct text_table *show_peers_table(struct json_value document);
+// The payouts of a block.
+struct text_table *show_outputs_table(struct json_value block, const char *coin);
+
+#endif

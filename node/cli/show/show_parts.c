@@ -1,0 +1,263 @@
+#include "node/cli/show/show_parts.h"
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include "node/base/text/text.h"
+#include "node/base/text/units.h"
+
+#define LINE_SIZE_MAX 1024
+#define LABEL_WIDTH   12
+
+struct show_text show_get_text(struct json_value object, const char *name)
+{
+    struct show_text text = {""};
+    json_to_text(json_get(object, name), text.value, sizeof(text.value));
+    return text;
+}
+
+int64_t show_get_number(struct json_value object, const char *name)
+{
+    int64_t number = 0;
+    json_to_i64(json_get(object, name), &number);
+    return number;
+}
+
+double show_get_double(struct json_value object, const char *name)
+{
+    double number = 0;
+    json_to_double(json_get(object, name), &number);
+    return number;
+}
+
+bool show_get_bool(struct json_value object, const char *name)
+{
+    bool truth = false;
+    json_to_bool(json_get(object, name), &truth);
+    return truth;
+}
+
+struct show_text show_get_coins(struct json_value object, const char *name)
+{
+    struct show_text text = show_get_text(object, name);
+    units_coins(strtoull(text.value, NULL, 10), text.value);
+    return text;
+}
+
+struct show_text show_get_amount(struct json_value object, const char *name,
+                                 const struct show_out *out)
+{
+    struct show_text amount;
+    snprintf(amount.value, sizeof(amount.value), "%.*s %s", UNITS_TEXT_SIZE,
+             show_get_coins(object, name).value, out->coin);
+    return amount;
+}
+
+struct show_text show_get_progress(struct json_value object)
+{
+    struct show_text text = {.value = ""};
+    char words[UNITS_PROGRESS_SIZE];
+    struct json_value progress = json_get(object, "catching_up");
+    if (!json_is_object(progress))
+        return text;
+    bool is_known = !json_is_null(json_get(progress, "remaining_s"));
+    units_progress(show_get_number(progress, "done_percent"),
+                   is_known ? show_get_number(progress, "remaining_s") : -1, words);
+    snprintf(text.value, sizeof(text.value), "catching up, %s", words);
+    return text;
+}
+
+struct show_text show_get_hashrate(struct json_value object, const char *name)
+{
+    struct show_text text;
+    units_hashrate(show_get_double(object, name), text.value);
+    return text;
+}
+
+struct show_text show_get_ago(struct json_value object, const char *name, int64_t now)
+{
+    struct show_text text;
+    units_ago(now, show_get_number(object, name), text.value);
+    return text;
+}
+
+struct show_text show_get_link_age(struct json_value link, int64_t now)
+{
+    int64_t time = show_get_number(link, "time");
+    return show_get_ago(link, "time", time > now ? time : now);
+}
+
+struct show_text show_get_depth(struct json_value block, const char *words)
+{
+    struct show_text text;
+    char wait[UNITS_TEXT_SIZE];
+    int64_t seconds = show_get_number(block, "spendable_in_s");
+    units_duration(seconds, wait);
+    snprintf(text.value, sizeof(text.value), "%s%s%.*s", words,
+             seconds > 0 ? ", spendable in " : "", seconds > 0 ? UNITS_TEXT_SIZE : 0, wait);
+    return text;
+}
+
+struct show_out show_for_aux(const struct show_out *out)
+{
+    struct show_out aux = *out;
+    aux.coin = out->aux_coin;
+    return aux;
+}
+
+struct show_text show_get_count(struct json_value object, const char *name, const char *what)
+{
+    struct show_text text;
+    int64_t count = show_get_number(object, name);
+    snprintf(text.value, sizeof(text.value), "%" PRId64 " %s%s", count, what,
+             count == 1 ? "" : "s");
+    return text;
+}
+
+struct show_text show_part(double part)
+{
+    struct show_text text;
+    double percent = 100 * part;
+    if (percent > 0 && percent < 0.0005)
+        snprintf(text.value, sizeof(text.value), "under 0.001 %%");
+    else
+        snprintf(text.value, sizeof(text.value), "%.3f %%", percent);
+    return text;
+}
+
+struct show_text show_get_part(struct json_value object, const char *name)
+{
+    return show_part(show_get_double(object, name));
+}
+
+struct show_text show_get_payee(struct json_value object)
+{
+    struct show_text text = show_get_text(object, "address");
+    return text.value[0] != '\0' ? text : show_get_text(object, "script");
+}
+
+// ---- Cells
+
+void show_add_number(struct text_table *table, int64_t number)
+{
+    text_table_add_format(table, "%" PRId64, number);
+    text_table_set_key(table, (double)number);
+}
+
+void show_add_hashrate(struct text_table *table, struct json_value object, const char *name)
+{
+    text_table_add(table, show_get_hashrate(object, name).value);
+    text_table_set_key(table, show_get_double(object, name));
+}
+
+void show_add_coins(struct text_table *table, struct json_value object, const char *name)
+{
+    text_table_add(table, show_get_coins(object, name).value);
+    text_table_set_key(table, strtod(show_get_text(object, name).value, NULL));
+}
+
+void show_add_ago(struct text_table *table, struct json_value object, const char *name, int64_t now)
+{
+    text_table_add(table, show_get_ago(object, name, now).value);
+    text_table_set_key(table, show_get_double(object, name));
+}
+
+void show_add_mode(struct text_table *table, struct json_value object)
+{
+    int64_t percent = show_get_number(object, "solo_percent");
+    if (percent > 0 && percent < 100)
+        text_table_add_format(table, "solo %" PRId64 " %%", percent);
+    else
+        text_table_add(table, percent > 0 ? "solo" : "pool");
+}
+
+bool show_has_solo(struct json_value array)
+{
+    struct json_value v = json_first(array);
+    while (json_exists(v) && show_get_number(v, "solo_percent") == 0)
+        v = json_next(v);
+    return json_exists(v);
+}
+
+void show_add_count(struct text_table *table, struct json_value object, const char *name)
+{
+    char text[UNITS_TEXT_SIZE];
+    double count = show_get_double(object, name);
+    units_count(count, text);
+    text_table_add(table, count > 0 ? text : "-");
+    text_table_set_key(table, count);
+}
+
+void show_add_current_hashrate(struct text_table *table, struct json_value object,
+                               bool is_connected)
+{
+    if (is_connected) {
+        show_add_hashrate(table, object, "hashrate_10m");
+        return;
+    }
+    text_table_add(table, "-");
+    text_table_set_key(table, 0);
+}
+
+// ---- Lines and tables
+
+// Writes the label and the text, wrapped to the width of the terminal.
+static void write_labelled(struct show_out *out, const char *label, const char *colour,
+                           const char *text)
+{
+    struct buffer safe, lines;
+    buffer_init(&safe, LINE_SIZE_MAX * 4);
+    buffer_init(&lines, LINE_SIZE_MAX * 8);
+    text_write_safe(&safe, text);
+    write_u8(&safe, '\0');
+    size_t width = out->width > 2 * LABEL_WIDTH ? out->width : LINE_SIZE_MAX;
+    if (!safe.failed)
+        text_wrap(&lines, (const char *)safe.data, LABEL_WIDTH + 1, width);
+    bool is_bold = out->has_colours && label[0] != '\0';
+    write_format(out->text, "%s%-*s%s ", is_bold ? "\x1b[1m" : "", LABEL_WIDTH, label,
+                 is_bold ? "\x1b[m" : "");
+    write_text(out->text, out->has_colours ? colour : "");
+    // The first line follows the label; an empty text has no lines.
+    if (lines.size > LABEL_WIDTH + 1)
+        write_bytes(out->text, lines.data + LABEL_WIDTH + 1, lines.size - LABEL_WIDTH - 2);
+    write_text(out->text, out->has_colours && colour[0] != '\0' ? "\x1b[m\n" : "\n");
+    buffer_clear(&safe);
+    buffer_clear(&lines);
+}
+
+void show_line(struct show_out *out, const char *label, const char *format, ...)
+{
+    char text[LINE_SIZE_MAX];
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    write_labelled(out, label, "", text);
+}
+
+void show_problem_of(struct show_out *out, const char *label, const char *words,
+                     struct json_value object, const char *name)
+{
+    char text[LINE_SIZE_MAX - 64]; // room for some sentences of advice
+    char line[LINE_SIZE_MAX];
+    if (!json_to_text(json_get(object, name), text, sizeof(text)) || text[0] == '\0')
+        return;
+    snprintf(line, sizeof(line), "%s%s", words, text);
+    write_labelled(out, label, "\x1b[31m", line);
+}
+
+void show_table(struct show_out *out, struct text_table *table, const char *empty)
+{
+    struct text_table_look look = {out->width, out->has_colours, empty == NULL ? "" : empty};
+    text_table_write(table, &look, out->text);
+    text_table_free(table);
+}
+
+void show_more(struct show_out *out, struct json_value document, const char *name,
+               const char *which)
+{
+    int64_t more =
+        show_get_number(document, "total") - (int64_t)json_size(json_get(document, name));
+    if (more > 0)
+        write_format(out->text, "and %" PRId64 " %s ones: shoal %s --json\n", more, which, name);
+}

@@ -1,0 +1,96 @@
+// Shared by the files of node/cli/show: reads members of a document as formatted text and writes
+// labelled lines and tables.
+#ifndef SHOAL_NODE_CLI_SHOW_SHOW_PARTS_H
+#define SHOAL_NODE_CLI_SHOW_SHOW_PARTS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/cli/show/show.h"
+#include "node/base/text/text_table.h"
+
+#define SHOW_VALUE_SIZE 320
+
+struct show_text {
+    char value[SHOW_VALUE_SIZE];
+};
+
+// "", 0 or false if the member is missing.
+struct show_text show_get_text(struct json_value object, const char *name);
+int64_t show_get_number(struct json_value object, const char *name);
+double show_get_double(struct json_value object, const char *name);
+bool show_get_bool(struct json_value object, const char *name);
+// Amounts come as decimal text: "3.12500000", and with the unit "3.12500000 BTC".
+struct show_text show_get_coins(struct json_value object, const char *name);
+struct show_text show_get_amount(struct json_value object, const char *name,
+                                 const struct show_out *out);
+// Member "catching_up" as "catching up, 42 % done, about 3 min left"; empty if it is null.
+struct show_text show_get_progress(struct json_value object);
+struct show_text show_get_hashrate(struct json_value object, const char *name);
+struct show_text show_get_ago(struct json_value object, const char *name, int64_t now);
+// The age of a link. Its miner sets "time", which may be ahead of `now`: then the age is 0.
+struct show_text show_get_link_age(struct json_value link, int64_t now);
+// "in the chain", with the time until the coins of a block can be spent if the member
+// "spendable_in_s" tells it.
+struct show_text show_get_depth(struct json_value block, const char *words);
+// The same output for amounts of the auxiliary chain.
+struct show_out show_for_aux(const struct show_out *out);
+// "1 grain", "2 grains".
+struct show_text show_get_count(struct json_value object, const char *name, const char *what);
+struct show_text show_get_part(struct json_value object, const char *name);
+struct show_text show_part(double part);
+// The address, or the script if it has no address.
+struct show_text show_get_payee(struct json_value object);
+
+// Add a cell with the formatted value, sortable by the number.
+void show_add_number(struct text_table *table, int64_t number);
+void show_add_hashrate(struct text_table *table, struct json_value object, const char *name);
+void show_add_coins(struct text_table *table, struct json_value object, const char *name);
+void show_add_ago(struct text_table *table, struct json_value object, const char *name,
+                  int64_t now);
+// "solo 20 %" of a miner or worker; "pool" if it mines for the pool only.
+void show_add_mode(struct text_table *table, struct json_value object);
+// Whether one of these mines solo: only then, tables have a column for it.
+bool show_has_solo(struct json_value array);
+// A large number with a unit prefix, or "-" for 0.
+void show_add_count(struct text_table *table, struct json_value object, const char *name);
+// The ten-minute average, or "-" without a connection, which it outlasts.
+void show_add_current_hashrate(struct text_table *table, struct json_value object,
+                               bool is_connected);
+
+// Writes "label   text", escaped for terminals and wrapped to their width.
+void show_line(struct show_out *out, const char *label, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+// Writes `words` and the member as a problem, in red if there are colours. Nothing if the member is
+// missing.
+void show_problem_of(struct show_out *out, const char *label, const char *words,
+                     struct json_value object, const char *name);
+// Writes the table, or the text `empty` (may be NULL) if it has no rows, and frees it.
+void show_table(struct show_out *out, struct text_table *table, const char *empty);
+
+// Writes "and 17 older ones: shoal blocks --json" if the list `name` has fewer entries than
+// "total".
+void show_more(struct show_out *out, struct json_value document, const char *name,
+               const char *which);
+
+// In show_status.c. The overview is the first part of the status, for `shoal top`.
+void show_status(struct json_value document, struct show_out *out);
+void show_overview(struct json_value document, struct show_out *out);
+// In show_network.c.
+void show_peers(struct json_value document, struct show_out *out);
+void show_dht(struct json_value document, struct show_out *out);
+void show_chain_document(struct json_value document, struct show_out *out);
+// An empty line and the member "bans" of "peers" or "miners"; nothing without bans.
+void show_bans(struct json_value document, struct show_out *out);
+// In show_address.c.
+void show_workers(struct json_value document, struct show_out *out);
+// Writes how many workers have a problem, and the advice; nothing without any.
+void show_idle(struct json_value counts, struct show_out *out, const char *advice);
+void show_addresses(struct json_value document, struct show_out *out);
+void show_address(struct json_value document, struct show_out *out);
+void show_luck(struct json_value document, struct show_out *out);
+void show_template(struct json_value document, struct show_out *out);
+void show_standings(struct json_value document, struct show_out *out);
+void show_payments(struct json_value document, struct show_out *out);
+void show_statement(struct json_value document, struct show_out *out);
+
+#endif

@@ -1,0 +1,204 @@
+// The document "status" as text for terminals: problems, miners and earnings come first.
+#include <inttypes.h>
+#include <string.h>
+#include <strings.h>
+#include "node/cli/show/show_parts.h"
+#include "node/base/text/units.h"
+
+// Whether the banner already shows this text.
+static bool is_in_banner(struct json_value document, struct json_value object, const char *name)
+{
+    struct show_text banner = show_get_text(json_get(document, "banner"), "text");
+    struct show_text text = show_get_text(object, name);
+    size_t size = strlen(text.value);
+    return size > 0 && strncasecmp(banner.value, text.value, size) == 0;
+}
+
+// The most important problem of the node.
+static void show_banner(struct json_value document, struct show_out *out)
+{
+    struct json_value banner = json_get(document, "banner");
+    struct show_text level = show_get_text(banner, "level");
+    show_problem_of(out, level.value, "", banner, "text");
+    show_problem_of(out, "", "", banner, "advice");
+}
+
+// ---- Miners and earnings
+
+static void show_miners(struct json_value document, struct show_out *out)
+{
+    struct json_value stratum = json_get(document, "stratum");
+    if (show_get_bool(stratum, "is_paused") && !is_in_banner(document, stratum, "pause_reason"))
+        show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
+    show_problem_of(out, "fall-back", "no work from ", json_get(document, "upstream"), "problem");
+    int64_t connected = show_get_number(stratum, "sessions"),
+            mining = show_get_number(stratum, "sessions_authorized");
+    if (mining > 0)
+        show_line(out, "miners", "%" PRId64 " connected, %" PRId64 " mining, %s (10 min %s)",
+                  connected, mining, show_get_hashrate(stratum, "hashrate_1m").value,
+                  show_get_hashrate(stratum, "hashrate_10m").value);
+    else
+        show_line(out, "miners", "%" PRId64 " connected, %" PRId64 " mining", connected, mining);
+    show_idle(stratum, out, ": shoal workers");
+}
+
+// The daily income of all miners of this node, or without any, of the document's hashrate.
+static void show_earnings(struct json_value document, struct show_out *out)
+{
+    struct json_value income = json_get(document, "income");
+    double base = show_get_double(income, "hashrate");
+    double own = show_get_double(json_get(document, "stratum"), "hashrate_10m");
+    double hashrate = own > 0 ? own : base;
+    char rate[UNITS_TEXT_SIZE], coins[UNITS_TEXT_SIZE], aux_coins[UNITS_TEXT_SIZE];
+    if (!(base > 0) || !json_is_present(json_get(income, "sats_per_day")))
+        return;
+    bool has_aux = json_is_present(json_get(income, "aux_sats_per_day"));
+    units_hashrate(hashrate, rate);
+    units_coins((uint64_t)(show_get_double(income, "sats_per_day") * hashrate / base), coins);
+    units_coins((uint64_t)(show_get_double(income, "aux_sats_per_day") * hashrate / base),
+                aux_coins);
+    show_line(out, "earnings", "%s %s%s%s%s%s a day for %s, on average", coins, out->coin,
+              has_aux ? " and " : "", has_aux ? aux_coins : "", has_aux ? " " : "",
+              has_aux ? out->aux_coin : "", rate);
+}
+
+// The block of the auxiliary chain that the same work can find.
+static void show_aux_job(struct json_value aux, struct show_out *out)
+{
+    struct show_out aux_out = show_for_aux(out);
+    if (!json_is_object(aux))
+        return;
+    if (json_is_present(json_get(aux, "height")))
+        show_line(out, "aux block", "%" PRId64 ", %s", show_get_number(aux, "height"),
+                  show_get_amount(aux, "value_sats", &aux_out).value);
+    else
+        show_line(
+            out, "aux block",
+            "none: no auxiliary daemon has a template. Set aux-daemon, or check that daemon.");
+}
+
+static void show_aux_tips(struct json_value tips, struct show_out *out)
+{
+    double known = show_get_double(tips, "known"), unknown = show_get_double(tips, "unknown"),
+           none = show_get_double(tips, "none");
+    if (known + unknown + none > 0)
+        show_line(out, "aux work",
+                  "%s of the pool's work is on auxiliary blocks that this node has, %s on unknown "
+                  "ones, %s on none",
+                  show_part(known).value, show_part(unknown).value, show_part(none).value);
+}
+
+static void show_blocks(struct json_value document, struct show_out *out)
+{
+    struct json_value job = json_get(document, "job"), found = json_get(document, "found");
+    if (json_is_object(job)) {
+        show_line(out, "next block", "%" PRId64 ", %s, %s for the next link",
+                  show_get_number(job, "height"), show_get_amount(job, "value_sats", out).value,
+                  show_get_count(job, "grains", "grain").value);
+        show_line(out, "", "%s", show_get_text(job, "explanation").value);
+        show_aux_job(json_get(job, "aux"), out);
+    } else {
+        show_line(out, "next block", "no work yet");
+    }
+    show_aux_tips(json_get(document, "aux_tips"), out);
+    show_line(out, "found", "%s in total; %" PRId64 " shares and %" PRId64 " links since the start",
+              show_get_count(found, "blocks", "block").value, show_get_number(found, "shares"),
+              show_get_number(found, "links"));
+    if (show_get_number(found, "solo_blocks") > 0)
+        show_line(out, "", "plus %s by solo miners",
+                  show_get_count(found, "solo_blocks", "block").value);
+}
+
+// ---- The node
+
+static void show_daemons(struct json_value daemons, struct show_out *out)
+{
+    struct show_text active = show_get_text(daemons, "active");
+    show_line(out, "daemons", "%" PRId64 " of %" PRId64 " ready; %s%s",
+              show_get_number(daemons, "ready"), show_get_number(daemons, "configured"),
+              active.value[0] != '\0' ? "using " : "none in use", active.value);
+}
+
+static void show_nodes(struct json_value document, struct show_out *out)
+{
+    struct json_value network = json_get(document, "network");
+    if (!json_is_object(network))
+        return;
+    struct show_text sync = show_get_text(network, "sync"), progress = show_get_progress(network);
+    show_line(out, "nodes", "%" PRId64 " connected (%" PRId64 " inbound); %s",
+              show_get_number(network, "peers"), show_get_number(network, "inbound"),
+              progress.value[0] != '\0'            ? progress.value
+              : show_get_bool(network, "is_first") ? "first node of the pool: to join, others need "
+                                                     "its pool file and the seed line of "
+                                                     "\"shoal dht\""
+              : strcmp(sync.value, "done") == 0    ? "synced with the pool"
+                                                   : sync.value);
+    if (!is_in_banner(document, network, "problem"))
+        show_problem_of(out, "", "", network, "problem");
+}
+
+static void show_pool(struct json_value document, struct show_out *out)
+{
+    struct json_value pool = json_get(document, "pool"), tip = json_get(document, "tip");
+    char uptime[UNITS_TEXT_SIZE];
+    bool has_rate = show_get_double(document, "pool_hashrate") > 0;
+    units_duration(show_get_number(document, "uptime_s"), uptime);
+    show_line(out, "pool", "%s on %s (%s), hashrate %s", show_get_text(pool, "name").value,
+              show_get_text(pool, "chain").value, show_get_text(pool, "algorithm").value,
+              has_rate ? show_get_hashrate(document, "pool_hashrate").value : "not known yet");
+    show_line(out, "share-chain", "link %" PRId64 ", %s, with %s; after block %" PRId64,
+              show_get_number(tip, "height"),
+              show_get_link_age(tip, show_get_number(document, "now")).value,
+              show_get_count(tip, "grains", "grain").value, show_get_number(tip, "block_height"));
+    show_line(out, "shoal", "%s, running for %s", show_get_text(document, "version").value, uptime);
+}
+
+void show_overview(struct json_value document, struct show_out *out)
+{
+    show_banner(document, out);
+    show_miners(document, out);
+    show_earnings(document, out);
+    show_blocks(document, out);
+    show_daemons(json_get(document, "daemons"), out);
+    show_nodes(document, out);
+    show_pool(document, out);
+}
+
+// ---- Details
+
+// What the settings of a miner need.
+static void show_urls(struct json_value stratum, struct show_out *out)
+{
+    int64_t port = 0;
+    if (!json_to_i64(json_first(json_get(stratum, "ports")), &port))
+        return;
+    show_line(out, "miner URLs",
+              "stratum+tcp://HOST:%" PRId64 " (HOST: the address of this machine)", port);
+    struct show_text key = show_get_text(stratum, "authority_key");
+    if (key.value[0] != '\0')
+        show_line(out, "", "stratum2+tcp://HOST:%" PRId64 "/%s", port, key.value);
+}
+
+static void show_storage(struct json_value document, struct show_out *out)
+{
+    struct json_value counts = json_get(document, "counts"), store = json_get(document, "store");
+    struct show_text health = show_get_text(store, "health");
+    show_line(out, "stored",
+              "%" PRId64 " links, %" PRId64 " shares (%" PRId64 " not credited yet), %" PRId64
+              " headers, %" PRId64 " incomplete (%" PRId64 " bytes)",
+              show_get_number(counts, "links"), show_get_number(counts, "shares"),
+              show_get_number(counts, "shares_loose"), show_get_number(counts, "headers"),
+              show_get_number(counts, "waiting"), show_get_number(counts, "waiting_bytes"));
+    show_line(out, "disk", "%s, %" PRId64 " bytes to be saved",
+              health.value + (strncmp(health.value, "disk_", 5) == 0 ? 5 : 0),
+              show_get_number(store, "pending_bytes"));
+    show_problem_of(out, "", "", store, "problem");
+}
+
+void show_status(struct json_value document, struct show_out *out)
+{
+    show_overview(document, out);
+    show_urls(json_get(document, "stratum"), out);
+    show_line(out, "pool id", "%s", show_get_text(json_get(document, "pool"), "id").value);
+    show_storage(document, out);
+}

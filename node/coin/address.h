@@ -1,0 +1,72 @@
+// Converts addresses to payout scripts and back: base58check, bech32 (BIP 173), bech32m (BIP 350).
+// The key of a taproot address must be on the curve (checked by libsecp256k1); coins sent to
+// another one are lost.
+#ifndef SHOAL_NODE_COIN_ADDRESS_H
+#define SHOAL_NODE_COIN_ADDRESS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/coin/chain_params.h"
+#include "node/coin/script.h"
+
+#define ADDRESS_SIZE_MAX 91 // characters, including the terminating zero
+
+enum address_result {
+    ADDRESS_OK,
+    ADDRESS_EMPTY,
+    ADDRESS_BAD_CHARACTER,
+    ADDRESS_MIXED_CASE,
+    ADDRESS_BAD_CHECKSUM,
+    ADDRESS_BAD_LENGTH,
+    ADDRESS_OTHER_CHAIN,
+    ADDRESS_BAD_WITNESS_VERSION, // above 1, or bech32 instead of bech32m
+    ADDRESS_NOT_ON_CURVE,
+};
+
+// A message with the problem and what to do.
+const char *address_result_text(enum address_result result);
+enum address_result address_decode(const struct chain_params *params, const char *text, size_t size,
+                                   struct script *script);
+// False if the script is not one of the chain's payout types. `out` has room for ADDRESS_SIZE_MAX.
+bool address_encode(const struct chain_params *params, const struct script *script, char *out);
+
+// ---- Bech32 (BIP 173) and bech32m (BIP 350): a readable prefix, values of five bits and a
+// checksum of six characters
+
+#define BECH32_SIZE_MAX   90 // characters without the terminating zero
+#define BECH32_PREFIX_MAX 83
+#define BECH32_VALUES_MAX 82 // without the checksum
+
+enum bech32_variant { BECH32, BECH32M };
+
+struct bech32 {
+    enum bech32_variant variant;
+    char prefix[BECH32_PREFIX_MAX + 1]; // lower case
+    size_t values_count;
+    uint8_t values[BECH32_VALUES_MAX];
+};
+
+enum bech32_result {
+    BECH32_OK,
+    BECH32_BAD_LENGTH,   // over 90 characters, no prefix, or too short for a checksum
+    BECH32_NO_SEPARATOR, // no '1'
+    BECH32_BAD_CHARACTER,
+    BECH32_MIXED_CASE,
+    BECH32_BAD_CHECKSUM, // in both variants
+};
+
+enum bech32_result bech32_decode(const char *text, size_t size, struct bech32 *out);
+// Encodes prefix (lower case, not empty) and values; `out` has room for BECH32_SIZE_MAX + 1. False
+// if the text would be longer.
+bool bech32_encode(const struct bech32 *bech32, char *out);
+
+// Converts five-bit values to bytes. False if there are more than out_max bytes, or if the
+// remaining bits are five or more or not zero.
+bool bech32_to_bytes(const uint8_t *values, size_t count, uint8_t *out, size_t out_max,
+                     size_t *size);
+// Converts bytes to ceil(size * 8 / 5) values, the last one padded with zero bits; returns their
+// number.
+size_t bech32_from_bytes(const uint8_t *bytes, size_t size, uint8_t *values);
+
+#endif

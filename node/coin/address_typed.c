@@ -1,0 +1,266 @@
+#include "node/coin/address_typed.h"
+
+#include <string.h>
+#include <strings.h>
+#include "node/base/bytes.h"
+#include "node/base/plain_text.h"
+#include "node/coin/address.h"
+#include "node/coin/base58.h"
+#include "node/coin/chain_params.h"
+
+#define SHORTEST_ADDRESS 25 // in characters
+#define ADDRESS_LONG     80 // longer than any address that can be paid
+#define KEY_SIZE         32
+#define KEY_TEXT_MIN     51 // length of a private key in base58, in characters
+#define KEY_TEXT_MAX     52
+
+// ---- Reading
+
+static bool begins_with(const char *text, size_t size, const char *word)
+{
+    size_t word_size = strlen(word);
+    return size >= word_size && strncasecmp(text, word, word_size) == 0;
+}
+
+static bool is_letter_or_digit(char c)
+{
+    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+// Length of "bitcoin:", "stratum+tcp://" and similar. URIs of other coins keep their scheme, which
+// is used in the message.
+static size_t scheme_size(const char *text, size_t size)
+{
+    static const char *const coins[] = {"bitcoin:", "litecoin:", "dogecoin:"};
+    size_t word = 0;
+    while (word < size && (is_letter_or_digit(text[word]) || text[word] == '+'))
+        word++;
+    if (begins_with(text + word, size - word, "://"))
+        return word + 3;
+    for (size_t i = 0; i < sizeof(coins) / sizeof(coins[0]); i++) {
+        if (begins_with(text, size, coins[i]))
+            return strlen(coins[i]);
+    }
+    return 0;
+}
+
+// Reads the next character and its size. Fullwidth forms, as typed with a Chinese or Japanese input
+// method, count as ASCII, invalid UTF-8 as U+FFFD.
+static size_t next_character(const char *text, size_t size, uint32_t *code)
+{
+    size_t used = utf8_read(text, size, code);
+    if (used == 0)
+        *code = 0xfffd;
+    if (*code == 0x3002 || *code == 0xff61)
+        *code = '.';
+    if (*code >= 0xff01 && *code <= 0xff5e)
+        *code = *code - 0xff01 + '!';
+    return used > 0 ? used : 1;
+}
+
+static bool is_wrapping(uint32_t code)
+{
+    bool is_quote = (code >= 0x2018 && code <= 0x201f) || code == 0xab || code == 0xbb;
+    return is_quote || utf8_is_blank(code) || utf8_is_hidden(code) ||
+           (code < 0x80 && strchr("\"'`<>()[]{}", (int)code) != NULL);
+}
+
+static size_t skip_wrapping(const char *text, size_t size)
+{
+    uint32_t code;
+    size_t at = 0, used = 0;
+    do {
+        at += used;
+        used = at < size ? next_character(text + at, size - at, &code) : 0;
+    } while (used > 0 && is_wrapping(code));
+    return at;
+}
+
+static void add_character(struct address_typed *typed, uint32_t code)
+{
+    char bytes[UTF8_SIZE_MAX];
+    size_t size = utf8_write(code, bytes);
+    if (typed->size + size >= sizeof(typed->text))
+        return;
+    memcpy(typed->text + typed->size, bytes, size);
+    typed->size += size;
+}
+
+// Returns the separator, '.' instead of '/'; 0 if the character is not one.
+static char separator_of(uint32_t code)
+{
+    return code == '/' ? '.' : code == '.' || code == '_' || code == '@' ? (char)code : '\0';
+}
+
+void address_typed_read(const char *text, size_t size, struct address_typed *typed)
+{
+    size_t at = skip_wrapping(text, size);
+    bool is_grouped = false; // "bc1q w508 d6qe", a format that some wallets display
+    *typed = (struct address_typed){.rest = size};
+    at += scheme_size(text + at, size - at);
+    while (at < size) {
+        uint32_t code, next = '.';
+        // The common case; a proxy submits shares under many names
+        if (is_letter_or_digit(text[at])) {
+            add_character(typed, (uint8_t)text[at++]);
+            continue;
+        }
+        at += next_character(text + at, size - at, &code);
+        char separator = separator_of(code);
+        if (utf8_is_blank(code)) {
+            at += skip_wrapping(text + at, size - at);
+            if (at < size)
+                next_character(text + at, size - at, &next);
+            bool is_whole = typed->size >= SHORTEST_ADDRESS && !is_grouped;
+            separator = is_whole && separator_of(next) == '\0' ? '.' : '\0';
+            is_grouped = true;
+        }
+        if (separator != '\0') {
+            typed->separator = separator;
+            typed->rest = at;
+            return;
+        }
+        if (code == '?')
+            return; // the rest is the query of a URI
+        if (!is_wrapping(code))
+            add_character(typed, code);
+    }
+}
+
+// ---- Private keys
+
+bool address_typed_is_secret(const char *text, size_t size)
+{
+    // Bitcoin, Litecoin, Dogecoin, test networks, Dogecoin's testnet.
+    static const uint8_t versions[] = {0x80, 0xb0, 0x9e, 0xef, 0xf1};
+    uint8_t payload[1 + KEY_SIZE + 1];
+    if (size > ADDRESS_LONG && memcmp(text + 1, "prv", 3) == 0)
+        return true;
+    if (size < KEY_TEXT_MIN || size > KEY_TEXT_MAX)
+        return false;
+    // Without or with the mark of a compressed public key.
+    return (base58check_decode(text, size, payload, 1 + KEY_SIZE) == BASE58_OK ||
+            base58check_decode(text, size, payload, 1 + KEY_SIZE + 1) == BASE58_OK) &&
+           memchr(versions, payload[0], sizeof(versions)) != NULL;
+}
+
+// ---- Explanations
+
+// Recognises addresses that cannot be paid on any supported chain by their first characters.
+static const char *reason_of_kind(const char *text, size_t size)
+{
+    static const struct {
+        const char *prefix;
+        const char *reason;
+    } kinds[] = {
+        {"ltcmweb1", "an MWEB address cannot be paid by a coinbase"},
+        {"tmweb1", "an MWEB address cannot be paid by a coinbase"},
+        {"sp1", "a silent payment address cannot be paid by a coinbase"},
+        {"tsp1", "a silent payment address cannot be paid by a coinbase"},
+        {"lnbc", "a Lightning invoice cannot be paid by a coinbase"},
+        {"lntb", "a Lightning invoice cannot be paid by a coinbase"},
+        {"lnurl1", "a Lightning address cannot be paid by a coinbase"},
+        {"lno1", "a Lightning offer cannot be paid by a coinbase"},
+        {"0x", "this is an address of Ethereum or a similar coin"},
+    };
+    if (size < SHORTEST_ADDRESS)
+        return NULL;
+    if (size > ADDRESS_LONG && (memcmp(text + 1, "pub", 3) == 0 || memcmp(text + 1, "tub", 3) == 0))
+        return "this is an extended public key: use an address of that wallet";
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        if (begins_with(text, size, kinds[i].prefix))
+            return kinds[i].reason;
+    }
+    return memchr(text, ':', size) != NULL ? "this is an address of another coin" : NULL;
+}
+
+// For an address with a valid checksum.
+static const char *reason_of_chain(const char *text, size_t size)
+{
+    static const char test[] = "this is an address of a test network";
+    static const struct chain_params dogecoin_testnet = {.p2pkh_version = 0x71,
+                                                         .p2sh_versions = {0xc4, 0xc4}};
+    const struct chain_params *row;
+    const struct aux_chain *aux;
+    struct script script;
+    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
+        if (address_decode(row, text, size, &script) != ADDRESS_OTHER_CHAIN)
+            return row->code == CHAIN_BITCOIN    ? "this is a Bitcoin address"
+                   : row->code == CHAIN_LITECOIN ? "this is a Litecoin address"
+                                                 : test;
+    }
+    for (size_t i = 0; (aux = aux_chain_row(i)) != NULL; i++) {
+        if (address_decode(&aux->params, text, size, &script) == ADDRESS_OK)
+            return aux->params.coin != NULL ? "this is a Dogecoin address" : test;
+    }
+    return address_decode(&dogecoin_testnet, text, size, &script) == ADDRESS_OK
+               ? test
+               : "this is an address of another coin";
+}
+
+// True if it begins like a bech32 address of this chain.
+static bool is_segwit(const struct chain_params *params, const struct address_typed *typed)
+{
+    return params->bech32_prefix != NULL &&
+           begins_with(typed->text, typed->size, params->bech32_prefix) &&
+           typed->text[strlen(params->bech32_prefix)] == '1';
+}
+
+// Describes the first character that is not valid in an address: a sign, or a letter of another
+// alphabet.
+static void explain_character(const struct chain_params *params, const struct address_typed *typed,
+                              struct buffer *out)
+{
+    uint32_t code;
+    for (size_t i = 0; i < typed->size;) {
+        i += utf8_read(typed->text + i, typed->size - i, &code);
+        if (code >= 0x370 && code <= 0x52f) {
+            write_text(
+                out, "the address contains a Greek or Cyrillic letter that looks like a Latin one");
+            return;
+        }
+        if (code >= 0x80 || !is_letter_or_digit((char)code)) {
+            bool is_plain = code < 0x80 && code != '\\';
+            write_format(out,
+                         is_plain ? "the address contains a '%c'" : "the address contains a U+%04X",
+                         (unsigned)code);
+            return;
+        }
+    }
+    write_text(out,
+               is_segwit(params, typed)
+                   ? "the address contains a 1, b, i or o, which are not valid there: copy it again"
+                   : "the address contains a 0, O, I or l, which are not valid: copy it again");
+}
+
+static void explain_reason(const struct chain_params *params, const char *text, struct buffer *out)
+{
+    struct address_typed typed;
+    struct script script;
+    address_typed_read(text, strlen(text), &typed);
+    enum address_result result = address_decode(params, typed.text, typed.size, &script);
+    const char *reason = reason_of_kind(typed.text, typed.size);
+    if (typed.separator == '@' && strchr(text + typed.rest, '.') != NULL && result != ADDRESS_OK)
+        reason = "a Lightning address cannot be paid by a coinbase";
+    else if (address_typed_is_secret(typed.text, typed.size))
+        reason = "this is a private key: keep it secret and move the coins of its address";
+    else if (result == ADDRESS_OTHER_CHAIN)
+        reason = reason_of_chain(typed.text, typed.size);
+    else if (typed.size > 0 && typed.size < SHORTEST_ADDRESS && !is_segwit(params, &typed))
+        reason = "this is too short for an address, and the pool has no accounts";
+    if (reason == NULL && result == ADDRESS_BAD_CHARACTER)
+        explain_character(params, &typed, out);
+    else
+        write_text(out, reason != NULL ? reason : address_result_text(result));
+}
+
+void address_typed_explain(const struct chain_params *params, const char *text,
+                           char why[ADDRESS_WHY_SIZE])
+{
+    struct buffer out;
+    buffer_init_fixed(&out, why, ADDRESS_WHY_SIZE - 1);
+    explain_reason(params, text, &out);
+    write_format(&out, "; use a %s address that begins with %s", params->name,
+                 params->address_beginnings);
+    why[out.size] = '\0';
+}

@@ -1,0 +1,31 @@
+// Reads a payout address as people type or paste it. If it cannot be paid, explains the reason and
+// which addresses can be paid.
+#ifndef SHOAL_NODE_COIN_ADDRESS_TYPED_H
+#define SHOAL_NODE_COIN_ADDRESS_TYPED_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include "node/coin/address.h"
+
+#define ADDRESS_WHY_SIZE 256
+
+struct address_typed {
+    char text[ADDRESS_SIZE_MAX + 1]; // cut if it is longer than any address; it is then invalid
+    size_t size;
+    char separator; // the character after the address: one of "._@", or 0 for the end of the text
+    size_t rest;    // offset of the text after the separator
+};
+
+// Reads the address at the start of a text. Ignores what pasting adds: "bitcoin:" and other URI
+// schemes with their query, blanks, quotes, brackets and invisible characters; fullwidth letters
+// count as ASCII. The address ends at ".", "_", "/" or "@", or at a blank after a complete address.
+void address_typed_read(const char *text, size_t size, struct address_typed *typed);
+
+// Explains why the address at the start of this text cannot be paid on this chain, and which ones
+// can. ASCII without quotes, usable in a JSON string.
+void address_typed_explain(const struct chain_params *params, const char *text,
+                           char why[ADDRESS_WHY_SIZE]);
+// True if the text is a private key typed by mistake. It must not be logged or displayed.
+bool address_typed_is_secret(const char *text, size_t size);
+
+#endif

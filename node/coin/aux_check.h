@@ -1,0 +1,15 @@
+// Checks a finished block of an auxiliary chain as its daemon does. Dogecoin Core answers every
+// fault of an AuxPoW with `high-hash`, so the node names the fault itself. Shares no code with
+// aux_block.c, which writes these blocks.
+#ifndef SHOAL_NODE_COIN_AUX_CHECK_H
+#define SHOAL_NODE_COIN_AUX_CHECK_H
+
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/hash.h"
+
+// Returns NULL if header, AuxPoW and merkle root are valid, else what is wrong. `pow` is the proof
+// of work of the parent's header. Values and scripts are left to the daemon.
+const char *aux_block_fault(const uint8_t *block, size_t size, const struct hash256 *pow);
+
+#endif

@@ -1,0 +1,370 @@
+#include "node/coin/block_template.h"
+
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/fields.h"
+#include "node/base/memory.h"
+#include "node/coin/template_parse.h"
+#include "node/coin/pow/sha256.h"
+
+#define WITNESS_SCALE     4u
+#define VERSION_SIZE      4
+#define LOCKTIME_SIZE     4
+#define COINBASE_SIZE_MIN (VERSION_SIZE + 1 + 41 + 1 + 9 + LOCKTIME_SIZE)
+
+const char *template_result_text(enum template_result result)
+{
+    switch (result) {
+    case TEMPLATE_OK:
+        return "the template is valid";
+    case TEMPLATE_MALFORMED:
+        return "a field is missing or has the wrong type";
+    case TEMPLATE_TOO_LARGE:
+        return "it is larger than a block can be, or leaves no room for the coinbase";
+    case TEMPLATE_RULES_UNKNOWN:
+        return "it requires an unsupported consensus rule: the daemon is on another chain than the "
+               "pool, or shoal must be updated";
+    case TEMPLATE_COINBASE_LOW:
+        return "it pays less than the subsidy at its height: check that the daemon is on the "
+               "pool's chain";
+    case TEMPLATE_TX_BAD:
+        return "it contains a malformed transaction or one with a wrong id";
+    }
+    return "it is invalid";
+}
+
+static size_t varint_size(uint64_t value)
+{
+    uint8_t bytes[9];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    write_varint(&out, value);
+    return out.size;
+}
+
+// Computes the weight and sigops left for transactions. Before segwit, daemons count sigops in
+// units four times as large; the coinbase's are then counted too high, which is safe.
+static bool find_room(struct template_parse *parse, const struct coinbase_needs *needs,
+                      struct template_room *room)
+{
+    uint64_t header = HEADER_SIZE + varint_size(parse->made->memory->txs.count + 1);
+    uint64_t weight_fixed = needs->weight + WITNESS_SCALE * header;
+    parse->field = "sigoplimit";
+    if (needs->sigops > parse->sigop_limit)
+        return false;
+    parse->field = "weightlimit";
+    if (weight_fixed > parse->weight_limit)
+        return false;
+    room->weight = parse->weight_limit - weight_fixed;
+    room->sigops = parse->sigop_limit - needs->sigops;
+    room->keeps_last = parse->made->mweb != NULL;
+    return true;
+}
+
+// Keeps the marked transactions and subtracts the fees of the others from the coinbase value.
+static enum template_result keep_marked(struct template_parse *parse, const bool *is_kept)
+{
+    struct block_template *made = parse->made;
+    struct template_txs *txs = &made->memory->txs;
+    uint64_t subsidy = chain_subsidy(parse->params, made->height);
+    made->txs = txs->txs;
+    for (size_t i = 0; i < txs->count; i++) {
+        if (is_kept[i]) {
+            made->txs[made->txs_count++] = txs->txs[i];
+            continue;
+        }
+        parse->field = "transactions[].fee";
+        if (!txs->has_fee[i])
+            return TEMPLATE_MALFORMED;
+        if (txs->txs[i].fee > made->coinbase_value - subsidy)
+            return TEMPLATE_COINBASE_LOW;
+        made->coinbase_value -= txs->txs[i].fee;
+    }
+    made->txs_dropped = txs->count - made->txs_count;
+    return TEMPLATE_OK;
+}
+
+static enum template_result trim(struct template_parse *parse, const struct coinbase_needs *needs)
+{
+    const struct template_txs *txs = &parse->made->memory->txs;
+    struct template_room room;
+    bool *is_kept = memory_new(txs->count, sizeof *is_kept);
+    enum template_result result = TEMPLATE_TOO_LARGE;
+    if (find_room(parse, needs, &room) && template_txs_trim(txs, &room, is_kept))
+        result = keep_marked(parse, is_kept);
+    free(is_kept);
+    return result;
+}
+
+static enum template_result read_txs(struct template_parse *parse)
+{
+    struct block_template *made = parse->made;
+    enum template_result result =
+        template_txs_read(json_get(parse->source, "transactions"), parse->params->has_mweb,
+                          &made->memory->txs, &parse->field);
+    // The extension block needs its HogEx, the last transaction.
+    if (result == TEMPLATE_OK && made->mweb != NULL && made->memory->txs.count == 0) {
+        parse->field = "mweb";
+        return TEMPLATE_MALFORMED;
+    }
+    return result;
+}
+
+static bool has_witness_tx(const struct block_template *made)
+{
+    for (size_t i = 0; i < made->txs_count; i++) {
+        if (!hash_equal(&made->txs[i].txid, &made->txs[i].wtxid))
+            return true;
+    }
+    return false;
+}
+
+static enum template_result build_trees(struct template_parse *parse)
+{
+    struct block_template *made = parse->made;
+    struct hash256 *leaves = memory_new(made->txs_count, sizeof *leaves);
+    for (size_t i = 0; i < made->txs_count; i++)
+        leaves[i] = made->txs[i].txid;
+    bool is_built = merkle_branch_build(leaves, made->txs_count, &made->branch);
+    for (size_t i = 0; i < made->txs_count; i++)
+        leaves[i] = made->txs[i].wtxid;
+    struct merkle_branch witness_branch;
+    is_built = is_built && merkle_branch_build(leaves, made->txs_count, &witness_branch);
+    assert(is_built); // LIMIT_TEMPLATE_TXS and a coinbase are at most 2^MERKLE_BRANCH_MAX leaves
+    // SHA256d(witness root || nonce) with a nonce of zeros; the coinbase's own leaf is also zero
+    // (BIP 141).
+    struct hash256 halves[2] = {{{0}}};
+    merkle_branch_root(&witness_branch, &halves[1], &halves[0]);
+    sha256d_64((const uint8_t *)halves, &made->witness_commitment);
+    free(leaves);
+
+    // Some daemons send a commitment before the rule is active, when a block with one is invalid.
+    made->has_witness = (parse->has_segwit && parse->has_commitment) || has_witness_tx(made);
+    // For the same transactions the daemon must compute the same commitment; otherwise the block
+    // would be invalid.
+    parse->field = "default_witness_commitment";
+    bool is_comparable = made->has_witness && parse->has_commitment && made->txs_dropped == 0;
+    if (is_comparable && !hash_equal(&made->witness_commitment, &parse->commitment))
+        return TEMPLATE_MALFORMED;
+    return TEMPLATE_OK;
+}
+
+// An empty template with one reference.
+static struct block_template *block_template_new(void)
+{
+    struct block_template *made = memory_new(1, sizeof *made);
+    made->memory = memory_new(1, sizeof *made->memory);
+    made->memory->references = 1;
+    return made;
+}
+
+enum template_result block_template_parse(const struct chain_params *params,
+                                          struct json_value result,
+                                          const struct coinbase_needs *needs,
+                                          struct block_template **block_template,
+                                          const char **field)
+{
+    struct template_parse parse = {
+        .params = params, .source = result, .made = block_template_new()};
+    *block_template = NULL;
+    *field = "";
+    enum template_result verdict = template_parse_fields(&parse);
+    if (verdict == TEMPLATE_OK)
+        verdict = read_txs(&parse);
+    if (verdict == TEMPLATE_OK)
+        verdict = trim(&parse, needs);
+    if (verdict == TEMPLATE_OK)
+        verdict = build_trees(&parse);
+    if (verdict != TEMPLATE_OK) {
+        *field = parse.field;
+        block_template_release(parse.made);
+        return verdict;
+    }
+    *block_template = parse.made;
+    return TEMPLATE_OK;
+}
+
+struct block_template *block_template_new_empty(const struct chain_params *params,
+                                                const struct header *header, int64_t height,
+                                                uint32_t min_time)
+{
+    if (params->has_mweb)
+        return NULL;
+    struct block_template *made = block_template_new();
+    made->height = height;
+    made->prev = header->prev;
+    made->version = header->version;
+    made->bits = header->bits;
+    made->time = header->time;
+    made->min_time = min_time;
+    made->has_min_time = true;
+    made->coinbase_value = chain_subsidy(params, height);
+    made->is_provisional = true;
+    return made;
+}
+
+struct block_template *block_template_hold(struct block_template *block_template)
+{
+    assert(block_template->memory->references > 0);
+    block_template->memory->references++;
+    return block_template;
+}
+
+void block_template_release(struct block_template *block_template)
+{
+    if (block_template == NULL)
+        return;
+    struct template_memory *memory = block_template->memory;
+    assert(memory->references > 0);
+    if (--memory->references > 0)
+        return;
+    template_txs_clear(&memory->txs);
+    free(memory->mweb);
+    free(memory);
+    free(block_template);
+}
+
+// BIP 144: marker and flag after the version, one item of 32 zero bytes before the locktime.
+static void write_coinbase_with_witness(const uint8_t *coinbase, size_t size, struct buffer *out)
+{
+    static const uint8_t marker[] = {0, 1};
+    static const struct hash256 nonce;
+    write_bytes(out, coinbase, VERSION_SIZE);
+    write_bytes(out, marker, sizeof marker);
+    write_bytes(out, coinbase + VERSION_SIZE, size - VERSION_SIZE - LOCKTIME_SIZE);
+    write_varint(out, 1);
+    write_varint(out, sizeof nonce.bytes);
+    write_bytes(out, nonce.bytes, sizeof nonce.bytes);
+    write_bytes(out, coinbase + size - LOCKTIME_SIZE, LOCKTIME_SIZE);
+}
+
+bool block_template_write_txs(const struct block_template *block_template, const uint8_t *coinbase,
+                              size_t coinbase_size, struct buffer *out)
+{
+    assert(coinbase_size >= COINBASE_SIZE_MIN);
+    write_varint(out, block_template->txs_count + 1);
+    if (block_template->has_witness)
+        write_coinbase_with_witness(coinbase, coinbase_size, out);
+    else
+        write_bytes(out, coinbase, coinbase_size);
+    for (size_t i = 0; i < block_template->txs_count; i++)
+        write_bytes(out, block_template->txs[i].data, block_template->txs[i].size);
+    if (block_template->mweb != NULL) {
+        write_u8(out, 1);
+        write_bytes(out, block_template->mweb, block_template->mweb_size);
+    }
+    return !out->failed;
+}
+
+bool block_template_write_block(const struct block_template *block_template,
+                                const uint8_t header[HEADER_SIZE], const uint8_t *coinbase,
+                                size_t coinbase_size, struct buffer *out)
+{
+    write_bytes(out, header, HEADER_SIZE);
+    return block_template_write_txs(block_template, coinbase, coinbase_size, out);
+}
+
+// ---- Passing a template to another process (node/mining/upgrade)
+//
+// It was checked when the daemon sent it.
+
+#define TEMPLATE(path) MEMBER(struct block_template, path)
+
+static const struct member rows[] = {
+    TEMPLATE(height),         TEMPLATE(prev),
+    TEMPLATE(version),        TEMPLATE(bits),
+    TEMPLATE(time),           TEMPLATE(min_time),
+    TEMPLATE(has_min_time),   TEMPLATE(coinbase_value),
+    TEMPLATE(has_witness),    TEMPLATE(witness_commitment),
+    TEMPLATE(branch.count),   TEMPLATE(branch.hashes),
+    TEMPLATE(txs_dropped),    TEMPLATE(longpoll_id),
+    TEMPLATE(is_provisional),
+};
+static const struct members members = MEMBERS_OF(rows);
+
+static void save_txs(const struct block_template *block_template, struct buffer *out)
+{
+    size_t place = field_begin(out, "txs");
+    for (size_t i = 0; i < block_template->txs_count; i++) {
+        const struct template_tx *tx = &block_template->txs[i];
+        write_bytes(out, tx->txid.bytes, sizeof(tx->txid.bytes));
+        write_bytes(out, tx->wtxid.bytes, sizeof(tx->wtxid.bytes));
+        write_u64(out, tx->fee);
+        write_u32(out, tx->weight);
+        write_u32(out, tx->sigops);
+        write_u32(out, tx->size);
+        write_bytes(out, tx->data, tx->size);
+    }
+    field_end(out, place);
+}
+
+void block_template_save(const struct block_template *block_template, struct buffer *out)
+{
+    write_members(out, &members, block_template);
+    save_txs(block_template, out);
+    if (block_template->mweb != NULL)
+        write_field(out, "mweb", block_template->mweb, block_template->mweb_size);
+}
+
+static void read_tx(struct reader *bytes, struct template_tx *tx)
+{
+    read_bytes(bytes, tx->txid.bytes, sizeof(tx->txid.bytes));
+    read_bytes(bytes, tx->wtxid.bytes, sizeof(tx->wtxid.bytes));
+    tx->fee = read_u64(bytes);
+    tx->weight = read_u32(bytes);
+    tx->sigops = read_u32(bytes);
+    tx->size = read_u32(bytes);
+    tx->data = read_view(bytes, tx->size);
+}
+
+static size_t count_txs(struct reader bytes)
+{
+    struct template_tx tx;
+    size_t count = 0;
+    for (; bytes.left > 0 && !bytes.failed; count++)
+        read_tx(&bytes, &tx);
+    return bytes.failed ? 0 : count;
+}
+
+// Copies the field whole; the transactions are views into the copy.
+static bool restore_txs(struct block_template *made, struct reader bytes)
+{
+    struct template_txs *txs = &made->memory->txs;
+    size_t count = count_txs(bytes);
+    if (txs->bytes != NULL || (count == 0 && bytes.left > 0))
+        return false;
+    txs->bytes = memory_copy(bytes.at, bytes.left);
+    txs->txs = memory_new(count, sizeof(*txs->txs));
+    struct reader copy = reader_init(txs->bytes, bytes.left);
+    for (size_t i = 0; i < count; i++)
+        read_tx(&copy, &txs->txs[i]);
+    txs->count = count;
+    made->txs = txs->txs;
+    made->txs_count = count;
+    return true;
+}
+
+struct block_template *block_template_restore(struct reader fields)
+{
+    struct block_template *made = block_template_new();
+    struct field field;
+    read_members(fields, &members, made);
+    made->longpoll_id[sizeof(made->longpoll_id) - 1] = '\0';
+    bool is_whole = made->branch.count <= MERKLE_BRANCH_MAX;
+    while (is_whole && field_next(&fields, &field)) {
+        if (field_is(&field, "txs"))
+            is_whole = restore_txs(made, field.value);
+        else if (field_is(&field, "mweb")) {
+            is_whole = made->memory->mweb == NULL;
+            free(made->memory->mweb);
+            made->memory->mweb = memory_copy(field.value.at, field.value.left);
+            made->mweb = made->memory->mweb;
+            made->mweb_size = field.value.left;
+        }
+    }
+    if (is_whole && !fields.failed && made->txs != NULL)
+        return made;
+    block_template_release(made);
+    return NULL;
+}

@@ -1,0 +1,109 @@
+// A block template from getblocktemplate (BIP 22, 23, 145): parsed, checked and trimmed once, then
+// immutable and reference counted. Created by node/io/daemon; the node builds jobs and blocks from
+// it.
+#ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_H
+#define SHOAL_NODE_COIN_BLOCK_TEMPLATE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/bytes.h"
+#include "node/base/hash.h"
+#include "node/base/json.h"
+#include "node/coin/chain_params.h"
+#include "node/coin/header.h"
+
+struct template_tx {
+    const uint8_t *data; // view into the template's memory
+    uint32_t size;
+    struct hash256 txid;
+    struct hash256 wtxid;
+    uint64_t fee;
+    uint32_t weight;
+    uint32_t sigops; // sigop cost (BIP 141)
+};
+
+struct block_template {
+    int64_t height;
+    struct hash256 prev;
+    uint32_t version;
+    uint32_t bits;
+    uint32_t time; // curtime
+    // Mintime: median time of prev plus one; curtime if the daemon sends none
+    uint32_t min_time;
+    bool has_min_time;                 // the daemon sent mintime
+    uint64_t coinbase_value;           // in satoshi, with the fees of the kept transactions
+    bool has_witness;                  // the coinbase must commit to the witnesses
+    struct hash256 witness_commitment; // of the kept transactions, with a nonce of 32 zero bytes
+    struct merkle_branch branch;
+    struct template_tx *txs; // parents before children, in the daemon's order
+    size_t txs_count;
+    size_t txs_dropped;    // dropped to make room for the coinbase
+    char longpoll_id[256]; // empty if the daemon sends none or a longer one
+    const uint8_t *mweb;   // Litecoin's extension block; NULL if none
+    size_t mweb_size;
+    bool is_provisional; // made by this node, until that of the daemon arrives
+    // Private: memory and references.
+    struct template_memory *memory;
+};
+
+enum template_result {
+    TEMPLATE_OK,
+    TEMPLATE_MALFORMED,     // a field is missing or has the wrong type; see *field
+    TEMPLATE_TOO_LARGE,     // above the limits, or no room for the coinbase
+    TEMPLATE_RULES_UNKNOWN, // requires an unsupported rule, marked with "!"
+    // Coinbasevalue without the fees of dropped transactions is below the subsidy
+    TEMPLATE_COINBASE_LOW,
+    TEMPLATE_TX_BAD, // a transaction is malformed or has a wrong txid
+};
+const char *template_result_text(enum template_result result);
+
+// Space reserved for the coinbase: weight units and sigop cost; see coinbase_weight_max.
+struct coinbase_needs {
+    uint32_t weight;
+    uint32_t sigops;
+};
+
+// Parses the result object of the RPC reply; nothing refers to it afterwards.
+//
+// Transactions are dropped from the end, with their dependants, until weight and sigops are within
+// the template's limits (the consensus limits if it has none), and their fees are subtracted from
+// coinbase_value. Litecoin's last transaction and its ancestors are never dropped.
+//
+// Merkle branch and witness commitment are computed for the kept transactions. If none was dropped,
+// default_witness_commitment must be equal. has_witness is set if the segwit rule is active and the
+// daemon sent a commitment, or if any transaction has a witness.
+//
+// On failure *field (static text) is the name of the wrong field.
+enum template_result block_template_parse(const struct chain_params *params,
+                                          struct json_value result,
+                                          const struct coinbase_needs *needs,
+                                          struct block_template **block_template,
+                                          const char **field);
+// Makes a provisional template without transactions, worth the subsidy. header: that of the block,
+// without merkle root and nonce. It has no witness commitment, which BIP 141 leaves optional here.
+// NULL if blocks of this chain need more than a coinbase (MWEB).
+struct block_template *block_template_new_empty(const struct chain_params *params,
+                                                const struct header *header, int64_t height,
+                                                uint32_t min_time);
+#define TEMPLATE_RULE_SIZE 32
+// For TEMPLATE_RULES_UNKNOWN: returns the first such rule, cut if it is long.
+void block_template_unknown_rule(struct json_value result, char name[TEMPLATE_RULE_SIZE]);
+// Takes one more reference; every one needs its release.
+struct block_template *block_template_hold(struct block_template *block_template);
+void block_template_release(struct block_template *block_template); // NULL is fine
+// Writes a template as fields (node/base/fields.h), and reads them. NULL if they are damaged.
+void block_template_save(const struct block_template *block_template, struct buffer *out);
+struct block_template *block_template_restore(struct reader fields);
+
+// Appends what follows the header in a block: the number of transactions, the coinbase (given
+// without witness; the 32-zero-byte nonce is added if has_witness), the others and, if there is
+// one, 01 and the MWEB part.
+bool block_template_write_txs(const struct block_template *block_template, const uint8_t *coinbase,
+                              size_t coinbase_size, struct buffer *out);
+// Appends the whole block for submitblock.
+bool block_template_write_block(const struct block_template *block_template,
+                                const uint8_t header[HEADER_SIZE], const uint8_t *coinbase,
+                                size_t coinbase_size, struct buffer *out);
+
+#endif

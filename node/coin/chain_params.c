@@ -1,0 +1,282 @@
+#include "node/coin/chain_params.h"
+
+#include <assert.h>
+#include <string.h>
+#include "node/coin/pow/target.h"
+
+#define RETARGET_BLOCKS  2016
+#define SUBSIDY_FIRST    5000000000u
+#define HALVINGS_TO_ZERO 64
+
+static const struct chain_params chains[] = {
+    {
+        .code = CHAIN_BITCOIN,
+        .name = "bitcoin",
+        .coin = "BTC",
+        .pow = POW_SHA256D,
+        .halving_interval = 210000,
+        .bits_rule = BITS_RETARGET,
+        .bits_limit = 0x1d00ffff,
+        .spacing = 600,
+        .p2pkh_version = 0x00,
+        .p2sh_versions = {0x05, 0x05},
+        .bech32_prefix = "bc",
+        .address_beginnings = "bc1q, bc1p, 1 or 3",
+        .daemon_name = "bitcoind",
+        .daemon_rpc_option = "server=1",
+        .rpc_port = 8332,
+        .rpc_chain_names = {"main", "mainnet"}, // btcd reports mainnet
+    },
+    {
+        .code = CHAIN_TESTNET4,
+        .name = "testnet4",
+        .pow = POW_SHA256D,
+        .halving_interval = 210000,
+        .bits_rule = BITS_RETARGET_TESTNET4,
+        .bits_limit = 0x1d00ffff,
+        .spacing = 600,
+        .p2pkh_version = 0x6f,
+        .p2sh_versions = {0xc4, 0xc4},
+        .bech32_prefix = "tb",
+        .address_beginnings = "tb1q, tb1p, m, n or 2",
+        .daemon_name = "bitcoind",
+        .daemon_rpc_option = "server=1",
+        .rpc_port = 48332,
+        .rpc_chain_names = {"testnet4"},
+    },
+    {
+        .code = CHAIN_REGTEST,
+        .name = "regtest",
+        .pow = POW_SHA256D,
+        .halving_interval = 150,
+        .bits_rule = BITS_CONSTANT,
+        .bits_limit = 0x207fffff,
+        .spacing = 600,
+        .p2pkh_version = 0x6f,
+        .p2sh_versions = {0xc4, 0xc4},
+        .bech32_prefix = "bcrt",
+        .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
+        .daemon_name = "bitcoind",
+        .daemon_rpc_option = "server=1",
+        .rpc_port = 18443,
+        .rpc_chain_names = {"regtest"},
+    },
+    {
+        .code = CHAIN_LITECOIN,
+        .name = "litecoin",
+        .coin = "LTC",
+        .pow = POW_SCRYPT,
+        .halving_interval = 840000,
+        .bits_rule = BITS_RETARGET,
+        .bits_limit = 0x1e0fffff,
+        .spacing = 150,
+        .retarget_reaches_before = true,
+        .retarget_halves_first = true,
+        .p2pkh_version = 0x30,
+        .p2sh_versions = {0x32, 0x05},
+        .bech32_prefix = "ltc",
+        .address_beginnings = "ltc1q, ltc1p, L or M",
+        .has_mweb = true,
+        .daemon_name = "litecoind",
+        .daemon_rpc_option = "server=1",
+        .rpc_port = 9332,
+        .rpc_chain_names = {"main", "mainnet"},
+    },
+    {
+        .code = CHAIN_LITECOIN_REGTEST,
+        .name = "litecoin-regtest",
+        .pow = POW_SCRYPT,
+        .halving_interval = 150,
+        .bits_rule = BITS_CONSTANT,
+        .bits_limit = 0x207fffff,
+        .spacing = 150,
+        .p2pkh_version = 0x6f,
+        .p2sh_versions = {0x3a, 0xc4},
+        .bech32_prefix = "rltc",
+        .address_beginnings = "rltc1q, rltc1p, m, n or Q",
+        .has_mweb = true,
+        .daemon_name = "litecoind",
+        .daemon_rpc_option = "server=1",
+        .rpc_port = 19443,
+        .rpc_chain_names = {"regtest"},
+    },
+    {
+        .code = CHAIN_DEVCHAIN,
+        .name = "devchain",
+        .pow = POW_SHA256D,
+        .halving_interval = 210000,
+        .bits_rule = BITS_OF_ANCHOR,
+        .spacing = 600,
+        .p2pkh_version = 0x6f,
+        .p2sh_versions = {0xc4, 0xc4},
+        .bech32_prefix = "bcrt",
+        .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
+        .daemon_name = "devchain",
+        .rpc_port = 18643,
+        .rpc_chain_names = {"devchain"},
+    },
+    {
+        .code = CHAIN_DEVCHAIN_SCRYPT,
+        .name = "devchain-scrypt",
+        .pow = POW_SCRYPT,
+        .halving_interval = 210000,
+        .bits_rule = BITS_OF_ANCHOR,
+        .spacing = 150,
+        .p2pkh_version = 0x6f,
+        .p2sh_versions = {0x3a, 0xc4},
+        .bech32_prefix = "rltc",
+        .address_beginnings = "rltc1q, rltc1p, m, n or Q",
+        .daemon_name = "devchain",
+        .rpc_port = 19643,
+        .rpc_chain_names = {"devchain-scrypt"},
+    },
+};
+
+const struct chain_params *chain_params_row(size_t i)
+{
+    return i < sizeof chains / sizeof chains[0] ? &chains[i] : NULL;
+}
+
+const struct chain_params *chain_params_by_name(const char *name)
+{
+    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+        if (strcmp(chains[i].name, name) == 0)
+            return &chains[i];
+    }
+    return NULL;
+}
+
+const struct chain_params *chain_params_by_code(unsigned code)
+{
+    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+        if ((unsigned)chains[i].code == code)
+            return &chains[i];
+    }
+    return NULL;
+}
+
+bool chain_is_toy(const struct chain_params *params)
+{
+    return params->bits_rule == BITS_CONSTANT || params->bits_rule == BITS_OF_ANCHOR;
+}
+
+// subsidy(height) = 50e8 >> (height / interval), 0 from 64 halvings on.
+uint64_t chain_subsidy(const struct chain_params *params, int64_t height)
+{
+    assert(height >= 0);
+    if (params->fixed_subsidy > 0)
+        return params->fixed_subsidy;
+    int64_t halvings = height / params->halving_interval;
+    return halvings < HALVINGS_TO_ZERO ? (uint64_t)SUBSIDY_FIRST >> halvings : 0;
+}
+
+uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_bits,
+                             int64_t first_time, int64_t last_time)
+{
+    assert(params->bits_rule == BITS_RETARGET || params->bits_rule == BITS_RETARGET_TESTNET4);
+    struct u256 target;
+    struct u256 limit;
+    bool is_scalable = target_expand(scaled_bits, &target);
+    bool has_limit = target_expand(params->bits_limit, &limit);
+    assert(is_scalable && has_limit);
+
+    int64_t timespan_wanted = (int64_t)RETARGET_BLOCKS * params->spacing;
+    int64_t timespan = last_time - first_time;
+    if (timespan < timespan_wanted / 4)
+        timespan = timespan_wanted / 4;
+    if (timespan > timespan_wanted * 4)
+        timespan = timespan_wanted * 4;
+
+    // The lost lowest bit is part of the consensus rule. So is the overflow of a product above 256
+    // bits, which is possible only after an anchor header that is easier than the limit.
+    bool is_halved =
+        params->retarget_halves_first && u256_bit_length(&target) >= u256_bit_length(&limit);
+    if (is_halved)
+        target = u256_shift_right(&target, 1);
+    target = u256_multiply_u64(&target, (uint64_t)timespan, NULL);
+    target = u256_divide_u64(&target, (uint64_t)timespan_wanted);
+    if (is_halved)
+        target = u256_shift_left(&target, 1);
+    if (u256_compare(&target, &limit) > 0)
+        target = limit;
+    return target_compact(&target);
+}
+
+// ---- Auxiliary chains
+
+#define DOGECOIN_SUBSIDY 1000000000000 // the least; early blocks and those of regtest have more
+#define DOGECOIN_RULES   .nominal_value = DOGECOIN_SUBSIDY, .outputs = 400, .min_payout = 2000000000
+
+static const struct aux_chain aux_chains[] = {
+    {
+        .code = 1,
+        DOGECOIN_RULES,
+        .maturity = 240,
+        .params =
+            {
+                .name = "dogecoin",
+                .coin = "DOGE",
+                .pow = POW_SCRYPT,
+                .fixed_subsidy = DOGECOIN_SUBSIDY,
+                .spacing = 60,
+                .p2pkh_version = 0x1e,
+                .p2sh_versions = {0x16, 0x16},
+                .address_beginnings = "D, 9 or A",
+                .daemon_name = "dogecoind",
+                .daemon_rpc_option = "server=1",
+                .rpc_port = 22555,
+                .rpc_chain_names = {"main"},
+            },
+    },
+    {
+        .code = 4,
+        DOGECOIN_RULES,
+        .maturity = 60,
+        .params =
+            {
+                .name = "dogecoin-regtest",
+                .pow = POW_SCRYPT,
+                .fixed_subsidy = DOGECOIN_SUBSIDY,
+                .spacing = 60,
+                .p2pkh_version = 0x6f,
+                .p2sh_versions = {0xc4, 0xc4},
+                .address_beginnings = "m, n or 2",
+                .daemon_name = "dogecoind",
+                .daemon_rpc_option = "server=1",
+                .rpc_port = 18332,
+                .rpc_chain_names = {"regtest"},
+            },
+    },
+    {
+        .code = 64,
+        DOGECOIN_RULES,
+        .maturity = 60,
+        .params =
+            {
+                .name = "devchain-aux",
+                .pow = POW_SCRYPT,
+                .fixed_subsidy = DOGECOIN_SUBSIDY,
+                .spacing = 60,
+                .p2pkh_version = 0x6f,
+                .p2sh_versions = {0xc4, 0xc4},
+                .address_beginnings = "m, n or 2",
+                .daemon_name = "devchain",
+                .rpc_port = 20643,
+                .rpc_chain_names = {"devchain-aux"},
+            },
+    },
+};
+
+const struct aux_chain *aux_chain_row(size_t i)
+{
+    return i < sizeof aux_chains / sizeof aux_chains[0] ? &aux_chains[i] : NULL;
+}
+
+const struct aux_chain *aux_chain_by_name(const char *name)
+{
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+        if (strcmp(aux_chains[i].params.name, name) == 0)
+            return &aux_chains[i];
+    }
+    return NULL;
+}

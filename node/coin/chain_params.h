@@ -1,0 +1,87 @@
+// Parameters of the supported chains, one row each: the values of protocol section 1 (codes, proof
+// of work, halving, required bits), address formats and the daemon's RPC.
+#ifndef SHOAL_NODE_COIN_CHAIN_PARAMS_H
+#define SHOAL_NODE_COIN_CHAIN_PARAMS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/coin/pow/pow.h"
+
+enum chain_code {
+    CHAIN_BITCOIN = 1,
+    CHAIN_TESTNET4 = 2,
+    CHAIN_REGTEST = 4,
+    CHAIN_LITECOIN = 17,
+    CHAIN_LITECOIN_REGTEST = 20,
+    CHAIN_DEVCHAIN = 64,
+    CHAIN_DEVCHAIN_SCRYPT = 80,
+};
+
+enum bits_rule {
+    BITS_RETARGET,          // every 2016 blocks
+    BITS_RETARGET_TESTNET4, // BIP 94 with the 20-minute exception
+    BITS_CONSTANT,          // always bits_limit
+    BITS_OF_ANCHOR,         // the bits of the anchor header
+};
+
+struct chain_params {
+    enum chain_code code;
+    const char *name; // as in a pool file
+    const char *coin; // unit of amounts: "BTC"; NULL for test networks
+    enum pow_kind pow;
+    uint64_t fixed_subsidy; // of every block; 0: 50 coins, halved at each interval
+    uint32_t halving_interval;
+    enum bits_rule bits_rule;
+    uint32_t bits_limit; // easiest bits of the coin; 0 with BITS_OF_ANCHOR
+    // Target time between blocks in s; 2016 of them are the timespan of a retarget
+    uint32_t spacing;
+    bool retarget_reaches_before; // Litecoin: a retarget measures from one block earlier
+    // Litecoin: halves the target near the limit, where the product would need 257 bits
+    bool retarget_halves_first;
+    uint8_t p2pkh_version;
+    uint8_t p2sh_versions[2]; // both are accepted, the first is written; equal if there is only one
+    const char *bech32_prefix; // NULL: the chain has no segwit
+    // For messages: first characters of the addresses that can be paid
+    const char *address_beginnings;
+    bool has_mweb; // getblocktemplate needs the rule "mweb", and blocks have the extension
+    const char *daemon_name;       // for messages: "bitcoind"
+    const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled
+    uint16_t rpc_port;             // default port of the daemon's RPC
+    // Accepted values of "chain" in getblockchaininfo, terminated by NULL.
+    const char *rpc_chain_names[4];
+};
+
+// NULL if there is no such chain.
+const struct chain_params *chain_params_by_name(const char *name);
+const struct chain_params *chain_params_by_code(unsigned code);
+// Row i; NULL after the last one.
+const struct chain_params *chain_params_row(size_t i);
+// True for chains for development, whose blocks a CPU can find (regtest and similar).
+bool chain_is_toy(const struct chain_params *params);
+// subsidy(height) of protocol section 0, in satoshi.
+uint64_t chain_subsidy(const struct chain_params *params, int64_t height);
+// Bits after a retarget: `scaled_bits` scaled by the time from first_time to last_time, limited to
+// a factor of four in both directions and to the coin's easiest bits (protocol section 1; vectors
+// of kind "retarget").
+uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_bits,
+                             int64_t first_time, int64_t last_time);
+
+// An auxiliary chain for merged mining (protocol section 1): its payout rules, addresses and
+// daemon.
+struct aux_chain {
+    uint8_t code;           // in the canonical form of a pool file; never 0
+    uint64_t nominal_value; // R0 of the payout list: the least value of a block
+    uint16_t outputs;       // K
+    uint64_t min_payout;
+    uint16_t maturity; // confirmations until a coinbase can be spent
+    // Name, subsidy, addresses and daemon. The values for retargets are not used.
+    struct chain_params params;
+};
+
+// NULL if there is no such chain.
+const struct aux_chain *aux_chain_by_name(const char *name);
+// Row i; NULL after the last one.
+const struct aux_chain *aux_chain_row(size_t i);
+
+#endif

@@ -1,0 +1,28 @@
+// Conversions between targets, compact bits, work and difficulty (protocol section 0).
+#ifndef SHOAL_NODE_COIN_POW_TARGET_H
+#define SHOAL_NODE_COIN_POW_TARGET_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/base/hash.h"
+#include "node/base/u256.h"
+#include "node/coin/pow/pow.h"
+
+// expand(bits): false for negative, zero and overflowing values.
+bool target_expand(uint32_t bits, struct u256 *target);
+// compact(target): truncates like Bitcoin.
+uint32_t target_compact(const struct u256 *target);
+// True if the bits are in canonical form: expanding and compacting them gives the same bits.
+bool target_bits_are_canonical(uint32_t bits);
+// floor(2^256 / (target + 1)).
+struct u256 target_work(const struct u256 *target);
+// True if the hash, as a 256-bit little-endian integer, is at most the target.
+bool target_is_met(const struct hash256 *hash, const struct u256 *target);
+struct u256 target_of_hash(const struct hash256 *hash);
+// Converts between Stratum difficulty and target. Difficulty 1 is 00000000FFFF0000... times the
+// algorithm's scale.
+double target_to_difficulty(const struct u256 *target, const struct pow_algorithm *algorithm);
+// The difficulty must be finite and above 0; the result is between 1 and 2^256 - 1.
+struct u256 target_from_difficulty(double difficulty, const struct pow_algorithm *algorithm);
+
+#endif

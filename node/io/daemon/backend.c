@@ -1,0 +1,432 @@
+#include "node/io/daemon/internal.h"
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+
+#define CALL_BODY_MAX           65536
+#define JOBS_MAX                64
+#define COINBASE_WEIGHT_DEFAULT 40000
+#define COINBASE_SIGOPS_DEFAULT 1000
+
+const char *block_fate_text(enum block_fate fate)
+{
+    switch (fate) {
+    case BLOCK_ACCEPTED:
+        return "accepted";
+    case BLOCK_KNOWN:
+        return "already known";
+    case BLOCK_INCONCLUSIVE:
+        return "good, but not on the best chain";
+    case BLOCK_STALE:
+        return "stale";
+    case BLOCK_REJECTED:
+        return "rejected";
+    case BLOCK_UNREACHABLE:
+        return "not delivered";
+    }
+    return "";
+}
+
+const char *daemon_state_text(enum daemon_state state)
+{
+    switch (state) {
+    case DAEMON_CHECKING:
+        return "checking";
+    case DAEMON_READY:
+        return "ready";
+    case DAEMON_SYNCING:
+        return "syncing";
+    case DAEMON_WRONG_CHAIN:
+        return "wrong chain";
+    case DAEMON_DOWN:
+        return "down";
+    }
+    return "";
+}
+
+int64_t backend_back_off(struct backend *backend, int64_t *backoff_ms)
+{
+    int64_t wait_ms = *backoff_ms;
+    *backoff_ms =
+        wait_ms * 2 < backend->config.backoff_max_ms ? wait_ms * 2 : backend->config.backoff_max_ms;
+    return wait_ms - (int64_t)env_random_below(backend->env, (uint64_t)wait_ms / 2 + 1);
+}
+
+void backend_wake(struct backend *backend)
+{
+    backend->is_woken = true;
+    net_timer_start(backend->timer, net_loop_now(backend->loop).mono);
+}
+
+// ---- Calls
+
+void call_slot_init(struct call_slot *slot)
+{
+    buffer_init(&slot->body, CALL_BODY_MAX);
+}
+
+void call_slot_clear(struct call_slot *slot)
+{
+    daemon_call_cancel(&slot->call);
+    buffer_clear(&slot->body);
+}
+
+struct json_writer *call_slot_begin(struct call_slot *slot, const char *method)
+{
+    buffer_reset(&slot->body);
+    json_writer_init(&slot->writer, &slot->body);
+    rpc_begin_call(&slot->writer, 1, method);
+    return &slot->writer;
+}
+
+void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t timeout_ms,
+                    daemon_answered *answered, bool is_template_fault)
+{
+    char error[DAEMON_ERROR_SIZE];
+    const struct daemon_call_spec spec = {
+        .body = &slot->body, .timeout_ms = timeout_ms, .answered = answered, .context = daemon};
+    rpc_end_call(&slot->writer);
+    slot->sent_at = net_loop_now(daemon->backend->loop).mono;
+    if (!daemon_call_start(&slot->call, &daemon->link, &spec, error))
+        coin_daemon_fail(daemon, DAEMON_DOWN, error, is_template_fault);
+}
+
+// ---- Choice of the active daemon
+
+struct coin_daemon *backend_active(struct backend *backend)
+{
+    return backend->active == NO_DAEMON ? NULL : &backend->daemons[backend->active];
+}
+
+void backend_leave_active(struct backend *backend)
+{
+    if (backend->active == NO_DAEMON)
+        return;
+    templates_end_session(backend);
+    backend->active = NO_DAEMON;
+    headers_interrupt(backend);
+    many_cancel(&backend->watch.many);
+    backend_wake(backend);
+}
+
+static bool is_good(const struct coin_daemon *daemon)
+{
+    return daemon->state == DAEMON_READY && !daemon->is_syncing && !daemon->is_behind;
+}
+
+// A daemon that failed is preferred again only after return_after_ms without a failure.
+static bool is_trusted(const struct coin_daemon *daemon, struct now now)
+{
+    const struct backend_config *config = &daemon->backend->config;
+    return daemon->failures_count == 0 ||
+           now.mono.ms - daemon->good_since.ms >= config->return_after_ms;
+}
+
+// Returns the first daemon in the best available state. The active one stays in use while a
+// preferred one is not trusted yet.
+static size_t choose_among(const struct backend *backend, bool wants_good, struct now now)
+{
+    size_t active = backend->active;
+    bool keeps_active = active != NO_DAEMON && backend->daemons[active].state == DAEMON_READY &&
+                        (!wants_good || is_good(&backend->daemons[active]));
+    for (size_t i = 0; i < backend->config.daemons_count; i++) {
+        const struct coin_daemon *daemon = &backend->daemons[i];
+        bool fits = daemon->state == DAEMON_READY && (!wants_good || is_good(daemon));
+        if (fits && (!keeps_active || i >= active || is_trusted(daemon, now)))
+            return i;
+    }
+    return NO_DAEMON;
+}
+
+// At the start, waits a little for a preferred daemon that answers later than another one.
+static bool should_wait(const struct backend *backend, size_t chosen, struct now now)
+{
+    if (backend->templates.session > 0 ||
+        now.mono.ms - backend->started_at.ms >= backend->config.connect_timeout_ms)
+        return false;
+    for (size_t i = 0; i < chosen && i < backend->config.daemons_count; i++) {
+        if (backend->daemons[i].state == DAEMON_CHECKING)
+            return true;
+    }
+    return false;
+}
+
+static void choose(struct backend *backend, struct now now)
+{
+    size_t chosen = choose_among(backend, true, now);
+    if (chosen == NO_DAEMON)
+        chosen = choose_among(backend, false, now);
+    if (chosen == NO_DAEMON || chosen == backend->active || should_wait(backend, chosen, now))
+        return;
+    backend_leave_active(backend);
+    backend->active = chosen;
+    // While a daemon syncs it is asked and refuses for days; that is not logged again.
+    if (!backend->daemons[chosen].is_template_fault)
+        log_event(backend->env->log, LOG_INFO, "backend", "using this coin daemon for templates",
+                  LOG_TEXT("daemon", backend->daemons[chosen].link.shown),
+                  LOG_I64("height", backend->daemons[chosen].height));
+    templates_begin_session(backend);
+}
+
+void deadline_add(struct mono_time *next, struct mono_time deadline, struct now now)
+{
+    if (deadline.ms > now.mono.ms)
+        *next = mono_min(*next, deadline);
+}
+
+static struct mono_time next_deadline(const struct backend *backend, struct now now)
+{
+    struct mono_time next = MONO_NEVER;
+    const struct backend_config *config = &backend->config;
+    templates_add_deadlines(backend, &next, now);
+    submit_add_deadlines(backend, &next, now);
+    deadline_add(&next, backend->headers.retry_at, now);
+    deadline_add(&next, mono_after(backend->started_at, config->connect_timeout_ms), now);
+    for (size_t i = 0; i < config->daemons_count; i++) {
+        const struct coin_daemon *daemon = &backend->daemons[i];
+        deadline_add(&next, daemon->probe_at, now);
+        if (i < backend->active) { // when it is trusted again
+            deadline_add(&next, mono_after(daemon->good_since, config->return_after_ms), now);
+        }
+    }
+    return next;
+}
+
+static void backend_tick(void *context, struct now now)
+{
+    struct backend *backend = context;
+    backend->is_woken = false;
+    if (backend->is_left) {
+        struct mono_time next = MONO_NEVER;
+        submit_tick(backend, now);
+        submit_add_deadlines(backend, &next, now);
+        if (!backend->is_woken)
+            net_timer_start(backend->timer, next);
+        return;
+    }
+    for (size_t i = 0; i < backend->config.daemons_count; i++)
+        probe_tick(&backend->daemons[i], now);
+    choose(backend, now);
+    submit_tick(backend, now);
+    headers_tick(backend, now);
+    templates_tick(backend, now);
+    watch_tick(backend, now);
+    if (!backend->is_woken)
+        net_timer_start(backend->timer, next_deadline(backend, now));
+}
+
+// ---- Creation
+
+static void fill_default(int64_t *value, int64_t normal)
+{
+    if (*value == 0)
+        *value = normal;
+}
+
+static void fill_defaults(struct backend_config *config)
+{
+    fill_default(&config->poll_ms, 5000);
+    fill_default(&config->probe_ms, 10000);
+    fill_default(&config->refresh_ms, 30000);
+    fill_default(&config->unsafe_after_ms, 60000);
+    fill_default(&config->template_age_max_ms, 300000);
+    fill_default(&config->behind_after_ms, 20000);
+    fill_default(&config->return_after_ms, 300000);
+    fill_default(&config->connect_timeout_ms, 3000);
+    fill_default(&config->request_timeout_ms, 10000);
+    fill_default(&config->template_timeout_ms, 30000);
+    fill_default(&config->longpoll_timeout_ms, 600000);
+    fill_default(&config->longpoll_left_ms, 60000);
+    fill_default(&config->backoff_min_ms, 1000);
+    fill_default(&config->backoff_max_ms, 5000);
+    fill_default(&config->submit_for_ms, 600000);
+    fill_default(&config->maturity, 100);
+    if (config->coinbase_weight == 0)
+        config->coinbase_weight = COINBASE_WEIGHT_DEFAULT;
+    if (config->coinbase_sigops == 0)
+        config->coinbase_sigops = COINBASE_SIGOPS_DEFAULT;
+}
+
+static bool init_daemon(struct backend *backend, size_t i, char error[BACKEND_ERROR_SIZE])
+{
+    struct coin_daemon *daemon = &backend->daemons[i];
+    if (!daemon_link_init(&daemon->link, &backend->config.daemons[i], backend->config.params,
+                          error))
+        return false;
+    daemon->link.http = backend->http;
+    daemon->link.connect_timeout_ms = backend->config.connect_timeout_ms;
+    daemon->backend = backend;
+    daemon->index = i;
+    daemon->probe_at = backend->started_at;
+    daemon->backoff_ms = backend->config.backoff_min_ms;
+    daemon->good_since = backend->started_at;
+    daemon->behind_since = MONO_NEVER;
+    daemon->height = -1;
+    daemon->latency_ms = -1;
+    daemon->answered_at = MONO_NEVER;
+    daemon->has_batch = true;
+    daemon->has_longpoll = true;
+    daemon->can_wait = true;
+    daemon->is_unasked = true;
+    call_slot_init(&daemon->probe);
+    return true;
+}
+
+static void init_parts(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    call_slot_init(&templates->get);
+    call_slot_init(&templates->longpoll);
+    call_slot_init(&templates->poll);
+    many_init(&backend->headers.many);
+    many_init(&backend->watch.many);
+    backend->headers.retry_at = MONO_NEVER;
+    backend->headers.backoff_ms = backend->config.backoff_min_ms;
+    templates->refresh_at = MONO_NEVER;
+    templates->poll_at = MONO_NEVER;
+    templates->longpoll_at = MONO_NEVER;
+    templates->mismatch_since = MONO_NEVER;
+    backend->active = NO_DAEMON;
+    backend->started_at = net_loop_now(backend->loop).mono;
+}
+
+static bool make_parts(struct backend *backend, char error[BACKEND_ERROR_SIZE])
+{
+    snprintf(error, BACKEND_ERROR_SIZE, "the system lacks resources for the HTTP client");
+    backend->http = http_client_new(backend->loop);
+    backend->worker = net_worker_new(backend->loop, JOBS_MAX);
+    backend->timer = net_timer_new(backend->loop, backend_tick, backend);
+    if (backend->http == NULL)
+        return false;
+    size_t count = backend->config.daemons_count;
+    if (count == 0 || count > LIMIT_DAEMONS) {
+        snprintf(error, BACKEND_ERROR_SIZE, "%zu coin daemons configured; 1 to %d are supported",
+                 count, LIMIT_DAEMONS);
+        backend->config.daemons_count = 0;
+        return false;
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (!init_daemon(backend, i, error))
+            return false;
+    }
+    return true;
+}
+
+struct backend *backend_new(struct net_loop *loop, const struct env *env,
+                            const struct backend_config *config,
+                            const struct backend_events *events, char error[BACKEND_ERROR_SIZE])
+{
+    struct backend *backend = memory_new(1, sizeof(*backend));
+    backend->loop = loop;
+    backend->env = env;
+    backend->config = *config;
+    backend->events = *events;
+    fill_defaults(&backend->config);
+    init_parts(backend);
+    if (!make_parts(backend, error)) {
+        backend_free(backend);
+        return NULL;
+    }
+    memset(backend->config.daemons, 0, sizeof(backend->config.daemons));
+    backend_wake(backend);
+    return backend;
+}
+
+void backend_free(struct backend *backend)
+{
+    if (backend == NULL)
+        return;
+    submit_clear(backend);
+    templates_clear(backend);
+    many_clear(&backend->headers.many);
+    many_clear(&backend->watch.many);
+    for (size_t i = 0; i < LIMIT_DAEMONS; i++) {
+        call_slot_clear(&backend->daemons[i].probe);
+        daemon_link_clear(&backend->daemons[i].link);
+    }
+    http_client_free(backend->http);
+    net_worker_free(backend->worker);
+    net_timer_free(backend->timer);
+    free(backend);
+}
+
+void backend_continue(struct backend *backend, struct block_template *block_template)
+{
+    struct templates_state *templates = &backend->templates;
+    templates->current = block_template_hold(block_template);
+    templates->daemon = NO_DAEMON;
+    templates->asked_at = templates->confirmed_at = net_loop_now(backend->loop).mono;
+    backend_wake(backend);
+}
+
+void backend_take_over(struct backend *backend, struct backend *old)
+{
+    if (backend != NULL && old->templates.current != NULL) {
+        struct templates_state *templates = &backend->templates;
+        backend_continue(backend, old->templates.current);
+        templates->asked_at = old->templates.asked_at;
+        templates->confirmed_at = old->templates.confirmed_at;
+    }
+    backend_leave_active(old);
+    templates_clear(old);
+    for (size_t i = 0; i < old->config.daemons_count; i++)
+        call_slot_clear(&old->daemons[i].probe);
+    old->is_left = true;
+    backend_wake(old);
+}
+
+void backend_set_watch(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms)
+{
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    struct backend_config *config = &backend->config;
+    if (config->poll_ms == poll_ms && config->unsafe_after_ms == unsafe_after_ms)
+        return;
+    config->poll_ms = poll_ms;
+    config->unsafe_after_ms = unsafe_after_ms;
+    backend_wake(backend);
+    if (backend->active == NO_DAEMON)
+        return;
+    // The last poll may be older than a shorter limit. The next one is due now.
+    templates->confirmed_at = now;
+    if (templates->poll_at.ms != MONO_NEVER.ms)
+        templates->poll_at = now;
+}
+
+// ---- Views
+
+static int64_t age_ms(struct mono_time since, struct now now)
+{
+    return since.ms == MONO_NEVER.ms ? -1 : now.mono.ms - since.ms;
+}
+
+static void view_daemon(const struct coin_daemon *daemon, struct now now, struct daemon_view *view)
+{
+    snprintf(view->url, sizeof(view->url), "%s", daemon->link.shown);
+    view->state = daemon->state;
+    view->is_active = daemon->backend->active == daemon->index;
+    view->has_longpoll = daemon->has_longpoll && daemon->longpoll_free_at.ms != MONO_NEVER.ms;
+    view->height = daemon->height;
+    view->tip = daemon->tip;
+    view->latency_ms = daemon->latency_ms;
+    view->answered_ms_ago = age_ms(daemon->answered_at, now);
+    view->failures_count = daemon->failures_count;
+    memcpy(view->error, daemon->error, sizeof(view->error));
+}
+
+void backend_get_view(struct backend *backend, struct backend_view *view)
+{
+    struct now now = net_loop_now(backend->loop);
+    const struct templates_state *templates = &backend->templates;
+    memset(view, 0, sizeof(*view));
+    view->daemons_count = backend->config.daemons_count;
+    for (size_t i = 0; i < view->daemons_count; i++)
+        view_daemon(&backend->daemons[i], now, &view->daemons[i]);
+    view->has_work = templates->current != NULL;
+    view->template_height = view->has_work ? templates->current->height : -1;
+    view->template_age_ms = view->has_work ? age_ms(templates->asked_at, now) : -1;
+    view->confirmed_ms_ago = view->has_work ? age_ms(templates->confirmed_at, now) : -1;
+    view->submissions_count = submit_pending_count(backend);
+}

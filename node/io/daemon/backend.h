@@ -1,0 +1,190 @@
+// Client of the coin daemons. Keeps a fresh block template from the first working daemon, fetches
+// the coin's headers, submits found blocks to every daemon and reports the results.
+//
+// It never serves stale work: if no daemon confirms the tip for unsafe_after_ms, it calls
+// work_unsafe and the node disconnects its miners. Runs on the event loop; created by
+// node/mining/daemons.c.
+#ifndef SHOAL_NODE_IO_DAEMON_BACKEND_H
+#define SHOAL_NODE_IO_DAEMON_BACKEND_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/env.h"
+#include "node/base/hash.h"
+#include "node/coin/block_template.h"
+#include "node/coin/chain_params.h"
+#include "node/base/limits.h"
+#include "node/io/net/loop.h"
+
+struct backend;
+
+struct backend_daemon_config {
+    const char *url;  // http://[user:password@]host[:port][/path]; default port: that of the chain
+    const char *user; // NULL or empty: from the URL, else from the cookie file, else none
+    const char *password;
+    const char *cookie_file; // read before the first call and again after HTTP status 401
+};
+
+// Durations of 0 select the default, which is given in the comment.
+struct backend_config {
+    const struct chain_params *params;
+    bool is_aux; // for messages: params are those of the pool's auxiliary chain
+    struct backend_daemon_config daemons[LIMIT_DAEMONS]; // most preferred first
+    size_t daemons_count;
+    uint32_t coinbase_weight; // reserved for the coinbase; 0 = 40 000 units, about 230 outputs
+    uint32_t coinbase_sigops; // reserved sigop cost (4 for a P2PKH output); 0 = 1 000
+    // Getbestblockhash in addition to the long-poll; 5 s, without long-poll at most 1 s
+    int64_t poll_ms;
+    int64_t probe_ms;            // getblockchaininfo on every daemon; 10 s
+    int64_t refresh_ms;          // maximum age of a template; 30 s
+    int64_t unsafe_after_ms;     // time without a confirmed tip; 60 s
+    int64_t template_age_max_ms; // of a template whose tip is confirmed; 5 min
+    int64_t behind_after_ms; // fail over if another daemon has had a better tip for this long; 20 s
+    // A preferred daemon that failed is trusted again after this time; 5 min
+    int64_t return_after_ms;
+    int64_t connect_timeout_ms;  // 3 s
+    int64_t request_timeout_ms;  // small calls; 10 s
+    int64_t template_timeout_ms; // getblocktemplate, submitblock; 30 s
+    int64_t longpoll_timeout_ms; // 10 min
+    // An abandoned one keeps a thread of the daemon busy for this long; 1 min
+    int64_t longpoll_left_ms;
+    int64_t backoff_min_ms; // 1 s, doubling, with jitter
+    int64_t backoff_max_ms; // 5 s: the longest delay until a daemon that is back is used
+    int64_t submit_for_ms;  // retry submission to a daemon for this long; 10 min
+    int64_t header_floor;   // height of the pool's anchor header; no header below it is fetched
+    int64_t maturity;       // confirmations until a block is no longer watched; 100
+};
+
+// Result of submitting a block to one daemon.
+enum block_fate {
+    BLOCK_ACCEPTED,     // null
+    BLOCK_KNOWN,        // already there: from another daemon, or an answer was lost
+    BLOCK_INCONCLUSIVE, // valid, but not (yet) on its best chain
+    BLOCK_STALE,        // does not build on its tip
+    BLOCK_REJECTED,     // invalid; the daemon gives the reason
+    BLOCK_UNREACHABLE,  // given up after submit_for_ms
+};
+const char *block_fate_text(enum block_fate fate);
+
+struct block_report {
+    struct hash256 hash;
+    size_t daemon; // index in the config
+    enum block_fate fate;
+    const char *reason;    // from the daemon or the transport; empty if there is none
+    bool is_final_for_all; // no daemon is left without a result
+};
+
+enum block_place { BLOCK_PLACE_IN_CHAIN, BLOCK_PLACE_ORPHANED, BLOCK_PLACE_MATURE };
+
+enum headers_result {
+    HEADERS_DONE,      // every header up to the requested tip was delivered or known
+    HEADERS_NO_ANCHOR, // the daemon's chain has no known header at header_floor
+    HEADERS_NO_TIP,    // the daemon does not have the requested tip
+};
+
+// Events, called from the event loop and never from inside the functions below. Arguments are
+// borrowed.
+struct backend_events {
+    void *context;
+    // A fresh template. is_new_block: prev has changed, or there was no safe work before. Call
+    // block_template_hold to keep it.
+    void (*template_changed)(void *context, struct block_template *block_template,
+                             bool is_new_block);
+    // The daemon in use has accepted a new block, whose template follows; backend_fetch_headers
+    // gets its header first. The same tip is reported once, and an older one may follow a newer
+    // one. NULL: the owner can do nothing without the template.
+    void (*tip_changed)(void *context, const struct hash256 *tip);
+    // No daemon confirmed the tip for unsafe_after_ms: disconnect the miners. Work is safe again
+    // with the next template_changed.
+    void (*work_unsafe)(void *context, const char *reason);
+    // `count` headers of HEADER_SIZE bytes, ascending, each the child of the previous one.
+    void (*headers_arrived)(void *context, const uint8_t *headers, size_t count);
+    // Called during a fetch: true if the header is known already.
+    bool (*has_header)(void *context, const struct hash256 *id);
+    // End of a backend_fetch_headers. If a daemon fails, the fetch continues with another one.
+    void (*headers_finished)(void *context, const struct hash256 *tip, enum headers_result result);
+    void *blocks_context; // of the events below
+    // Called once for each daemon and submitted block.
+    void (*block_result)(void *context, const struct block_report *report);
+    // A watched block entered or left the best chain, or is mature and no longer watched.
+    void (*block_moved)(void *context, const struct hash256 *hash, enum block_place place,
+                        int64_t confirmations);
+    // The daemon in use lacks a watched block that a daemon had accepted, or that could not be
+    // delivered within submit_for_ms. Causes: the daemon crashed and lost its last blocks, or the
+    // block has not reached it through the network. Submit the block again.
+    void (*block_missing)(void *context, const struct hash256 *hash);
+};
+
+#define BACKEND_ERROR_SIZE 256
+// Starts polling at once. Returns NULL with a message in `error` if the configuration is wrong (a
+// URL, no daemon) or the HTTP client cannot start. Copies the texts of the configuration; borrows
+// env, loop and params.
+struct backend *backend_new(struct net_loop *loop, const struct env *env,
+                            const struct backend_config *config,
+                            const struct backend_events *events, char error[BACKEND_ERROR_SIZE]);
+void backend_free(struct backend *backend); // not from inside an event
+
+// Replaces the daemons of `old` while the node runs, or only retires them if backend is NULL. The
+// current template stays in use, no longer than it would have otherwise, until this backend has a
+// fresh one. From then on `old` only submits blocks: pending ones and those passed to it later. Its
+// events about them continue.
+void backend_take_over(struct backend *backend, struct backend *old);
+// Continues with the template of a process that this one replaces: it stays in use for
+// unsafe_after_ms unless a daemon confirms it.
+void backend_continue(struct backend *backend, struct block_template *block_template);
+
+// Submits a block to every daemon in parallel and watches it.
+void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
+                          size_t size);
+// Watches a block that was submitted before a restart.
+void backend_watch_block(struct backend *backend, const struct hash256 *hash);
+// Delivers all headers up to `tip` for which has_header is false. One fetch at a time: a new call
+// replaces an unfinished one.
+void backend_fetch_headers(struct backend *backend, const struct hash256 *tip);
+// The owner's provisional template on the tip reported last: a template of an older tip does not
+// replace it.
+void backend_use_provisional(struct backend *backend, struct block_template *block_template);
+// Changes poll_ms and unsafe_after_ms of the configuration.
+void backend_set_watch(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms);
+// Requests a template now, because the current one may be outdated.
+void backend_refresh(struct backend *backend);
+// A program reports that a daemon has a new tip. Polls the daemon in use at once, unless its
+// templates build on that tip already. Only the daemon's answer counts.
+void backend_check_tip(struct backend *backend, const struct hash256 *reported);
+
+enum daemon_state {
+    DAEMON_CHECKING, // no answer yet
+    DAEMON_READY,
+    DAEMON_SYNCING, // works, but gives no template while it downloads the chain
+    DAEMON_WRONG_CHAIN,
+    DAEMON_DOWN, // see error
+};
+const char *daemon_state_text(enum daemon_state state);
+
+#define DAEMON_ERROR_SIZE 384
+struct daemon_view {
+    char url[256]; // without user and password
+    enum daemon_state state;
+    bool is_active; // its templates are in use
+    bool has_longpoll;
+    int64_t height;          // of its tip; -1 unknown
+    struct hash256 tip;      // zero if unknown
+    int64_t latency_ms;      // of the last small call; -1 unknown
+    int64_t answered_ms_ago; // -1: never
+    uint64_t failures_count;
+    char error[DAEMON_ERROR_SIZE]; // what is wrong and what to do; empty if nothing is
+};
+
+struct backend_view {
+    struct daemon_view daemons[LIMIT_DAEMONS];
+    size_t daemons_count;
+    bool has_work;            // a template is in use and its tip is confirmed
+    int64_t template_height;  // -1 without a template
+    int64_t template_age_ms;  // since it was requested
+    int64_t confirmed_ms_ago; // since its tip was confirmed; -1: never
+    size_t submissions_count; // pairs of block and daemon without a result
+};
+void backend_get_view(struct backend *backend, struct backend_view *view);
+
+#endif

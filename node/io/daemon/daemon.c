@@ -1,0 +1,499 @@
+#include "node/io/daemon/daemon.h"
+#include <assert.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/base/plain_text.h"
+#include "node/base/limits.h"
+#include "node/base/memory.h"
+
+bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_config *config,
+                      const struct chain_params *params, char error[BACKEND_ERROR_SIZE])
+{
+    memset(link, 0, sizeof(*link));
+    link->params = params;
+    if (!http_url_parse(config->url, params->rpc_port, &link->url)) {
+        // Do not repeat the URL, it may contain a password.
+        snprintf(error, BACKEND_ERROR_SIZE,
+                 "invalid URL of a coin daemon: write http://host:port, for %s usually "
+                 "http://127.0.0.1:%u",
+                 params->daemon_name, (unsigned)params->rpc_port);
+        return false;
+    }
+    snprintf(link->shown, sizeof(link->shown), "%.127s", link->url.url);
+    const char *password = config->password != NULL ? config->password : "";
+    bool has_cookie_file = config->cookie_file != NULL && config->cookie_file[0] != '\0';
+    bool has_user = config->user != NULL && config->user[0] != '\0';
+    // Debian's litecoind is configured with a password and no user.
+    if (has_user || (password[0] != '\0' && !has_cookie_file && link->url.user[0] == '\0')) {
+        const char *user = has_user ? config->user : "";
+        if (strlen(user) >= HTTP_SECRET_SIZE || strlen(password) >= HTTP_SECRET_SIZE) {
+            snprintf(error, BACKEND_ERROR_SIZE,
+                     "user or password of the coin daemon is longer than %d characters",
+                     HTTP_SECRET_SIZE - 1);
+            return false;
+        }
+        snprintf(link->url.user, sizeof(link->url.user), "%s", user);
+        snprintf(link->url.password, sizeof(link->url.password), "%s", password);
+        return true;
+    }
+    if (has_cookie_file && link->url.user[0] == '\0') {
+        if (strlen(config->cookie_file) >= sizeof(link->cookie_file)) {
+            snprintf(error, BACKEND_ERROR_SIZE,
+                     "path of the coin daemon's cookie file is too long");
+            return false;
+        }
+        snprintf(link->cookie_file, sizeof(link->cookie_file), "%s", config->cookie_file);
+    }
+    return true;
+}
+
+void daemon_link_clear(struct daemon_link *link)
+{
+    assert(LIST_EMPTY(&link->waiting));
+    (void)net_blocking_free(link->reader, 0); // a blocked thread uses only its own data
+    link->reader = NULL;
+    explicit_bzero(&link->url, sizeof(link->url));
+}
+
+static void describe_failure(const struct daemon_link *link, const struct daemon_call *call,
+                             const struct http_answer *answer, char error[DAEMON_ERROR_SIZE])
+{
+    const char *name = link->params->daemon_name;
+    const char *url = link->shown;
+    switch (answer->result) {
+    case HTTP_OK:
+        break;
+    case HTTP_NAME_UNKNOWN:
+        snprintf(error, DAEMON_ERROR_SIZE, "host name in %s not found: correct the URL", url);
+        break;
+    case HTTP_REFUSED:
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "connection refused by %s: start %s%s%s, or correct the URL", url, name,
+                 link->params->daemon_rpc_option == NULL ? "" : " with ",
+                 link->params->daemon_rpc_option == NULL ? "" : link->params->daemon_rpc_option);
+        break;
+    case HTTP_TIMED_OUT:
+        snprintf(
+            error, DAEMON_ERROR_SIZE, "no answer from %s within %lld ms: %s hangs%s; check its log",
+            url, (long long)call->timeout_ms, name,
+            link->params->daemon_rpc_option == NULL ? ""
+                                                    : ", or other clients use all its rpcthreads");
+        break;
+    case HTTP_BROKEN:
+        snprintf(
+            error, DAEMON_ERROR_SIZE,
+            "incomplete or invalid HTTP answer from %s: start %s if it has stopped, or correct "
+            "the port (usually %u)",
+            url, name, (unsigned)link->params->rpc_port);
+        break;
+    case HTTP_TOO_LARGE:
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "answer of %s is larger than %u MiB: check that this is the RPC port of %s", url,
+                 LIMIT_RPC_REPLY_SIZE >> 20, name);
+        break;
+    case HTTP_TLS_FAILED:
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "TLS connection to %s failed (%.120s): use http:// (btcd then needs notls=1), or "
+                 "install its certificate on this machine",
+                 url, answer->detail);
+        break;
+    case HTTP_FAILED:
+        snprintf(error, DAEMON_ERROR_SIZE, "call to %s failed: %.120s", url, answer->detail);
+        break;
+    }
+}
+
+// True if the work queue is full or the daemon shuts down. Bitcoin Core before 22 and Litecoin Core
+// report a full queue with status 500, like the answer to a call.
+static bool is_queue_full(const struct http_answer *answer)
+{
+    static const char words[] = "Work queue depth exceeded";
+    const struct buffer *body = answer->body;
+    return answer->status == 503 ||
+           (body->size == sizeof(words) - 1 && memcmp(body->data, words, body->size) == 0);
+}
+
+// Handles answers of the HTTP layer that contain no JSON-RPC. False if there is a body to parse.
+static bool describe_refusal(const struct daemon_link *link, const struct http_answer *answer,
+                             char error[DAEMON_ERROR_SIZE])
+{
+    const char *name = link->params->daemon_name;
+    const char *url = link->shown;
+    if (answer->status == 401) {
+        snprintf(error, DAEMON_ERROR_SIZE, "%s rejected the user and password: check %s", url,
+                 link->cookie_file[0] != '\0'
+                     ? "that the cookie file belongs to this daemon"
+                     : "rpcuser and rpcpassword, or configure its cookie file");
+        return true;
+    }
+    if (answer->status == 403) {
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
+                 "the configuration of %s",
+                 url, name);
+        return true;
+    }
+    if (is_queue_full(answer)) {
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s is shutting down or its work queue is full (HTTP %d): if this persists, raise "
+                 "rpcthreads and rpcworkqueue in the configuration of %s",
+                 url, answer->status, name);
+        return true;
+    }
+    if (answer->status == 404 && answer->body->size == 0) {
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "no RPC at this path of %s (HTTP 404): write the URL of %s without a path", url,
+                 name);
+        return true;
+    }
+    if (answer->status >= 300 && answer->status < 400) {
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s sent a redirect (HTTP %d): use the RPC address of %s itself", url,
+                 answer->status, name);
+        return true;
+    }
+    if (answer->body->size == 0) {
+        snprintf(error, DAEMON_ERROR_SIZE, "empty answer from %s (HTTP %d): check the log of %s",
+                 url, answer->status, name);
+        return true;
+    }
+    return false;
+}
+
+// ---- Calls
+
+static void report(struct daemon_call *call, const struct http_answer *answer)
+{
+    char error[DAEMON_ERROR_SIZE] = "";
+    struct daemon_answer reported = {.status = answer->status, .duration_ms = answer->duration_ms};
+    if (answer->result != HTTP_OK) {
+        describe_failure(call->link, call, answer, error);
+        reported.error = error;
+        reported.is_unreachable =
+            answer->result == HTTP_REFUSED || answer->result == HTTP_NAME_UNKNOWN;
+        reported.has_timed_out = answer->result == HTTP_TIMED_OUT;
+    } else if (describe_refusal(call->link, answer, error)) {
+        reported.error = error;
+        reported.has_timed_out = is_queue_full(answer);
+    } else {
+        reported.body = answer->body;
+    }
+    call->answered(call->context, &reported);
+}
+
+static void on_answer(void *context, const struct http_answer *answer);
+
+static const char cannot_start[] = "the HTTP client cannot start the call";
+
+static bool send_call(struct daemon_call *call)
+{
+    struct daemon_link *link = call->link;
+    bool has_secrets =
+        link->url.user[0] != '\0' || link->url.password[0] != '\0' || link->cookies_count > 0;
+    const struct http_call request = {
+        .url = link->url.url,
+        .user = has_secrets ? link->url.user : NULL,
+        .password = link->url.password,
+        .body = call->body,
+        .body_size = call->body_size,
+        .timeout_ms = call->timeout_ms,
+        .connect_timeout_ms = link->connect_timeout_ms,
+        .answered = on_answer,
+        .context = call,
+    };
+    call->cookie = link->cookies_count;
+    call->exchange = http_client_start(link->http, &request);
+    return call->exchange != NULL;
+}
+
+// ---- The cookie file, and calls that wait for it
+
+#define FILE_SIZE_MAX 384
+
+// One line "user:password", which the daemon writes at each start. Read on another thread, because
+// the file may be on a disk that does not respond.
+struct cookie {
+    char path[COOKIE_PATH_SIZE];
+    const char *daemon_name; // for the error
+    // Filled in by cookie_read.
+    char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
+    char error[DAEMON_ERROR_SIZE]; // empty: the file was read
+};
+
+static bool take_line(struct cookie *cookie, struct text_span text)
+{
+    struct text_span line = plain_text_trim(plain_text_line(&text));
+    const char *colon = memchr(line.at, ':', line.size);
+    size_t user_size = colon == NULL ? 0 : (size_t)(colon - line.at);
+    size_t password_size = colon == NULL ? 0 : line.size - user_size - 1;
+    if (colon == NULL || user_size >= HTTP_SECRET_SIZE || password_size >= HTTP_SECRET_SIZE)
+        return false;
+    snprintf(cookie->user, sizeof(cookie->user), "%.*s", (int)user_size, line.at);
+    snprintf(cookie->password, sizeof(cookie->password), "%.*s", (int)password_size, colon + 1);
+    return true;
+}
+
+static ssize_t read_file(const char *path, char bytes[FILE_SIZE_MAX])
+{
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    ssize_t size = file >= 0 ? read(file, bytes, FILE_SIZE_MAX) : -1;
+    int reason = errno;
+    if (file >= 0)
+        close(file);
+    errno = reason;
+    return size;
+}
+
+static void cookie_read(void *data, struct net_blocking_call *call)
+{
+    struct cookie *cookie = data;
+    (void)call;
+    char bytes[FILE_SIZE_MAX], text[2 * FILE_SIZE_MAX];
+    ssize_t size = read_file(cookie->path, bytes);
+    if (size < 0) {
+        const char *remedy = errno == EACCES || errno == EPERM
+                                 ? "allow this user to read it with rpccookieperms=group of"
+                                 : "correct the path or start";
+        snprintf(cookie->error, DAEMON_ERROR_SIZE, "cannot read the cookie file %.150s (%s): %s %s",
+                 cookie->path, strerror(errno), remedy, cookie->daemon_name);
+        return;
+    }
+    struct buffer plain;
+    buffer_init_fixed(&plain, text, sizeof(text) - 1);
+    plain_text_decode(bytes, (size_t)size, &plain);
+    if (!take_line(cookie, (struct text_span){text, plain.size}))
+        snprintf(cookie->error, DAEMON_ERROR_SIZE,
+                 "cookie file %.150s does not contain user:password: check that it is the one that "
+                 "%s writes",
+                 cookie->path, cookie->daemon_name);
+    explicit_bzero(bytes, sizeof(bytes));
+    explicit_bzero(text, sizeof(text));
+}
+
+static void cookie_free(void *data)
+{
+    explicit_bzero(data, sizeof(struct cookie));
+    free(data);
+}
+
+static void stop_waiting(struct daemon_call *call)
+{
+    if (call->is_waiting)
+        LIST_REMOVE(call, link_waiting);
+    call->is_waiting = false;
+}
+
+// Sends the call if there is a new cookie, else reports why not.
+static void continue_call(struct daemon_call *call, const char *error)
+{
+    struct buffer empty = {0};
+    const struct http_answer refused = {.result = HTTP_OK, .status = 401, .body = &empty};
+    bool has_new = call->cookie != call->link->cookies_count;
+    if (has_new && send_call(call))
+        return;
+    if (has_new || error[0] != '\0') {
+        const struct daemon_answer reported = {.error = has_new ? cannot_start : error};
+        call->answered(call->context, &reported);
+        return;
+    }
+    report(call, &refused);
+}
+
+static void describe_blocked(const struct daemon_link *link, char error[DAEMON_ERROR_SIZE])
+{
+    snprintf(error, DAEMON_ERROR_SIZE,
+             "the cookie file %.150s does not respond: check its disk or network mount; a pipe "
+             "needs a writer",
+             link->cookie_file);
+}
+
+// data: a struct cookie, or NULL if the file could not be read in time.
+static void on_cookie(void *context, void *data)
+{
+    struct daemon_link *link = context;
+    struct cookie *cookie = data;
+    char error[DAEMON_ERROR_SIZE] = "";
+    link->is_reading = false;
+    if (cookie == NULL) {
+        describe_blocked(link, error);
+    } else {
+        snprintf(error, sizeof(error), "%s", cookie->error);
+        bool is_new = link->cookies_count == 0 || strcmp(cookie->user, link->url.user) != 0 ||
+                      strcmp(cookie->password, link->url.password) != 0;
+        if (error[0] == '\0' && is_new) {
+            memcpy(link->url.user, cookie->user, sizeof(cookie->user));
+            memcpy(link->url.password, cookie->password, sizeof(cookie->password));
+            link->cookies_count++;
+        }
+        cookie_free(cookie);
+    }
+    // A callback may start further calls, which wait for the next reading, and cancel others.
+    LIST_HEAD(, daemon_call) calls = {LIST_FIRST(&link->waiting)};
+    LIST_INIT(&link->waiting);
+    if (!LIST_EMPTY(&calls))
+        LIST_FIRST(&calls)->link_waiting.le_prev = &calls.lh_first;
+    while (!LIST_EMPTY(&calls)) {
+        struct daemon_call *call = LIST_FIRST(&calls);
+        stop_waiting(call);
+        continue_call(call, error);
+    }
+}
+
+// False with a message in `error` if the file is still being read since an earlier call gave up.
+static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SIZE])
+{
+    struct daemon_link *link = call->link;
+    if (link->reader == NULL)
+        link->reader = net_blocking_new(http_client_loop(link->http));
+    if (!link->is_reading && link->reader != NULL) {
+        struct cookie *cookie = memory_new(1, sizeof(*cookie));
+        memcpy(cookie->path, link->cookie_file, sizeof(cookie->path));
+        cookie->daemon_name = link->params->daemon_name;
+        const struct net_blocking_job job = {.run = cookie_read,
+                                             .done = on_cookie,
+                                             .free_data = cookie_free,
+                                             .context = link,
+                                             .data = cookie,
+                                             .wait_ms = link->connect_timeout_ms};
+        link->is_reading = net_blocking_start(link->reader, &job);
+        if (!link->is_reading)
+            cookie_free(cookie);
+    }
+    if (!link->is_reading) {
+        describe_blocked(link, error);
+        return false;
+    }
+    LIST_INSERT_HEAD(&link->waiting, call, link_waiting);
+    call->is_waiting = true;
+    return true;
+}
+
+// ---- Start and end
+
+// After status 401, reads the cookie file again, unless another call has already done so.
+static void on_answer(void *context, const struct http_answer *answer)
+{
+    struct daemon_call *call = context;
+    char error[DAEMON_ERROR_SIZE];
+    call->exchange = NULL;
+    if (answer->status != 401 || call->has_retried || call->link->cookie_file[0] == '\0') {
+        report(call, answer);
+        return;
+    }
+    call->has_retried = true;
+    if (call->cookie != call->link->cookies_count)
+        continue_call(call, "");
+    else if (!wait_for_cookie(call, error))
+        continue_call(call, error);
+}
+
+bool daemon_call_start(struct daemon_call *call, struct daemon_link *link,
+                       const struct daemon_call_spec *spec, char error[DAEMON_ERROR_SIZE])
+{
+    assert(!daemon_call_is_pending(call) && !spec->body->failed);
+    *call = (struct daemon_call){
+        .link = link,
+        .body = (const char *)spec->body->data,
+        .body_size = spec->body->size,
+        .timeout_ms = spec->timeout_ms,
+        .answered = spec->answered,
+        .context = spec->context,
+    };
+    if (link->cookie_file[0] != '\0' && link->cookies_count == 0)
+        return wait_for_cookie(call, error);
+    snprintf(error, DAEMON_ERROR_SIZE, "%s", cannot_start);
+    return send_call(call);
+}
+
+bool daemon_call_is_pending(const struct daemon_call *call)
+{
+    return call->exchange != NULL || call->is_waiting;
+}
+
+void daemon_call_cancel(struct daemon_call *call)
+{
+    stop_waiting(call);
+    http_exchange_cancel(call->exchange);
+    call->exchange = NULL;
+}
+
+void daemon_write_rules(const struct daemon_link *link, struct json_writer *writer)
+{
+    json_begin_array(writer, "rules");
+    if (link->params->bech32_prefix != NULL)
+        json_write_text(writer, NULL, "segwit");
+    if (link->params->has_mweb)
+        json_write_text(writer, NULL, "mweb");
+    json_end_array(writer);
+}
+
+void daemon_describe_rule(const struct daemon_link *link, const char *rule,
+                          char error[DAEMON_ERROR_SIZE])
+{
+    if (strcmp(rule, "blake2b") == 0)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
+                 "follow the rule \"blake2b\". Use Bitcoin Core, or Knots up to 29.3.knots20260507",
+                 link->shown);
+    else if (link->params->bech32_prefix == NULL)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of a %s",
+                 link->shown, link->params->name, rule, link->params->daemon_name);
+    else
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s requires the consensus rule \"%s\", which this version of shoal does not "
+                 "support: update shoal, or use a %s on the pool's chain",
+                 link->shown, rule, link->params->daemon_name);
+}
+
+void daemon_describe_reply(const struct daemon_link *link, int status, const char *method,
+                           const struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE])
+{
+    const char *name = link->params->daemon_name;
+    const char *url = link->shown;
+    char rule[RPC_RULE_SIZE];
+    if (reply == NULL)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "answer of %s to %s is not JSON-RPC (HTTP %d): check that this is the RPC port of "
+                 "%s (usually %u)",
+                 url, method, status, name, (unsigned)link->params->rpc_port);
+    else if (reply->code == RPC_WARMING_UP)
+        snprintf(error, DAEMON_ERROR_SIZE, "%s at %s is starting: %s", name, url, reply->message);
+    else if (reply->code == RPC_STILL_SYNCING)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s at %s is still downloading the chain (%s): wait until it has synced", name,
+                 url, reply->message);
+    else if (reply->code == RPC_NOT_CONNECTED)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s at %s has no peers (%s): check its network connection", name, url,
+                 reply->message);
+    else if (reply->code == RPC_METHOD_NOT_FOUND)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "%s does not support %s: use a full node of this coin with mining RPC", url,
+                 method);
+    else if (rpc_read_rule(reply, rule))
+        daemon_describe_rule(link, rule, error);
+    else
+        snprintf(error, DAEMON_ERROR_SIZE, "%s at %s rejected %s: %s (code %lld)", name, url,
+                 method, reply->message, (long long)reply->code);
+}
+
+struct json *daemon_parse_reply(const struct daemon_link *link, const struct daemon_answer *answer,
+                                const char *method, struct rpc_reply *reply,
+                                char error[DAEMON_ERROR_SIZE])
+{
+    const char *text = (const char *)answer->body->data;
+    struct json *json = json_parse(text, answer->body->size, LIMIT_RPC_TOKENS);
+    bool is_reply = json != NULL && rpc_read_reply(json_root(json), reply);
+    if (is_reply && !reply->is_error)
+        return json;
+    if (!is_reply)
+        memset(reply, 0, sizeof(*reply));
+    daemon_describe_reply(link, answer->status, method, is_reply ? reply : NULL, error);
+    json_free(json);
+    return NULL;
+}

@@ -1,0 +1,87 @@
+// Calls to one coin daemon: its address and credentials, pending calls, and error messages that say
+// what to do. Used only by the backend, which decides when to call and how to react.
+#ifndef SHOAL_NODE_IO_DAEMON_DAEMON_H
+#define SHOAL_NODE_IO_DAEMON_DAEMON_H
+
+#include <sys/queue.h>
+#include "node/io/daemon/backend.h"
+#include "node/io/daemon/rpc.h"
+#include "node/io/net/blocking.h"
+#include "node/io/http/http_client.h"
+
+#define COOKIE_PATH_SIZE 512
+
+struct daemon_link {
+    struct http_client *http;
+    const struct chain_params *params;
+    int64_t connect_timeout_ms;
+    struct http_url url;                // with the current user and password
+    char shown[128];                    // the URL for messages, truncated if it is long
+    char cookie_file[COOKIE_PATH_SIZE]; // empty: user and password are configured
+    unsigned cookies_count;             // number of different cookies read so far
+    struct net_blocking *reader;        // of the cookie file; NULL before the first reading
+    bool is_reading;
+    LIST_HEAD(, daemon_call) waiting; // calls until the cookie file is read
+};
+
+// False with a message in `error` if the configuration is wrong. Does not read the cookie file.
+bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_config *config,
+                      const struct chain_params *params, char error[BACKEND_ERROR_SIZE]);
+// Wipes user and password. No call may be pending.
+void daemon_link_clear(struct daemon_link *link);
+
+// Result of a call: either body or error is set.
+struct daemon_answer {
+    struct buffer *body; // not empty; NULL on failure
+    int status;          // HTTP status
+    const char *error;   // message for the log; NULL if body is set
+    bool is_unreachable; // no connection was established
+    bool has_timed_out;  // the daemon had no free thread for the call in time
+    int64_t duration_ms;
+};
+typedef void daemon_answered(void *context, const struct daemon_answer *answer);
+
+// State of one call. The owner zeroes it before use and cancels it before freeing it.
+struct daemon_call {
+    struct daemon_link *link;
+    struct http_exchange *exchange; // NULL: nothing is being sent
+    LIST_ENTRY(daemon_call) link_waiting;
+    bool is_waiting; // for the cookie file
+    const char *body;
+    size_t body_size;
+    int64_t timeout_ms;
+    unsigned cookie;  // number of the cookie that was sent
+    bool has_retried; // sent again after the cookie changed
+    daemon_answered *answered;
+    void *context;
+};
+
+struct daemon_call_spec {
+    const struct buffer *body; // borrowed until answered or cancelled
+    int64_t timeout_ms;
+    daemon_answered *answered; // always called from a later turn of the loop
+    void *context;
+};
+// False with a message in `error` if the call could not be started. No other call may be pending in
+// `call`.
+bool daemon_call_start(struct daemon_call *call, struct daemon_link *link,
+                       const struct daemon_call_spec *spec, char error[DAEMON_ERROR_SIZE]);
+// Whether an answer follows.
+bool daemon_call_is_pending(const struct daemon_call *call);
+void daemon_call_cancel(struct daemon_call *call); // does nothing if no call is pending
+
+// Writes "rules", the consensus rules that the caller of getblocktemplate supports.
+void daemon_write_rules(const struct daemon_link *link, struct json_writer *writer);
+// Describes an unsupported consensus rule of the daemon and what to do.
+void daemon_describe_rule(const struct daemon_link *link, const char *rule,
+                          char error[DAEMON_ERROR_SIZE]);
+// Describes a failed reply to `method`: an error reply, or NULL if the body was not JSON-RPC.
+void daemon_describe_reply(const struct daemon_link *link, int status, const char *method,
+                           const struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE]);
+// Parses a body with one reply. NULL with a message in `error` if it is an error reply or no reply
+// at all; reply->is_error tells which.
+struct json *daemon_parse_reply(const struct daemon_link *link, const struct daemon_answer *answer,
+                                const char *method, struct rpc_reply *reply,
+                                char error[DAEMON_ERROR_SIZE]);
+
+#endif

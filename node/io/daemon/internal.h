@@ -1,0 +1,233 @@
+// Internal state of the backend, shared by its files. Answers only record facts and set deadlines;
+// backend_tick, called in the next turn of the loop, decides what to do.
+//
+// Work that only the active daemon does (templates, polls, headers, watching blocks) is part of
+// struct backend and is cancelled when another daemon becomes active.
+#ifndef SHOAL_NODE_IO_DAEMON_INTERNAL_H
+#define SHOAL_NODE_IO_DAEMON_INTERNAL_H
+
+#include "node/io/daemon/backend.h"
+#include "node/io/daemon/daemon.h"
+#include "node/io/daemon/many.h"
+#include "node/base/log.h"
+#include "node/io/net/worker.h"
+
+#define NO_DAEMON SIZE_MAX
+
+#define POLL_ALONE_MS     1000 // without long-poll
+#define LONGPOLL_QUICK_MS 500  // an answer sooner than this without news is not a long-poll
+
+// A small call with a body of its own.
+struct call_slot {
+    struct daemon_call call;
+    struct buffer body;
+    struct json_writer writer; // of the body
+    struct mono_time sent_at;
+};
+
+struct coin_daemon {
+    struct backend *backend;
+    size_t index;
+    struct daemon_link link;
+    enum daemon_state state;
+    char error[DAEMON_ERROR_SIZE];  // the current problem; empty if there is none
+    char logged[DAEMON_ERROR_SIZE]; // the problem that was logged last
+    bool is_template_fault;         // the error is cleared only by a valid template
+    struct call_slot probe;
+    struct mono_time probe_at;
+    int64_t backoff_ms;
+    uint64_t failures_count;
+    struct mono_time good_since;   // since it recovered from its last failure
+    bool is_syncing;               // it reports that it is syncing
+    bool is_unasked;               // it has not reported its sync state since it started
+    bool is_behind;                // another daemon has had a better tip for behind_after_ms
+    struct mono_time behind_since; // MONO_NEVER if it is not behind
+    int64_t height;
+    struct hash256 tip;
+    char chainwork[65]; // hex; empty if the daemon does not report it
+    int64_t latency_ms;
+    struct mono_time answered_at; // MONO_NEVER: never
+    struct mono_time served_at;   // when the last answered call was sent, long-polls excluded
+    bool has_batch;
+    bool has_longpoll;
+    bool has_retried_longpoll; // after it was given up
+    bool can_wait;             // it has waitforblockheight, which then replaces the long-poll
+    // No new long-poll before this time: the last one was abandoned and still holds a thread of the
+    // daemon. MONO_NEVER: a long-poll held its last thread.
+    struct mono_time longpoll_free_at;
+};
+
+struct template_job; // a reply being parsed on another thread
+struct submission;
+
+// The template in use, and the calls that renew it.
+struct templates_state {
+    struct block_template *current; // NULL: no safe work
+    size_t daemon;                  // the daemon it is from; NO_DAEMON: a replaced one
+    struct mono_time asked_at;      // when it was requested
+    struct mono_time confirmed_at;  // when its prev was last confirmed as the tip
+    struct call_slot get;
+    struct call_slot longpoll;
+    struct call_slot poll;
+    LIST_HEAD(, template_job) jobs; // all running ones
+    struct template_job *get_job;   // of the last getblocktemplate; NULL if none runs
+    bool wants_template;
+    bool wants_poll; // before poll_at
+    struct mono_time wanted_at;
+    struct mono_time refresh_at;
+    struct mono_time poll_at;
+    struct mono_time longpoll_at;
+    // Of the session with the active daemon.
+    uint64_t session;
+    uint64_t answers_count;
+    uint64_t applied; // number of the answer that the template in use came with
+    bool has_session_prev;
+    struct hash256 session_prev;     // prev of its last template
+    struct mono_time mismatch_since; // since its own tip differs from that of its templates
+    char longpoll_id[256];
+    struct hash256 longpoll_prev;    // session_prev when the long-poll was sent
+    unsigned longpoll_useless_count; // in a row
+    int64_t next_height;             // of the next block
+    int64_t waited_height;           // next_height when the wait was sent
+    struct hash256 reported_tip;     // the last one without its template
+    struct mono_time reported_at;
+};
+
+#define HEADERS_BACK_MAX      8
+#define HEADERS_REQUESTED_MAX 64
+#define HEADERS_CHUNK_MAX     200
+
+enum headers_phase {
+    HEADERS_IDLE,
+    HEADERS_BACK,   // from the tip down, one by one: the usual short gap
+    HEADERS_HEIGHT, // requests the height of the tip
+    HEADERS_SEARCH, // searches the last common header
+    HEADERS_HASHES, // requests the ids of a chunk
+    HEADERS_FETCH,  // requests the headers of that chunk
+};
+
+struct headers_state {
+    bool is_wanted;
+    struct hash256 tip;
+    enum headers_phase phase;
+    struct many many;
+    struct mono_time retry_at;
+    int64_t backoff_ms;
+    unsigned restarts_count;
+    char logged[DAEMON_ERROR_SIZE];
+    uint64_t generation; // of the request; an event may start a new one
+    bool is_refused;     // an error reply or a wrong header arrived
+    struct hash256 cursor;
+    uint8_t back[HEADERS_BACK_MAX][HEADER_SIZE];
+    size_t back_count;
+    int64_t tip_height;
+    int64_t low;  // height of a known header
+    int64_t high; // height of an unknown header
+    struct hash256 low_id;
+    bool is_first_search;
+    size_t asked_count;
+    struct hash256 ids[HEADERS_CHUNK_MAX];
+    uint8_t chunk[HEADERS_CHUNK_MAX * HEADER_SIZE];
+};
+
+#define WATCHED_MAX 256
+
+struct watched_block {
+    struct hash256 hash;
+    int64_t height; // -1 until known
+    bool has_place;
+    enum block_place place;
+    unsigned unknown_count; // answers in a row that the daemon does not have it
+};
+
+struct watch_state {
+    struct watched_block blocks[WATCHED_MAX];
+    size_t count;
+    bool is_wanted;
+    struct many many;
+    int64_t tip_height; // at the time of the request
+};
+
+struct backend {
+    struct net_loop *loop;
+    const struct env *env;
+    struct backend_config config; // defaults filled in; its texts are not used after backend_new
+    struct backend_events events;
+    struct http_client *http;
+    struct net_worker *worker;
+    struct net_timer *timer;
+    struct coin_daemon daemons[LIMIT_DAEMONS];
+    size_t active; // NO_DAEMON if none works
+    struct mono_time started_at;
+    struct templates_state templates;
+    struct headers_state headers;
+    struct watch_state watch;
+    LIST_HEAD(, submission) submissions;
+    bool is_woken; // backend_tick is scheduled for the next turn
+    bool is_left;  // replaced by another backend: only submits blocks
+};
+
+// backend.c
+void backend_wake(struct backend *backend); // schedules backend_tick for the next turn
+// Cancels its calls; backend_tick chooses another
+void backend_leave_active(struct backend *backend);
+// Moves `next` forward to the deadline. Ignores a deadline that has passed: an answer is pending
+// then, not a time.
+void deadline_add(struct mono_time *next, struct mono_time deadline, struct now now);
+// Returns the delay before the next try and doubles the stored one up to the cap. The result is
+// shorter by a random part, at most half, so that nodes do not retry in step.
+int64_t backend_back_off(struct backend *backend, int64_t *backoff_ms);
+void call_slot_init(struct call_slot *slot);
+void call_slot_clear(struct call_slot *slot);
+// Begins a call. The caller writes its parameters and sends it.
+struct json_writer *call_slot_begin(struct call_slot *slot, const char *method);
+// `answered` gets the daemon as its context. On failure, the daemon counts as unusable.
+void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t timeout_ms,
+                    daemon_answered *answered, bool is_template_fault);
+
+struct coin_daemon *backend_active(struct backend *backend); // NULL if none works
+
+// probe.c
+void probe_tick(struct coin_daemon *daemon, struct now now);
+// Marks the daemon as unusable until a later probe succeeds. Logged once for each problem.
+void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const char *error,
+                      bool is_template_fault);
+void coin_daemon_answered(struct coin_daemon *daemon, const struct call_slot *slot);
+// The same for a call without a usable answer; answer->error has the reason.
+void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answer *answer,
+                            bool is_template_fault);
+void coin_daemon_sent_template(struct coin_daemon *daemon); // a valid template arrived
+
+// templates.c
+void templates_begin_session(struct backend *backend);
+void templates_end_session(struct backend *backend);
+// The daemon had no free thread for a call. If a long-poll of this node holds one, no new long-poll
+// is sent until the daemon restarts; otherwise found blocks would also wait for a thread.
+void templates_blame_longpoll(struct coin_daemon *daemon);
+void templates_tick(struct backend *backend, struct now now);
+void templates_add_deadlines(const struct backend *backend, struct mono_time *next, struct now now);
+void templates_clear(struct backend *backend);
+
+// tip.c
+int64_t tip_poll_interval_ms(struct backend *backend);
+void tip_poll(struct backend *backend);
+// Whether a wait for the next block takes the place of the long-poll.
+bool tip_can_wait(struct backend *backend);
+void tip_wait(struct backend *backend); // uses the slot of the long-poll
+
+// headers.c
+void headers_tick(struct backend *backend, struct now now);
+void headers_interrupt(struct backend *backend); // continues with the next daemon
+
+// watch.c
+void watch_tick(struct backend *backend, struct now now);
+
+// submit.c
+void submit_tick(struct backend *backend, struct now now);
+void submit_add_deadlines(const struct backend *backend, struct mono_time *next, struct now now);
+// The daemon is reachable again or has a new tip: submits pending blocks to it at once.
+void submit_hurry(struct backend *backend, const struct coin_daemon *daemon);
+void submit_clear(struct backend *backend);
+size_t submit_pending_count(const struct backend *backend);
+
+#endif

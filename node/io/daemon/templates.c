@@ -1,0 +1,472 @@
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/io/daemon/internal.h"
+#include "node/base/memory.h"
+
+#define LONGPOLL_USELESS_MAX 3
+#define LONGPOLL_PAUSE_MS    250
+
+// A getblocktemplate reply that is parsed on another thread. Megabytes of JSON and transactions
+// would block the event loop and with it the miners.
+struct template_job {
+    LIST_ENTRY(template_job) link;
+    struct backend *backend; // NULL after it is freed
+    // About the call.
+    uint64_t session;
+    uint64_t number;
+    struct mono_time asked_at;
+    bool is_longpoll;
+    bool is_quick; // answered without waiting
+    int status;    // HTTP status
+    struct buffer body;
+    const struct chain_params *params;
+    struct coinbase_needs needs;
+    // Result.
+    bool is_reply;               // false: the body was not JSON-RPC
+    struct rpc_reply reply;      // its member `result` is no longer valid
+    enum template_result result; // valid unless the reply is an error
+    const char *field;
+    char rule[TEMPLATE_RULE_SIZE];         // if the result is TEMPLATE_RULES_UNKNOWN
+    struct block_template *block_template; // if it is TEMPLATE_OK
+};
+
+void backend_refresh(struct backend *backend)
+{
+    backend->templates.wants_template = true;
+    backend->templates.wanted_at = net_loop_now(backend->loop).mono;
+    backend_wake(backend);
+}
+
+void templates_begin_session(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    templates->session++;
+    templates->has_session_prev = false;
+    templates->mismatch_since = MONO_NEVER;
+    templates->longpoll_useless_count = 0;
+    templates->longpoll_id[0] = '\0';
+    backend_refresh(backend);
+    templates->refresh_at = MONO_NEVER;
+    templates->longpoll_at = MONO_NEVER;
+    templates->poll_at = mono_after(now, tip_poll_interval_ms(backend));
+}
+
+void templates_end_session(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    // bitcoind does not notice that a client has given up a long-poll. If this node opened a new
+    // one after each failure, all threads of the daemon would soon be busy and none would be left
+    // for a block.
+    struct coin_daemon *daemon = backend_active(backend);
+    if (templates->longpoll.call.exchange != NULL && daemon->longpoll_free_at.ms != MONO_NEVER.ms)
+        daemon->longpoll_free_at =
+            mono_after(net_loop_now(backend->loop).mono, backend->config.longpoll_left_ms);
+    daemon_call_cancel(&templates->get.call);
+    daemon_call_cancel(&templates->longpoll.call);
+    daemon_call_cancel(&templates->poll.call);
+    templates->get_job = NULL; // a job that still runs belongs to an old session
+}
+
+// ---- Templates
+
+static void log_no_longpoll(const struct coin_daemon *daemon, const char *why)
+{
+    log_event(daemon->backend->env->log, LOG_WARN, "backend",
+              "long-poll not available, polling the tip every second",
+              LOG_TEXT("daemon", daemon->link.shown), LOG_TEXT("reason", why));
+}
+
+static void give_up_longpoll(struct backend *backend, const char *why)
+{
+    struct coin_daemon *daemon = backend_active(backend);
+    daemon->has_longpoll = false;
+    backend->templates.longpoll_at = MONO_NEVER;
+    backend->templates.poll_at = net_loop_now(backend->loop).mono;
+    log_no_longpoll(daemon, why);
+}
+
+void templates_blame_longpoll(struct coin_daemon *daemon)
+{
+    const struct backend *backend = daemon->backend;
+    const struct call_slot *longpoll = &backend->templates.longpoll;
+    // The long-poll is not the cause if the daemon has answered another call since it was sent.
+    if (backend->active != daemon->index || longpoll->call.exchange == NULL ||
+        daemon->served_at.ms > longpoll->sent_at.ms)
+        return;
+    daemon->longpoll_free_at = MONO_NEVER;
+    log_no_longpoll(daemon, "a long-poll blocks all other calls: raise rpcthreads of the daemon");
+}
+
+static void plan_longpoll(struct backend *backend, const struct block_template *block_template)
+{
+    struct templates_state *templates = &backend->templates;
+    struct coin_daemon *daemon = backend_active(backend);
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    templates->next_height = block_template->height;
+    if (block_template->longpoll_id[0] == '\0' && !tip_can_wait(backend)) {
+        if (daemon->has_longpoll)
+            give_up_longpoll(backend, "its templates have no longpollid");
+        return;
+    }
+    memcpy(templates->longpoll_id, block_template->longpoll_id, sizeof(templates->longpoll_id));
+    if (templates->longpoll_at.ms ==
+        MONO_NEVER.ms) { // otherwise a pause is running, which refreshes must not extend
+        templates->longpoll_at =
+            now.ms < daemon->longpoll_free_at.ms ? daemon->longpoll_free_at : now;
+    }
+}
+
+// From its start to the first new block, bitcoind 28 answers long-polls at once: rpc/mining.cpp
+// waits while the tip is g_best_block, which only a new block sets. So a long-poll that was given
+// up gets a second chance.
+static void retry_longpoll(struct backend *backend)
+{
+    struct coin_daemon *daemon = backend_active(backend);
+    if (daemon->has_longpoll || daemon->has_retried_longpoll ||
+        backend->templates.longpoll_id[0] == '\0')
+        return;
+    daemon->has_longpoll = true;
+    daemon->has_retried_longpoll = true;
+    backend->templates.longpoll_useless_count = 0;
+}
+
+// After a change of daemon the new one may lag behind, and an address can lead to several daemons,
+// one of which reported the tip of the provisional template. An older tip is ignored while the
+// current work is safe; otherwise miners would get stale work.
+static bool is_step_back(struct backend *backend, const struct block_template *fresh)
+{
+    const struct templates_state *templates = &backend->templates;
+    if (templates->current == NULL || fresh->height >= templates->current->height)
+        return false;
+    return templates->daemon != backend->active ||
+           (templates->current->is_provisional &&
+            hash_equal(&backend_active(backend)->tip, &templates->current->prev));
+}
+
+static void apply_template(struct backend *backend, struct template_job *job)
+{
+    struct templates_state *templates = &backend->templates;
+    struct block_template *fresh = job->block_template;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    bool is_first_of_session = !templates->has_session_prev;
+    if (!templates->has_session_prev || !hash_equal(&templates->session_prev, &fresh->prev))
+        templates->mismatch_since = MONO_NEVER;
+    templates->has_session_prev = true;
+    templates->session_prev = fresh->prev;
+    plan_longpoll(backend, fresh);
+    templates->refresh_at = mono_after(now, backend->config.refresh_ms);
+    if (is_step_back(backend, fresh))
+        return;
+    bool is_new_block = templates->current == NULL || templates->current->is_provisional ||
+                        !hash_equal(&templates->current->prev, &fresh->prev);
+    // The same prev again confirms nothing, because a daemon without network repeats its last
+    // template. Only a first template of a session or an answer to getbestblockhash confirms the
+    // tip.
+    if (is_new_block || is_first_of_session)
+        templates->confirmed_at = job->asked_at;
+    if (is_new_block)
+        retry_longpoll(backend);
+    block_template_release(templates->current);
+    templates->current = block_template_hold(fresh);
+    templates->daemon = backend->active;
+    templates->asked_at = job->asked_at;
+    coin_daemon_sent_template(&backend->daemons[backend->active]);
+    backend->watch.is_wanted = backend->watch.is_wanted || is_new_block;
+    if (is_new_block || is_first_of_session)
+        submit_hurry(backend, backend_active(backend));
+    if (job->is_longpoll && job->asked_at.ms > templates->wanted_at.ms)
+        templates->wants_template = false; // this answers the pending request
+    backend->events.template_changed(backend->events.context, fresh, is_new_block);
+}
+
+// The template dates from before the daemon's report of the tip that the current one builds on. It
+// may belong to the previous tip, so it is ignored; a later request decides. A long-poll can have
+// been answered before that report, however late it arrives.
+static bool is_overtaken(const struct templates_state *templates, const struct template_job *job)
+{
+    const struct block_template *fresh = job->block_template;
+    if (templates->current == NULL)
+        return false;
+    bool is_older = job->asked_at.ms <= templates->asked_at.ms ||
+                    (job->is_longpoll && templates->current->is_provisional);
+    return is_older && fresh->height <= templates->current->height &&
+           !hash_equal(&fresh->prev, &templates->current->prev);
+}
+
+static void accept_template(struct backend *backend, struct template_job *job)
+{
+    struct templates_state *templates = &backend->templates;
+    if (job->number <= templates->applied)
+        return; // a newer answer was parsed first
+    if (is_overtaken(templates, job)) {
+        backend_refresh(backend);
+        return;
+    }
+    templates->applied = job->number;
+    apply_template(backend, job);
+}
+
+static void describe_job(const struct template_job *job, const struct daemon_link *link,
+                         char error[DAEMON_ERROR_SIZE])
+{
+    if (!job->is_reply || job->reply.is_error) {
+        daemon_describe_reply(link, job->status, "getblocktemplate",
+                              job->is_reply ? &job->reply : NULL, error);
+        return;
+    }
+    if (job->result == TEMPLATE_RULES_UNKNOWN) {
+        daemon_describe_rule(link, job->rule, error);
+        return;
+    }
+    snprintf(error, DAEMON_ERROR_SIZE,
+             "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
+             link->shown, template_result_text(job->result), job->field != NULL ? job->field : "-",
+             job->params->daemon_name, job->params->name);
+}
+
+static void receive_job(struct backend *backend, struct template_job *job)
+{
+    struct templates_state *templates = &backend->templates;
+    struct coin_daemon *daemon = backend_active(backend);
+    bool is_good = job->is_reply && !job->reply.is_error && job->result == TEMPLATE_OK;
+    if (job->is_longpoll) {
+        // A long-poll that answers at once with an error or with an unchanged prev does not work.
+        bool is_same_prev =
+            is_good && hash_equal(&job->block_template->prev, &templates->longpoll_prev);
+        bool is_useful = is_good && !(job->is_quick && is_same_prev);
+        templates->longpoll_useless_count = is_useful ? 0 : templates->longpoll_useless_count + 1;
+        struct mono_time now = net_loop_now(backend->loop).mono;
+        int64_t pause_ms = is_useful ? 0 : is_good ? LONGPOLL_PAUSE_MS : POLL_ALONE_MS;
+        templates->longpoll_at = mono_after(now, pause_ms);
+        // A second long-poll may have been pending when long-polls were given up.
+        if (backend_active(backend)->has_longpoll &&
+            templates->longpoll_useless_count >= LONGPOLL_USELESS_MAX)
+            give_up_longpoll(backend, is_good ? "it answers at once" : "it answers with errors");
+    }
+    if (is_good) {
+        accept_template(backend, job);
+        return;
+    }
+    if (job->is_longpoll) {
+        templates->poll_at = net_loop_now(backend->loop).mono;
+        return;
+    }
+    char error[DAEMON_ERROR_SIZE];
+    describe_job(job, &daemon->link, error);
+    bool is_waiting = job->reply.is_error && (job->reply.code == RPC_STILL_SYNCING ||
+                                              job->reply.code == RPC_NOT_CONNECTED);
+    coin_daemon_fail(daemon, is_waiting ? DAEMON_SYNCING : DAEMON_DOWN, error, true);
+}
+
+// Runs on the other thread.
+static void parse_job(void *request)
+{
+    struct template_job *job = request;
+    const char *text = (const char *)job->body.data;
+    struct json *json = json_parse(text, job->body.size, LIMIT_RPC_TOKENS);
+    job->is_reply = json != NULL && rpc_read_reply(json_root(json), &job->reply);
+    if (job->is_reply && !job->reply.is_error)
+        job->result = block_template_parse(job->params, job->reply.result, &job->needs,
+                                           &job->block_template, &job->field);
+    if (job->result == TEMPLATE_RULES_UNKNOWN)
+        block_template_unknown_rule(job->reply.result, job->rule);
+    json_free(json);
+    buffer_clear(&job->body);
+}
+
+static void on_job_done(void *request, bool was_run)
+{
+    struct template_job *job = request;
+    struct backend *backend = job->backend;
+    if (backend != NULL) {
+        LIST_REMOVE(job, link);
+        if (backend->templates.get_job == job)
+            backend->templates.get_job = NULL;
+        if (was_run && job->session == backend->templates.session && backend->active != NO_DAEMON)
+            receive_job(backend, job);
+        backend_wake(backend);
+    }
+    block_template_release(job->block_template);
+    buffer_clear(&job->body);
+    free(job);
+}
+
+static bool parse(struct backend *backend, const struct call_slot *slot,
+                  const struct daemon_answer *answer)
+{
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    bool is_longpoll = slot == &templates->longpoll;
+    struct template_job *job = memory_new(1, sizeof(*job));
+    job->backend = backend;
+    job->body = *answer->body;
+    job->session = templates->session;
+    job->number = ++templates->answers_count;
+    // The answer to a long-poll dates from its arrival, not from the request.
+    job->asked_at = is_longpoll ? now : slot->sent_at;
+    job->is_longpoll = is_longpoll;
+    job->is_quick = now.ms - slot->sent_at.ms < LONGPOLL_QUICK_MS;
+    job->status = answer->status;
+    job->params = backend->config.params;
+    job->needs = (struct coinbase_needs){.weight = backend->config.coinbase_weight,
+                                         .sigops = backend->config.coinbase_sigops};
+    if (!net_worker_submit(backend->worker, parse_job, on_job_done, job)) {
+        free(job);
+        return false;
+    }
+    buffer_init(answer->body, LIMIT_RPC_REPLY_SIZE); // the job owns its memory now
+    LIST_INSERT_HEAD(&templates->jobs, job, link);
+    templates->get_job = is_longpoll ? templates->get_job : job;
+    return true;
+}
+
+static void on_template(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    struct backend *backend = daemon->backend;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    if (answer->body == NULL) {
+        // A successful probe does not prove that templates work again.
+        coin_daemon_unanswered(daemon, answer, !answer->is_unreachable);
+        return;
+    }
+    coin_daemon_answered(daemon, &backend->templates.get);
+    if (!parse(backend, &backend->templates.get, answer))
+        backend->templates.refresh_at =
+            mono_after(now, POLL_ALONE_MS); // too many jobs: retry later
+    backend_wake(backend);
+}
+
+static void on_longpoll(void *context, const struct daemon_answer *answer)
+{
+    const struct coin_daemon *daemon = context;
+    struct backend *backend = daemon->backend;
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    if (answer->body != NULL && parse(backend, &templates->longpoll, answer)) {
+        templates->longpoll_at = MONO_NEVER; // the next one needs the id of this answer
+    } else {
+        // It waited long enough, or the daemon is down: the poll shows which.
+        templates->longpoll_at = mono_after(now, POLL_ALONE_MS);
+        templates->poll_at = now;
+    }
+    backend_wake(backend);
+}
+
+static void request_template(struct backend *backend, struct call_slot *slot)
+{
+    const struct backend_config *config = &backend->config;
+    struct coin_daemon *daemon = backend_active(backend);
+    bool is_longpoll = slot == &backend->templates.longpoll;
+    struct json_writer *writer = call_slot_begin(slot, "getblocktemplate");
+    json_begin_object(writer, NULL);
+    json_begin_array(writer, "capabilities");
+    json_write_text(writer, NULL, "coinbasevalue");
+    json_write_text(writer, NULL, "longpoll");
+    json_end_array(writer);
+    daemon_write_rules(&daemon->link, writer);
+    if (is_longpoll)
+        json_write_text(writer, "longpollid", backend->templates.longpoll_id);
+    json_end_object(writer);
+    call_slot_send(slot, daemon,
+                   is_longpoll ? config->longpoll_timeout_ms : config->template_timeout_ms,
+                   is_longpoll ? on_longpoll : on_template, true);
+}
+
+// ---- Watchdog
+
+static struct mono_time unsafe_at(const struct backend *backend)
+{
+    const struct templates_state *templates = &backend->templates;
+    return templates->current == NULL
+               ? MONO_NEVER
+               : mono_min(mono_after(templates->confirmed_at, backend->config.unsafe_after_ms),
+                          mono_after(templates->asked_at, backend->config.template_age_max_ms));
+}
+
+static void watch_safety(struct backend *backend, struct now now)
+{
+    struct templates_state *templates = &backend->templates;
+    if (now.mono.ms < unsafe_at(backend).ms)
+        return;
+    char reason[DAEMON_ERROR_SIZE + 80];
+    const char *error =
+        backend->daemons[templates->daemon == NO_DAEMON ? 0 : templates->daemon].error;
+    int64_t confirmed_ms = now.mono.ms - templates->confirmed_at.ms;
+    bool is_confirmed = confirmed_ms < backend->config.unsafe_after_ms;
+    int64_t age = is_confirmed ? now.mono.ms - templates->asked_at.ms : confirmed_ms;
+    snprintf(reason, sizeof(reason), "%s for %lld s%s%s",
+             is_confirmed ? "no template from a coin daemon" : "tip not confirmed by a coin daemon",
+             (long long)age / 1000, error[0] != '\0' ? ": " : "", error);
+    block_template_release(templates->current);
+    templates->current = NULL;
+    backend_refresh(backend);
+    backend->events.work_unsafe(backend->events.context, reason);
+}
+
+void templates_tick(struct backend *backend, struct now now)
+{
+    struct templates_state *templates = &backend->templates;
+    watch_safety(backend, now);
+    bool wants_template = templates->wants_template || mono_is_due(templates->refresh_at, now);
+    // While the daemon creates a template it answers nothing else, so the header goes first.
+    if (backend->active != NO_DAEMON && wants_template && backend->headers.phase != HEADERS_BACK &&
+        !daemon_call_is_pending(&templates->get.call) && templates->get_job == NULL) {
+        templates->wants_template = false;
+        templates->refresh_at = MONO_NEVER; // until the answer arrives
+        request_template(backend, &templates->get);
+    }
+    bool wants_poll = templates->wants_poll || mono_is_due(templates->poll_at, now);
+    if (backend->active != NO_DAEMON && wants_poll &&
+        !daemon_call_is_pending(&templates->poll.call))
+        tip_poll(backend);
+    if (backend->active == NO_DAEMON || !backend_active(backend)->has_longpoll ||
+        !mono_is_due(templates->longpoll_at, now) ||
+        daemon_call_is_pending(&templates->longpoll.call))
+        return;
+    templates->longpoll_at = MONO_NEVER;
+    templates->longpoll_prev = templates->session_prev;
+    if (tip_can_wait(backend))
+        tip_wait(backend);
+    else
+        request_template(backend, &templates->longpoll);
+}
+
+void backend_use_provisional(struct backend *backend, struct block_template *block_template)
+{
+    struct templates_state *templates = &backend->templates;
+    assert(block_template->is_provisional);
+    block_template_release(templates->current);
+    templates->current = block_template_hold(block_template);
+    templates->daemon = backend->active;
+    templates->asked_at = templates->reported_at;
+    templates->confirmed_at = templates->reported_at;
+}
+
+void templates_add_deadlines(const struct backend *backend, struct mono_time *next, struct now now)
+{
+    const struct templates_state *templates = &backend->templates;
+    deadline_add(next, unsafe_at(backend), now);
+    if (backend->active != NO_DAEMON) {
+        deadline_add(next, templates->refresh_at, now);
+        deadline_add(next, templates->poll_at, now);
+        deadline_add(next, templates->longpoll_at, now);
+    }
+}
+
+void templates_clear(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    struct template_job *job;
+    LIST_FOREACH(job, &templates->jobs, link)
+        job->backend = NULL; // each ends by itself
+    LIST_INIT(&templates->jobs);
+    call_slot_clear(&templates->get);
+    call_slot_clear(&templates->longpoll);
+    call_slot_clear(&templates->poll);
+    block_template_release(templates->current);
+    templates->current = NULL;
+}

@@ -1,0 +1,190 @@
+// Finds out when the active daemon has a new block, without a template: it waits for the next
+// height (waitforblockheight of Bitcoin Core), and polls getbestblockhash in addition.
+//
+// The wait takes the place of the long-poll of getblocktemplate: it occupies a thread of the daemon
+// in the same way, but is answered tens of milliseconds earlier, before the daemon has chosen the
+// transactions. Unlike waitfornewblock it cannot miss a block that arrives between two calls.
+#include <stdio.h>
+#include "node/io/daemon/internal.h"
+
+int64_t tip_poll_interval_ms(struct backend *backend)
+{
+    int64_t poll_ms = backend->config.poll_ms;
+    const struct coin_daemon *daemon = backend_active(backend);
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    bool is_alone = !daemon->has_longpoll || now.ms < daemon->longpoll_free_at.ms;
+    return is_alone && poll_ms > POLL_ALONE_MS ? POLL_ALONE_MS : poll_ms;
+}
+
+// Reports a tip without a template, once.
+static void report_tip(struct backend *backend, const struct hash256 *tip)
+{
+    struct templates_state *templates = &backend->templates;
+    if (backend->events.tip_changed == NULL || hash_equal(tip, &templates->reported_tip))
+        return;
+    templates->reported_tip = *tip;
+    templates->reported_at = net_loop_now(backend->loop).mono;
+    backend->events.tip_changed(backend->events.context, tip);
+}
+
+// ---- Waiting for the next height
+
+bool tip_can_wait(struct backend *backend)
+{
+    // Blocks of testnet4 differ in work, so a new tip can have the height of the one it replaces.
+    bool is_higher = backend->config.params->bits_rule != BITS_RETARGET_TESTNET4;
+    return backend->events.tip_changed != NULL && is_higher && backend_active(backend)->can_wait;
+}
+
+static bool read_waited(const struct coin_daemon *daemon, const struct daemon_answer *answer,
+                        struct hash256 *tip, int64_t *height)
+{
+    char text[65] = "";
+    char error[DAEMON_ERROR_SIZE];
+    struct rpc_reply reply;
+    struct json *json =
+        daemon_parse_reply(&daemon->link, answer, "waitforblockheight", &reply, error);
+    bool is_good = json != NULL && json_to_i64(json_get(reply.result, "height"), height) &&
+                   json_to_text(json_get(reply.result, "hash"), text, sizeof(text)) &&
+                   hash_from_display(tip, text);
+    json_free(json);
+    return is_good;
+}
+
+static void receive_waited(struct backend *backend, const struct hash256 *tip, int64_t height)
+{
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    if (height < templates->waited_height) { // the time is over, or the daemon is stopping
+        bool is_quick = now.ms - templates->longpoll.sent_at.ms < LONGPOLL_QUICK_MS;
+        templates->longpoll_at = mono_after(now, is_quick ? POLL_ALONE_MS : 0);
+        return;
+    }
+    templates->longpoll_at = now;
+    templates->next_height = height + 1;
+    backend_active(backend)->tip = *tip;
+    if (hash_equal(tip, &templates->session_prev))
+        return; // its template was faster
+    report_tip(backend, tip);
+    backend_refresh(backend);
+}
+
+static void on_waited(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    struct backend *backend = daemon->backend;
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    struct hash256 tip;
+    int64_t height;
+    if (answer->body == NULL && answer->status == 0) {
+        templates->longpoll_at = mono_after(now, POLL_ALONE_MS);
+        templates->poll_at = now; // shows whether the daemon is down
+    } else if (answer->body != NULL && read_waited(daemon, answer, &tip, &height)) {
+        receive_waited(backend, &tip, height);
+    } else {
+        // The daemon lacks the method, or does not permit it (rpcwhitelist).
+        daemon->can_wait = false;
+        templates->longpoll_at = now;
+    }
+    backend_wake(backend);
+}
+
+void tip_wait(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    struct json_writer *writer = call_slot_begin(&templates->longpoll, "waitforblockheight");
+    templates->waited_height = templates->next_height;
+    json_write_i64(writer, NULL, templates->waited_height);
+    // The daemon does not notice that a client has gone, so an abandoned call ends by itself.
+    json_write_i64(writer, NULL, backend->config.longpoll_left_ms);
+    call_slot_send(&templates->longpoll, backend_active(backend),
+                   backend->config.longpoll_timeout_ms, on_waited, false);
+}
+
+// ---- Polling
+
+static void check_mismatch(struct backend *backend, struct mono_time now)
+{
+    struct templates_state *templates = &backend->templates;
+    char error[DAEMON_ERROR_SIZE];
+    struct coin_daemon *daemon = backend_active(backend);
+    if (templates->mismatch_since.ms == MONO_NEVER.ms)
+        templates->mismatch_since = now;
+    if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms)
+        return;
+    snprintf(error, sizeof(error), "the templates of %s do not build on its own tip: restart %s",
+             daemon->link.shown, backend->config.params->daemon_name);
+    coin_daemon_fail(daemon, DAEMON_DOWN, error, true);
+}
+
+static void receive_tip(struct backend *backend, const struct hash256 *tip)
+{
+    struct templates_state *templates = &backend->templates;
+    struct mono_time now = net_loop_now(backend->loop).mono;
+    if (templates->current != NULL && hash_equal(tip, &templates->current->prev))
+        templates->confirmed_at = templates->poll.sent_at;
+    backend_active(backend)->tip = *tip;
+    templates->poll_at = mono_after(now, tip_poll_interval_ms(backend));
+    if (templates->has_session_prev && hash_equal(tip, &templates->session_prev)) {
+        templates->mismatch_since = MONO_NEVER;
+        return;
+    }
+    if (templates->has_session_prev) {
+        report_tip(backend, tip);
+        backend_refresh(backend);
+        check_mismatch(backend, now);
+    }
+}
+
+static void on_poll(void *context, const struct daemon_answer *answer)
+{
+    static const char method[] = "getbestblockhash";
+    struct coin_daemon *daemon = context;
+    struct backend *backend = daemon->backend;
+    char error[DAEMON_ERROR_SIZE];
+    char text[65] = "";
+    struct rpc_reply reply;
+    struct hash256 tip;
+    if (answer->body == NULL) {
+        coin_daemon_unanswered(daemon, answer, false);
+        return;
+    }
+    coin_daemon_answered(daemon, &backend->templates.poll);
+    daemon->latency_ms = answer->duration_ms;
+    struct json *json = daemon_parse_reply(&daemon->link, answer, method, &reply, error);
+    if (json == NULL) {
+        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        return;
+    }
+    bool is_hash = json_to_text(reply.result, text, sizeof(text)) && hash_from_display(&tip, text);
+    json_free(json);
+    if (!is_hash) {
+        snprintf(error, sizeof(error), "answer of %s to %s is not a block hash", daemon->link.shown,
+                 method);
+        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        return;
+    }
+    receive_tip(backend, &tip);
+    backend_wake(backend);
+}
+
+void tip_poll(struct backend *backend)
+{
+    struct templates_state *templates = &backend->templates;
+    templates->wants_poll = false;
+    templates->poll_at = MONO_NEVER; // until it is answered
+    call_slot_begin(&templates->poll, "getbestblockhash");
+    call_slot_send(&templates->poll, backend_active(backend), backend->config.request_timeout_ms,
+                   on_poll, false);
+}
+
+void backend_check_tip(struct backend *backend, const struct hash256 *reported)
+{
+    struct templates_state *templates = &backend->templates;
+    if (backend->active == NO_DAEMON ||
+        (templates->has_session_prev && hash_equal(reported, &templates->session_prev)))
+        return;
+    templates->wants_poll = true;
+    backend_wake(backend);
+}

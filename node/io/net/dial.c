@@ -1,0 +1,90 @@
+#include "node/io/net/internal.h"
+#include <stdlib.h>
+#include <string.h>
+#include <sys/un.h>
+#include "node/base/memory.h"
+
+#define TIMEOUT_DEFAULT_MS 10000
+
+// An outbound connection until it is established, refused or closed. libuv calls on_connect in each
+// of these cases, before the handle is closed.
+struct net_dial {
+    uv_connect_t request;
+    struct net_timer *timeout;
+};
+
+static void free_dial(struct net_dial *dial)
+{
+    net_timer_free(dial->timeout);
+    free(dial);
+}
+
+static void on_connect(uv_connect_t *request, int status)
+{
+    struct net_connection *connection = request->handle->data;
+    free_dial(request->data);
+    if (connection->state == CONNECTION_GONE)
+        return;
+    if (status != 0) {
+        net_connection_fail(connection, uv_strerror(status));
+        return;
+    }
+    if (!net_connection_open(connection)) {
+        net_connection_fail(connection, "reset by the peer");
+        return;
+    }
+    net_connection_pause(connection, false);
+    if (connection->state == CONNECTION_OPEN && connection->events->connected != NULL)
+        connection->events->connected(connection->context, connection);
+}
+
+static void on_timeout(void *context, struct now now)
+{
+    (void)now;
+    net_connection_fail(context, uv_strerror(UV_ETIMEDOUT));
+}
+
+// Returns 0, or an error, in which case on_connect is not called.
+static int connect_unix(struct net_connection *connection, uv_connect_t *request, const char *path)
+{
+    uv_pipe_init(&connection->loop->uv, &connection->uv.pipe, 0);
+    if (strlen(path) >= sizeof(((struct sockaddr_un *)NULL)->sun_path))
+        return UV_ENAMETOOLONG;
+    uv_pipe_connect(request, &connection->uv.pipe, path, on_connect);
+    return 0;
+}
+
+static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
+                       const struct net_connect_options *options)
+{
+    struct sockaddr_storage address = {0};
+    int result = uv_ip4_addr(options->host, options->port, (struct sockaddr_in *)&address);
+    if (result != 0)
+        result = uv_ip6_addr(options->host, options->port, (struct sockaddr_in6 *)&address);
+    uv_tcp_init(&connection->loop->uv, &connection->uv.tcp);
+    return result != 0 ? result
+                       : uv_tcp_connect(request, &connection->uv.tcp,
+                                        (const struct sockaddr *)&address, on_connect);
+}
+
+struct net_connection *net_connect(struct net_loop *loop, const struct net_connect_options *options,
+                                   const struct net_connection_events *events, void *context)
+{
+    struct net_connection *connection = net_connection_new(loop, options->send_bytes_max);
+    struct net_dial *dial = memory_new(1, sizeof(*dial));
+    bool is_unix = strncmp(options->host, "unix:", 5) == 0;
+    int64_t timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : TIMEOUT_DEFAULT_MS;
+    connection->events = events;
+    connection->context = context;
+    dial->request.data = dial;
+    dial->timeout = net_timer_new(loop, on_timeout, connection);
+    net_timer_start(dial->timeout, mono_after(net_loop_now(loop).mono, timeout_ms));
+    int result = is_unix ? connect_unix(connection, &dial->request, options->host + 5)
+                         : connect_tcp(connection, &dial->request, options);
+    connection->uv.handle.data = connection;
+    if (result != 0) {
+        free_dial(dial);
+        net_connection_fail(connection, uv_strerror(result));
+    }
+    return connection;
+}

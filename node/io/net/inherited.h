@@ -1,0 +1,24 @@
+// Listening sockets and locks that this process was started with: it continues for another one
+// (node/io/net/successor.h). Unlike its own, they lack the close-on-exec flag.
+#ifndef SHOAL_NODE_IO_NET_INHERITED_H
+#define SHOAL_NODE_IO_NET_INHERITED_H
+
+#include <stddef.h>
+#include <sys/socket.h>
+
+// Descriptors of all sockets of this process on which others can open a connection or send a
+// datagram. Any thread may call this.
+size_t net_listening(int *files, size_t files_max);
+// From now on, programs that this process starts get only the descriptors that it names, and the
+// standard ones. Some libraries do not set the close-on-exec flag (libcurl 7.88).
+void net_keep_files(void);
+// The inherited socket of this type that is bound to this address, which then belongs to the
+// caller; -1 if there is none. Port 0 matches any port.
+int net_inherited_take(int type, const struct sockaddr *address);
+// The inherited descriptor of a file that is open here as `file`, to share its lock. It then
+// belongs to the caller; -1 if there is none.
+int net_inherited_file(int file);
+// Closes those that were not taken: the configuration has changed.
+void net_inherited_close(void);
+
+#endif

@@ -1,0 +1,154 @@
+// Internal state of the loop, shared by the files of node/io/net; not included elsewhere.
+#ifndef SHOAL_NODE_IO_NET_INTERNAL_H
+#define SHOAL_NODE_IO_NET_INTERNAL_H
+
+#include <sys/queue.h>
+#include <uv.h>
+#include "node/io/net/loop.h"
+#include "node/io/net/tcp.h"
+
+#define NET_READ_SIZE 65536
+
+struct net_signals {
+    uv_signal_t handles[3];
+    net_signal_caught *caught;
+    void *context;
+};
+
+// See turn.c.
+struct net_turn {
+    bool is_taken;       // by a patient connection
+    size_t wanted_count; // connections to read in this turn, without preferred ones
+    size_t reads_max;    // of these
+    TAILQ_HEAD(, net_connection) waiting;
+};
+
+struct net_loop {
+    uv_loop_t uv;
+    uv_prepare_t turn_end;
+    net_turn_ended *turn_ended;
+    void *turn_context;
+    struct net_signals signals;
+    bool has_signals;
+    struct now now;
+    bool is_running; // in net_loop_run
+    bool is_firing;  // timer callbacks are running
+    // Timers started by these callbacks; they fire in the next turn
+    struct net_timer *overdue;
+    uv_idle_t next_turn;                     // runs while something waits for it
+    LIST_HEAD(, net_connection) connections; // all; closed by net_loop_free
+    struct net_turn turn;
+    uint8_t read_buffer[NET_READ_SIZE];
+};
+
+enum connection_state {
+    CONNECTION_DIALING,
+    CONNECTION_OPEN,
+    CONNECTION_CLOSING, // sending queued bytes, then waiting for the peer to read them
+    CONNECTION_GONE,    // the handle is being closed
+};
+
+// One connection. Its size counts for every idle miner.
+struct net_connection {
+    union {
+        uv_handle_t handle;
+        uv_stream_t stream;
+        uv_tcp_t tcp;
+        uv_pipe_t pipe;
+    } uv;
+    struct net_loop *loop;
+    LIST_ENTRY(net_connection) link;
+    const struct net_connection_events *events; // NULL before net_connection_begin
+    void *context;
+    struct net_listener *listener; // NULL for an outbound connection
+    struct net_timer *linger;      // only while closing
+    const char *reason;
+    size_t send_bytes_max;
+    struct net_address peer;
+    enum connection_state state;
+    uint32_t discarded_bytes; // while closing
+    bool has_peer_ended;
+    bool is_behind; // bytes are queued: `drained` follows
+    // For turn.c
+    bool is_patient;   // see net_listen_options
+    bool is_preferred; // see net_connection_prefer
+    bool was_full;     // has filled the read buffer in this turn
+    uint8_t *held;
+    ssize_t held_size; // 0: not in the queue; negative: an error of libuv that ends the connection
+    TAILQ_ENTRY(net_connection) held_link;
+};
+
+// loop.c. For uv_close: frees the struct that handle->data points to.
+void net_handle_free(uv_handle_t *handle);
+
+// turn.c. True for the first patient connection that is accepted or read in this turn.
+bool net_turn_is_free(struct net_loop *loop);
+// The most that the connection may receive now; 0: nothing more in this turn.
+size_t net_turn_size(struct net_connection *connection);
+// Holds what was read, or the end of the connection, until it is served. False if this is its turn.
+bool net_turn_wait(struct net_connection *connection, const void *data, ssize_t size);
+// Discards the bytes that wait.
+void net_turn_leave(struct net_connection *connection);
+// Serves the connection that has waited longest. True if others wait.
+bool net_turn_end(struct net_loop *loop);
+
+// tcp.c, for listener.c and dial.c. Creates a connection that is linked into the loop, with its
+// handle not initialised.
+struct net_connection *net_connection_new(struct net_loop *loop, size_t send_bytes_max);
+// Options of every TCP connection. Accepted sockets inherit them from the listening one.
+void net_tcp_set_options(uv_tcp_t *tcp);
+// Reads the peer's address. False if there is none, because the connection was reset before it was
+// accepted.
+bool net_connection_open(struct net_connection *connection);
+// Detaches the socket of an accepted connection that has not begun. The caller owns the socket; -1
+// on failure.
+int net_connection_release(struct net_connection *connection);
+// Takes over a connected socket, whose connection has not begun. On failure closes it and returns
+// NULL.
+struct net_connection *net_connection_of_socket(struct net_loop *loop, int descriptor,
+                                                size_t send_bytes_max);
+// Starts reading, or continues.
+void net_connection_read(struct net_connection *connection);
+// Processes what libuv has read: bytes, or the end of the connection if size is negative.
+void net_connection_deliver(struct net_connection *connection, const uint8_t *data, ssize_t size);
+// Closes the handle at once. `closed` follows with this reason, unless an earlier one is set.
+void net_connection_fail(struct net_connection *connection, const char *reason);
+// listener.c: called when one of its connections is freed.
+void net_listener_forget(struct net_listener *listener);
+// Passes an accepted connection to the owner of the listener.
+void net_listener_hand_on(struct net_connection *connection);
+// Resets a connection without a valid PROXY header on a listener that requires one.
+void net_listener_refuse_source(struct net_connection *connection, const char *reason);
+// proxied.c: reads the PROXY header of an accepted connection, then passes the connection on.
+void net_proxied_begin(struct net_connection *connection);
+
+// unix_socket.c. Binds a new socket to this path, which has at most 107 characters. Returns 0 and
+// the socket, or an error of libuv: UV_ETIMEDOUT if the disk does not respond.
+int net_unix_bind(const struct net_loop *loop, const char *path, int *descriptor);
+void net_unix_remove(const char *path);
+
+// For data that libuv only reads, although its type allows writing.
+static inline uv_buf_t net_borrow(const void *data, size_t size)
+{
+    union {
+        const void *from;
+        void *to;
+    } cast = {.from = data};
+    return uv_buf_init(cast.to, (unsigned)size);
+}
+
+// address.c
+struct net_target {
+    struct sockaddr_storage address;
+    const char *path;   // of a unix socket; NULL for TCP
+    bool is_any_family; // "*": IPv6, or IPv4 if there is no IPv6
+};
+bool net_target_parse(const char *text, struct net_target *target);
+void net_address_from_socket(const struct sockaddr *from, struct net_address *to);
+// False for the address of a unix socket.
+bool net_address_to_socket(const struct net_address *from, struct sockaddr_storage *to);
+// Describes why a socket cannot "listen on" this address, or "receive datagrams on" it.
+void net_describe_error(char error[NET_ERROR_SIZE], const char *what, const char *address,
+                        int code);
+
+#endif

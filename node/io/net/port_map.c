@@ -1,0 +1,198 @@
+#include "node/io/net/port_map.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/io/net/blocking.h"
+#include "node/io/net/router.h"
+#include "node/base/memory.h"
+
+#define RETRY_MIN_S 60
+#define RETRY_MAX_S 1800
+#define TALK_MS     120000 // longer than all time limits of an exchange together
+
+// An exchange with the router, owned by its thread until it is done.
+struct talk {
+    bool is_removal;
+    char *router_url; // NULL: search the local network
+    struct router router;
+    struct router_mapping mapping; // to be added or removed
+    bool is_mapped;
+    char reason[ROUTER_REASON_SIZE];
+};
+
+struct net_port_map {
+    struct net_loop *loop;
+    struct net_port_map_events events;
+    char *router_url;
+    uint16_t port;
+    uint32_t lease_s;
+    struct net_blocking *talks;
+    struct net_timer *timer;
+    bool is_talking;
+    struct router router;
+    bool is_mapped;
+    bool is_stopping;
+    struct net_address outside;
+    char reason[ROUTER_REASON_SIZE]; // reported last
+    int64_t retry_s;
+};
+
+static void talk_free(void *data)
+{
+    struct talk *talk = data;
+    free(talk->router_url);
+    free(talk);
+}
+
+static void talk_run(void *data, struct net_blocking_call *call)
+{
+    struct talk *talk = data;
+    (void)call;
+    if (talk->router_url == NULL && !router_has_route(talk->reason))
+        return;
+    if (talk->is_removal) {
+        router_unmap(&talk->router, talk->mapping.wanted);
+        return;
+    }
+    // Try the last router first.
+    talk->is_mapped = talk->router.control_url[0] != '\0' &&
+                      router_map(&talk->router, &talk->mapping, talk->reason);
+    if (!talk->is_mapped && router_find(&talk->router, talk->router_url, talk->reason))
+        talk->is_mapped = router_map(&talk->router, &talk->mapping, talk->reason);
+}
+
+static void retry_later(struct net_port_map *map)
+{
+    map->retry_s = map->retry_s == 0 ? RETRY_MIN_S : 2 * map->retry_s;
+    if (map->retry_s > RETRY_MAX_S)
+        map->retry_s = RETRY_MAX_S;
+    struct mono_time now = net_loop_now(map->loop).mono;
+    net_timer_start(map->timer, mono_after(now, map->retry_s * 1000));
+}
+
+static void on_talk_done(void *context, void *data);
+
+static void begin_talk(struct net_port_map *map, bool is_removal)
+{
+    struct talk *talk = memory_new(1, sizeof(*talk));
+    const struct net_blocking_job job = {.run = talk_run,
+                                         .done = on_talk_done,
+                                         .free_data = talk_free,
+                                         .context = map,
+                                         .data = talk,
+                                         .wait_ms = TALK_MS};
+    talk->is_removal = is_removal;
+    talk->router = map->router;
+    talk->mapping.port = map->port;
+    talk->mapping.wanted = map->is_mapped ? map->outside.port : map->port;
+    talk->mapping.lease_s = map->lease_s;
+    if (map->router_url != NULL)
+        talk->router_url = memory_copy(map->router_url, strlen(map->router_url) + 1);
+    map->is_talking = net_blocking_start(map->talks, &job);
+    if (map->is_talking)
+        return;
+    talk_free(talk);
+    retry_later(map);
+}
+
+static void receive_mapping(struct net_port_map *map, const struct talk *talk)
+{
+    bool is_news = !map->is_mapped || !net_address_equal(&map->outside, &talk->mapping.outside);
+    // A mapping without expiry is checked as often, since a restart of the router deletes it.
+    uint32_t lease_s = talk->mapping.lease_s > 0 ? talk->mapping.lease_s : NET_PORT_MAP_LEASE_S;
+    map->is_mapped = true;
+    map->router = talk->router;
+    map->outside = talk->mapping.outside;
+    map->reason[0] = '\0';
+    map->retry_s = 0;
+    struct mono_time now = net_loop_now(map->loop).mono;
+    net_timer_start(map->timer, mono_after(now, (int64_t)lease_s * 500));
+    if (is_news)
+        map->events.mapped(map->events.context, &map->outside);
+}
+
+static void receive_failure(struct net_port_map *map, const char *reason)
+{
+    bool is_news = map->is_mapped || strcmp(map->reason, reason) != 0;
+    map->is_mapped = false;
+    memset(&map->router, 0, sizeof(map->router));
+    snprintf(map->reason, sizeof(map->reason), "%s", reason);
+    retry_later(map);
+    if (is_news)
+        map->events.failed(map->events.context, map->reason);
+}
+
+static void receive_talk(struct net_port_map *map, const struct talk *talk)
+{
+    if (map->is_stopping && talk->is_mapped) { // the mapping was added while stopping
+        map->router = talk->router;
+        map->outside = talk->mapping.outside;
+        map->is_mapped = true;
+        begin_talk(map, true);
+    } else if (!map->is_stopping && talk->is_mapped) {
+        receive_mapping(map, talk);
+    } else if (!map->is_stopping) {
+        receive_failure(map, talk->reason);
+    }
+}
+
+static void on_talk_done(void *context, void *data)
+{
+    struct net_port_map *map = context;
+    map->is_talking = false;
+    if (data != NULL) {
+        receive_talk(map, data);
+        talk_free(data);
+    } else if (!map->is_stopping) {
+        receive_failure(map, "the router does not answer");
+    }
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct net_port_map *map = context;
+    (void)now;
+    if (!map->is_talking && !map->is_stopping)
+        begin_talk(map, false);
+}
+
+struct net_port_map *net_port_map_new(struct net_loop *loop,
+                                      const struct net_port_map_options *options)
+{
+    struct net_port_map *map = memory_new(1, sizeof(*map));
+    map->loop = loop;
+    map->events = options->events;
+    map->port = options->port;
+    map->lease_s = options->lease_s > 0 ? options->lease_s : NET_PORT_MAP_LEASE_S;
+    if (options->router_url != NULL)
+        map->router_url = memory_copy(options->router_url, strlen(options->router_url) + 1);
+    map->talks = net_blocking_new(loop);
+    map->timer = net_timer_new(loop, on_timer, map);
+    if (map->talks == NULL) {
+        net_port_map_free(map);
+        return NULL;
+    }
+    net_timer_start(map->timer, net_loop_now(loop).mono);
+    return map;
+}
+
+void net_port_map_stop(struct net_port_map *map)
+{
+    if (map == NULL || map->is_stopping)
+        return;
+    map->is_stopping = true;
+    net_timer_stop(map->timer);
+    if (!map->is_talking && map->is_mapped)
+        begin_talk(map, true);
+}
+
+void net_port_map_free(struct net_port_map *map)
+{
+    if (map == NULL)
+        return;
+    map->is_stopping = true;
+    (void)net_blocking_free(map->talks, 0); // a running exchange uses only its own data
+    net_timer_free(map->timer);
+    free(map->router_url);
+    free(map);
+}

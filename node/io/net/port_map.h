@@ -1,0 +1,44 @@
+// Forwards a port of the home router to this machine by UPnP (miniupnpc), so that nodes outside can
+// connect: TCP and UDP, the same port number, IPv4 only.
+//
+// The router is contacted on a separate thread, because it may never answer. The mapping is renewed
+// at half its lease, retried after failures and removed at the end.
+#ifndef SHOAL_NODE_IO_NET_PORT_MAP_H
+#define SHOAL_NODE_IO_NET_PORT_MAP_H
+
+#include <stdint.h>
+#include "node/io/net/loop.h"
+#include "node/io/net/tcp.h"
+
+#define NET_PORT_MAP_LEASE_S 3600
+
+struct net_port_map;
+
+// Called from the loop, never from inside the functions below.
+struct net_port_map_events {
+    void *context;
+    // The router now forwards `outside` to this machine. Called again only if the address changes.
+    // It is the router's own outside address; behind a second router it may not be public.
+    void (*mapped)(void *context, const struct net_address *outside);
+    // There is no mapping, or it was lost; the next try follows. Called again only if the reason
+    // changes.
+    void (*failed)(void *context, const char *reason);
+};
+
+struct net_port_map_options {
+    // Local port; also the requested outside port, replaced by the next free one
+    uint16_t port;
+    uint32_t lease_s;       // 0: NET_PORT_MAP_LEASE_S
+    const char *router_url; // URL of its description, copied; NULL: search the local network
+    struct net_port_map_events events;
+};
+
+// Starts at once. NULL if the system lacks resources.
+struct net_port_map *net_port_map_new(struct net_loop *loop,
+                                      const struct net_port_map_options *options);
+// Starts to remove the mapping. No event follows.
+void net_port_map_stop(struct net_port_map *map);
+// Does not wait for the router. An unanswered request ends by itself, a mapping with its lease.
+void net_port_map_free(struct net_port_map *map); // accepts NULL
+
+#endif

@@ -1,0 +1,38 @@
+// Blocking calls to a home router (UPnP Internet Gateway Device, by miniupnpc). Used only by
+// port_map.c, on a separate thread, because a router may take minutes to answer.
+#ifndef SHOAL_NODE_IO_NET_ROUTER_H
+#define SHOAL_NODE_IO_NET_ROUTER_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/io/net/tcp.h"
+
+#define ROUTER_REASON_SIZE 192
+#define ROUTER_TEXT_SIZE   256
+
+// Address of the router; empty texts: not found yet.
+struct router {
+    char control_url[ROUTER_TEXT_SIZE];
+    char service[ROUTER_TEXT_SIZE];
+    char own_address[64]; // of this machine in the router's network
+};
+
+// False with the reason if this machine has no route on which a router could be searched. miniupnpc
+// would then print errors of its sockets to standard error.
+bool router_has_route(char reason[ROUTER_REASON_SIZE]);
+// Searches the local network for two seconds, or uses the router with this description. False with
+// the reason.
+bool router_find(struct router *router, const char *url, char reason[ROUTER_REASON_SIZE]);
+// A forwarded port, TCP and UDP.
+struct router_mapping {
+    uint16_t port;              // local
+    uint16_t wanted;            // requested outside port
+    uint32_t lease_s;           // set to 0 if the router supports only mappings without expiry
+    struct net_address outside; // result
+};
+// False with the reason.
+bool router_map(const struct router *router, struct router_mapping *mapping,
+                char reason[ROUTER_REASON_SIZE]);
+void router_unmap(const struct router *router, uint16_t outside_port);
+
+#endif

@@ -1,0 +1,28 @@
+// Notifications to the service manager (systemd's protocol, sd_notify(3): one datagram to the
+// socket named in the environment). Without a service manager all calls do nothing.
+#ifndef SHOAL_NODE_IO_NET_SERVICE_H
+#define SHOAL_NODE_IO_NET_SERVICE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/io/net/loop.h"
+
+// Sends lines such as "READY=1\nSTATUS=serving". True if sent, or if there is no service manager.
+bool net_service_notify(const char *lines);
+// Longest time between two "WATCHDOG=1" messages; after it the manager restarts the program. 0: no
+// watchdog.
+int64_t net_service_watchdog_ms(void);
+
+// Tells the manager that another process, whose number is given, is the service from now on.
+void net_service_pass_on(int process);
+// Waits until the manager has read all messages of this process, at most a second. Otherwise it
+// cannot tell to which service they belong after the end of the process.
+void net_service_leave(void);
+
+struct net_service;
+// Reports that the service is ready, with its status, and from then on, for the watchdog, that the
+// loop runs.
+struct net_service *net_service_new(struct net_loop *loop, struct log *log, const char *status);
+void net_service_free(struct net_service *service); // accepts NULL
+
+#endif

@@ -1,0 +1,149 @@
+#include "node/io/net/tls.h"
+#include <errno.h>
+#include <gnutls/x509.h>
+#include <sodium.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/plain_text.h"
+#include "node/base/memory.h"
+
+#define FILE_SIZE_MAX 65536
+
+struct tls_identity {
+    atomic_size_t references; // held by several threads
+    gnutls_certificate_credentials_t both;
+    char certificate[FILE_SIZE_MAX + 1];
+    char key[FILE_SIZE_MAX + 1];
+};
+
+// Returns NULL, or the problem.
+static const char *read_raw(const char *path, char bytes[FILE_SIZE_MAX + 1], size_t *size)
+{
+    FILE *file = fopen(path, "re");
+    if (file == NULL)
+        return strerror(errno);
+    *size = fread(bytes, 1, FILE_SIZE_MAX + 1, file);
+    bool is_short = !ferror(file) && *size <= FILE_SIZE_MAX;
+    fclose(file);
+    return is_short ? NULL : "not readable or too large";
+}
+
+// PowerShell writes UTF-16 when it joins files.
+static const char *read_file(const char *path, char text[FILE_SIZE_MAX + 1])
+{
+    char *bytes = memory_new(FILE_SIZE_MAX + 1, 1);
+    size_t size = 0;
+    struct buffer plain;
+    buffer_init_fixed(&plain, text, FILE_SIZE_MAX);
+    const char *wrong = read_raw(path, bytes, &size);
+    if (wrong == NULL)
+        plain_text_decode(bytes, size, &plain);
+    text[plain.size] = '\0';
+    sodium_memzero(bytes, FILE_SIZE_MAX + 1);
+    free(bytes);
+    return wrong;
+}
+
+static gnutls_datum_t datum(char *text)
+{
+    return (gnutls_datum_t){.data = (unsigned char *)text, .size = (unsigned)strlen(text)};
+}
+
+static const char *check_certificate(struct tls_identity *identity)
+{
+    gnutls_x509_crt_t *certificates;
+    unsigned count;
+    gnutls_datum_t text = datum(identity->certificate);
+    int result = gnutls_x509_crt_list_import2(&certificates, &count, &text, GNUTLS_X509_FMT_PEM, 0);
+    if (result < 0)
+        return gnutls_strerror(result);
+    for (unsigned i = 0; i < count; i++)
+        gnutls_x509_crt_deinit(certificates[i]);
+    gnutls_free(certificates);
+    return NULL;
+}
+
+// Also refuses a key that does not belong to the certificate.
+static const char *check_key(struct tls_identity *identity)
+{
+    gnutls_datum_t certificate = datum(identity->certificate), key = datum(identity->key);
+    int result = gnutls_certificate_allocate_credentials(&identity->both);
+    if (result == 0)
+        result = gnutls_certificate_set_x509_key_mem(identity->both, &certificate, &key,
+                                                     GNUTLS_X509_FMT_PEM);
+    return result < 0 ? gnutls_strerror(result) : NULL;
+}
+
+struct tls_identity *tls_identity_open(const char *certificate, const char *key,
+                                       char error[TLS_ERROR_SIZE])
+{
+    struct tls_identity *identity = memory_new(1, sizeof(*identity));
+    atomic_init(&identity->references, 1);
+    const char *wrong = read_file(certificate, identity->certificate);
+    if (wrong == NULL)
+        wrong = check_certificate(identity);
+    if (wrong != NULL) {
+        snprintf(error, TLS_ERROR_SIZE, "http-tls-cert: \"%.100s\" is not a PEM certificate: %s",
+                 certificate, wrong);
+        tls_identity_unref(identity);
+        return NULL;
+    }
+    wrong = read_file(key, identity->key);
+    if (wrong == NULL)
+        wrong = check_key(identity);
+    if (wrong == NULL)
+        return identity;
+    snprintf(error, TLS_ERROR_SIZE,
+             "http-tls-key: \"%.100s\" is not a PEM key, or does not belong to the certificate: %s",
+             key, wrong);
+    tls_identity_unref(identity);
+    return NULL;
+}
+
+struct tls_identity *tls_identity_parse(const struct buffer *pem)
+{
+    struct tls_identity *identity = memory_new(1, sizeof(*identity));
+    atomic_init(&identity->references, 1);
+    if (!pem->failed && pem->size <= FILE_SIZE_MAX) {
+        memcpy(identity->certificate, pem->data, pem->size);
+        memcpy(identity->key, pem->data, pem->size);
+        if (check_certificate(identity) == NULL && check_key(identity) == NULL)
+            return identity;
+    }
+    tls_identity_unref(identity);
+    return NULL;
+}
+
+struct tls_identity *tls_identity_ref(struct tls_identity *identity)
+{
+    atomic_fetch_add(&identity->references, 1);
+    return identity;
+}
+
+void tls_identity_unref(struct tls_identity *identity)
+{
+    if (identity == NULL || atomic_fetch_sub(&identity->references, 1) > 1)
+        return;
+    if (identity->both != NULL)
+        gnutls_certificate_free_credentials(identity->both);
+    sodium_memzero(identity, sizeof(*identity));
+    free(identity);
+}
+
+char *tls_identity_certificate(struct tls_identity *identity)
+{
+    return identity->certificate;
+}
+
+char *tls_identity_key(struct tls_identity *identity)
+{
+    return identity->key;
+}
+
+void tls_identity_use(struct tls_identity *identity, void *session)
+{
+    gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, identity->both);
+}

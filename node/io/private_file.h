@@ -1,0 +1,37 @@
+// Small files that only their owner can read: identity.key, authority.key and accounts.json in the
+// data directory. They are read and replaced as a whole: a new file is written beside the old one
+// and renamed when it is on disk. Blocks on the disk, so use it only for files that change rarely.
+#ifndef SHOAL_NODE_IO_PRIVATE_FILE_H
+#define SHOAL_NODE_IO_PRIVATE_FILE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include "node/base/bytes.h"
+
+#define PRIVATE_FILE_ERROR_SIZE 512
+#define PRIVATE_FILE_PATH_SIZE  2048
+
+enum private_file {
+    PRIVATE_FILE_READ,
+    PRIVATE_FILE_MISSING, // the file does not exist
+    PRIVATE_FILE_FAILED,  // the error names the file, the reason and what to do
+};
+
+// Appends the file to `out`, which fails if the file exceeds its limit. holds: names the content
+// for the error about wrong permissions, such as "this node's keys".
+enum private_file private_file_read(const char *path, const char *holds, struct buffer *out,
+                                    char error[PRIVATE_FILE_ERROR_SIZE]);
+
+// Writes PATH.new (mode 0600) and waits until it is on disk. On failure returns false with a
+// sentence and leaves no file.
+bool private_file_prepare(const char *path, const void *data, size_t size,
+                          char error[PRIVATE_FILE_ERROR_SIZE]);
+// Renames PATH.new to PATH. On failure returns false with a sentence and keeps the old file.
+bool private_file_commit(const char *path, char error[PRIVATE_FILE_ERROR_SIZE]);
+// Deletes PATH.new.
+void private_file_abandon(const char *path);
+// Both steps at once: writes the file, or keeps the old one and returns false with a sentence.
+bool private_file_write(const char *path, const void *data, size_t size,
+                        char error[PRIVATE_FILE_ERROR_SIZE]);
+
+#endif

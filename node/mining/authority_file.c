@@ -1,0 +1,83 @@
+#include "node/mining/authority_file.h"
+#include <sodium.h>
+#include <stdio.h>
+#include "node/io/private_file.h"
+#include "node/base/log.h"
+#include "node/base/plain_text.h"
+#include "node/coin/base58.h"
+
+#define FILE_SIZE_MAX 256 // the secret takes 51 characters
+
+static bool decode(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE])
+{
+    uint8_t decoded[FILE_SIZE_MAX];
+    struct buffer text;
+    struct curve_x key;
+    buffer_init_fixed(&text, decoded, sizeof(decoded));
+    plain_text_decode(bytes->data, bytes->size, &text);
+    struct text_span rest = {(const char *)decoded, text.size};
+    struct text_span line = plain_text_trim_item(plain_text_line(&rest));
+    bool is_good = !text.failed &&
+                   base58check_decode(line.at, line.size, secret, CURVE_SECRET_SIZE) == BASE58_OK &&
+                   curve_public(secret, &key);
+    sodium_memzero(decoded, sizeof(decoded));
+    return is_good;
+}
+
+static bool check(bool is_good, const char *path, char error[AUTHORITY_FILE_ERROR_SIZE])
+{
+    if (!is_good)
+        snprintf(error, AUTHORITY_FILE_ERROR_SIZE,
+                 "stratum: \"%.300s\" is damaged; restore a copy, or delete the file: the node "
+                 "then creates a new key, which miners with Stratum V2 need in their settings",
+                 path);
+    return is_good;
+}
+
+static enum private_file read_secret(const char *path, uint8_t secret[CURVE_SECRET_SIZE],
+                                     char error[AUTHORITY_FILE_ERROR_SIZE])
+{
+    uint8_t content[FILE_SIZE_MAX];
+    char reason[PRIVATE_FILE_ERROR_SIZE];
+    struct buffer bytes;
+    buffer_init_fixed(&bytes, content, sizeof(content));
+    enum private_file result =
+        private_file_read(path, "the authority key of Stratum V2", &bytes, reason);
+    if (result == PRIVATE_FILE_FAILED)
+        snprintf(error, AUTHORITY_FILE_ERROR_SIZE, "stratum: %.480s", reason);
+    if (result == PRIVATE_FILE_READ && !check(decode(&bytes, secret), path, error))
+        result = PRIVATE_FILE_FAILED;
+    sodium_memzero(content, sizeof(content));
+    return result;
+}
+
+static void create_secret(const char *path, const struct env *env,
+                          uint8_t secret[CURVE_SECRET_SIZE])
+{
+    char text[BASE58_TEXT_MAX + 1], reason[PRIVATE_FILE_ERROR_SIZE];
+    struct curve_x key;
+    do // one in 2^127 numbers is invalid
+        env_random_bytes(env, secret, CURVE_SECRET_SIZE);
+    while (!curve_public(secret, &key));
+    base58check_encode(secret, CURVE_SECRET_SIZE, text);
+    size_t size = strlen(text);
+    text[size] = '\n';
+    if (private_file_write(path, text, size + 1, reason))
+        log_plain(env->log, LOG_INFO, "stratum", "authority key for Stratum V2 created");
+    else
+        log_event(env->log, LOG_ERROR, "stratum",
+                  "authority key for Stratum V2 not saved: the next start creates another one",
+                  LOG_TEXT("reason", reason));
+    sodium_memzero(text, sizeof(text));
+}
+
+bool authority_file_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
+                         char error[AUTHORITY_FILE_ERROR_SIZE])
+{
+    char path[PRIVATE_FILE_PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/" AUTHORITY_FILE_NAME, data);
+    enum private_file result = read_secret(path, secret, error);
+    if (result == PRIVATE_FILE_MISSING)
+        create_secret(path, env, secret);
+    return result != PRIVATE_FILE_FAILED;
+}

@@ -1,0 +1,23 @@
+// The file `authority.key` in the data directory: the secret that signs this node's certificates
+// for Stratum V2. Miners have its public key in their settings, so it must survive restarts.
+//
+// It contains the secret in base58check, as `authority_secret_key` in the configuration of SRI's
+// pool. Nodes behind one address can use copies of one file. Blocks on the disk, so use it only
+// before the loop runs.
+#ifndef SHOAL_NODE_MINING_AUTHORITY_FILE_H
+#define SHOAL_NODE_MINING_AUTHORITY_FILE_H
+
+#include <stdbool.h>
+#include "node/base/env.h"
+#include "node/coin/curve.h"
+
+#define AUTHORITY_FILE_NAME       "authority.key"
+#define AUTHORITY_FILE_ERROR_SIZE 512
+
+// Reads the secret, or creates it if there is no file. If the new file cannot be written, logs that
+// and succeeds: miners are served all the same. False with an error if the file is damaged or
+// readable by others. The caller wipes the secret.
+bool authority_file_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
+                         char error[AUTHORITY_FILE_ERROR_SIZE]);
+
+#endif

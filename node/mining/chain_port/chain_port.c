@@ -1,0 +1,520 @@
+// What the network asks of the share-chain, and the validation of objects from peers. Cheap checks
+// come first: known bytes cost one hash, and proof of work is computed at most once.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/mining/chain_port/chain_port_state.h"
+#include "node/coin/pow/target.h"
+
+// Limit for shares that must wait, with a slow hash function: see may_hash.
+#define WAITING_HASHES_SECOND 200
+#define WAITING_HASHES_BURST  400
+// Headers of one answer that are hashed on the event loop, with a slow hash function and a hasher.
+#define HEADERS_HASHED_MAX 32
+#define TIDY_MS            5 // between two steps of sharechain_tidy
+// Sync and tidying wait while this much is not on disk.
+#define PENDING_BYTES_MAX (8u << 20)
+
+// ---- Creation
+
+// The easiest grain target that the pool file allows (docs/protocol.md, section 4). The current
+// target is not enough: during a network split, the smaller side's targets become easier than any
+// that this node has seen.
+static struct u256 easiest_id(const struct pool *pool)
+{
+    bool overflowed = false;
+    struct u256 easiest;
+    struct u256 one = u256_from_u64(1);
+    struct u256 most = u256_shift_left(&one, 255);
+    if (!target_expand(pool->easiest_bits, &easiest))
+        return most; // cannot happen with a valid pool file
+    easiest = u256_multiply_u64(&easiest, pool->grains_per_link, &overflowed);
+    return overflowed || u256_compare(&easiest, &most) > 0 ? most : easiest;
+}
+
+static struct chain_port *port_new(const struct env *env, const struct pool *pool,
+                                   struct port_hashes *hashes)
+{
+    struct chain_port *port = memory_new(1, sizeof(*port));
+    port->env = env;
+    port->pool = pool;
+    port->hashes = hashes;
+    port->easiest_id = easiest_id(port->pool);
+    port->held_last = &port->held_first;
+    port->pow_memory = pow_memory_new(port->pool->chain->pow);
+    return port;
+}
+
+struct chain_port *chain_port_new(const struct env *env, struct sharechain *chain)
+{
+    struct port_hashes *hashes = memory_new(1, sizeof(*hashes));
+    struct chain_port *port = port_new(env, sharechain_pool(chain), hashes);
+    port->chain = chain;
+    port->tidy_at = (struct mono_time){INT64_MIN};
+    port->beside = port_new(env, port->pool, hashes);
+    chain_port_table(port->beside, &port->beside_table);
+    sharechain_drop_cheap_shares(chain);
+    return port;
+}
+
+static void port_free(struct chain_port *port)
+{
+    port_drop_held(port);
+    pow_memory_free(port->pow_memory);
+    free(port);
+}
+
+void chain_port_free(struct chain_port *port)
+{
+    if (port == NULL)
+        return;
+    port_hashes_clear(port->hashes);
+    free(port->hashes);
+    port_free(port->beside);
+    port_free(port);
+}
+
+// ---- The daemon
+
+// The daemon may report a block before its header is here.
+static void follow_daemon(struct chain_port *port)
+{
+    const struct header_node *tip =
+        header_chain_find(sharechain_headers(port->chain), &port->daemon_tip);
+    if (tip != NULL)
+        sharechain_set_daemon_height(port->chain, tip->height);
+}
+
+void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id)
+{
+    port->daemon_tip = *id;
+    follow_daemon(port);
+}
+
+void chain_port_stats(const struct chain_port *port, struct chain_port_stats *stats)
+{
+    struct sharechain_changes changes = sharechain_changes(port->chain);
+    *stats = (struct chain_port_stats){
+        .replacements = changes.replacements,
+        .deep_forks = changes.deep_forks,
+        .links_left = changes.links_left,
+        .held = port->held_count,
+        .held_bytes = port->held_bytes,
+        .ignored = port->ignored,
+        .deep_forks_refused = port->deep_forks_refused,
+    };
+}
+
+// ---- Queries
+
+void port_tip(void *context, struct chain_tip *tip)
+{
+    const struct chain_port *port = context;
+    struct link_view view;
+    struct u256 target;
+    uint32_t root = sharechain_root_height(port->chain);
+    sharechain_tip(port->chain, &view);
+    *tip = (struct chain_tip){
+        .id = view.id,
+        .height = view.height,
+        .oldest = root > 0 ? root : 1,
+        .blocks = (uint32_t)sharechain_blocks(port->chain),
+        .is_damaged = sharechain_is_damaged(port->chain),
+    };
+    sharechain_work_at(port->chain, &view.id, tip->blocks, &tip->work);
+    if (target_expand(view.link_bits, &target))
+        tip->link_work = target_work(&target);
+}
+
+static void port_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
+                         struct u256 *work)
+{
+    const struct chain_port *port = context;
+    sharechain_work_at(port->chain, &tip->id, blocks, work);
+}
+
+static bool port_has_share(void *context, const struct hash256 *id)
+{
+    const struct chain_port *port = context;
+    return sharechain_has_share(port->chain, id);
+}
+
+static bool port_has_link(void *context, const struct hash256 *id)
+{
+    const struct chain_port *port = context;
+    return hash_equal(id, &port->pool->id) ||
+           sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID ||
+           sharechain_is_old_link(port->chain, id);
+}
+
+static bool port_has_header(void *context, const struct hash256 *id)
+{
+    const struct chain_port *port = context;
+    return header_chain_has(sharechain_headers(port->chain), id);
+}
+
+static bool port_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+{
+    const struct chain_port *port = context;
+    bool is_found = sharechain_share_bytes(port->chain, id, out);
+    if (!is_found)
+        sharechain_check_stored(port->chain, id);
+    return is_found;
+}
+
+static bool port_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+{
+    const struct chain_port *port = context;
+    bool is_found = sharechain_body_bytes(port->chain, id, out);
+    if (!is_found)
+        sharechain_check_stored(port->chain, id);
+    return is_found;
+}
+
+static bool port_proves_work(void *context, const struct hash256 *id, const uint8_t node_tag[16])
+{
+    const struct chain_port *port = context;
+    uint8_t tag[SHARE_NODE_TAG_SIZE];
+    return sharechain_is_credited(port->chain, id, CHAIN_PORT_WORK_LINKS) &&
+           sharechain_share_tag(port->chain, id, tag) && memcmp(tag, node_tag, sizeof(tag)) == 0;
+}
+
+// ---- Plausible ids
+
+static bool port_is_plausible(void *context, const struct hash256 *id)
+{
+    struct chain_port *port = context;
+    if (port->pool->chain->pow != POW_SHA256D)
+        return true;
+    struct u256 value = u256_from_bytes_le(id->bytes);
+    return u256_compare(&value, &port->easiest_id) <= 0;
+}
+
+// ---- Shares
+
+// Shares too far below or above the tip are ignored: neither kept nor relayed (docs/protocol.md,
+// section 9).
+static bool is_far_from_tip(const struct chain_port *port, const struct share *share)
+{
+    int64_t ahead = (int64_t)share->info.link_height - sharechain_tip_height(port->chain);
+    int64_t horizon = port->pool->horizon;
+    return ahead > horizon || -ahead > horizon;
+}
+
+static bool has_to_wait(struct chain_port *port, const struct share *share, struct now now)
+{
+    struct header header;
+    header_decode(share->header, &header);
+    return (int64_t)share->info.time - wall_seconds(now.wall) > CHAIN_PORT_AHEAD_S ||
+           !port_has_link(port, &share->info.anchor) || !port_has_header(port, &header.prev);
+}
+
+// Waiting shares cause no penalty, yet their proof of work must be hashed. With a slow hash
+// function, many peers could use up the processor with invented shares. So only a limited number
+// per second is checked, over all peers. Those left out are requested again when a link credits
+// them.
+static bool may_hash(struct chain_port *port, const struct share *share, struct now now)
+{
+    const int64_t one_us = 1000000 / WAITING_HASHES_SECOND;
+    int64_t now_us = now.mono.ms * 1000;
+    if (!pow_algorithm(port->pool->chain->pow)->is_slow || !has_to_wait(port, share, now))
+        return true;
+    int64_t full_us = (port->hashes_full_us > now_us ? port->hashes_full_us : now_us) + one_us;
+    if (full_us - now_us > WAITING_HASHES_BURST * one_us)
+        return false;
+    port->hashes_full_us = full_us;
+    return true;
+}
+
+enum clock_test {
+    CLOCK_FINE,
+    CLOCK_HOLD,
+    CLOCK_TOO_FAR,
+};
+
+// Links up to 60 s ahead of the clock are accepted, up to 600 s held, others ignored. Only the
+// link's own time counts, not that of its grains. The proof of work is computed only for times
+// ahead of the clock; then arrival->pow points to it.
+static enum clock_test test_clock(struct chain_port *port, struct share_arrival *arrival,
+                                  struct now now, struct hash256 *pow)
+{
+    const struct share_info *info = &arrival->share->info;
+    int64_t ahead = (int64_t)info->time - wall_seconds(now.wall);
+    if (ahead <= CHAIN_PORT_AHEAD_S)
+        return CLOCK_FINE;
+    port_hash(port, arrival->share->header, pow);
+    arrival->pow = pow;
+    struct u256 target;
+    if (!target_expand(info->link_bits, &target) || !target_is_met(pow, &target))
+        return CLOCK_FINE;
+    return ahead <= CHAIN_PORT_HOLD_S ? CLOCK_HOLD : CLOCK_TOO_FAR;
+}
+
+// A body that does not belong to the share is a fault of the sender of both.
+static bool has_wrong_body(const struct share_arrival *arrival)
+{
+    struct hash256 root;
+    if (arrival->body == NULL)
+        return false;
+    if (arrival->body_size > CHAIN_BODY_MAX)
+        return true;
+    body_root(arrival->body, arrival->body_size, &root);
+    return !hash_equal(&root, &arrival->share->info.body_root);
+}
+
+static void port_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size)
+{
+    struct chain_port *port = context;
+    if (size <= CHAIN_BODY_MAX)
+        sharechain_add_body(port->chain, bytes, size, source);
+}
+
+// The bytes were checked before; adds the body if it was missing.
+static enum verdict add_known(struct chain_port *port, const struct share_arrival *arrival)
+{
+    if (arrival->body == NULL ||
+        sharechain_link_verdict(port->chain, arrival->id, NULL) != VERDICT_UNKNOWN)
+        return VERDICT_VALID;
+    if (has_wrong_body(arrival))
+        return VERDICT_INVALID;
+    port_add_body(port, arrival->source, arrival->body, arrival->body_size);
+    return VERDICT_VALID;
+}
+
+// In a chain that starts at a base, an invalid share may be correct and the trusted data wrong. Any
+// peer can alter that data, so the sender is not penalised.
+static enum verdict invalid_or_doubtful(struct chain_port *port)
+{
+    if (port->beside != NULL || sharechain_root_height(port->chain) == 0)
+        return VERDICT_INVALID;
+    port->is_contradicted = true;
+    return VERDICT_IGNORED;
+}
+
+static enum verdict ignore(struct chain_port *port)
+{
+    port->ignored++;
+    return VERDICT_IGNORED;
+}
+
+static enum verdict add_new(struct chain_port *port, const struct share_arrival *decoded,
+                            struct now now)
+{
+    struct share_arrival arrival = *decoded;
+    if (has_wrong_body(&arrival))
+        return VERDICT_INVALID;
+    if (!arrival.is_sync && !may_hash(port, arrival.share, now))
+        return ignore(port);
+    struct hash256 pow;
+    if (arrival.is_sync && arrival.pow == NULL)
+        arrival.pow = port_hash_find(port, arrival.share->header);
+    enum clock_test clock = test_clock(port, &arrival, now, &pow);
+    if (clock == CLOCK_TOO_FAR)
+        return ignore(port);
+    if (clock == CLOCK_HOLD) {
+        port_hold(port, &arrival, now);
+        return VERDICT_UNKNOWN;
+    }
+    enum verdict verdict = sharechain_add_share(port->chain, &arrival);
+    port->ignored += verdict == VERDICT_IGNORED;
+    return verdict == VERDICT_INVALID ? invalid_or_doubtful(port) : verdict;
+}
+
+// Decodes the bytes of a peer. Later steps use the result; only held links are decoded again.
+static enum verdict port_add_share(void *context, const struct share_arrival *arrival,
+                                   struct now now)
+{
+    struct chain_port *port = context;
+    struct share_arrival decoded = *arrival;
+    struct share share;
+    struct hash256 id;
+    if (arrival->size > CHAIN_SHARE_MAX ||
+        !share_decode(port->pool, arrival->bytes, arrival->size, &share))
+        return VERDICT_INVALID;
+    decoded.share = &share;
+    if (arrival->id == NULL) {
+        header_id(share.header, &id);
+        decoded.id = &id;
+    }
+    if ((!arrival->is_sync && is_far_from_tip(port, &share)) ||
+        share.info.link_height <= sharechain_root_height(port->chain))
+        return ignore(port);
+    switch (sharechain_share_verdict(port->chain, decoded.id, arrival->bytes, arrival->size)) {
+    case VERDICT_INVALID:
+        return invalid_or_doubtful(port);
+    case VERDICT_VALID:
+        return add_known(port, &decoded);
+    case VERDICT_UNKNOWN:
+    case VERDICT_IGNORED:
+        break;
+    }
+    return add_new(port, &decoded, now);
+}
+
+// ---- Headers
+
+// Headers from peers must connect. The few places for unconnected headers are for our own daemons.
+static enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers,
+                                     size_t count)
+{
+    struct chain_port *port = context;
+    (void)source; // headers are not charged to a source
+    struct header_chain *known = sharechain_headers(port->chain);
+    size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
+    enum verdict verdict = VERDICT_VALID;
+    for (size_t i = 0; i < count && verdict == VERDICT_VALID && hashed_left > 0; i++) {
+        const uint8_t *bytes = headers + i * HEADER_SIZE;
+        const struct hash256 *pow = port_hash_find(port, bytes);
+        size_t before = header_chain_count(known);
+        struct header header;
+        header_decode(bytes, &header);
+        verdict = header_chain_has(known, &header.prev)
+                      ? sharechain_add_hashed_header(port->chain, bytes, pow)
+                      : header_chain_verdict(known, &header.prev);
+        hashed_left -= pow == NULL && header_chain_count(known) != before;
+    }
+    return verdict;
+}
+
+// ---- Data for other nodes
+
+static size_t port_header_locator(void *context, struct hash256 *ids)
+{
+    const struct chain_port *port = context;
+    return sharechain_header_locator(port->chain, ids, CHAIN_LOCATOR_MAX);
+}
+
+static size_t port_headers_after(void *context, const struct hash256 *wanted,
+                                 const struct locator *locator, size_t count_max,
+                                 struct buffer *out)
+{
+    const struct chain_port *port = context;
+    return sharechain_headers_after(port->chain, wanted, locator, count_max, out);
+}
+
+static size_t port_links_after(void *context, const struct locator *locator, size_t count_max,
+                               struct hash256 *from, struct buffer *out)
+{
+    struct chain_port *port = context;
+    uint32_t height = sharechain_common_height(port->chain, locator, from);
+    return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
+}
+
+struct loose_ids {
+    struct hash256 *ids;
+    size_t count_max;
+    size_t seen;
+};
+
+// When the list is full, the newest shares replace the first ones: they can still be credited for
+// the longest time.
+static void add_loose(void *context, const struct share_view *share)
+{
+    struct loose_ids *loose = context;
+    loose->ids[loose->seen++ % loose->count_max] = share->id;
+}
+
+static size_t port_loose(void *context, struct hash256 *ids, size_t count_max)
+{
+    const struct chain_port *port = context;
+    struct loose_ids loose = {ids, count_max, 0};
+    sharechain_each_loose(port->chain, add_loose, &loose);
+    return loose.seen < count_max ? loose.seen : count_max;
+}
+
+static size_t port_lacking(void *context, enum missing_kind kind, struct hash256 *ids,
+                           uint32_t *sources, size_t count_max)
+{
+    struct chain_port *port = context;
+    return sharechain_lacking(port->chain, kind, ids, sources, count_max);
+}
+
+static uint64_t port_reads_refused(void *context)
+{
+    const struct chain_port *port = context;
+    return sharechain_reads_refused(port->chain);
+}
+
+static void port_forget_source(void *context, uint32_t source)
+{
+    struct chain_port *port = context;
+    struct chain_port *ports[] = {port, port->beside};
+    for (size_t i = 0; i < 2 && ports[i] != NULL && ports[i]->chain != NULL; i++) {
+        port_drop_held_of(ports[i], source);
+        sharechain_forget_source(ports[i]->chain, source);
+    }
+}
+
+static bool disk_lags(const struct chain_port *port)
+{
+    return sharechain_pending_bytes(port->chain) > PENDING_BYTES_MAX;
+}
+
+static bool port_is_ready(void *context, uint64_t hashes)
+{
+    const struct chain_port *port = context;
+    return port->hashes->done >= hashes && !disk_lags(port);
+}
+
+void chain_port_table(struct chain_port *port, struct network_chain *table)
+{
+    *table = (struct network_chain){
+        .context = port,
+        .tip = port_tip,
+        .has_share = port_has_share,
+        .has_link = port_has_link,
+        .has_header = port_has_header,
+        .share_bytes = port_share_bytes,
+        .body_bytes = port_body_bytes,
+        .is_plausible = port_is_plausible,
+        .add_share = port_add_share,
+        .add_body = port_add_body,
+        .add_headers = port_add_headers,
+        .forget_source = port_forget_source,
+        .link_locator = port_link_locator,
+        .header_locator = port_header_locator,
+        .headers_after = port_headers_after,
+        .links_after = port_links_after,
+        .proof_new = port_proof_new,
+        .proof_step = port_proof_step,
+        .proof_free = port_proof_free,
+        .proof_accept = port_proof_accept,
+        .proof_link = port_proof_link,
+        .proof_fetched = port_proof_fetched,
+        .work_at = port->pool->version >= 3 ? port_work_at : NULL,
+        .proof_work = port_proof_work,
+        .hash_ahead = port_hash_ahead,
+        .is_ready = port_is_ready,
+        .proves_work = port_proves_work,
+        .is_block = port_is_block,
+        .awaits_block = port_awaits_block,
+        .loose = port_loose,
+        .lacking = port_lacking,
+        .reads_refused = port_reads_refused,
+    };
+}
+
+// ---- Time
+
+void chain_port_tick(struct chain_port *port, struct now now)
+{
+    if (mono_is_due(port->tidy_at, now) && !sharechain_is_tidy(port->chain)) {
+        port->tidy_at = mono_after(now.mono, TIDY_MS);
+        follow_daemon(port);
+        if (disk_lags(port))
+            port->tidy_at = mono_after(now.mono, 20 * TIDY_MS);
+        else
+            sharechain_tidy(port->chain, proofs_lowest_header(port));
+    }
+    follow_tick(port, now);
+    port_release_held(port, now);
+    port_release_held(port->beside, now);
+}
+
+struct mono_time chain_port_next_deadline(const struct chain_port *port)
+{
+    struct mono_time next = mono_min(port_held_deadline(port), port_held_deadline(port->beside));
+    if (port->beside->chain != NULL)
+        next = mono_min(next, port->other_until);
+    return sharechain_is_tidy(port->chain) ? next : mono_min(next, port->tidy_at);
+}

@@ -1,0 +1,212 @@
+// Checks that bytes are the complete block of a share, before megabytes are relayed and submitted
+// to a daemon. The daemon validates the rest. The blocks of the auxiliary chain come last.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/header.h"
+#include "node/coin/tx.h"
+#include "node/mining/chain_port/chain_port_state.h"
+#include "node/coin/pow/sha256.h"
+#include "node/coin/pow/target.h"
+
+#define TX_SIZE_MIN 60 // smallest possible transaction
+
+struct block_parts {
+    struct hash256 *txids;
+    struct hash256 *wtxids; // zero for the coinbase, as in BIP 141
+    size_t count;
+    bool has_witness;
+    bool has_nonce; // the coinbase has the witness nonce of docs/protocol.md, section 3
+    bool is_read_whole;
+};
+
+static void parts_clear(struct block_parts *parts)
+{
+    free(parts->txids);
+    free(parts->wtxids);
+}
+
+// A block with witnesses carries a nonce of 32 zero bytes in its coinbase.
+static bool carries_nonce(const uint8_t *tx, const struct tx_summary *summary)
+{
+    static const uint8_t nonce[1 + 1 + 32] = {1, 32};
+    return summary->has_witness && summary->size == summary->base_size + 2 + sizeof(nonce) &&
+           memcmp(tx + summary->size - 4 - sizeof(nonce), nonce, sizeof(nonce)) == 0;
+}
+
+// Reads the transactions after the header. False if they are malformed or missing.
+static bool parts_read(const uint8_t *block, size_t size, struct block_parts *parts)
+{
+    *parts = (struct block_parts){0};
+    struct reader reader = reader_init(block, size);
+    read_view(&reader, HEADER_SIZE);
+    uint64_t count = read_varint(&reader);
+    if (reader.failed || count == 0 || count > reader.left / TX_SIZE_MIN)
+        return false;
+    parts->count = (size_t)count;
+    parts->txids = memory_new(parts->count, sizeof(*parts->txids));
+    parts->wtxids = memory_new(parts->count, sizeof(*parts->wtxids));
+    for (size_t i = 0; i < parts->count; i++) {
+        struct tx_summary tx;
+        const uint8_t *bytes = reader.at;
+        if (!tx_read(&reader, &tx))
+            return false;
+        parts->has_nonce = parts->has_nonce || (i == 0 && carries_nonce(bytes, &tx));
+        parts->txids[i] = tx.txid;
+        if (i > 0)
+            parts->wtxids[i] = tx.wtxid;
+        parts->has_witness = parts->has_witness || tx.has_witness;
+    }
+    parts->is_read_whole = reader_is_done(&reader);
+    return true;
+}
+
+static int compare_hashes(const void *a, const void *b)
+{
+    return hash_compare(a, b);
+}
+
+// A list of transactions and the same list with a repeated end can have the same merkle root. Sorts
+// the ids to detect duplicates.
+static bool are_distinct(struct hash256 *txids, size_t count)
+{
+    qsort(txids, count, sizeof(*txids), compare_hashes);
+    for (size_t i = 1; i < count; i++) {
+        if (hash_equal(&txids[i - 1], &txids[i]))
+            return false;
+    }
+    return true;
+}
+
+// BIP 141: SHA256d(root of the wtxids || nonce), with a nonce of 32 zero bytes (docs/protocol.md,
+// section 3).
+static bool witnesses_match(const struct share *share, const struct block_parts *parts)
+{
+    if (!share->has_witness || !parts->has_nonce)
+        return !share->has_witness && !parts->has_witness;
+    uint8_t bytes[64] = {0};
+    struct hash256 root, commitment;
+    merkle_root(parts->wtxids, parts->count, &root);
+    memcpy(bytes, root.bytes, sizeof(root.bytes));
+    sha256d_64(bytes, &commitment);
+    return hash_equal(&commitment, &share->witness_commitment);
+}
+
+static bool commits_to(const struct chain_port *port, const struct share *share,
+                       struct block_parts *parts)
+{
+    struct header header;
+    struct hash256 root;
+    header_decode(share->header, &header);
+    merkle_root(parts->txids, parts->count, &root);
+    if (!hash_equal(&root, &header.merkle_root) || !are_distinct(parts->txids, parts->count))
+        return false;
+    // Litecoin blocks end with MWEB data, and the HogEx transaction follows rules of its own.
+    return port->pool->chain->has_mweb || (parts->is_read_whole && witnesses_match(share, parts));
+}
+
+// A share of the store and the hash that proves its work.
+struct block_share {
+    struct share share;
+    struct hash256 pow;
+};
+
+static bool has_work(const struct block_share *found, uint32_t bits)
+{
+    struct u256 target;
+    return target_expand(bits, &target) && target_is_met(&found->pow, &target);
+}
+
+// A valid share has the bits that the coin requires and builds on a known block. Reject old blocks,
+// whose headers could be sent again to reuse their proof of work.
+static bool awaits_own_block(const struct chain_port *port, const struct block_share *found)
+{
+    struct header header;
+    header_decode(found->share.header, &header);
+    const struct header_chain *headers = sharechain_headers(port->chain);
+    const struct header_node *parent = header_chain_find(headers, &header.prev);
+    return parent != NULL && parent->height + 1 >= header_chain_best(headers)->height &&
+           has_work(found, header.bits);
+}
+
+static bool is_own_block(const struct chain_port *port, const struct block_share *found,
+                         const struct chain_block *block)
+{
+    struct header header;
+    struct block_parts parts;
+    header_decode(found->share.header, &header);
+    if (block->size < HEADER_SIZE || memcmp(block->data, found->share.header, HEADER_SIZE) != 0 ||
+        !has_work(found, header.bits))
+        return false;
+    bool is_block =
+        parts_read(block->data, block->size, &parts) && commits_to(port, &found->share, &parts);
+    parts_clear(&parts);
+    return is_block;
+}
+
+// ---- Blocks of the auxiliary chain
+
+void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits)
+{
+    port->aux_tips[port->aux_tip_next] = (struct aux_tip){*id, bits};
+    port->aux_tip_next = (port->aux_tip_next + 1) % CHAIN_PORT_AUX_TIPS;
+}
+
+// The share-chain does not check tip and bits, so only those that the local daemon has named count.
+static bool awaits_aux_block(const struct chain_port *port, const struct block_share *found)
+{
+    const struct aux_work *aux = &found->share.aux_work;
+    for (size_t i = 0; i < CHAIN_PORT_AUX_TIPS && found->share.has_aux_work; i++) {
+        const struct aux_tip *tip = &port->aux_tips[i];
+        if (tip->bits != 0 && tip->bits == aux->bits && hash_equal(&tip->id, &aux->prev))
+            return has_work(found, aux->bits);
+    }
+    return false;
+}
+
+// The transactions behind the coinbase must give the branch that the share commits to.
+static bool is_aux_block(const struct share *share, const struct chain_block *block)
+{
+    struct reader reader = reader_init(block->data, block->size);
+    uint64_t count = read_varint(&reader);
+    if (reader.failed || count > reader.left / TX_SIZE_MIN)
+        return false;
+    struct merkle_branch branch;
+    struct hash256 *txids = memory_new((size_t)count, sizeof(*txids));
+    bool is_good = true;
+    for (size_t i = 0; i < count && is_good; i++) {
+        struct tx_summary tx;
+        is_good = tx_read(&reader, &tx) && !tx.has_witness;
+        if (is_good)
+            txids[i] = tx.txid;
+    }
+    is_good = is_good && reader_is_done(&reader) &&
+              merkle_branch_build(txids, (size_t)count, &branch) &&
+              branch.count == share->aux_work.branch.count &&
+              memcmp(branch.hashes, share->aux_work.branch.hashes,
+                     branch.count * sizeof(branch.hashes[0])) == 0 &&
+              are_distinct(txids, (size_t)count);
+    free(txids);
+    return is_good;
+}
+
+// ---- Both
+
+bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin)
+{
+    const struct chain_port *port = context;
+    struct block_share found;
+    return sharechain_share_stored(port->chain, share_id, &found.share, &found.pow) &&
+           (coin == COIN_AUX ? awaits_aux_block(port, &found) : awaits_own_block(port, &found));
+}
+
+bool port_is_block(void *context, const struct hash256 *share_id, const struct chain_block *block)
+{
+    const struct chain_port *port = context;
+    struct block_share found;
+    if (!sharechain_share_stored(port->chain, share_id, &found.share, &found.pow))
+        return false;
+    return block->coin == COIN_AUX
+               ? awaits_aux_block(port, &found) && is_aux_block(&found.share, block)
+               : is_own_block(port, &found, block);
+}

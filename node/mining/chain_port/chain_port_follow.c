@@ -1,0 +1,234 @@
+// Decides how to follow a proven chain (docs/protocol.md, section 9): from the last common link, or
+// from its base beside the own chain, which it replaces at the end.
+#include "node/mining/chain_port/chain_port_state.h"
+
+#define SAVED_LINKS_MIN 64     // saving fewer links than this is not worth a start at the base
+#define DAEMON_WAIT_MS  30000  // for the daemon to get the tip of a complete chain
+#define OTHER_KEPT_MS   600000 // an unfinished other chain waits this long for the next proof
+
+// The last link of the proven chain that this chain has. The proof begins at one of its links,
+// possibly on a stale branch, and may share more of them.
+static uint32_t last_here(const struct chain_proof *proof, const struct sharechain *chain,
+                          struct hash256 *id)
+{
+    uint32_t height = proof->from_height;
+    struct hash256 next;
+    *id = proof->from;
+    while (port_proof_link(proof, height + 1, &next) &&
+           sharechain_link_verdict(chain, &next, NULL) == VERDICT_VALID) {
+        *id = next;
+        height++;
+    }
+    return height;
+}
+
+// ---- Deep forks
+
+// A deep fork is followed only if its tip builds on the local daemon's best chain.
+static bool daemon_agrees(const struct chain_proof *proof)
+{
+    const struct chain_port *port = proof->port;
+    struct header_chain *headers = sharechain_headers(port->chain);
+    const struct header_node *tip = proof->walk.tip;
+    const struct header_node *daemon = header_chain_find(headers, &port->daemon_tip);
+    return daemon != NULL && header_chain_is_on_branch(headers, daemon, tip->height, &tip->id);
+}
+
+static void refuse_deep_fork(const struct chain_proof *proof, uint32_t depth)
+{
+    char id[65];
+    hash_to_display(&proof->walk.id, id);
+    log_event(proof->port->env->log, LOG_ERROR, "sharechain",
+              "share-chain with more work not followed: deep fork", LOG_U64("links_left", depth),
+              LOG_TEXT("link", id), LOG_U64("height", proof->walk.height),
+              LOG_TEXT("what_to_do", "its tip is not on the best chain of the local daemon: check "
+                                     "that the daemon is synced and has peers"));
+    proof->port->deep_forks_refused++;
+}
+
+static bool is_allowed(const struct chain_proof *proof, const struct hash256 *here)
+{
+    const struct sharechain *chain = proof->port->chain;
+    uint32_t depth = sharechain_tip_height(chain) - sharechain_fork_height(chain, here);
+    if (depth <= CHAIN_PORT_FORK_MAX || daemon_agrees(proof))
+        return true;
+    refuse_deep_fork(proof, depth);
+    return false;
+}
+
+// Only once it has happened: no peer may serve the links of a proven chain.
+static void log_deep_fork(struct chain_port *port)
+{
+    struct sharechain_changes changes = sharechain_changes(port->chain);
+    struct link_view tip;
+    char id[65];
+    if (changes.deep_forks == port->deep_forks_logged)
+        return;
+    port->deep_forks_logged = changes.deep_forks;
+    sharechain_tip(port->chain, &tip);
+    hash_to_display(&tip.id, id);
+    log_event(port->env->log, LOG_ERROR, "sharechain",
+              "deep reorganisation: switching to a share-chain with more work",
+              LOG_U64("links_left", changes.links_left), LOG_TEXT("link", id),
+              LOG_U64("height", tip.height),
+              LOG_TEXT("what_to_do", "none needed; credits since the fork are those of the new "
+                                     "chain. If this repeats, look for a network split"));
+}
+
+// ---- Start
+
+static void plan_beside(struct chain_proof *proof, uint32_t here, struct chain_plan *plan)
+{
+    struct chain_port *port = proof->port;
+    port->beside->chain = sharechain_other(port->chain);
+    proof->is_beside = true;
+    *plan = (struct chain_plan){
+        .chain = &port->beside_table,
+        .height = here + 1,
+        .bodies_only_to = sharechain_whole_from(port->beside->chain),
+    };
+}
+
+static void other_end(struct chain_port *port)
+{
+    port_drop_held(port->beside);
+    port->beside->chain = NULL;
+    port->beside->is_contradicted = false;
+    sharechain_other_discard(port->chain);
+}
+
+static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_plan *plan)
+{
+    struct chain_port *port = proof->port;
+    // A root at link 1 would make `oldest` say that nothing is pruned.
+    struct sharechain_start start = {
+        .trail = &proof->trail, .height = base > 1 ? (uint32_t)base : 0, .from = proof->from};
+    port->wants_whole_proof =
+        port->pool->version < 3 && proof->from_height > 0 && !sharechain_can_continue(port->chain);
+    if (base < 0 || port->wants_whole_proof || !proof_move_to_store(proof))
+        return false;
+    start.serial = proof->serial;
+    other_end(port);
+    if (sharechain_other_begin(port->chain, &start) == NULL)
+        return false;
+    log_event(port->env->log, LOG_INFO, "sharechain",
+              "fetching a proven share-chain beside the own one",
+              LOG_U64("oldest_height", start.height), LOG_U64("proven_height", proof->walk.height));
+    plan_beside(proof, start.height, plan);
+    return true;
+}
+
+static bool has_more_work(const struct chain_proof *proof)
+{
+    struct chain_tip own;
+    struct u256 work;
+    port_tip(proof->port, &own);
+    port_proof_work(proof, own.blocks, &work);
+    return chain_is_outdone(&own, &work, &own.work);
+}
+
+bool port_proof_accept(void *context, const struct chain_proof *proven, struct chain_plan *plan,
+                       struct now now)
+{
+    struct chain_port *port = context;
+    // The network must not change the proof, but the port may.
+    struct chain_proof *proof = port->proofs;
+    while (proof != proven)
+        proof = proof->next;
+    const struct sharechain *other = sharechain_other(port->chain);
+    struct hash256 id;
+    port->other_until = mono_after(now.mono, OTHER_KEPT_MS);
+    if (!has_more_work(proof))
+        return false;
+    if (proof->is_from_other) {
+        bool is_there =
+            other != NULL && sharechain_link_verdict(other, &proof->from, NULL) == VERDICT_VALID;
+        if (is_there)
+            plan_beside(proof, last_here(proof, other, &id), plan);
+        return is_there;
+    }
+    if (!proof->is_from_own)
+        return begin_beside(proof, proof_start(proof), plan);
+    uint32_t here = last_here(proof, port->chain, &id);
+    int64_t start = port->pool->version < 3 ? proof_start(proof) : -1;
+    if (start >= (int64_t)here + SAVED_LINKS_MIN || (start > here && here < proof->served_from))
+        return begin_beside(proof, start, plan);
+    *plan = (struct chain_plan){.height = here + 1};
+    return is_allowed(proof, &id);
+}
+
+// ---- End
+
+static enum chain_fetch fail(struct chain_port *port, const char *reason)
+{
+    port->refetches++;
+    log_event(port->env->log, LOG_WARN, "sharechain", "fetching the proven share-chain again",
+              LOG_TEXT("reason", reason),
+              LOG_U64("oldest_height", sharechain_root_height(port->beside->chain)),
+              LOG_U64("times", port->refetches));
+    other_end(port);
+    return CHAIN_FETCH_CONTRADICTED;
+}
+
+// A node that leaves no links, or few that it shares a past with, needs no daemon to decide.
+static bool needs_daemon(const struct chain_port *port, uint32_t depth)
+{
+    return depth > (port->pool->version >= 3 ? 0 : CHAIN_PORT_FORK_MAX);
+}
+
+// The other chain is valid up to the last link of the proof.
+static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now)
+{
+    struct chain_port *port = proof->port;
+    const struct sharechain *other = port->beside->chain;
+    uint32_t depth = sharechain_other_depth(port->chain);
+    if (sharechain_checkable_from(other) > sharechain_tip_height(other)) {
+        port->failures += port->failures < CHAIN_PORT_FAILURES_MAX;
+        return fail(port, "its links credit less than their work suggests");
+    }
+    if (!has_more_work(proof))
+        return CHAIN_FETCH_DONE;
+    if (!proof->is_complete)
+        proof->daemon_until = mono_after(now.mono, DAEMON_WAIT_MS);
+    proof->is_complete = true;
+    if (needs_daemon(port, depth) && !daemon_agrees(proof)) {
+        if (!mono_is_due(proof->daemon_until, now))
+            return CHAIN_FETCH_WAITS;
+        refuse_deep_fork(proof, depth);
+        return CHAIN_FETCH_REFUSED;
+    }
+    if (!sharechain_replace(port->chain))
+        return CHAIN_FETCH_WAITS;
+    other_end(port);
+    port->wants_whole_proof = false;
+    log_event(port->env->log, depth > 0 ? LOG_WARN : LOG_INFO, "sharechain",
+              "share-chain replaced by a proven one", LOG_U64("links_left", depth),
+              LOG_U64("oldest_height", sharechain_root_height(port->chain)),
+              LOG_U64("proven_height", proof->walk.height));
+    return CHAIN_FETCH_DONE;
+}
+
+enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
+{
+    struct chain_port *port = proof->port;
+    if (!proof->is_beside)
+        return has_more_work(proof) ? CHAIN_FETCH_LACKS_LINKS : CHAIN_FETCH_DONE;
+    port->other_until = mono_after(now.mono, OTHER_KEPT_MS);
+    if (port->beside->chain == NULL)
+        return CHAIN_FETCH_DONE;
+    if (port->beside->is_contradicted)
+        return fail(port, "a coinbase contradicts shares that could not be checked");
+    if (sharechain_link_verdict(port->beside->chain, &proof->walk.id, NULL) != VERDICT_VALID)
+        return CHAIN_FETCH_LACKS_LINKS;
+    return try_to_replace(proof, now);
+}
+
+void follow_tick(struct chain_port *port, struct now now)
+{
+    log_deep_fork(port);
+    if (port->beside->chain == NULL)
+        return;
+    // The share-chain also discards it, if it cannot supply the older skeletons.
+    if (sharechain_other(port->chain) == NULL || mono_is_due(port->other_until, now))
+        other_end(port);
+}

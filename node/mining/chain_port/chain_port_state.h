@@ -1,0 +1,127 @@
+// Internals of the port, for chain_port*.c only: chain_port.c (queries and objects from peers),
+// _held.c (links ahead of the clock), _block.c (whole blocks), _proof.c (chains of skeletons),
+// _follow.c (proven chains) and _hash.c (slow proofs of work).
+#ifndef SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_STATE_H
+#define SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_STATE_H
+
+#include "node/base/log.h"
+#include "node/base/map.h"
+#include "node/mining/chain_port/chain_port.h"
+#include "node/coin/pow/pow.h"
+
+// A link held until its time has come.
+struct held_link {
+    struct held_link *next; // in order of arrival
+    struct hash256 object;  // hash of the share's bytes
+    struct hash256 pow;
+    uint32_t source;
+    uint32_t time; // time of the link, in seconds since 1970
+    struct mono_time due;
+    bool is_sync;
+    size_t share_size;
+    size_t body_size; // 0: no body
+    uint8_t bytes[];  // share, then body
+};
+
+struct port_hashes {
+    struct chain_port_hasher hasher;
+    struct hash_result *results; // a ring, by token; NULL without a hasher
+    struct map *by_id;
+    uint64_t begun, done; // all tokens below `done` have their result
+};
+
+struct chain_proof {
+    struct chain_port *port;
+    struct chain_proof *next; // list of the port
+    struct skeleton_walk walk;
+    struct trail trail; // begins with `from`, if that is known
+    struct hash256 from;
+    uint32_t from_height;
+    uint32_t served_from; // the peer serves all that links above this height need
+    bool is_from_own;     // the own chain can check what follows `from`
+    bool is_from_other;   // the other chain has `from`
+    bool is_beside;       // accepted for the other chain
+    bool is_complete;     // that chain has all its links, and waits for the daemon until:
+    struct mono_time daemon_until;
+    uint32_t serial;         // of the skeletons in the store; 0: they are in `skeletons`
+    struct buffer skeletons; // u16 size || bytes
+};
+
+struct chain_port {
+    const struct env *env;
+    struct sharechain *chain;
+    const struct pool *pool;
+    struct pow_memory *pow_memory;
+    struct held_link *held_first, **held_last;
+    size_t held_count, held_bytes;
+    struct port_hashes *hashes; // of both ports
+    struct mono_time tidy_at;
+    struct chain_proof *proofs; // all open proofs
+    uint32_t locator_lowest;    // of the last locator: it has no own link below this height
+    uint32_t locator_served;    // and as served_from of a proof
+    bool wants_whole_proof;     // the next one must begin at link 1
+    uint64_t refetches;         // of the other chain, for any reason
+    unsigned failures;          // versions 1 and 2: starts that were too late
+    // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.
+    struct chain_port *beside;
+    struct network_chain beside_table;
+    struct mono_time other_until; // then an unfinished other chain is discarded
+    bool is_contradicted;      // of that port: a share is invalid, perhaps because of trusted data
+    struct hash256 daemon_tip; // zeros: not known
+    struct aux_tip {
+        struct hash256 id;
+        uint32_t bits; // of the next block; 0: none
+    } aux_tips[CHAIN_PORT_AUX_TIPS];
+    size_t aux_tip_next;
+    struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
+    int64_t hashes_full_us; // when the full burst is available again: see may_hash
+    uint64_t ignored;
+    uint64_t deep_forks_refused, deep_forks_logged;
+};
+
+// ---- chain_port.c
+void port_tip(void *context, struct chain_tip *tip);
+
+// ---- chain_port_held.c
+// Holds a link, whose share and pow are set, until the clock is CHAIN_PORT_AHEAD_S before its time.
+void port_hold(struct chain_port *port, const struct share_arrival *arrival, struct now now);
+void port_drop_held(struct chain_port *port);
+void port_drop_held_of(struct chain_port *port, uint32_t source);
+// Adds those whose time has come.
+void port_release_held(struct chain_port *port, struct now now);
+struct mono_time port_held_deadline(const struct chain_port *port);
+
+// ---- chain_port_hash.c
+void port_hashes_clear(struct port_hashes *hashes);
+uint64_t port_hash_ahead(void *context, const uint8_t *header);
+// The proof of work of a header, if it was computed ahead; else NULL.
+const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header);
+void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *pow);
+
+// ---- chain_port_block.c
+bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);
+bool port_is_block(void *context, const struct hash256 *share_id, const struct chain_block *block);
+
+// ---- chain_port_proof.c
+struct chain_proof *port_proof_new(void *context, const struct hash256 *from);
+enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t *skeleton,
+                                        size_t size, struct chain_proof_state *state);
+void port_proof_free(struct chain_proof *proof);
+bool port_proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
+bool port_proof_work(const struct chain_proof *proof, uint32_t blocks, struct u256 *work);
+size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids);
+// The height of the root for a new node; -1 if the proof does not reach it.
+int64_t proof_start(const struct chain_proof *proof);
+// False without a store.
+bool proof_move_to_store(struct chain_proof *proof);
+// The lowest header that an open proof needs; INT64_MAX if there is none.
+int64_t proofs_lowest_header(const struct chain_port *port);
+
+// ---- chain_port_follow.c
+bool port_proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
+                       struct now now);
+enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now);
+// Logs deep forks, and discards the other chain if no proof continues it.
+void follow_tick(struct chain_port *port, struct now now);
+
+#endif

@@ -1,0 +1,68 @@
+#include "node/mining/chain_watch.h"
+#include <stdio.h>
+#include "node/base/log.h"
+#include "node/io/net/service.h"
+#include "node/base/text/units.h"
+
+#define LOOK_MS      1000
+#define LOG_FIRST_MS 2000 // a shorter delay is not worth a line
+#define LOG_EVERY_MS 10000
+
+static void report_progress(struct chain_watch *watch, const struct swarm_progress *progress,
+                            struct now now)
+{
+    char text[UNITS_PROGRESS_SIZE], status[UNITS_PROGRESS_SIZE + 48];
+    if (!watch->seen.is_behind)
+        watch->log_at = mono_after(now.mono, LOG_FIRST_MS);
+    units_progress(progress->done_percent, progress->remaining_s, text);
+    snprintf(status, sizeof(status), "STATUS=catching up with the pool: %s", text);
+    net_service_notify(status);
+    if (!mono_is_due(watch->log_at, now))
+        return;
+    watch->log_at = mono_after(now.mono, LOG_EVERY_MS);
+    watch->is_progress_logged = true;
+    log_event(watch->log, LOG_INFO, "network", "catching up with the pool",
+              LOG_I64("done_percent", progress->done_percent),
+              LOG_I64("remaining_s", progress->remaining_s));
+}
+
+static void report_end(struct chain_watch *watch)
+{
+    net_service_notify("STATUS=running");
+    if (watch->is_progress_logged)
+        log_plain(watch->log, LOG_INFO, "network", "catching up has ended");
+    watch->is_progress_logged = false;
+}
+
+static void report_changes(const struct chain_watch *watch, const struct swarm_progress *progress)
+{
+    // node/mining/chain_port logs a replacement.
+    if (progress->replacements > watch->seen.replacements && watch->notify != NULL)
+        notify_chain_changed(watch->notify, NOTIFY_CHAIN_REPLACED, progress->links_left);
+    if (progress->deep_forks == watch->seen.deep_forks)
+        return;
+    log_event(watch->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
+              LOG_U64("links_left", progress->links_left));
+    if (watch->notify != NULL)
+        notify_chain_changed(watch->notify, NOTIFY_DEEP_FORK, progress->links_left);
+}
+
+void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,
+                      struct now now)
+{
+    if (progress->is_behind)
+        report_progress(watch, progress, now);
+    else if (watch->seen.is_behind)
+        report_end(watch);
+    report_changes(watch, progress);
+    watch->seen = *progress;
+}
+
+void chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm, struct now now)
+{
+    if (!mono_is_due(watch->look_at, now))
+        return;
+    watch->look_at = mono_after(now.mono, LOOK_MS);
+    struct swarm_progress progress = swarm_progress(swarm);
+    chain_watch_look(watch, &progress, now);
+}

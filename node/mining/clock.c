@@ -1,0 +1,113 @@
+#include "node/mining/clock.h"
+#include <stdio.h>
+#include "node/mining/chain_port/chain_port.h"
+#include "node/io/net/loop.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/base/text/units.h"
+#include "node/mining/work.h"
+
+// Coin daemons refuse a block dated further ahead than this (MAX_FUTURE_BLOCK_TIME of bitcoind).
+#define BLOCK_AHEAD_S 7200
+// Tolerance for a clock that is behind: links may be dated this far ahead of it.
+#define SLACK_S 60
+
+// ---- Check
+
+// Smallest possible lag of the clock behind the coin's blocks; 0 if there is none. The evidence of
+// one block stays valid while the monotonic clock runs. Without that, miners would be served and
+// disconnected in turn as blocks arrive early or late.
+static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evidence *evidence,
+                               struct now now)
+{
+    int64_t least_ms = 1000 * evidence->median_time - now.mono.ms;
+    if (!clock->has_blocks || least_ms > clock->least_ms)
+        clock->least_ms = least_ms;
+    clock->has_blocks = true;
+    int64_t behind_s = (clock->least_ms + now.mono.ms - now.wall.ms) / 1000;
+    // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
+    // purpose, and a regtest makes hundreds in a second.
+    bool is_cheap = evidence->chain->bits_rule != BITS_RETARGET;
+    return behind_s > (is_cheap ? BLOCK_AHEAD_S : SLACK_S) ? behind_s : 0;
+}
+
+// The coin's network refuses blocks that are dated this far ahead. Peers alone do not prove that a
+// clock is ahead; hours without a block must confirm it.
+static bool is_far_ahead(const struct clock_evidence *evidence, struct now now)
+{
+    return evidence->ahead_of_peers_s > BLOCK_AHEAD_S && evidence->block_time != 0 &&
+           wall_seconds(now.wall) - evidence->block_time > BLOCK_AHEAD_S;
+}
+
+// The node waits for its peers, and a clock this wrong would make it ignore their newest links.
+static bool is_kept_out(const struct clock_evidence *evidence)
+{
+    return evidence->is_held_back && (evidence->ahead_of_peers_s > CHAIN_PORT_HOLD_S ||
+                                      evidence->ahead_of_peers_s < -CHAIN_PORT_HOLD_S);
+}
+
+void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,
+                 struct clock_view *view)
+{
+    int64_t blocks_s = behind_blocks_s(clock, evidence, now);
+    // A pool has no link to work on before its start. The pool file may come from a machine whose
+    // clock was ahead, so this ends when the start time is reached.
+    int64_t pool_s = evidence->pool_time - wall_seconds(now.wall);
+    int64_t behind_s = pool_s >= SLACK_S && pool_s > blocks_s ? pool_s : blocks_s;
+    bool is_least = behind_s > 0 && -evidence->ahead_of_peers_s < behind_s;
+    *view = (struct clock_view){.ahead_s = is_least ? -behind_s : evidence->ahead_of_peers_s};
+    if (view->ahead_s == 0)
+        return;
+    view->is_refused = behind_s > 0 || is_far_ahead(evidence, now) || is_kept_out(evidence);
+    char off[UNITS_TEXT_SIZE];
+    units_duration(view->ahead_s < 0 ? -view->ahead_s : view->ahead_s, off);
+    snprintf(view->text, sizeof(view->text), "this machine's clock is %s %s %s",
+             is_least ? "at least" : "about", off, view->ahead_s < 0 ? "behind" : "ahead");
+}
+
+const char *clock_advice(const struct clock_view *view)
+{
+    return view->is_refused
+               ? "Set the clock, best by NTP: \"sudo timedatectl set-ntp true\". The node then "
+                 "serves miners again within seconds."
+               : "Set the clock, best by NTP: \"sudo timedatectl set-ntp true\". Until then other "
+                 "nodes may refuse links found by this node.";
+}
+
+// ---- Evidence
+
+static void find_blocks(const struct node_clock *clock, struct clock_evidence *evidence)
+{
+    const struct header_chain *headers = sharechain_headers(clock->sharechain);
+    const struct block_template *newest = clock->work->block_template;
+    evidence->median_time = header_chain_best(headers)->median_time;
+    if (newest == NULL)
+        return;
+    // Before the node has joined, its daemon has headers that the share-chain lacks.
+    if (newest->has_min_time && (int64_t)newest->min_time - 1 > evidence->median_time)
+        evidence->median_time = (int64_t)newest->min_time - 1;
+    const struct header_node *block = header_chain_find(headers, &newest->prev);
+    evidence->block_time = block == NULL ? 0 : block->time;
+}
+
+void clock_view(struct node_clock *clock, struct clock_view *view)
+{
+    struct clock_evidence evidence = {.chain = clock->pool->chain,
+                                      .pool_time = clock->pool->genesis_time};
+    struct swarm_view swarm = {.clock_ahead_ms = 0};
+    if (clock->swarm != NULL)
+        swarm_view(clock->swarm, &swarm);
+    find_blocks(clock, &evidence);
+    evidence.ahead_of_peers_s = swarm.clock_ahead_ms / 1000;
+    evidence.is_held_back = swarm_refuses_work(clock->swarm) != NULL;
+    clock_check(clock, &evidence, net_loop_now(clock->loop), view);
+}
+
+const char *clock_refuses_work(struct node_clock *clock)
+{
+    struct clock_view view;
+    clock_view(clock, &view);
+    if (!view.is_refused)
+        return NULL; // an earlier caller may still display the last reason
+    clock->refused = view;
+    return clock->refused.text;
+}

@@ -1,0 +1,61 @@
+// Checks this machine's clock. It changes no time that the node uses: a node that corrected its
+// clock by its peers could be manipulated by them (docs/p2p.md, Clocks).
+//
+// The coin's blocks prove that a clock is behind: the median time of the last eleven blocks is in
+// the past, unless most of the coin's miners date their blocks ahead. No link credits shares from
+// such a clock, so the node does not serve miners. The peers' time is displayed and explains why a
+// node cannot join; it stops work only together with the blocks.
+#ifndef SHOAL_NODE_MINING_CLOCK_H
+#define SHOAL_NODE_MINING_CLOCK_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/base/time.h"
+#include "node/coin/chain_params.h"
+
+struct net_loop;
+struct node_work;
+struct pool;
+struct sharechain;
+struct swarm;
+
+#define CLOCK_TEXT_SIZE 160
+
+struct clock_view {
+    int64_t ahead_s;            // error of this clock; below 0: behind; 0: no error found
+    bool is_refused;            // no work is created with this clock
+    char text[CLOCK_TEXT_SIZE]; // the error, lower case, without full stop; "" if none
+};
+
+struct node_clock {
+    // Borrowed, set by node_join
+    const struct pool *pool;
+    struct net_loop *loop;
+    const struct sharechain *sharechain;
+    struct swarm *swarm;
+    const struct node_work *work;
+    // Evidence kept between checks
+    bool has_blocks;
+    int64_t least_ms;          // lower limit of real time minus monotonic clock, from the blocks
+    struct clock_view refused; // last result of clock_refuses_work
+};
+
+// Times in Unix seconds, durations in seconds.
+struct clock_evidence {
+    const struct chain_params *chain;
+    int64_t median_time; // of the last eleven blocks
+    int64_t block_time;  // of the block that the work builds on; 0: unknown
+    int64_t pool_time;   // start of the pool
+    int64_t ahead_of_peers_s;
+    bool is_held_back; // the node has no work because of its peers: not joined, or behind them
+};
+
+void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,
+                 struct clock_view *view);
+void clock_view(struct node_clock *clock, struct clock_view *view);
+// Reason why this clock allows no work; NULL if it does. The text is valid as long as the node.
+const char *clock_refuses_work(struct node_clock *clock);
+// Advice to the operator about a wrong clock.
+const char *clock_advice(const struct clock_view *view);
+
+#endif

@@ -1,0 +1,174 @@
+#include "node/mining/daemons.h"
+#include <stdio.h>
+#include <string.h>
+#include "node/coin/aux_block.h"
+#include "node/coin/coinbase.h"
+#include "node/mining/blocks.h"
+#include "node/mining/merged.h"
+#include "node/mining/work.h"
+
+// Work from a replaced daemon is served for a minute at most, but a daemon that is down may take
+// long to accept a block.
+#define LEFT_FOR_MS     600000
+#define UNSAFE_AFTER_MS 60000
+#define POLLS_MISSED    3 // a single one can be lost
+#define POLL_LEAST_MS   INT64_C(1000)
+// Work for the pool's own chain continues, so the last template of the auxiliary chain may serve
+// longer than one of the own chain (protocol section 9).
+#define AUX_UNSAFE_AFTER_MS 600000
+
+static void fill_daemons(const struct config_daemons *settings, struct backend_config *backend)
+{
+    backend->daemons_count = settings->urls.count;
+    backend->poll_ms = (int64_t)settings->poll_s * 1000;
+    for (size_t i = 0; i < settings->urls.count; i++)
+        backend->daemons[i] = (struct backend_daemon_config){
+            .url = settings->urls.items[i],
+            .user = settings->user,
+            .password = settings->password,
+            .cookie_file = settings->cookie[0] == '\0' ? NULL : settings->cookie,
+        };
+}
+
+// A fall-back pool has other work for miners, so the end of the own work must be noticed in time.
+static bool has_short_wait(const struct config *config)
+{
+    return config->upstream_url.count > 0 &&
+           INT64_C(1000) * config->upstream_after_s <= UNSAFE_AFTER_MS;
+}
+
+int64_t daemons_unsafe_after_ms(const struct config *config)
+{
+    int64_t after_ms = INT64_C(1000) * config->upstream_after_s;
+    int64_t least_ms = POLLS_MISSED * POLL_LEAST_MS;
+    if (!has_short_wait(config))
+        return UNSAFE_AFTER_MS;
+    return after_ms > least_ms ? after_ms : least_ms;
+}
+
+int64_t daemons_poll_ms(const struct config *config)
+{
+    int64_t poll_ms = INT64_C(1000) * config->daemon.poll_s;
+    int64_t most_ms = daemons_unsafe_after_ms(config) / POLLS_MISSED;
+    return has_short_wait(config) && poll_ms > most_ms ? most_ms : poll_ms;
+}
+
+static struct backend *open_own(const struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
+{
+    struct backend_config config = {
+        .params = daemons->pool->chain,
+        .coinbase_weight = coinbase_weight_max(daemons->pool->outputs),
+        .coinbase_sigops = coinbase_sigops_max(daemons->pool->outputs),
+        .header_floor = daemons->pool->anchor_height,
+        .unsafe_after_ms = daemons_unsafe_after_ms(daemons->config),
+    };
+    const struct backend_events events = {
+        .context = daemons->work,
+        // With MWEB no block can be made without a template.
+        .tip_changed = daemons->pool->chain->has_mweb ? NULL : work_tip_changed,
+        .template_changed = work_template_changed,
+        .work_unsafe = work_unsafe,
+        .headers_arrived = work_headers_arrived,
+        .has_header = work_has_header,
+        .headers_finished = work_headers_finished,
+        .blocks_context = daemons->blocks,
+        .block_result = blocks_result,
+        .block_moved = blocks_moved,
+        .block_missing = blocks_missing,
+    };
+    fill_daemons(&daemons->config->daemon, &config);
+    config.poll_ms = daemons_poll_ms(daemons->config);
+    return backend_new(daemons->loop, daemons->env, &config, &events, error);
+}
+
+// It fetches no headers.
+static struct backend *open_aux(const struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
+{
+    const struct aux_chain *aux = daemons->pool->aux_chain;
+    struct backend_config config = {
+        .params = &aux->params,
+        .is_aux = true,
+        .coinbase_weight =
+            coinbase_weight_max(aux->outputs) + aux_proof_weight_max(daemons->pool->outputs),
+        .coinbase_sigops = coinbase_sigops_max(aux->outputs),
+        .unsafe_after_ms = AUX_UNSAFE_AFTER_MS,
+        .template_age_max_ms = AUX_UNSAFE_AFTER_MS,
+        .maturity = aux->maturity,
+    };
+    const struct backend_events events = {
+        .context = daemons->merged,
+        .template_changed = merged_template_changed,
+        .work_unsafe = merged_unsafe,
+        .blocks_context = daemons->blocks,
+        .block_result = blocks_result,
+        .block_moved = blocks_moved,
+        .block_missing = blocks_missing,
+    };
+    fill_daemons(&daemons->config->aux_daemon, &config);
+    return backend_new(daemons->loop, daemons->env, &config, &events, error);
+}
+
+bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
+{
+    bool is_aux = daemons->coin == COIN_AUX;
+    if (daemons->left_count == NODE_DAEMONS_LEFT_MAX) {
+        snprintf(error, NODE_ERROR_SIZE,
+                 "the daemons were changed %d times within ten minutes; wait ten minutes and "
+                 "reload again",
+                 NODE_DAEMONS_LEFT_MAX);
+        return false;
+    }
+    struct backend *backend = NULL;
+    if (!is_aux || daemons->config->aux_daemon.urls.count > 0) {
+        backend = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
+        if (backend == NULL)
+            return false;
+    }
+    if (daemons->backend != NULL) {
+        struct mono_time until = mono_after(net_loop_now(daemons->loop).mono, LEFT_FOR_MS);
+        backend_take_over(backend, daemons->backend);
+        daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
+        if (!is_aux)
+            work_daemons_changed(daemons->work);
+    }
+    daemons->backend = backend;
+    blocks_resume(daemons->blocks);
+    return true;
+}
+
+void daemons_configure(const struct node_daemons *daemons)
+{
+    backend_set_watch(daemons->backend, daemons_poll_ms(daemons->config),
+                      daemons_unsafe_after_ms(daemons->config));
+}
+
+void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,
+                          const uint8_t *block, size_t size)
+{
+    if (daemons->backend != NULL)
+        backend_submit_block(daemons->backend, id, block, size);
+    for (size_t i = 0; i < daemons->left_count; i++)
+        backend_submit_block(daemons->left[i].backend, id, block, size);
+}
+
+void daemons_turn_ended(struct node_daemons *daemons, struct now now)
+{
+    struct backend_view view;
+    if (daemons->left_count == 0 || !mono_is_due(daemons->left[0].until, now))
+        return;
+    backend_get_view(daemons->left[0].backend, &view);
+    if (view.submissions_count > 0)
+        return;
+    backend_free(daemons->left[0].backend);
+    daemons->left_count--;
+    memmove(&daemons->left[0], &daemons->left[1], daemons->left_count * sizeof(daemons->left[0]));
+}
+
+void daemons_close(struct node_daemons *daemons)
+{
+    for (size_t i = 0; i < daemons->left_count; i++)
+        backend_free(daemons->left[i].backend);
+    daemons->left_count = 0;
+    backend_free(daemons->backend);
+    daemons->backend = NULL;
+}

@@ -1,0 +1,58 @@
+// The configured daemons of the pool's chain and of its auxiliary chain, and their replacement
+// while the node runs. No block is lost by a change: replaced daemons still receive found blocks
+// while miners may have work from them, and blocks without their final result are submitted to the
+// new ones as well. A daemon that receives a block twice answers `duplicate`.
+//
+// A reload replaces the whole backend, because a block could get lost if single daemons changed
+// while calls are open. The new backend takes over the current template and drops it after a minute
+// without a new one. Old daemons give no templates: a wrong password would seem to work.
+#ifndef SHOAL_NODE_MINING_DAEMONS_H
+#define SHOAL_NODE_MINING_DAEMONS_H
+
+#include "node/io/daemon/backend.h"
+#include "node/node.h"
+#include "sharechain/sharechain.h"
+
+#define NODE_DAEMONS_LEFT_MAX 8
+
+struct node_blocks;
+struct node_merged;
+struct node_work;
+
+// The daemons of one coin.
+struct node_daemons {
+    // Borrowed, set by node_join
+    struct net_loop *loop;
+    const struct env *env;
+    const struct config *config;
+    const struct pool *pool;
+    struct node_work *work;
+    struct node_merged *merged;
+    struct node_blocks *blocks; // of the same coin
+    enum coin coin;
+    // State
+    struct backend *backend; // in use; NULL without a daemon of the auxiliary chain
+    struct daemons_left {
+        struct backend *backend;
+        struct mono_time until;
+    } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
+    size_t left_count;
+};
+
+// Opens the configured daemons. A reload calls it to replace those in use; if it fails, they stay.
+bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE]);
+// Time for which miners keep work that no daemon confirms: a minute, or less if a fall-back pool
+// has other work for them.
+int64_t daemons_unsafe_after_ms(const struct config *config);
+// Time between two polls of the tip: as configured, or shorter so that several fit into that time.
+int64_t daemons_poll_ms(const struct config *config);
+// Applies changed keys of the fall-back pools to the daemons in use.
+void daemons_configure(const struct node_daemons *daemons);
+void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,
+                          const uint8_t *block, size_t size);
+// Frees the daemons replaced first, once their time is over and they have reported a result for
+// every block.
+void daemons_turn_ended(struct node_daemons *daemons, struct now now);
+void daemons_close(struct node_daemons *daemons);
+
+#endif

@@ -1,0 +1,17 @@
+// Power and temperature in the answers of mining devices. No I/O.
+#ifndef SHOAL_NODE_MINING_DEVICES_DEVICE_REPLY_H
+#define SHOAL_NODE_MINING_DEVICES_DEVICE_REPLY_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct device_figures {
+    double watts;         // drawn by the whole device
+    double temperature_c; // of its chips or boards; NaN: unknown
+};
+
+// Reads the answer of AxeOS to /api/system/info, or of the cgminer API to "summary" or "stats".
+// False if it does not contain the power.
+bool device_reply_read(const void *text, size_t size, struct device_figures *figures);
+
+#endif

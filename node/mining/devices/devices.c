@@ -1,0 +1,360 @@
+#include "node/mining/devices/devices.h"
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/home_network.h"
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+#include "node/io/http/http_client.h"
+
+#define INTERVAL_MS      60000 // between two attempts at a device
+#define INTERVAL_MS_MAX  3600000
+#define LOOK_PART        12 // looks at the connections in an interval
+#define TIMEOUT_MS       2000
+#define REPLY_SIZE_MAX   16384
+#define GOOD_MS          600000 // of figures
+#define REQUESTS_AT_ONCE 32
+#define HTTP_PORT        80
+#define CGMINER_PORT     4028
+
+// Tried in turn until one has an answer with the power.
+enum way { AXEOS, SUMMARY, STATS, WAYS_COUNT };
+
+struct device {
+    struct devices *devices;
+    struct hash256 key; // of its worker
+    struct net_address address;
+    enum way way;
+    bool has_figures;
+    struct device_figures figures;
+    struct mono_time read_at, next_at;
+    int64_t wait_ms;
+    uint64_t look;                  // the last one that found its connection
+    struct http_exchange *exchange; // the pending request, or
+    struct cgminer_call *call;
+};
+
+// A connection to the cgminer API, which outlives its device until it is closed.
+struct cgminer_call {
+    struct device *device; // NULL: no longer wanted
+    const char *command;
+    struct net_connection *connection;
+    struct net_timer *timer; // its time limit
+    struct buffer reply;
+};
+
+struct devices {
+    struct devices_options options;
+    struct http_client *client;
+    struct net_timer *timer;
+    struct map *all; // key of a worker -> struct device
+    uint64_t look;
+    size_t asked; // pending requests
+};
+
+static struct now now_of(const struct devices *devices)
+{
+    return net_loop_now(devices->options.loop);
+}
+
+bool devices_may_request(const struct devices_options *options,
+                         const struct device_session *session)
+{
+    const uint8_t *ip = session->address->ip;
+    // Behind loopback there are local proxies and tunnels, and the services of this machine.
+    return !session->address->is_unix && !session->is_proxied && home_network_has_address(ip) &&
+           (!home_network_is_loopback(ip) || options->has_loopback);
+}
+
+// ---- Answers
+
+// Ends an attempt. text: NULL without an answer.
+static void finish(struct device *device, const void *text, size_t size)
+{
+    struct device_figures figures;
+    struct mono_time now = now_of(device->devices).mono;
+    int64_t interval_ms = device->devices->options.interval_ms;
+    device->exchange = NULL;
+    device->call = NULL;
+    device->devices->asked--;
+    if (text != NULL && device_reply_read(text, size, &figures)) {
+        device->figures = figures;
+        device->has_figures = true;
+        device->read_at = now;
+        device->wait_ms = interval_ms;
+    } else if (!device->has_figures && device->way + 1 < WAYS_COUNT) {
+        device->way++;
+    } else {
+        device->way = device->has_figures ? device->way : AXEOS;
+        device->wait_ms =
+            2 * device->wait_ms < INTERVAL_MS_MAX ? 2 * device->wait_ms : INTERVAL_MS_MAX;
+    }
+    device->next_at = mono_after(now, device->wait_ms);
+}
+
+static void on_answered(void *context, const struct http_answer *answer)
+{
+    bool is_good = answer->result == HTTP_OK && answer->status == 200;
+    finish(context, is_good ? answer->body->data : NULL, is_good ? answer->body->size : 0);
+}
+
+static void on_connected(void *context, struct net_connection *connection)
+{
+    const struct cgminer_call *call = context;
+    char text[64];
+    int size = snprintf(text, sizeof(text), "{\"command\":\"%s\"}", call->command);
+    net_connection_write(connection, text, (size_t)size);
+}
+
+// The answer ends with a zero byte or with the connection.
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    struct cgminer_call *call = context;
+    write_bytes(&call->reply, data, size);
+    if (call->reply.failed || memchr(data, 0, size) != NULL)
+        net_connection_reset(connection);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    struct cgminer_call *call = context;
+    (void)connection;
+    (void)reason;
+    bool is_whole = !call->reply.failed && call->reply.size > 0;
+    if (call->device != NULL)
+        finish(call->device, is_whole ? call->reply.data : NULL, call->reply.size);
+    net_timer_free(call->timer);
+    buffer_clear(&call->reply);
+    free(call);
+}
+
+static const struct net_connection_events call_events = {
+    .connected = on_connected,
+    .received = on_received,
+    .closed = on_closed,
+};
+
+// ---- Questions
+
+static void address_text(const struct net_address *address, bool is_url, char out[64])
+{
+    char text[INET6_ADDRSTRLEN];
+    static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
+    bool is_v4 = memcmp(address->ip, mapped, sizeof(mapped)) == 0;
+    inet_ntop(is_v4 ? AF_INET : AF_INET6, is_v4 ? address->ip + 12 : address->ip, text,
+              sizeof(text));
+    snprintf(out, 64, is_v4 || !is_url ? "%s" : "[%s]", text);
+}
+
+static void request_axeos(struct device *device)
+{
+    const struct devices *devices = device->devices;
+    char address[64], url[128];
+    address_text(&device->address, true, address);
+    snprintf(url, sizeof(url), "http://%s:%u/api/system/info", address, devices->options.http_port);
+    struct http_call request = {.url = url,
+                                .timeout_ms = TIMEOUT_MS,
+                                .connect_timeout_ms = TIMEOUT_MS,
+                                .reply_size_max = REPLY_SIZE_MAX,
+                                .answered = on_answered,
+                                .context = device};
+    device->exchange = http_client_start(devices->client, &request);
+}
+
+static void on_too_late(void *context, struct now now)
+{
+    const struct cgminer_call *call = context;
+    (void)now;
+    net_connection_reset(call->connection);
+}
+
+static void request_cgminer(struct device *device)
+{
+    const struct devices *devices = device->devices;
+    struct net_loop *loop = devices->options.loop;
+    char address[64];
+    address_text(&device->address, false, address);
+    struct net_connect_options options = {
+        .host = address, .port = devices->options.cgminer_port, .timeout_ms = TIMEOUT_MS};
+    struct cgminer_call *call = memory_new(1, sizeof(*call));
+    call->device = device;
+    call->command = device->way == SUMMARY ? "summary" : "stats";
+    buffer_init(&call->reply, REPLY_SIZE_MAX);
+    call->timer = net_timer_new(loop, on_too_late, call);
+    call->connection = net_connect(loop, &options, &call_events, call);
+    net_timer_start(call->timer, mono_after(now_of(devices).mono, TIMEOUT_MS));
+    device->call = call;
+}
+
+static void free_device(struct device *device)
+{
+    if (device->exchange != NULL)
+        http_exchange_cancel(device->exchange);
+    if (device->call != NULL) {
+        device->call->device = NULL;
+        net_connection_reset(device->call->connection);
+    }
+    if (device->exchange != NULL || device->call != NULL)
+        device->devices->asked--;
+    free(device);
+}
+
+// ---- Connections
+
+// The connections that may be asked, with the keys of their workers.
+struct device_candidate {
+    struct net_address address;
+    struct hash256 key;
+};
+
+struct device_candidates {
+    const struct devices *devices;
+    struct device_candidate *items;
+    size_t count;
+};
+
+static void see(void *visitor, const struct device_session *session)
+{
+    struct device_candidates *candidates = visitor;
+    if (candidates->count == DEVICES_MAX ||
+        !devices_may_request(&candidates->devices->options, session))
+        return;
+    candidates->items[candidates->count++] = (struct device_candidate){
+        .address = *session->address, .key = worker_key(session->payout, session->worker)};
+}
+
+static int compare_addresses(const void *a, const void *b)
+{
+    const struct device_candidate *left = a, *right = b;
+    return memcmp(left->address.ip, right->address.ip, sizeof(left->address.ip));
+}
+
+static int compare_keys(const void *a, const void *b)
+{
+    const struct device_candidate *left = a, *right = b;
+    return memcmp(&left->key, &right->key, sizeof(left->key));
+}
+
+// Keeps only those that differ from all others: several miners behind one address are behind a
+// router or proxy, and figures of several devices with one name would not fit their hashrate.
+static void keep_single(struct device_candidates *candidates,
+                        int (*compare)(const void *, const void *))
+{
+    struct device_candidate *items = candidates->items;
+    size_t kept = 0;
+    qsort(items, candidates->count, sizeof(*items), compare);
+    for (size_t i = 0, next; i < candidates->count; i = next) {
+        next = i + 1;
+        while (next < candidates->count && compare(&items[i], &items[next]) == 0)
+            next++;
+        if (next == i + 1)
+            items[kept++] = items[i];
+    }
+    candidates->count = kept;
+}
+
+static void take_up(struct devices *devices, const struct device_candidate *candidate)
+{
+    struct device *device = map_find(devices->all, &candidate->key);
+    bool is_same = device != NULL && memcmp(device->address.ip, candidate->address.ip,
+                                            sizeof(device->address.ip)) == 0;
+    if (!is_same) {
+        if (device != NULL)
+            free_device(map_remove(devices->all, &candidate->key));
+        device = memory_new(1, sizeof(*device));
+        *device = (struct device){.devices = devices,
+                                  .key = candidate->key,
+                                  .address = candidate->address,
+                                  .wait_ms = devices->options.interval_ms};
+        map_set(devices->all, &device->key, device);
+    }
+    device->look = devices->look;
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct devices *devices = context;
+    size_t cursor = 0;
+    struct hash256 key;
+    void *value;
+    struct device_candidates candidates = {
+        devices, memory_new(DEVICES_MAX, sizeof(struct device_candidate)), 0};
+    devices->look++;
+    devices->options.each_session(devices->options.context, see, &candidates);
+    keep_single(&candidates, compare_addresses);
+    keep_single(&candidates, compare_keys);
+    for (size_t i = 0; i < candidates.count; i++)
+        take_up(devices, &candidates.items[i]);
+    free(candidates.items);
+    while (map_next(devices->all, &cursor, &key, &value)) {
+        struct device *device = value;
+        bool is_pending = device->exchange != NULL || device->call != NULL;
+        if (device->look != devices->look) {
+            free_device(map_remove(devices->all, &key));
+        } else if (!is_pending && devices->asked < REQUESTS_AT_ONCE &&
+                   mono_is_due(device->next_at, now)) {
+            devices->asked++;
+            if (device->way == AXEOS)
+                request_axeos(device);
+            else
+                request_cgminer(device);
+            if (device->exchange == NULL && device->call == NULL)
+                finish(device, NULL, 0); // the HTTP client cannot start
+        }
+    }
+    net_timer_start(devices->timer, mono_after(now.mono, devices->options.interval_ms / LOOK_PART));
+}
+
+// ---- The whole
+
+struct devices *devices_new(const struct devices_options *options)
+{
+    struct devices *devices = memory_new(1, sizeof(*devices));
+    devices->options = *options;
+    if (options->interval_ms == 0)
+        devices->options.interval_ms = INTERVAL_MS;
+    if (options->http_port == 0)
+        devices->options.http_port = HTTP_PORT;
+    if (options->cgminer_port == 0)
+        devices->options.cgminer_port = CGMINER_PORT;
+    devices->all = map_new(options->env);
+    devices->client = http_client_new(options->loop);
+    devices->timer = net_timer_new(options->loop, on_timer, devices);
+    if (devices->client == NULL) {
+        devices_free(devices);
+        return NULL;
+    }
+    net_timer_start(devices->timer, now_of(devices).mono);
+    return devices;
+}
+
+void devices_free(struct devices *devices)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *device;
+    if (devices == NULL)
+        return;
+    while (map_next(devices->all, &cursor, &key, &device))
+        free_device(device);
+    map_free(devices->all);
+    http_client_free(devices->client);
+    net_timer_free(devices->timer);
+    free(devices);
+}
+
+bool devices_find(const struct devices *devices, const struct script *payout, const char *worker,
+                  struct now now, struct device_figures *figures)
+{
+    if (devices == NULL || map_count(devices->all) == 0)
+        return false;
+    struct hash256 key = worker_key(payout, worker);
+    const struct device *device = map_find(devices->all, &key);
+    if (device == NULL || !device->has_figures || now.mono.ms - device->read_at.ms > GOOD_MS)
+        return false;
+    *figures = device->figures;
+    return true;
+}

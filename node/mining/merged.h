@@ -1,0 +1,66 @@
+// Merged mining (protocol section 9): keeps the newest template of the auxiliary chain and passes
+// it to work.c, which puts it into every job. Without one, miners earn the pool's own coin only.
+// own_shares.c submits the blocks.
+#ifndef SHOAL_NODE_MINING_MERGED_H
+#define SHOAL_NODE_MINING_MERGED_H
+
+#include "node/io/daemon/backend.h"
+#include "node/coin/aux_block.h"
+#include "node/node.h"
+
+struct chain_block;
+struct node_daemons;
+struct node_work;
+struct payee;
+struct sharechain;
+struct stratum_work;
+struct swarm;
+
+struct node_merged {
+    // Borrowed, set by node_join
+    struct log *log;
+    struct net_loop *loop;
+    const struct config *config;
+    const struct pool *pool;
+    struct sharechain *sharechain;
+    struct swarm *swarm;
+    struct node_daemons *daemons; // of the auxiliary chain
+    struct node_work *work;
+    // State
+    struct block_template *block_template; // the newest; NULL: none
+    // Until then no miner is refused, and the first work waits for the auxiliary daemon, because it
+    // may answer a little later than the other.
+    struct mono_time awaited_until;
+    struct hash256 served;   // tip of the auxiliary chain in the newest work
+    uint64_t blocks_arrived; // from peers, submitted to our daemons
+    struct mono_time log_again_at;
+};
+
+// Opens the configured daemons of the auxiliary chain. A reload calls it to replace those in use.
+// Returns false if they make no sense in this pool.
+bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE]);
+// The same as work_continue. block_template may be NULL.
+void merged_continue(struct node_merged *merged, struct block_template *block_template);
+void merged_close(struct node_merged *merged);
+
+void merged_template_changed(void *context, struct block_template *block_template,
+                             bool is_new_block);
+void merged_unsafe(void *context, const char *reason);
+
+// A peer sent a block of the auxiliary chain that this share proves. It fits the share, and our
+// daemon knows its parent.
+void merged_block_arrived(struct node_merged *merged, const struct hash256 *share,
+                          const struct chain_block *block);
+
+// True while the first work should wait for the first template.
+bool merged_is_awaited(const struct node_merged *merged);
+// What new shares say of their auxiliary block. False without a template.
+bool merged_work(struct node_merged *merged, struct aux_work *aux);
+// Tells miners of that template; NULL: there is none.
+void merged_serve(struct node_merged *merged, const struct block_template *block_template,
+                  struct stratum_work *work);
+// True if a miner gets no work without a template and must fail over: it has an address on the
+// auxiliary chain (aux-required).
+bool merged_refuses(struct node_merged *merged, const struct payee *payee);
+
+#endif

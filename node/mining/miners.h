@@ -1,0 +1,108 @@
+// Connects the sockets of this node's miners with the Stratum engine.
+#ifndef SHOAL_NODE_MINING_MINERS_H
+#define SHOAL_NODE_MINING_MINERS_H
+
+#include "node/base/map.h"
+#include "node/io/net/tcp.h"
+#include "node/node.h"
+#include "stratum/stratum.h"
+
+struct devices;
+struct feeds;
+struct handshakes;
+struct hasher;
+struct meter;
+struct miner_book;
+struct miners_tls;
+struct node_dashboard;
+struct node_own_shares;
+struct node_work;
+struct store;
+struct swarm;
+struct work_days;
+
+// The shares of this turn of the loop (miners_reports.c).
+struct checked_shares {
+    struct waiting_share *items;
+    size_t count, capacity;
+};
+
+struct node_miners {
+    // Borrowed, set by node_join
+    const struct config *config;
+    const struct pool *pool;
+    struct net_loop *loop;
+    struct log *log;
+    const struct env *env;
+    struct store *store;
+    struct swarm *swarm;
+    struct meter *meter;
+    struct miner_book *miner_book;
+    struct work_days *work_days;
+    struct node_work *work;
+    struct node_own_shares *own_shares;
+    const struct node_dashboard *dashboard;
+    // Created by miners_open
+    struct stratum *stratum;
+    struct feeds *feeds; // gives miners the work of other pools
+    // State
+    struct devices *devices; // NULL unless configured
+    struct net_listener *listeners[2 * CONFIG_LIST_MAX];
+    size_t listeners_count;
+    struct map *sockets;     // session id -> struct miner_socket
+    struct net_timer *timer; // next deadline of the engine
+    struct hasher *hasher;
+    struct handshakes *handshakes; // NULL in tests without Stratum V2
+    struct miners_tls *tls;        // NULL in tests without TLS
+    // Borrowed from config, valid as long as the engine
+    const char *device_overrides[CONFIG_LIST_MAX];
+    struct mono_time refusal_log_again_at; // limits the log line about refused miners
+    struct checked_shares shares;
+};
+
+// Creates the Stratum engine and listens on the configured addresses.
+bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE]);
+void miners_close(struct node_miners *miners);
+// Used by a reload and at shutdown; existing connections stay open.
+bool miners_listen(struct node_miners *miners, char error[NODE_ERROR_SIZE]);
+void miners_close_listeners(struct node_miners *miners);
+void miners_set_limits(struct node_miners *miners);
+// Takes over an open connection of another node's miner, from which these bytes are the first.
+void miners_adopt(struct node_miners *miners, struct net_connection *connection,
+                  const uint8_t *data, size_t size);
+// Passes the shares of this turn to statistics and browsers. Called at its end, after the answers
+// to miners, and before events of sessions, so that the order stays.
+void miners_count_shares(struct node_miners *miners);
+// Called after each turn of the loop, which may have changed the engine's next deadline.
+void miners_deadline(struct node_miners *miners);
+// Loads the statistics of this node's miners from the store.
+struct miner_book *miners_open_book(struct node_miners *miners);
+// The connection of a session; NULL after it has ended.
+struct net_connection *miners_connection(const struct node_miners *miners, uint64_t session);
+
+// A connection that passes to another process (node/mining/upgrade).
+struct miners_connection {
+    uint64_t session;
+    uint32_t listener; // index in node_miners.listeners
+    struct net_address peer;
+    int descriptor;
+};
+// While paused, nothing is read from miners without TLS.
+void miners_pause(struct node_miners *miners, bool is_paused);
+// False if the miner must connect again: with TLS, or if it has not read all bytes.
+bool miners_pass_on(const struct node_miners *miners, uint64_t session,
+                    struct miners_connection *passed);
+// Continues with the connection of a restored session. Takes the descriptor. Returns false if that
+// is impossible.
+bool miners_take_over(struct node_miners *miners, const struct miners_connection *passed);
+// Starts or stops reading power and temperature of the miners, as configured.
+void miners_configure_devices(struct node_miners *miners);
+// The fall-back pools.
+struct feeds *miners_open_feeds(struct node_miners *miners);
+void miners_fill_events(struct node_miners *miners, struct stratum_events *events);
+// miners_reports.c: sets the events that only report what miners do.
+void miners_fill_reports(struct stratum_events *events);
+// Passes a result of the hasher to the Stratum engine.
+void miners_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now);
+
+#endif

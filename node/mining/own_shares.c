@@ -1,0 +1,237 @@
+#include "node/mining/own_shares.h"
+#include <stdio.h>
+#include <string.h>
+#include "dht/gossip/peer_message.h"
+#include "node/coin/aux_check.h"
+#include "node/mining/blocks.h"
+#include "node/mining/daemons.h"
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_events.h"
+#include "node/base/limits.h"
+#include "node/mining/solo.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/mining/work.h"
+
+// Initialises the buffer.
+static void write_coinbase(const struct node_workbase *work, const struct stratum_share *found,
+                           struct buffer *coinbase)
+{
+    struct coinbase_end end = {&found->commitment->share_info_hash, found->extranonce,
+                               work->mint->height};
+    buffer_init(coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) + COINBASE_EARLY_SIZE +
+                              COINBASE_TAIL_SIZE);
+    coinbase_write(found->prefix, &end, coinbase);
+}
+
+// Completes the block and adds it to the found ones.
+static struct found_block *note_block(struct node_own_shares *own,
+                                      const struct stratum_share *found, struct found_block *block)
+{
+    char text[65];
+    block->found_at = wall_seconds(net_loop_now(own->loop).wall);
+    block->payout_script = found->payee->payout;
+    block->is_link = found->is_link;
+    block->is_solo = found->commitment->is_solo;
+    block->found_ns = own->last_ns;
+    snprintf(block->user, sizeof(block->user), "%s", found->user);
+    hash_to_display(&block->id, text);
+    if (block->coin == COIN_AUX)
+        log_event(own->log, LOG_INFO, "found", "block of the auxiliary chain found",
+                  LOG_TEXT("chain", own->pool->aux_chain->params.name),
+                  LOG_I64("height", block->height), LOG_TEXT("hash", text),
+                  LOG_TEXT("user", found->user), LOG_U64("value_sats", block->coinbase_value),
+                  LOG_BOOL("solo", block->is_solo));
+    else
+        log_event(own->log, LOG_INFO, "found", "block found", LOG_I64("height", block->height),
+                  LOG_TEXT("hash", text), LOG_TEXT("user", found->user),
+                  LOG_U64("value_sats", block->coinbase_value), LOG_BOOL("solo", block->is_solo));
+    struct found_block *noted =
+        blocks_add(block->coin == COIN_AUX ? own->aux_blocks : own->blocks, block);
+    web_events_block(own->dashboard->events, noted);
+    return noted;
+}
+
+// ---- Blocks of the auxiliary chain
+
+static bool write_aux_block(const struct node_workbase *work, const struct stratum_share *found,
+                            struct buffer *out)
+{
+    struct buffer parent, coinbase;
+    uint8_t header[HEADER_SIZE];
+    const struct payee paid = work_payee(work, found->payee);
+    write_coinbase(work, found, &parent);
+    buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    if (found->commitment->is_solo)
+        solo_aux_block(work, &paid, &coinbase, header);
+    else
+        mint_aux_block(work->mint, &paid, &coinbase, header);
+    const struct aux_proof proof = {.coinbase = parent.data,
+                                    .coinbase_size = parent.size,
+                                    .branch = &work->block_template->branch,
+                                    .parent = found->header};
+    aux_block_write_begin(header, &proof, out);
+    bool is_written =
+        block_template_write_txs(work->aux_template, coinbase.data, coinbase.size, out);
+    buffer_clear(&parent);
+    buffer_clear(&coinbase);
+    return is_written;
+}
+
+static void log_fault(struct node_own_shares *own, const struct buffer *block,
+                      const struct stratum_share *found)
+{
+    const char *fault = aux_block_fault(block->data, block->size, &found->hash);
+    if (fault != NULL)
+        log_event(own->log, LOG_ERROR, "found", "own auxiliary block is invalid",
+                  LOG_TEXT("reason", fault),
+                  LOG_TEXT("what_to_do", "this is a bug in shoal; please report it with the log"));
+}
+
+// The id of an auxiliary block does not depend on the share that proves it, so several shares can
+// find the same one. The second proof is of use only if the daemons have refused the first. Returns
+// whether the block is for the peers, too.
+static bool submit_aux_block(struct node_own_shares *own, const struct node_workbase *work,
+                             const struct stratum_share *found)
+{
+    struct buffer bytes;
+    bool is_news = false;
+    buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
+    if (write_aux_block(work, found, &bytes)) {
+        struct hash256 id;
+        header_id(bytes.data, &id);
+        struct found_block *block = blocks_find(own->aux_blocks, &id);
+        is_news = block == NULL || blocks_is_refused(block);
+        if (is_news) {
+            daemons_submit_block(own->aux_daemons, &id, bytes.data, bytes.size);
+            log_fault(own, &bytes, found);
+        }
+        if (block == NULL) {
+            struct found_block made = {
+                .coin = COIN_AUX,
+                .id = id,
+                .height = work->aux_template->height,
+                .coinbase_value = work->aux_template->coinbase_value,
+                .aux_script = found->payee->aux,
+            };
+            header_id(found->header, &made.share);
+            block = note_block(own, found, &made);
+        }
+        if (is_news)
+            blocks_keep(own->aux_blocks, block, bytes.data, bytes.size);
+    } else {
+        log_plain(own->log, LOG_ERROR, "found", "found block is too large, not submitted");
+    }
+    buffer_clear(&bytes);
+    return is_news;
+}
+
+// Peers make the rest of the block from its share.
+static void relay_aux_block(struct node_own_shares *own, const struct node_workbase *work,
+                            const struct hash256 *share)
+{
+    const struct block_template *block_template = work->aux_template;
+    struct buffer txs;
+    buffer_init(&txs, PEER_AUX_SIZE_MAX);
+    write_varint(&txs, block_template->txs_count);
+    for (size_t i = 0; i < block_template->txs_count; i++)
+        write_bytes(&txs, block_template->txs[i].data, block_template->txs[i].size);
+    const struct chain_block block = {COIN_AUX, txs.data, txs.size};
+    if (!txs.failed)
+        swarm_block_found(own->swarm, share, &block);
+    buffer_clear(&txs);
+}
+
+// ---- Blocks of the pool's own chain
+
+// Leaves the encoded block in `bytes`.
+static void submit_block(struct node_own_shares *own, const struct node_workbase *work,
+                         const struct stratum_share *found, const struct hash256 *id,
+                         struct buffer *bytes)
+{
+    struct buffer coinbase;
+    write_coinbase(work, found, &coinbase);
+    bool is_written = block_template_write_block(work->block_template, found->header, coinbase.data,
+                                                 coinbase.size, bytes);
+    buffer_clear(&coinbase);
+    if (is_written)
+        daemons_submit_block(own->daemons, id, bytes->data, bytes->size);
+    else
+        log_plain(own->log, LOG_ERROR, "found", "found block is too large, not submitted");
+    // The header has its proof of work, so the next work need not wait until the daemon announces
+    // it.
+    sharechain_add_header(own->sharechain, found->header);
+    struct found_block *block = note_block(
+        own, found,
+        &(struct found_block){
+            .id = *id, .height = work->mint->height, .coinbase_value = work->mint->coinbase_value});
+    if (is_written)
+        blocks_keep(own->blocks, block, bytes->data, bytes->size);
+    if (!is_written)
+        buffer_reset(bytes);
+}
+
+// An own share is valid by construction. If it is refused, the node and the protocol disagree.
+static void add_to_chain(struct node_own_shares *own, const struct node_workbase *work,
+                         const struct stratum_share *found, const struct hash256 *id)
+{
+    struct share_info info;
+    struct share share;
+    work_share_info(work, found->payee, found->commitment, &info);
+    mint_share(work->mint, &info, &share);
+    share.branch = work->block_template->branch;
+    share.is_early = found->prefix->is_early;
+    memcpy(share.header, found->header, HEADER_SIZE);
+    memcpy(share.extranonce, found->extranonce, sizeof(share.extranonce));
+    uint8_t bytes[SHARE_SIZE_MAX];
+    struct buffer encoded;
+    buffer_init_fixed(&encoded, bytes, sizeof(bytes));
+    share_encode(&share, &encoded);
+    struct share_arrival arrival = {
+        .source = SHARECHAIN_OWN,
+        .bytes = bytes,
+        .size = encoded.size,
+        .body = found->is_link ? work->mint->body : NULL,
+        .body_size = work->mint->body_size,
+        .share = &share,
+        .id = id,
+        .pow = &found->hash,
+        .mint = work->mint,
+    };
+    own->count++;
+    own->links += found->is_link ? 1 : 0;
+    if (sharechain_add_share(own->sharechain, &arrival) == VERDICT_VALID)
+        return;
+    log_event(own->log, LOG_ERROR, "found", "own share failed local validation",
+              LOG_TEXT("user", found->user), LOG_U64("link_height", share.info.link_height),
+              LOG_TEXT("what_to_do", "this is a bug in shoal; please report it with the log"));
+}
+
+uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share *found)
+{
+    bool wanted_work = own->work->is_wanted;
+    const struct node_workbase *work = found->owner;
+    struct hash256 id;
+    own->last_ns = net_clock_ns();
+    if (own->pool->chain->pow == POW_SHA256D)
+        id = found->hash; // of the same header
+    else
+        header_id(found->header, &id);
+    struct buffer block;
+    buffer_init(&block, LIMIT_RPC_REPLY_SIZE);
+    bool is_new_aux_block = found->is_aux_block && submit_aux_block(own, work, found);
+    if (found->is_block)
+        submit_block(own, work, found, &id, &block);
+    if (found->is_grain)
+        add_to_chain(own, work, found, &id);
+    const struct chain_block own_block = {COIN_OWN, block.data, block.size};
+    if (block.size > 0)
+        swarm_block_found(own->swarm, &id, &own_block);
+    if (is_new_aux_block) // behind the pool's own, which is rarer
+        relay_aux_block(own, work, &id);
+    if (block.size > 0 && !wanted_work)
+        work_leave_to_next_block(own->work);
+    buffer_clear(&block);
+    store_flush(own->store);
+    uint64_t sequence = sharechain_sequence(own->sharechain);
+    return store_will_commit(own->store, sequence) ? sequence : 0;
+}

@@ -1,0 +1,62 @@
+#include "node/mining/swarm/identity_file.h"
+#include <sodium.h>
+#include <stdio.h>
+#include "node/io/private_file.h"
+
+static void file_path(const char *data, char path[PRIVATE_FILE_PATH_SIZE])
+{
+    snprintf(path, PRIVATE_FILE_PATH_SIZE, "%s/%s", data, IDENTITY_FILE_NAME);
+}
+
+static bool fail(char error[IDENTITY_FILE_ERROR_SIZE], const char *reason)
+{
+    snprintf(error, IDENTITY_FILE_ERROR_SIZE, "identity: %.480s", reason);
+    return false;
+}
+
+enum identity_file identity_file_read(const char *data, unsigned puzzle_bits,
+                                      struct identity *identity,
+                                      char error[IDENTITY_FILE_ERROR_SIZE])
+{
+    char path[PRIVATE_FILE_PATH_SIZE], reason[PRIVATE_FILE_ERROR_SIZE];
+    struct buffer bytes;
+    enum identity_file result = IDENTITY_FILE_FAILED;
+    enum identity_result decoded;
+    // Larger than a valid file, so that a file with extra bytes is detected.
+    buffer_init(&bytes, 2 * IDENTITY_KEY_FILE_SIZE);
+    file_path(data, path);
+    switch (private_file_read(path, "this node's keys", &bytes, reason)) {
+    case PRIVATE_FILE_MISSING:
+        result = IDENTITY_FILE_MISSING;
+        break;
+    case PRIVATE_FILE_READ:
+        decoded = identity_decode(bytes.data, bytes.size, puzzle_bits, identity);
+        if (decoded == IDENTITY_OK)
+            result = IDENTITY_FILE_READ;
+        else
+            snprintf(error, IDENTITY_FILE_ERROR_SIZE,
+                     "identity: \"%.300s\": %s; restore a copy, or delete the file: the node then "
+                     "creates a new identity, and all credits stay valid",
+                     path, identity_result_text(decoded));
+        break;
+    case PRIVATE_FILE_FAILED:
+        fail(error, reason);
+        break;
+    }
+    if (bytes.data != NULL)
+        sodium_memzero(bytes.data, bytes.size);
+    buffer_clear(&bytes);
+    return result;
+}
+
+bool identity_file_write(const char *data, const struct identity *identity,
+                         char error[IDENTITY_FILE_ERROR_SIZE])
+{
+    char path[PRIVATE_FILE_PATH_SIZE], reason[PRIVATE_FILE_ERROR_SIZE];
+    uint8_t bytes[IDENTITY_KEY_FILE_SIZE];
+    file_path(data, path);
+    identity_encode(identity, bytes);
+    bool is_written = private_file_write(path, bytes, sizeof(bytes), reason);
+    sodium_memzero(bytes, sizeof(bytes));
+    return is_written || fail(error, reason);
+}

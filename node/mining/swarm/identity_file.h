@@ -1,0 +1,26 @@
+// The file `identity.key` in the data directory, with this node's keys (docs/wire.md, Node
+// identity). Mode 0600, written atomically. Created at the first start, read at every start.
+#ifndef SHOAL_NODE_MINING_SWARM_IDENTITY_FILE_H
+#define SHOAL_NODE_MINING_SWARM_IDENTITY_FILE_H
+
+#include <stdbool.h>
+#include "dht/transport/identity.h"
+
+#define IDENTITY_FILE_NAME       "identity.key"
+#define IDENTITY_FILE_ERROR_SIZE 512
+
+enum identity_file {
+    IDENTITY_FILE_READ,
+    IDENTITY_FILE_MISSING, // the file does not exist
+    IDENTITY_FILE_FAILED,  // the error names the cause and what to do
+};
+
+// `data` is the data directory.
+enum identity_file identity_file_read(const char *data, unsigned puzzle_bits,
+                                      struct identity *identity,
+                                      char error[IDENTITY_FILE_ERROR_SIZE]);
+// False with an error message.
+bool identity_file_write(const char *data, const struct identity *identity,
+                         char error[IDENTITY_FILE_ERROR_SIZE]);
+
+#endif

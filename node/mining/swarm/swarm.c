@@ -1,0 +1,510 @@
+#include "node/mining/swarm/swarm.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/mining/clock.h"
+#include "node/mining/daemons.h"
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_events.h"
+#include "node/mining/merged.h"
+#include "node/mining/swarm/bans.h"
+#include "node/mining/swarm/swarm_state.h"
+#include "node/mining/work.h"
+
+#define STRANGERS_LOG_MS 60000 // between two log lines about refused connections
+
+static const char saved_key[] = "network";
+
+// ---- Events of the network engine
+
+static void on_save(void *context, const uint8_t *data, size_t size)
+{
+    struct swarm *swarm = context;
+    store_put(swarm->parts->store, STORE_META, saved_key, sizeof(saved_key) - 1, data, size);
+}
+
+// Loads the known peers of the last run. Always initialises the buffer.
+static bool load_saved(const struct swarm *swarm, struct buffer *saved)
+{
+    buffer_init(saved, DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + 4096);
+    return store_get(swarm->parts->store, STORE_META, saved_key, sizeof(saved_key) - 1, saved);
+}
+
+static struct swarm_peer *find_peer(struct swarm *swarm, uint32_t number)
+{
+    for (size_t i = 0; i < SWARM_PEERS_MAX; i++) {
+        if (swarm->peers[i].number == number)
+            return &swarm->peers[i];
+    }
+    return NULL;
+}
+
+static bool has_peers(const struct swarm *swarm)
+{
+    size_t i = 0;
+    while (i < SWARM_PEERS_MAX && swarm->peers[i].number == 0)
+        i++;
+    return i < SWARM_PEERS_MAX;
+}
+
+static void log_peer(struct swarm *swarm, uint32_t number, const char *event, const char *reason)
+{
+    const struct swarm_peer *peer = find_peer(swarm, number);
+    char address[ENDPOINT_TEXT_SIZE] = "-";
+    if (peer != NULL)
+        endpoint_to_text(&peer->endpoint, address);
+    log_event(swarm->parts->log, LOG_INFO, "network", event, LOG_U64("peer", number),
+              LOG_TEXT("address", address),
+              LOG_TEXT("way", peer == NULL || peer->is_inbound ? "inbound" : "outbound"),
+              LOG_TEXT("reason", reason));
+}
+
+// `reason` NULL: the peer has connected.
+static void publish_peer(struct swarm *swarm, struct swarm_peer *peer, const char *reason)
+{
+    struct network_peer_view view;
+    uint32_t cursor = 0;
+    while (reason == NULL && network_next_peer(swarm->network, &cursor, &view)) {
+        if (view.peer.connection.peer == peer->number)
+            peer->id = view.peer.connection.id.hash;
+    }
+    web_events_peer(swarm->parts->dashboard->events, &peer->id, peer->is_inbound, reason);
+}
+
+static void on_peer_opened(void *context, uint32_t peer, struct now now)
+{
+    struct swarm *swarm = context;
+    (void)now;
+    swarm->has_had_peers = true;
+    swarm->is_alone = false;
+    struct swarm_peer *place = find_peer(swarm, 0);
+    const struct swarm_stream *stream = swarm_stream_find(swarm, peer);
+    if (place != NULL && stream != NULL)
+        *place = (struct swarm_peer){
+            .number = peer, .endpoint = stream->endpoint, .is_inbound = stream->is_inbound};
+    log_peer(swarm, peer, "peer connected", "");
+    if (place != NULL)
+        publish_peer(swarm, place, NULL);
+}
+
+static void on_peer_closed(void *context, uint32_t peer, const char *reason, struct now now)
+{
+    struct swarm *swarm = context;
+    (void)now;
+    log_peer(swarm, peer, "peer disconnected", reason);
+    struct swarm_peer *place = find_peer(swarm, peer);
+    if (place == NULL)
+        return;
+    publish_peer(swarm, place, reason);
+    place->number = 0;
+    // Seeds are the way back when all peers are lost; look up their addresses again, as they may
+    // have changed.
+    if (!has_peers(swarm) && !swarm->is_stopping)
+        swarm_seeds_resolve(swarm);
+}
+
+static void on_peer_banned(void *context, uint32_t peer, const char *reason, struct now now)
+{
+    (void)now;
+    log_peer(context, peer, "peer banned", reason);
+}
+
+// Counted and logged once a minute, so that repeated attempts do not fill the log.
+static void on_inbound_refused(void *context, const struct endpoint *from, const char *reason,
+                               struct now now)
+{
+    struct swarm *swarm = context;
+    char address[ENDPOINT_TEXT_SIZE];
+    swarm->refusals++;
+    if (swarm->refusals_logged.ms != 0 &&
+        now.mono.ms - swarm->refusals_logged.ms < STRANGERS_LOG_MS)
+        return;
+    endpoint_to_text(from, address);
+    log_event(swarm->parts->log, LOG_INFO, "network", "inbound connections refused",
+              LOG_U64("count", swarm->refusals), LOG_TEXT("last", address),
+              LOG_TEXT("reason", reason));
+    swarm->refusals = 0;
+    swarm->refusals_logged = now.mono;
+}
+
+static void on_sync_changed(void *context, enum sync_phase phase, struct now now)
+{
+    struct swarm *swarm = context;
+    (void)now;
+    log_event(swarm->parts->log, LOG_INFO, "network", "sync",
+              LOG_TEXT("phase", sync_phase_text(phase)));
+    work_want(swarm->parts->work);
+}
+
+static void on_alone(void *context, struct now now)
+{
+    struct swarm *swarm = context;
+    (void)now;
+    swarm->is_alone = true;
+    work_want(swarm->parts->work);
+    struct swarm_problem problem = swarm_problem(swarm);
+    if (problem.text != NULL)
+        log_event(swarm->parts->log, LOG_ERROR, "network", problem.text,
+                  LOG_U64("seconds", NETWORK_ALONE_MS / 1000),
+                  LOG_TEXT("what_to_do", problem.advice));
+}
+
+static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)
+{
+    const struct swarm *swarm = context;
+    struct clock_view clock;
+    (void)now;
+    clock_view(swarm->parts->clock, &clock);
+    log_event(swarm->parts->log, LOG_ERROR, "network", clock.text,
+              LOG_I64("seconds_ahead", ahead_ms / 1000),
+              LOG_TEXT("what_to_do", clock_advice(&clock)));
+}
+
+static void on_address_learned(void *context, const struct endpoint *endpoint, bool is_reachable,
+                               struct now now)
+{
+    struct swarm *swarm = context;
+    (void)now;
+    char text[ENDPOINT_TEXT_SIZE];
+    endpoint_to_text(endpoint, text);
+    if (is_reachable)
+        log_event(swarm->parts->log, LOG_INFO, "network", "public address is reachable",
+                  LOG_TEXT("address", text));
+    else
+        log_event(swarm->parts->log, LOG_WARN, "network", "public address is not reachable",
+                  LOG_TEXT("address", text),
+                  LOG_TEXT("what_to_do", "none needed: mining continues; to accept connections of "
+                                         "other nodes, forward the port of peer-listen, TCP and "
+                                         "UDP, on the router"));
+}
+
+static void on_block_arrived(void *context, const struct hash256 *id,
+                             const struct chain_block *block)
+{
+    struct swarm *swarm = context;
+    if (block->coin == COIN_AUX) {
+        merged_block_arrived(swarm->parts->merged, id, block);
+        return;
+    }
+    char hash[65];
+    hash_to_display(id, hash);
+    log_event(swarm->parts->log, LOG_INFO, "network",
+              "block received from peer, submitting to daemons", LOG_TEXT("hash", hash),
+              LOG_U64("bytes", block->size));
+    swarm->blocks_arrived++;
+    if (swarm->parts->daemons->backend != NULL)
+        daemons_submit_block(swarm->parts->daemons, id, block->data, block->size);
+}
+
+// ---- Start
+
+static void log_begin(struct swarm *swarm)
+{
+    char text[SWARM_SEED_TEXT_SIZE];
+    swarm_seed_text(swarm, text);
+    if (swarm->listen_port != 0)
+        log_event(swarm->parts->log, LOG_INFO, "network", "seed address of this node",
+                  LOG_TEXT("seed", text));
+    log_event(swarm->parts->log, LOG_INFO, "network", "connecting to the pool",
+              LOG_U64("seeds", swarm->resolved_count),
+              LOG_BOOL("found", swarm->parts->config->found),
+              LOG_BOOL("private", swarm->membership.is_private));
+}
+
+static void begin(struct swarm *swarm)
+{
+    const struct config *config = swarm->parts->config;
+    struct now now = net_loop_now(swarm->parts->loop);
+    struct network_config network = {
+        .identity = &swarm->identity,
+        .membership = &swarm->membership,
+        .chain = &swarm->chain,
+        .seeds = swarm->resolved,
+        .seeds_count = swarm->resolved_count,
+        .port = swarm->listen_port,
+        .public_ipv4 = swarm->public_ipv4,
+        .public_ipv6 = swarm->public_ipv6,
+        .has_ipv4 = swarm->udp_ipv4_count > 0,
+        .has_ipv6 = swarm->udp_ipv6_count > 0,
+        .is_crowded = swarm->membership.puzzle_bits == IDENTITY_PUZZLE_BITS_TEST ||
+                      swarm->membership.is_private,
+        .is_entry_point = config->peer_entry,
+        .serves_miners = config->stratum_public,
+        .is_found = config->found,
+        .was_synced = swarm_is_continued(swarm),
+        .inbound_max = config->peer_inbound,
+        .outbound_max = config->peer_outbound,
+        .events = {.save = on_save,
+                   .peer_opened = on_peer_opened,
+                   .peer_closed = on_peer_closed,
+                   .peer_banned = on_peer_banned,
+                   .inbound_refused = on_inbound_refused,
+                   .sync_changed = on_sync_changed,
+                   .alone = on_alone,
+                   .clock_wrong = on_clock_wrong,
+                   .address_learned = on_address_learned,
+                   .block_arrived = on_block_arrived},
+    };
+    struct buffer saved;
+    if (load_saved(swarm, &saved)) {
+        network.saved = saved.data;
+        network.saved_size = saved.size;
+    }
+    swarm_fill_io(swarm, &network.events);
+    swarm->network = network_new(swarm->parts->env, &network, now);
+    buffer_clear(&saved);
+    struct network_stats stats;
+    network_stats(swarm->network, &stats);
+    swarm->begun = now.mono;
+    swarm->knew_peers = stats.book > 0;
+    bans_restore_nodes(swarm->parts->store, swarm->network, now);
+    if (swarm->mapped.address.family != ADDRESS_NONE)
+        network_set_endpoint(swarm->network, &swarm->mapped, now);
+    work_want(swarm->parts->work);
+    log_begin(swarm);
+}
+
+void swarm_begin_if_ready(struct swarm *swarm)
+{
+    if (swarm->network != NULL || swarm->is_stopping || !swarm->has_identity ||
+        swarm->seeds_pending > 0)
+        return;
+    bool has_way = swarm->resolved_count > 0 || swarm->has_saved || swarm->parts->config->found;
+    if (has_way)
+        begin(swarm);
+    else
+        log_plain(swarm->parts->log, LOG_ERROR, "network",
+                  "no seed host name could be resolved; next attempt in 15 s");
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct swarm *swarm = context;
+    chain_port_tick(swarm->port, now);
+    if (swarm->network != NULL)
+        network_tick(swarm->network, now);
+}
+
+static void on_seeds_timer(void *context, struct now now)
+{
+    struct swarm *swarm = context;
+    (void)now;
+    if (!has_peers(swarm) && !swarm->is_stopping)
+        swarm_seeds_resolve(swarm);
+    swarm_begin_if_ready(swarm);
+}
+
+// ---- Port mapping
+
+static void on_mapped(void *context, const struct net_address *outside)
+{
+    struct swarm *swarm = context;
+    struct endpoint endpoint = swarm_endpoint(outside);
+    char text[ENDPOINT_TEXT_SIZE];
+    endpoint_to_text(&endpoint, text);
+    bool is_public = address_is_public(&endpoint.address);
+    snprintf(swarm->mapping, sizeof(swarm->mapping), "%s is forwarded to this machine%s", text,
+             is_public ? "" : ", but is not public: the router is behind another one");
+    log_event(swarm->parts->log, is_public ? LOG_INFO : LOG_WARN, "network",
+              "port mapped by the router", LOG_TEXT("mapping", swarm->mapping));
+    swarm->mapped = is_public ? endpoint : (struct endpoint){.port = 0};
+    if (is_public && swarm->network != NULL)
+        network_set_endpoint(swarm->network, &endpoint, net_loop_now(swarm->parts->loop));
+}
+
+static void on_unmapped(void *context, const char *reason)
+{
+    struct swarm *swarm = context;
+    snprintf(swarm->mapping, sizeof(swarm->mapping), "%s", reason);
+    log_event(swarm->parts->log, LOG_INFO, "network", "UPnP port mapping failed",
+              LOG_TEXT("reason", reason),
+              LOG_TEXT("what_to_do", "none needed if this machine has a public address; otherwise "
+                                     "forward the port manually, or set upnp = 0"));
+    bool was_mapped = swarm->mapped.address.family != ADDRESS_NONE;
+    swarm->mapped = (struct endpoint){.port = 0};
+    if (was_mapped && swarm->network != NULL)
+        network_set_endpoint(swarm->network, &swarm->mapped, net_loop_now(swarm->parts->loop));
+}
+
+// Not needed if the node accepts no connections or has a configured public address.
+static bool wants_mapping(const struct swarm *swarm)
+{
+    static const uint8_t loopback = 127;
+    const struct config *config = swarm->parts->config;
+    bool is_open = false;
+    for (size_t i = 0; i < config->peer_listen.count; i++) {
+        struct endpoint endpoint;
+        is_open = is_open || (swarm_parse_endpoint(config->peer_listen.items[i], 0, &endpoint) &&
+                              endpoint.address.family == ADDRESS_IPV4 &&
+                              endpoint.address.bytes[0] != loopback);
+    }
+    return config->upnp && is_open && swarm->public_ipv4.address.family == ADDRESS_NONE;
+}
+
+// ---- Life cycle
+
+static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+{
+    const struct config_list *list = &swarm->parts->config->peer_public;
+    for (size_t i = 0; i < list->count; i++) {
+        struct endpoint endpoint;
+        if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
+            endpoint.port == 0) {
+            snprintf(error, NODE_ERROR_SIZE,
+                     "peer-public: \"%.80s\" has no port, and peer-listen is not set: add the port",
+                     list->items[i]);
+            return false;
+        }
+        bool is_ipv6 = endpoint.address.family == ADDRESS_IPV6;
+        *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
+    }
+    return true;
+}
+
+static void read_membership(struct swarm *swarm)
+{
+    const struct pool *pool = swarm->parts->pool;
+    struct membership *membership = &swarm->membership;
+    membership->pool_id = pool->id;
+    membership->puzzle_bits =
+        chain_is_toy(pool->chain) ? IDENTITY_PUZZLE_BITS_TEST : IDENTITY_PUZZLE_BITS;
+    membership->is_private = config_parse_secret(swarm->parts->config->secret, membership->secret);
+    if (!membership->is_private)
+        memset(membership->secret, 0, sizeof(membership->secret));
+}
+
+// Without seeds or saved peers, the node would wait forever, and its miners with it.
+static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+{
+    struct buffer saved;
+    swarm->has_saved = load_saved(swarm, &saved);
+    buffer_clear(&saved);
+    if (swarm->has_saved || swarm->seeds_count > 0 || swarm->parts->config->found)
+        return true;
+    snprintf(error, NODE_ERROR_SIZE,
+             "seed: missing; give --seed HOST:PORT/KEY (run \"shoal dht\" on a node of the pool to "
+             "see its line), or --first-node if this is the first node of a new pool");
+    return false;
+}
+
+static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+{
+    swarm->streams = map_new(swarm->parts->env);
+    swarm->timer = net_timer_new(swarm->parts->loop, on_timer, swarm);
+    swarm->seeds_timer = net_timer_new(swarm->parts->loop, on_seeds_timer, swarm);
+    swarm->port = chain_port_new(swarm->parts->env, swarm->parts->sharechain);
+    chain_port_table(swarm->port, &swarm->chain);
+    swarm_hasher_open(swarm);
+    read_membership(swarm);
+    swarm_problem_init(swarm);
+    if (!swarm_seeds_init(swarm, error) || !has_way_to_peers(swarm, error) ||
+        !swarm_listen(swarm, error) || !read_public(swarm, error) ||
+        !swarm_identity_open(swarm, error))
+        return false;
+    if (!wants_mapping(swarm))
+        return true;
+    struct net_port_map_options options = {
+        .port = swarm->listen_port,
+        .events = {.context = swarm, .mapped = on_mapped, .failed = on_unmapped},
+    };
+    snprintf(error, NODE_ERROR_SIZE, "the system provides no thread for UPnP");
+    swarm->port_map = net_port_map_new(swarm->parts->loop, &options);
+    return swarm->port_map != NULL;
+}
+
+struct swarm *swarm_new(const struct swarm_parts *parts, char error[NODE_ERROR_SIZE])
+{
+    struct swarm *swarm = memory_new(1, sizeof(*swarm));
+    swarm->parts = parts;
+    if (!open_parts(swarm, error)) {
+        swarm_free(swarm);
+        return NULL;
+    }
+    swarm_seeds_resolve(swarm);
+    swarm_begin_if_ready(swarm);
+    return swarm;
+}
+
+void swarm_stop(struct swarm *swarm)
+{
+    if (swarm == NULL || swarm->is_stopping)
+        return;
+    swarm->is_stopping = true;
+    swarm_close_listeners(swarm);
+    net_port_map_stop(swarm->port_map);
+    if (swarm->network != NULL)
+        network_stop(swarm->network, net_loop_now(swarm->parts->loop));
+}
+
+void swarm_free(struct swarm *swarm)
+{
+    if (swarm == NULL)
+        return;
+    swarm_seeds_clear(swarm);
+    network_free(swarm->network);
+    swarm_close_sockets(swarm);
+    net_port_map_free(swarm->port_map);
+    hasher_free(swarm->hasher);
+    chain_port_free(swarm->port);
+    map_free(swarm->streams);
+    net_timer_free(swarm->timer);
+    net_timer_free(swarm->seeds_timer);
+    swarm_identity_close(swarm);
+    membership_clear(&swarm->membership);
+    free(swarm);
+}
+
+void swarm_turn_ended(struct swarm *swarm, struct now now)
+{
+    if (swarm == NULL)
+        return;
+    if (swarm->network == NULL) { // old headers of the daemon are freed meanwhile
+        net_timer_start(swarm->timer, chain_port_next_deadline(swarm->port));
+        return;
+    }
+    int64_t clock_ms = now.wall.ms - now.mono.ms;
+    int64_t jumped_ms = clock_ms - swarm->clock_ms;
+    swarm->clock_ms = clock_ms;
+    if (jumped_ms <= -DHT_CLOCK_JUMP_MS || jumped_ms >= DHT_CLOCK_JUMP_MS) {
+        work_want(swarm->parts->work);
+        network_clock_was_set(swarm->network, now);
+    }
+    swarm_chain_turn(swarm, now);
+    swarm_flush(swarm);
+    net_timer_start(swarm->timer, mono_min(network_next_deadline(swarm->network),
+                                           chain_port_next_deadline(swarm->port)));
+}
+
+// ---- Status
+
+void swarm_view(struct swarm *swarm, struct swarm_view *view)
+{
+    *view = (struct swarm_view){
+        .network = swarm->network,
+        .identity = &swarm->identity,
+        .port = swarm->port,
+        .is_private = swarm->membership.is_private,
+        .is_found = swarm->parts->config->found,
+        .has_had_peers = swarm->has_had_peers,
+        .is_alone = swarm->is_alone,
+        .is_first = swarm_is_first(swarm),
+        .listen_port = swarm->listen_port,
+        .blocks_arrived = swarm->blocks_arrived,
+    };
+    if (swarm->network != NULL)
+        view->clock_ahead_ms =
+            network_clock_ahead_ms(swarm->network, net_loop_now(swarm->parts->loop));
+    snprintf(view->mapping, sizeof(view->mapping), "%s", swarm->mapping);
+    struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
+    const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};
+    for (size_t i = 0; i < 2; i++) {
+        for (size_t j = 0; j < counts[i]; j++) {
+            struct net_udp_stats stats = net_udp_stats(sockets[i][j]);
+            view->datagrams.received += stats.received;
+            view->datagrams.sent += stats.sent;
+            view->datagrams.failures += stats.failures;
+        }
+    }
+}

@@ -1,0 +1,128 @@
+// Connects this node to the other nodes of the pool: drives the network engine (dht/network.h) with
+// sockets and timers, resolves seeds, maps a port on the router, and keeps the node's identity and
+// saved peers. Decides with the engine whether mining may start (docs/protocol.md, section 9).
+//
+// Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_identity.c
+// (keys), swarm_chain.c (share-chain), swarm_problem.c (problems and advice). node.c calls it;
+// report_network.c shows its state.
+#ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
+#define SHOAL_NODE_MINING_SWARM_SWARM_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "dht/network.h"
+#include "node/mining/chain_port/chain_port.h"
+#include "node/io/net/udp.h"
+#include "node/node.h"
+
+struct node_clock;
+struct node_daemons;
+struct node_dashboard;
+struct node_merged;
+struct node_miners;
+struct node_upgrade;
+struct node_work;
+struct swarm;
+
+// What the swarm uses of the node. Borrowed, set by node_join.
+struct swarm_parts {
+    const struct config *config;
+    const struct pool *pool;
+    struct net_loop *loop;
+    struct log *log;
+    const struct env *env;
+    struct store *store;
+    struct sharechain *sharechain;
+    struct meter *meter;
+    struct node_work *work;
+    struct node_merged *merged;
+    const struct node_daemons *daemons;
+    struct node_clock *clock;
+    const struct node_dashboard *dashboard;
+    struct node_miners *miners; // gets inbound connections of miners
+    const struct node_upgrade *upgrade;
+    uint8_t *node_tag; // of new shares, SHARE_NODE_TAG_SIZE bytes; set by swarm_new
+};
+
+// Opens the ports, reads or creates the identity, and sets the node tag of new shares. Needs an
+// open store and share-chain. The network engine starts later, when identity and seeds are ready.
+// NULL with an error message.
+struct swarm *swarm_new(const struct swarm_parts *parts, char error[NODE_ERROR_SIZE]);
+// Sends BYE to all peers. The loop must keep running until the queued data is sent.
+void swarm_stop(struct swarm *swarm);
+void swarm_free(struct swarm *swarm);
+// Call at the end of each turn of the loop: passes changes to the engine and sets its timer.
+void swarm_turn_ended(struct swarm *swarm, struct now now);
+// Sends new shares to the peers. swarm_turn_ended does so, too.
+void swarm_flush(struct swarm *swarm);
+
+// A problem with the network. The texts are valid as long as the swarm.
+struct swarm_problem {
+    const char *text;   // no capital letter, no full stop; NULL: no problem
+    const char *advice; // what to do, in full sentences
+    bool stops_work;
+};
+struct swarm_problem swarm_problem(const struct swarm *swarm);
+// The text of a problem that stops mining; NULL if mining may go on.
+const char *swarm_refuses_work(const struct swarm *swarm);
+// True while a sync lacks so many links that mining starts later than after an ordinary outage.
+bool swarm_lacks_many_links(const struct swarm *swarm);
+
+// Catching up, as every report shows it.
+struct swarm_progress {
+    enum sync_phase phase; // never SYNC_DONE while is_behind
+    bool is_behind;
+    int64_t done_percent; // 0 to 99 while is_behind, else 100
+    int64_t remaining_s;  // -1: unknown
+    // Since the start; see struct chain_port_stats.
+    uint64_t replacements, deep_forks, links_left;
+};
+// `swarm` may be NULL.
+struct swarm_progress swarm_progress(const struct swarm *swarm);
+struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
+
+#define SWARM_HOST_SIZE 46
+// Address of a random known node that gives work to miners of others (stratum-public). False if
+// there is none.
+bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port);
+
+// ---- Events of the share-chain. `swarm` may be NULL, for a node without peers.
+
+void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share);
+// Whether the next share should prove that this node mines: one with the whole node_tag and without
+// a team.
+bool swarm_wants_proof(const struct swarm *swarm);
+void swarm_tip_changed(struct swarm *swarm);
+void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id);
+// The same for the auxiliary chain, with the bits that its next block needs.
+void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits);
+// A miner of this node found a block. Its share is valid and already added.
+void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
+                       const struct chain_block *block);
+
+// ---- Status
+
+struct swarm_view {
+    struct network *network;         // NULL until it has started
+    const struct identity *identity; // the id is zero until its proof of work is found
+    const struct chain_port *port;
+    bool is_private;
+    bool is_found;
+    bool has_had_peers;     // since the start
+    bool is_alone;          // for NETWORK_ALONE_MS
+    bool is_first;          // the only node of a new pool
+    int64_t clock_ahead_ms; // compared with most other nodes; negative: behind; 0: correct
+    uint16_t listen_port;   // 0: no listener
+    struct net_udp_stats datagrams;
+    char mapping[200];       // state of the port mapping; "" if upnp = 0
+    uint64_t blocks_arrived; // blocks from peers, submitted to our daemons
+};
+void swarm_view(struct swarm *swarm, struct swarm_view *view);
+
+#define SWARM_SEED_TEXT_SIZE 160
+// HOST:PORT/KEY, by which other nodes use this one as a seed. HOST is "ADDRESS" until the public
+// address is known.
+void swarm_seed_text(struct swarm *swarm, char out[SWARM_SEED_TEXT_SIZE]);
+
+#endif

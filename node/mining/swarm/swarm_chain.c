@@ -1,0 +1,175 @@
+// Connects the share-chain and the network engine: relays new valid shares, and proves by a
+// credited share that this node mines.
+#include <string.h>
+#include "node/api/metrics/meter.h"
+#include "node/mining/swarm/swarm_state.h"
+
+#define TOPIC_BLOCKS 144 // topic keys change at these heights (docs/p2p.md, Records)
+// Interval for naming a newer share as proof of work. A proof is valid for CHAIN_PORT_WORK_LINKS
+// links.
+#define WORK_EVERY_MS 600000
+// Interval between jobs whose shares can serve as proof.
+#define PROOF_EVERY_MS (3 * 3600 * 1000)
+
+// ---- To the network engine
+
+void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share)
+{
+    if (swarm == NULL)
+        return;
+    struct now now = net_loop_now(swarm->parts->loop);
+    swarm->has_own_share |= share->is_own;
+    // A share with the tag of a team proves nothing.
+    if (share->is_own &&
+        memcmp(share->share->info.node_tag, swarm->parts->node_tag, SHARE_NODE_TAG_SIZE) == 0) {
+        swarm->own[swarm->own_count++ % SWARM_OWN_MAX] = share->id;
+        swarm->proof_due.ms = now.mono.ms + PROOF_EVERY_MS;
+    }
+    if (swarm->network != NULL)
+        network_share_became_valid(swarm->network, share);
+}
+
+bool swarm_wants_proof(const struct swarm *swarm)
+{
+    return swarm != NULL && net_loop_now(swarm->parts->loop).mono.ms >= swarm->proof_due.ms;
+}
+
+void swarm_tip_changed(struct swarm *swarm)
+{
+    if (swarm == NULL)
+        return;
+    swarm->has_tip_moved = true;
+    if (swarm->network != NULL)
+        network_chain_moved(swarm->network);
+}
+
+void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id)
+{
+    if (swarm != NULL)
+        chain_port_set_daemon_tip(swarm->port, id);
+}
+
+void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
+{
+    if (swarm != NULL)
+        chain_port_add_aux_tip(swarm->port, id, bits);
+}
+
+void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
+                       const struct chain_block *block)
+{
+    uint8_t bytes[SHARE_SIZE_MAX];
+    struct buffer share;
+    buffer_init_fixed(&share, bytes, sizeof(bytes));
+    if (swarm == NULL || swarm->network == NULL ||
+        !sharechain_share_bytes(swarm->parts->sharechain, id, &share))
+        return;
+    struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
+    network_block_found(swarm->network, &found, block, net_loop_now(swarm->parts->loop));
+}
+
+// ---- Slow proofs of work of fetched shares
+
+static void hash_for_port(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
+{
+    hasher_add(context, token, header);
+}
+
+static void on_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now)
+{
+    (void)now;
+    chain_port_hashed(context, token, pow);
+}
+
+void swarm_hasher_open(struct swarm *swarm)
+{
+    enum pow_kind pow = swarm->parts->pool->chain->pow;
+    if (!pow_algorithm(pow)->is_slow)
+        return;
+    swarm->hasher = hasher_new(swarm->parts->loop, pow, on_hashed, swarm->port);
+    chain_port_set_hasher(swarm->port, &(struct chain_port_hasher){swarm->hasher, hash_for_port});
+}
+
+// ---- At the end of a turn of the loop
+
+// The latest header at a height divisible by TOPIC_BLOCKS that is NETWORK_BLOCK_DEPTH deep; in a
+// short chain the pool's anchor header.
+static void follow_headers(struct swarm *swarm)
+{
+    struct header_chain *headers = sharechain_headers(swarm->parts->sharechain);
+    const struct header_node *best = header_chain_best(headers);
+    if (best == swarm->best)
+        return;
+    swarm->best = best;
+    int64_t height = best->height - NETWORK_BLOCK_DEPTH;
+    height -= height < 0 ? 0 : height % TOPIC_BLOCKS;
+    const struct header_node *anchor = header_chain_anchor(headers);
+    const struct header_node *node =
+        height > anchor->height ? header_node_ancestor(best, height) : anchor;
+    if (hash_equal(&node->id, &swarm->topic_block))
+        return;
+    swarm->topic_block = node->id;
+    network_set_topic_block(swarm->network, &swarm->topic_block);
+}
+
+// Names the newest share of this node that the best chain credits.
+static void name_work(struct swarm *swarm, struct now now)
+{
+    struct hash256 found;
+    size_t count = swarm->own_count < SWARM_OWN_MAX ? swarm->own_count : SWARM_OWN_MAX;
+    bool is_credited = false;
+    if (!swarm->has_tip_moved || swarm->own_count == 0 || now.mono.ms < swarm->work_due.ms)
+        return;
+    swarm->has_tip_moved = false;
+    for (size_t i = 1; i <= count && !is_credited; i++) {
+        found = swarm->own[(swarm->own_count - i) % SWARM_OWN_MAX];
+        is_credited =
+            sharechain_is_credited(swarm->parts->sharechain, &found, CHAIN_PORT_WORK_LINKS);
+    }
+    if (!is_credited)
+        return;
+    swarm->work_due.ms = now.mono.ms + WORK_EVERY_MS;
+    network_set_work(swarm->network, &found, swarm->work_salt, now);
+}
+
+// Makes the engine request what waiting objects lack.
+static void follow_waiting(struct swarm *swarm)
+{
+    struct sharechain_counts counts;
+    sharechain_counts(swarm->parts->sharechain, &counts);
+    if (counts.waiting == swarm->waiting && counts.waiting_bytes == swarm->waiting_bytes)
+        return;
+    swarm->waiting = counts.waiting;
+    swarm->waiting_bytes = counts.waiting_bytes;
+    network_chain_moved(swarm->network);
+}
+
+static void measure_relay(struct swarm *swarm)
+{
+    uint32_t *owed[SWARM_PEERS_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < SWARM_PEERS_MAX; i++) {
+        struct swarm_stream *stream =
+            swarm->peers[i].number == 0 ? NULL : swarm_stream_find(swarm, swarm->peers[i].number);
+        if (stream != NULL)
+            owed[count++] = &stream->shares_owed;
+    }
+    meter_share_relayed(swarm->parts->meter, owed, count);
+}
+
+void swarm_flush(struct swarm *swarm)
+{
+    if (swarm == NULL || swarm->network == NULL)
+        return;
+    if (swarm->has_own_share)
+        measure_relay(swarm);
+    swarm->has_own_share = false;
+    network_flush(swarm->network, net_loop_now(swarm->parts->loop));
+}
+
+void swarm_chain_turn(struct swarm *swarm, struct now now)
+{
+    follow_headers(swarm);
+    follow_waiting(swarm);
+    name_work(swarm, now);
+}

@@ -1,0 +1,167 @@
+// Problems with the network and what to do about them: one source for the log, `shoal status`, the
+// dashboard and /readyz.
+#include <stdio.h>
+#include "node/base/hex.h"
+#include "node/mining/swarm/swarm_state.h"
+#include "node/mining/upgrade/upgrade.h"
+
+#define POOL_ID_SHOWN  4     // bytes of the pool id, enough to compare by eye
+#define KNOWN_PEERS_MS 10000 // a first node mines without its known peers after this time
+#define LINKS_MANY     2000  // a sync takes at least five seconds then
+#define SYNC_LONG_MS   20000
+
+void swarm_problem_init(struct swarm *swarm)
+{
+    char id[2 * POOL_ID_SHOWN + 1];
+    const char *upgraded =
+        swarm->parts->pool->version < POOL_VERSION_MAX
+            ? " This file has an old version: the pool may have moved to a successor."
+            : "";
+    bool is_private = swarm->membership.is_private;
+    hex_encode(swarm->membership.pool_id.bytes, POOL_ID_SHOWN, id);
+    snprintf(swarm->other_pool_advice, sizeof(swarm->other_pool_advice),
+             "Copy the pool file from a running node instead of creating one: \"shoal pool check "
+             "FILE\" prints the pool id, which must be the same on all nodes and begins with %s "
+             "here.%s%s",
+             id, upgraded, is_private ? " Then compare the secret." : "");
+    snprintf(swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
+             "Compare the pool file first: \"shoal pool check FILE\" prints the pool id, which "
+             "must be the same on all nodes and begins with %s here.%s%s Then check that the seeds "
+             "run, and that \"shoal dht\" there prints the same seed lines. Use --first-node only "
+             "on the first node of a new pool.",
+             id, upgraded,
+             is_private ? " Then compare the secret."
+                        : " A private pool also needs its secret, and this node has none.");
+}
+
+static const char lost_advice[] =
+    "Check the internet connection of this machine, and that the seeds run. \"shoal dht\" on "
+    "another node prints its seed line.";
+
+struct swarm_progress swarm_progress_of(const struct sync_stats *sync)
+{
+    if (!sync->is_behind)
+        return (struct swarm_progress){.phase = sync->phase, .done_percent = 100};
+    return (struct swarm_progress){
+        .phase = sync->phase == SYNC_DONE ? SYNC_COMPARING : sync->phase,
+        .is_behind = true,
+        .done_percent = sync->done_permille < 1000 ? sync->done_permille / 10 : 99,
+        .remaining_s = sync->remaining_ms < 0 ? -1 : (sync->remaining_ms + 999) / 1000,
+    };
+}
+
+struct swarm_progress swarm_progress(const struct swarm *swarm)
+{
+    struct network_stats stats = {.book = 0};
+    struct chain_port_stats port = {.held = 0};
+    if (swarm != NULL && swarm->network != NULL) {
+        network_stats(swarm->network, &stats);
+        chain_port_stats(swarm->port, &port);
+    }
+    struct swarm_progress progress = swarm_progress_of(&stats.sync);
+    progress.replacements = port.replacements;
+    progress.deep_forks = port.deep_forks;
+    progress.links_left = port.links_left;
+    return progress;
+}
+
+bool swarm_lacks_many_links(const struct swarm *swarm)
+{
+    struct network_stats stats;
+    struct link_view tip;
+    if (swarm == NULL || swarm->network == NULL)
+        return false;
+    network_stats(swarm->network, &stats);
+    sharechain_tip(swarm->parts->sharechain, &tip);
+    // The estimate also covers another chain, whose heights say nothing about the own ones.
+    return stats.sync.target_height > (uint64_t)tip.height + LINKS_MANY ||
+           (stats.sync.is_behind && stats.sync.remaining_ms > SYNC_LONG_MS);
+}
+
+static struct swarm_problem find_no_peer(const struct swarm *swarm,
+                                         const struct network_stats *stats)
+{
+    struct link_view tip;
+    sharechain_tip(swarm->parts->sharechain, &tip);
+    if (swarm->has_had_peers || tip.height > 0) // the pool file is correct
+        return (struct swarm_problem){
+            "no peer is connected, so the latest shares of the pool are missing", lost_advice,
+            true};
+    if (stats->dht.other_pools > 0)
+        return (struct swarm_problem){swarm->membership.is_private
+                                          ? "the seed has another pool file or secret"
+                                          : "the seed belongs to another pool",
+                                      swarm->other_pool_advice, true};
+    return (struct swarm_problem){"no node of this pool has answered", swarm->no_peer_advice, true};
+}
+
+bool swarm_is_first(const struct swarm *swarm)
+{
+    struct network_stats stats = {.book = 0};
+    if (swarm->network != NULL)
+        network_stats(swarm->network, &stats);
+    return swarm->parts->config->found && swarm->seeds_count == 0 && !swarm->has_had_peers &&
+           stats.book == 0;
+}
+
+// A first node needs no peers. If it had some before its start, its chain may have grown while it
+// was stopped: work on the old tip would compete with theirs.
+static bool awaits_known_peers(const struct swarm *swarm, const struct network_stats *stats)
+{
+    struct mono_time until = mono_after(swarm->begun, KNOWN_PEERS_MS);
+    return swarm->parts->config->found && swarm->knew_peers && stats->sync.phase != SYNC_DONE &&
+           !mono_is_due(until, net_loop_now(swarm->parts->loop));
+}
+
+struct swarm_problem swarm_problem(const struct swarm *swarm)
+{
+    struct network_stats stats;
+    if (swarm == NULL)
+        return (struct swarm_problem){.text = NULL};
+    if (!swarm->has_identity)
+        return (struct swarm_problem){"the node identity is being created",
+                                      "This takes some seconds, only at the first start.", true};
+    if (swarm->network == NULL)
+        return (struct swarm_problem){
+            "the host names of the seeds are being resolved",
+            "If this takes long, check these names and the DNS of this machine.", true};
+    network_stats(swarm->network, &stats);
+    if (awaits_known_peers(swarm, &stats))
+        return (struct swarm_problem){
+            "the node connects to the peers that it knows",
+            "Mining starts when it has synced with one, or after ten seconds without any.", true};
+    // A first node compares tips with its first peer, which is no problem.
+    if (network_is_synced(swarm->network) && stats.sync.is_behind &&
+        stats.sync.phase != SYNC_COMPARING)
+        return (struct swarm_problem){
+            "the node is behind the pool",
+            "Mining continues while it fetches the chain of its peers; \"shoal chain\" shows the "
+            "progress.",
+            false};
+    if (network_is_synced(swarm->network))
+        return swarm->is_alone && !swarm_is_first(swarm)
+                   ? (struct swarm_problem){"no peer has been connected for two minutes",
+                                            "Mining continues: shares are credited if the node "
+                                            "reconnects within six blocks. Check the internet "
+                                            "connection of this machine, and that the seeds run.",
+                                            false}
+                   : (struct swarm_problem){.text = NULL};
+    if (stats.sync.phase == SYNC_ALONE)
+        return find_no_peer(swarm, &stats);
+    return (struct swarm_problem){
+        "the node is syncing with the pool",
+        "Mining starts when it is done; \"shoal chain\" shows the progress.", true};
+}
+
+bool swarm_is_continued(const struct swarm *swarm)
+{
+    return !mono_is_due(swarm->parts->upgrade->synced_until, net_loop_now(swarm->parts->loop));
+}
+
+const char *swarm_refuses_work(const struct swarm *swarm)
+{
+    if (swarm == NULL || swarm_is_continued(swarm))
+        return NULL;
+    struct swarm_problem problem = swarm_problem(swarm);
+    return problem.stops_work ? problem.text : NULL;
+}

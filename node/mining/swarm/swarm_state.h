@@ -1,0 +1,135 @@
+// Internals of the swarm, for swarm*.c only (see swarm.h).
+#ifndef SHOAL_NODE_MINING_SWARM_SWARM_STATE_H
+#define SHOAL_NODE_MINING_SWARM_SWARM_STATE_H
+
+#include "dht/transport/contact.h"
+#include "node/config/config_check.h"
+#include "node/io/net/port_map.h"
+#include "node/io/net/resolve.h"
+#include "node/mining/hasher.h"
+#include "node/mining/swarm/swarm.h"
+
+#define SWARM_SOCKETS_MAX CONFIG_LIST_MAX
+#define SWARM_SEEDS_MAX   DHT_SEEDS_MAX
+#define SWARM_PEERS_MAX   128
+// Own shares that may serve as proof of work.
+#define SWARM_OWN_MAX 64
+
+struct swarm_stream {
+    struct swarm *swarm;
+    struct net_connection *connection;
+    uint32_t number; // 0 once the engine has closed it
+    struct endpoint endpoint;
+    bool is_inbound;
+    bool has_received;
+    uint32_t shares_owed; // for the meter: shares of ours since the last write, one bit each
+};
+
+// A connected peer, kept for the log: its stream may be closed before the reason is reported.
+struct swarm_peer {
+    uint32_t number; // 0: free
+    struct endpoint endpoint;
+    bool is_inbound;
+    struct hash256 id;
+};
+
+struct swarm_seed {
+    struct swarm *swarm;
+    struct seed_name name;
+    struct net_resolve *resolve; // lookup in progress, or NULL
+    const char *failure;         // error of the last lookup, or NULL
+};
+
+struct identity_maker;
+
+struct swarm {
+    const struct swarm_parts *parts;
+    struct membership membership;
+    struct identity identity;
+    bool has_identity;
+    struct identity_maker *maker;       // NULL unless the proof of work is being searched
+    struct net_blocking *identity_file; // being written; NULL unless the identity is new
+    struct network *network;            // NULL until it has started
+    struct network_chain chain;
+    struct chain_port *port;
+    struct hasher *hasher;         // for the port; NULL if the proof of work is fast
+    struct net_timer *timer;       // deadline of the engine
+    struct net_timer *seeds_timer; // next lookup of host names
+    bool is_stopping;
+    bool is_alone;
+    bool has_had_peers;
+    bool knew_peers;        // when the network was created
+    struct mono_time begun; // when the network was created
+    int64_t clock_ms;       // wall clock less monotonic clock at the end of the last turn
+    // Sockets
+    struct net_listener *listeners[SWARM_SOCKETS_MAX];
+    size_t listeners_count;
+    struct net_udp *udp_ipv4[SWARM_SOCKETS_MAX], *udp_ipv6[SWARM_SOCKETS_MAX];
+    size_t udp_ipv4_count, udp_ipv6_count;
+    uint16_t listen_port;
+    struct map *streams; // number -> struct swarm_stream
+    struct swarm_peer peers[SWARM_PEERS_MAX];
+    uint64_t refusals; // refused since the last log line
+    struct mono_time refusals_logged;
+    // Public addresses
+    struct endpoint public_ipv4, public_ipv6; // as configured
+    struct net_port_map *port_map;
+    struct endpoint mapped; // by the router; no family: not mapped
+    char mapping[200];
+    // Seeds
+    struct swarm_seed seeds[CONFIG_LIST_MAX];
+    size_t seeds_count;
+    size_t seeds_pending;
+    bool is_own_seed; // the list contains this node
+    struct network_seed resolved[SWARM_SEEDS_MAX];
+    size_t resolved_count;
+    bool has_saved;
+    // The share-chain
+    uint8_t work_salt[RECORD_SALT_SIZE];
+    struct hash256 own[SWARM_OWN_MAX]; // shares that may prove our work
+    size_t own_count;                  // total; new entries overwrite the oldest
+    bool has_own_share;                // since the last swarm_flush
+    bool has_tip_moved;
+    size_t waiting, waiting_bytes; // as last reported to the engine
+    struct mono_time work_due;     // when to name a newer share
+    struct mono_time proof_due;    // when the next share should serve as proof
+    const struct header_node *best;
+    struct hash256 topic_block;
+    uint64_t blocks_arrived;
+    char other_pool_advice[400], no_peer_advice[560];
+};
+
+// ---- swarm_streams.c
+bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+void swarm_close_listeners(struct swarm *swarm);
+void swarm_close_sockets(struct swarm *swarm);
+void swarm_fill_io(struct swarm *swarm, struct network_events *events);
+struct swarm_stream *swarm_stream_find(const struct swarm *swarm, uint32_t number);
+struct endpoint swarm_endpoint(const struct net_address *address);
+// Parses "IP" or "IP:PORT". False if malformed. default_port is used if there is no port.
+bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoint *endpoint);
+
+// ---- swarm_seeds.c
+bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+void swarm_seeds_resolve(struct swarm *swarm);
+void swarm_seeds_clear(struct swarm *swarm);
+
+// ---- swarm_identity.c
+bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+void swarm_identity_close(struct swarm *swarm);
+
+// ---- swarm_problem.c
+void swarm_problem_init(struct swarm *swarm);
+// True for a while after an upgrade (node_upgrade.synced_until).
+bool swarm_is_continued(const struct swarm *swarm);
+// Whether this is the only node of a new pool, as far as it can tell.
+bool swarm_is_first(const struct swarm *swarm);
+
+// ---- swarm_chain.c
+void swarm_hasher_open(struct swarm *swarm);
+void swarm_chain_turn(struct swarm *swarm, struct now now);
+
+// ---- swarm.c: starts the engine as soon as identity and seeds are ready
+void swarm_begin_if_ready(struct swarm *swarm);
+
+#endif

@@ -1,0 +1,360 @@
+// Sockets of the swarm: TCP listeners and connections, and UDP for both address families. It passes
+// bytes between sockets and the network engine.
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/api/metrics/meter.h"
+#include "node/mining/miners.h"
+#include "node/mining/swarm/swarm_state.h"
+
+#define DIAL_TIMEOUT_MS 6000
+// The engine stops writing at NETWORK_WRITE_QUEUED bytes and sends blocks in pieces, so a peer that
+// reads never reaches this limit.
+#define SEND_BYTES_MAX (1u << 20)
+// Accepted connections without a finished handshake. The engine has stricter limits.
+#define HALF_OPEN_MAX 256
+
+// ---- Addresses
+
+struct endpoint swarm_endpoint(const struct net_address *address)
+{
+    return (struct endpoint){.address = address_ipv6(address->ip), .port = address->port};
+}
+
+bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoint *endpoint)
+{
+    char host[INET6_ADDRSTRLEN + 2];
+    uint8_t bytes[16];
+    *endpoint = (struct endpoint){.port = 0};
+    bool is_ipv6 = text[0] == '[';
+    const char *end = is_ipv6 ? strchr(text, ']') : text + strcspn(text, ":");
+    size_t size = end == NULL ? sizeof(host) : (size_t)(end - text) - (is_ipv6 ? 1 : 0);
+    if (end == NULL || size >= sizeof(host))
+        return false;
+    memcpy(host, text + (is_ipv6 ? 1 : 0), size);
+    host[size] = '\0';
+    if (inet_pton(is_ipv6 ? AF_INET6 : AF_INET, host, bytes) != 1)
+        return false;
+    end += is_ipv6 ? 1 : 0;
+    uint64_t port = default_port;
+    if (*end != '\0' && (*end != ':' || !config_parse_count(end + 1, UINT16_MAX, &port)))
+        return false;
+    endpoint->address = is_ipv6 ? address_ipv6(bytes) : address_ipv4(bytes);
+    endpoint->port = (uint16_t)port;
+    return true;
+}
+
+// ---- Streams
+
+static struct hash256 stream_key(uint32_t number)
+{
+    struct hash256 key = {{0}};
+    memcpy(key.bytes, &number, sizeof(number));
+    return key;
+}
+
+struct swarm_stream *swarm_stream_find(const struct swarm *swarm, uint32_t number)
+{
+    struct hash256 key = stream_key(number);
+    return map_find(swarm->streams, &key);
+}
+
+static void forget(struct swarm_stream *stream)
+{
+    struct hash256 key = stream_key(stream->number);
+    map_remove(stream->swarm->streams, &key);
+    stream->number = 0;
+    meter_stream_gone(stream->swarm->parts->meter, &stream->shares_owed);
+}
+
+static void remember(struct swarm_stream *stream, uint32_t number)
+{
+    struct hash256 key = stream_key(number);
+    stream->number = number;
+    map_set(stream->swarm->streams, &key, stream);
+}
+
+static void on_connected(void *context, struct net_connection *connection)
+{
+    struct swarm_stream *stream = context;
+    struct swarm *swarm = stream->swarm;
+    (void)connection;
+    if (stream->number != 0)
+        network_connected(swarm->network, stream->number, net_loop_now(swarm->parts->loop));
+}
+
+// A miner of a node without work (docs/wire.md, Miners). A peer begins with random bytes.
+static bool is_miner(const struct swarm_stream *stream, const uint8_t *data, size_t size)
+{
+    static const char begin[] = "{\"id\":";
+    return stream->swarm->parts->config->stratum_public && stream->is_inbound &&
+           !stream->has_received && stream->number != 0 && size >= sizeof(begin) - 1 &&
+           memcmp(data, begin, sizeof(begin) - 1) == 0;
+}
+
+static void pass_to_miners(struct swarm_stream *stream, const uint8_t *data, size_t size)
+{
+    struct swarm *swarm = stream->swarm;
+    struct net_connection *connection = stream->connection;
+    uint32_t number = stream->number;
+    forget(stream);
+    free(stream);
+    network_closed(swarm->network, number, net_loop_now(swarm->parts->loop));
+    miners_adopt(swarm->parts->miners, connection, data, size);
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    struct swarm_stream *stream = context;
+    struct swarm *swarm = stream->swarm;
+    (void)connection;
+    if (is_miner(stream, data, size)) {
+        pass_to_miners(stream, data, size);
+        return;
+    }
+    stream->has_received = true;
+    if (stream->number != 0)
+        network_received(swarm->network, stream->number, data, size,
+                         net_loop_now(swarm->parts->loop));
+}
+
+static void on_drained(void *context, struct net_connection *connection)
+{
+    struct swarm_stream *stream = context;
+    struct swarm *swarm = stream->swarm;
+    (void)connection;
+    if (stream->number != 0)
+        network_drained(swarm->network, stream->number, net_loop_now(swarm->parts->loop));
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    struct swarm_stream *stream = context;
+    (void)connection;
+    (void)reason;
+    uint32_t number = stream->number;
+    if (number != 0) { // the swarm still exists
+        struct swarm *swarm = stream->swarm;
+        forget(stream);
+        network_closed(swarm->network, number, net_loop_now(swarm->parts->loop));
+    }
+    free(stream);
+}
+
+static const struct net_connection_events stream_events = {
+    .connected = on_connected,
+    .received = on_received,
+    .drained = on_drained,
+    .closed = on_closed,
+};
+
+static void on_accepted(void *context, struct net_connection *connection)
+{
+    struct swarm *swarm = context;
+    struct endpoint from = swarm_endpoint(net_connection_peer(connection));
+    uint32_t number = 0;
+    if (swarm->network != NULL && !swarm->is_stopping)
+        number = network_accepted(swarm->network, &from, net_loop_now(swarm->parts->loop));
+    if (number == 0) {
+        net_connection_reset(connection);
+        return;
+    }
+    struct swarm_stream *stream = memory_new(1, sizeof(*stream));
+    *stream = (struct swarm_stream){
+        .swarm = swarm, .connection = connection, .endpoint = from, .is_inbound = true};
+    remember(stream, number);
+    net_connection_begin(connection, &stream_events, stream);
+}
+
+bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port)
+{
+    struct endpoint endpoint;
+    struct now now = net_loop_now(swarm->parts->loop);
+    if (swarm->network == NULL || !peers_find_server(network_peers(swarm->network), now, &endpoint))
+        return false;
+    inet_ntop(endpoint.address.family == ADDRESS_IPV6 ? AF_INET6 : AF_INET, endpoint.address.bytes,
+              host, SWARM_HOST_SIZE);
+    *port = endpoint.port;
+    return true;
+}
+
+// ---- Requests of the engine
+
+static void on_connect(void *context, uint32_t number, const struct endpoint *to)
+{
+    struct swarm *swarm = context;
+    char host[INET6_ADDRSTRLEN];
+    inet_ntop(to->address.family == ADDRESS_IPV6 ? AF_INET6 : AF_INET, to->address.bytes, host,
+              sizeof(host));
+    struct net_connect_options options = {.host = host,
+                                          .port = to->port,
+                                          .timeout_ms = DIAL_TIMEOUT_MS,
+                                          .send_bytes_max = SEND_BYTES_MAX};
+    struct swarm_stream *stream = memory_new(1, sizeof(*stream));
+    *stream = (struct swarm_stream){.swarm = swarm, .endpoint = *to};
+    stream->connection = net_connect(swarm->parts->loop, &options, &stream_events, stream);
+    remember(stream, number);
+}
+
+static size_t on_write(void *context, uint32_t number, const uint8_t *data, size_t size)
+{
+    struct swarm_stream *stream = swarm_stream_find(context, number);
+    if (stream == NULL)
+        return 0;
+    size_t queued = net_connection_write(stream->connection, data, size);
+    meter_stream_written(stream->swarm->parts->meter, &stream->shares_owed);
+    return queued;
+}
+
+static void on_close(void *context, uint32_t number, bool is_graceful)
+{
+    struct swarm_stream *stream = swarm_stream_find(context, number);
+    if (stream == NULL)
+        return;
+    forget(stream);
+    if (is_graceful)
+        net_connection_close(stream->connection);
+    else
+        net_connection_reset(stream->connection);
+}
+
+static void on_send_datagram(void *context, const struct endpoint *to, const uint8_t *data,
+                             size_t size)
+{
+    struct swarm *swarm = context;
+    bool is_ipv6 = to->address.family == ADDRESS_IPV6;
+    struct net_address address = {.port = to->port, .ip = {[10] = 0xff, [11] = 0xff}};
+    memcpy(address.ip + (is_ipv6 ? 0 : 12), to->address.bytes, is_ipv6 ? 16 : 4);
+    // The first socket of each family is used for sending.
+    if (is_ipv6 ? swarm->udp_ipv6_count > 0 : swarm->udp_ipv4_count > 0)
+        net_udp_send(is_ipv6 ? swarm->udp_ipv6[0] : swarm->udp_ipv4[0], &address, data, size);
+}
+
+void swarm_fill_io(struct swarm *swarm, struct network_events *events)
+{
+    events->context = swarm;
+    events->send_datagram = on_send_datagram;
+    events->connect = on_connect;
+    events->write = on_write;
+    events->close = on_close;
+}
+
+// ---- Listeners
+
+static void on_datagram(void *context, const struct net_address *from, const uint8_t *data,
+                        size_t size)
+{
+    struct swarm *swarm = context;
+    struct endpoint endpoint = swarm_endpoint(from);
+    if (swarm->network != NULL && !swarm->is_stopping)
+        network_datagram(swarm->network, &endpoint, data, size, net_loop_now(swarm->parts->loop));
+}
+
+static bool open_udp(struct swarm *swarm, const char *address, char error[NET_ERROR_SIZE])
+{
+    bool is_ipv6 = address[0] == '[';
+    struct net_udp *udp = net_udp_open(swarm->parts->loop, address, on_datagram, swarm, error);
+    if (udp != NULL && is_ipv6)
+        swarm->udp_ipv6[swarm->udp_ipv6_count++] = udp;
+    else if (udp != NULL)
+        swarm->udp_ipv4[swarm->udp_ipv4_count++] = udp;
+    return udp != NULL;
+}
+
+static bool open_listener(struct swarm *swarm, const char *address, char error[NET_ERROR_SIZE])
+{
+    const struct config *config = swarm->parts->config;
+    size_t miners_max = config->stratum_public ? config->stratum_connections : 0;
+    struct net_listen_options options = {
+        .address = address,
+        .is_ipv6_only = true,
+        .connections_max = config->peer_inbound + HALF_OPEN_MAX + miners_max,
+        .send_bytes_max = SEND_BYTES_MAX,
+        .accepted = on_accepted,
+        .context = swarm,
+        .log = swarm->parts->log,
+    };
+    struct net_listener *listener = net_listener_open(swarm->parts->loop, &options, error);
+    if (listener == NULL)
+        return false;
+    swarm->listeners[swarm->listeners_count] = listener;
+    swarm->listeners_count++;
+    log_event(swarm->parts->log, LOG_INFO, "network", "listening for peers",
+              LOG_TEXT("address", address));
+    return open_udp(swarm, address, error);
+}
+
+static bool set_listen_port(struct swarm *swarm, const char *address, char error[NODE_ERROR_SIZE])
+{
+    struct endpoint endpoint;
+    swarm_parse_endpoint(address, 0, &endpoint); // the configuration was checked
+    if (swarm->listen_port != 0 && swarm->listen_port != endpoint.port) {
+        snprintf(error, NODE_ERROR_SIZE,
+                 "peer-listen: ports %u and %u differ: use the same port for all addresses",
+                 (unsigned)swarm->listen_port, (unsigned)endpoint.port);
+        return false;
+    }
+    swarm->listen_port = endpoint.port;
+    return true;
+}
+
+bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+{
+    const struct config_list *list = &swarm->parts->config->peer_listen;
+    char reason[NET_ERROR_SIZE];
+    // A machine without IPv6 starts all the same, if it has IPv4.
+    struct net_udp *probe = net_udp_open(swarm->parts->loop, "[::]:0", on_datagram, swarm, reason);
+    bool has_v6 = probe != NULL;
+    net_udp_close(probe);
+    for (size_t i = 0; i < list->count; i++) {
+        const char *address = list->items[i];
+        if (!set_listen_port(swarm, address, error))
+            return false;
+        if (address[0] == '[' && !has_v6 && list->count > 1) {
+            log_event(swarm->parts->log, LOG_INFO, "network",
+                      "not listening on IPv6: this machine has none", LOG_TEXT("address", address));
+            continue;
+        }
+        if (!open_listener(swarm, address, reason)) {
+            snprintf(error, NODE_ERROR_SIZE, "peer-listen: %s", reason);
+            return false;
+        }
+    }
+    // Without a listener, the node still needs a UDP socket to query other nodes.
+    if (swarm->udp_ipv4_count == 0 && list->count == 0 && !open_udp(swarm, "0.0.0.0:0", error))
+        return false;
+    if (swarm->udp_ipv6_count == 0 && list->count == 0 && has_v6)
+        open_udp(swarm, "[::]:0", reason);
+    return true;
+}
+
+void swarm_close_listeners(struct swarm *swarm)
+{
+    for (size_t i = 0; i < swarm->listeners_count; i++)
+        net_listener_close(swarm->listeners[i]);
+    swarm->listeners_count = 0;
+}
+
+void swarm_close_sockets(struct swarm *swarm)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *value;
+    while (swarm->streams != NULL && map_next(swarm->streams, &cursor, &key, &value)) {
+        struct swarm_stream *stream = value;
+        map_remove(swarm->streams, &key);
+        stream->number = 0;
+        net_connection_reset(stream->connection);
+    }
+    for (size_t i = 0; i < swarm->udp_ipv4_count; i++)
+        net_udp_close(swarm->udp_ipv4[i]);
+    for (size_t i = 0; i < swarm->udp_ipv6_count; i++)
+        net_udp_close(swarm->udp_ipv6[i]);
+    swarm->udp_ipv4_count = 0;
+    swarm->udp_ipv6_count = 0;
+    swarm_close_listeners(swarm);
+}

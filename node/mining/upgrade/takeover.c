@@ -1,0 +1,237 @@
+#include "node/mining/upgrade/takeover.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "node/mining/merged.h"
+#include "node/io/net/inherited.h"
+#include "node/io/net/successor.h"
+#include "node/api/actions/operate.h"
+#include "node/books/miners/miner_book.h"
+#include "node/mining/upgrade/state.h"
+#include "node/mining/upgrade/upgrade.h"
+#include "node/mining/upstream/feeds.h"
+#include "stratum/save.h"
+
+#define STATE_MS 60000 // for the running process to stop
+#define GO_MS    20000
+#define PEERS_MS 60000 // for peers to connect again
+
+#define FACT(path)       MEMBER(struct upgrade_facts, path)
+#define CONNECTION(path) MEMBER(struct miners_connection, path)
+
+static const struct member fact_rows[] = {
+    FACT(started.mono), FACT(started.wall), FACT(frozen_ns), FACT(tip),     FACT(root),
+    FACT(is_synced),    FACT(is_drained),   FACT(is_idle),   FACT(version),
+};
+const struct members upgrade_facts = MEMBERS_OF(fact_rows);
+
+static const struct member connection_rows[] = {
+    CONNECTION(session),   CONNECTION(listener),     CONNECTION(peer.ip),
+    CONNECTION(peer.port), CONNECTION(peer.is_unix),
+};
+const struct members upgrade_connection = MEMBERS_OF(connection_rows);
+
+struct takeover {
+    struct net_predecessor predecessor;
+    struct buffer state;
+    struct upgrade_facts facts;
+    int *files; // of the connections
+    size_t files_count, files_taken;
+};
+
+struct takeover *takeover_new(void)
+{
+    struct net_predecessor predecessor;
+    if (!net_predecessor_find(&predecessor))
+        return NULL;
+    struct takeover *takeover = memory_new(1, sizeof(*takeover));
+    takeover->predecessor = predecessor;
+    buffer_init(&takeover->state, SIZE_MAX);
+    return takeover;
+}
+
+void takeover_begin(struct takeover *takeover)
+{
+    if (takeover != NULL)
+        net_predecessor_share_errors(&takeover->predecessor);
+}
+
+int takeover_lock(const struct takeover *takeover)
+{
+    return takeover == NULL ? 0 : takeover->predecessor.lock;
+}
+
+void takeover_free(struct takeover *takeover)
+{
+    if (takeover == NULL)
+        return;
+    close(takeover->predecessor.socket);
+    buffer_clear(&takeover->state);
+    free(takeover->files);
+    free(takeover);
+}
+
+static bool send_text(const struct takeover *takeover, const char *text)
+{
+    struct net_message message = {.files_count = 0};
+    snprintf(message.text, sizeof(message.text), "%s", text);
+    return net_message_send(takeover->predecessor.socket, &message);
+}
+
+void takeover_fail(struct takeover *takeover, const char *error)
+{
+    char text[NET_TEXT_MAX];
+    if (takeover == NULL)
+        return;
+    snprintf(text, sizeof(text), UPGRADE_FAILED_PREFIX "%s", error);
+    (void)send_text(takeover, text);
+    _exit(EXIT_FAILURE);
+}
+
+// ---- State
+
+static bool receive_files(struct takeover *takeover, size_t count)
+{
+    struct net_message message;
+    takeover->files = memory_resize(NULL, count + NET_FILES_MAX, sizeof(int));
+    while (takeover->files_count < count) {
+        if (net_message_receive(takeover->predecessor.socket, STATE_MS, &message) !=
+                NET_MESSAGE_ARRIVED ||
+            message.files_count == 0)
+            return false;
+        memcpy(takeover->files + takeover->files_count, message.files,
+               message.files_count * sizeof(int));
+        takeover->files_count += message.files_count;
+    }
+    return true;
+}
+
+static bool receive_state(struct takeover *takeover)
+{
+    struct net_message message;
+    struct field field;
+    size_t connections = 0;
+    if (net_message_receive(takeover->predecessor.socket, STATE_MS, &message) !=
+            NET_MESSAGE_ARRIVED ||
+        message.files_count != 1 || !net_memory_read(message.files[0], &takeover->state))
+        return false;
+    struct reader state = reader_init(takeover->state.data, takeover->state.size);
+    while (field_next(&state, &field)) {
+        if (field_is(&field, "node"))
+            read_members(field.value, &upgrade_facts, &takeover->facts);
+        connections += field_is(&field, "connection") ? 1 : 0;
+    }
+    return receive_files(takeover, connections);
+}
+
+// ---- The share-chain
+
+bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
+                   char error[NODE_ERROR_SIZE])
+{
+    if (takeover == NULL)
+        return true;
+    snprintf(error, NODE_ERROR_SIZE,
+             "the state of the running process did not arrive; check the "
+             "limit of open files (ulimit -n, LimitNOFILE)");
+    if (!send_text(takeover, UPGRADE_LOADED) || !receive_state(takeover))
+        return false;
+    net_loop_renew_now(upgrade->loop);
+    *upgrade->started = takeover->facts.started;
+    operate_continue(upgrade->operate, takeover->facts.is_drained);
+    upgrade->is_idle = takeover->facts.is_idle;
+    if (upgrade->is_idle)
+        feeds_expect_none(upgrade->feeds);
+    if (takeover->facts.is_synced)
+        upgrade->synced_until = mono_after(net_loop_now(upgrade->loop).mono, PEERS_MS);
+    snprintf(error, NODE_ERROR_SIZE, "the share-chain changed too much meanwhile: try again");
+    if (!store_reread(upgrade->store) || !sharechain_load_newer(upgrade->sharechain))
+        return false;
+    struct link_view tip;
+    sharechain_tip(upgrade->sharechain, &tip);
+    return hash_equal(&tip.id, &takeover->facts.tip) &&
+           sharechain_root_height(upgrade->sharechain) == takeover->facts.root;
+}
+
+// ---- Miners
+
+// Restores the owner of a work of the Stratum engine. The first one is the current work of the
+// node, too. NULL if the share-chain lacks its anchor.
+static void *restore_work(void *context, struct reader fields)
+{
+    struct node_upgrade *upgrade = context;
+    struct node_workbase *work = memory_new(1, sizeof(*work));
+    struct field field;
+    buffer_init(&work->prefix, 0); // the engine has its copy
+    while (field_next(&fields, &field)) {
+        if (field_is(&field, "mint") && work->mint == NULL)
+            work->mint = sharechain_mint_restore(upgrade->sharechain, field.value);
+        else if (field_is(&field, "template") && work->block_template == NULL)
+            work->block_template = block_template_restore(field.value);
+        else if (field_is(&field, "aux_template") && work->aux_template == NULL)
+            work->aux_template = block_template_restore(field.value);
+    }
+    if (work->mint == NULL || work->block_template == NULL) {
+        work_released(NULL, work);
+        return NULL;
+    }
+    if (upgrade->work->mint == NULL && !upgrade->is_idle) {
+        work_continue(upgrade->work, work);
+        merged_continue(upgrade->merged, work->aux_template);
+    }
+    return work;
+}
+
+static bool restore(struct takeover *takeover, struct node_upgrade *upgrade)
+{
+    const struct stratum_restorer restorer = {.context = upgrade, .restore_owner = restore_work};
+    struct reader state = reader_init(takeover->state.data, takeover->state.size);
+    struct field field;
+    bool is_restored = true;
+    while (is_restored && field_next(&state, &field)) {
+        if (field_is(&field, "stratum"))
+            is_restored = stratum_restore(upgrade->stratum, &restorer, field.value,
+                                          net_loop_now(upgrade->loop));
+        if (!field_is(&field, "connection"))
+            continue;
+        struct miners_connection connection = {.session = 0};
+        read_members(field.value, &upgrade_connection, &connection);
+        connection.descriptor = takeover->files[takeover->files_taken++];
+        is_restored = is_restored && miners_take_over(upgrade->miners, &connection);
+    }
+    return is_restored && !state.failed;
+}
+
+static void note_session(void *context, const struct stratum_session_view *session)
+{
+    struct node_upgrade *upgrade = context;
+    miner_book_connected(upgrade->miner_book, session, net_loop_now(upgrade->loop));
+}
+
+bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade,
+                     char error[NODE_ERROR_SIZE])
+{
+    struct net_message message;
+    if (takeover == NULL)
+        return true;
+    snprintf(error, NODE_ERROR_SIZE, "the state of the running process is not usable");
+    if (!restore(takeover, upgrade))
+        return false;
+    stratum_each_session(upgrade->stratum, net_loop_now(upgrade->loop), note_session, upgrade);
+    net_inherited_close();
+    snprintf(error, NODE_ERROR_SIZE, "the running process has ended");
+    if (!send_text(takeover, UPGRADE_READY) ||
+        net_message_receive(takeover->predecessor.socket, GO_MS, &message) != NET_MESSAGE_ARRIVED)
+        return false;
+    (void)store_hold(upgrade->store, false);
+    upgrade->state = UPGRADE_DONE;
+    upgrade->silence_ms = ((int64_t)net_clock_ns() - takeover->facts.frozen_ns) / 1000000;
+    snprintf(upgrade->before, sizeof(upgrade->before), "%s", takeover->facts.version);
+    log_event(upgrade->log, LOG_INFO, "upgrade", "took over from the running process",
+              LOG_TEXT("version", SHOAL_VERSION), LOG_TEXT("before", upgrade->before),
+              LOG_U64("connections", takeover->files_count),
+              LOG_I64("silence_ms", upgrade->silence_ms));
+    return true;
+}

@@ -1,0 +1,384 @@
+// The running process.
+#include "node/mining/upgrade/upgrade.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include "node/api/accounts/access_task.h"
+#include "node/base/memory.h"
+#include "node/io/net/service.h"
+#include "node/io/net/successor.h"
+#include "node/api/actions/operate.h"
+#include "node/books/miners/miner_book.h"
+#include "node/books/miners/work_days.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/mining/upgrade/state.h"
+#include "stratum/save.h"
+
+#define LOOK_MS     20
+#define LOAD_MS     1800000 // the largest share-chain on a slow disk
+#define HASHES_MS   2000
+#define SETTLE_MS   2000
+#define READY_MS    10000 // miners wait meanwhile
+#define SOCKETS_MAX 65536
+
+enum step {
+    STEP_HOLD, // until the commit in progress has ended
+    STEP_LOAD,
+    STEP_HASHES, // until those of arrived shares are computed, and no action of an operator is
+                 // saved
+};
+
+struct attempt {
+    struct node_upgrade *upgrade;
+    struct net_timer *timer;
+    struct net_successor successor;
+    uint64_t flushed; // the newest put when the store was first asked to hold
+    enum step step;
+    struct mono_time until; // limit of the step
+};
+
+// ---- Failure
+
+static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
+{
+    struct attempt *attempt = upgrade->attempt;
+    net_successor_end(&attempt->successor, errors);
+    store_hold(upgrade->store, false);
+    sharechain_keep_root(upgrade->sharechain, false);
+    miners_pause(upgrade->miners, false);
+    net_timer_free(attempt->timer);
+    free(attempt);
+    upgrade->attempt = NULL;
+}
+
+static void fail(struct node_upgrade *upgrade, const char *reason)
+{
+    struct buffer errors;
+    buffer_init(&errors, 1 << 20);
+    snprintf(upgrade->problem, sizeof(upgrade->problem), "%s", reason);
+    end_attempt(upgrade, &errors);
+    // The last line that the program wrote says why it ended.
+    size_t end = errors.size;
+    while (end > 0 && errors.data[end - 1] == '\n')
+        end--;
+    size_t begin = end;
+    while (begin > 0 && errors.data[begin - 1] != '\n')
+        begin--;
+    if (end > begin)
+        snprintf(upgrade->problem, sizeof(upgrade->problem), "%.*s", (int)(end - begin),
+                 (const char *)errors.data + begin);
+    buffer_clear(&errors);
+    upgrade->state = UPGRADE_FAILED;
+    log_event(upgrade->log, LOG_ERROR, "upgrade", "upgrade failed, this version continues",
+              LOG_TEXT("reason", upgrade->problem));
+}
+
+// Why the new program does not send the message that this process expects.
+static const char *reason_of(const struct net_message *message)
+{
+    size_t size = strlen(UPGRADE_FAILED_PREFIX);
+    return strncmp(message->text, UPGRADE_FAILED_PREFIX, size) == 0
+               ? message->text + size
+               : "the new program ended, or did not become ready in time";
+}
+
+void upgrade_outdate(struct node_upgrade *upgrade)
+{
+    if (upgrade->attempt != NULL)
+        fail(upgrade, "the configuration was reloaded meanwhile: try again");
+}
+
+void upgrade_close(struct node_upgrade *upgrade)
+{
+    struct buffer errors;
+    if (upgrade->attempt == NULL)
+        return;
+    buffer_init(&errors, 0);
+    end_attempt(upgrade, &errors);
+    buffer_clear(&errors);
+}
+
+// ---- Passing the state
+
+struct passing {
+    struct node_upgrade *upgrade;
+    struct miners_connection *connections; // in the order of their descriptors
+    size_t count;
+};
+
+static bool pass_on(void *context, uint64_t session)
+{
+    struct passing *passing = context;
+    return passing->count < SOCKETS_MAX &&
+           miners_pass_on(passing->upgrade->miners, session,
+                          &passing->connections[passing->count]) &&
+           ++passing->count > 0;
+}
+
+static void save_template(const char *name, const struct block_template *block_template,
+                          struct buffer *out)
+{
+    size_t place = field_begin(out, name);
+    block_template_save(block_template, out);
+    field_end(out, place);
+}
+
+// The owner of a work of the Stratum engine, as fields.
+static void save_work(void *context, void *owner, struct buffer *out)
+{
+    (void)context;
+    const struct node_workbase *work = owner;
+    size_t place = field_begin(out, "mint");
+    mint_save(work->mint, out);
+    field_end(out, place);
+    save_template("template", work->block_template, out);
+    if (work->aux_template != NULL)
+        save_template("aux_template", work->aux_template, out);
+}
+
+static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, struct buffer *out)
+{
+    struct link_view tip;
+    sharechain_tip(upgrade->sharechain, &tip);
+    const struct upgrade_facts facts = {.started = *upgrade->started,
+                                        .frozen_ns = (int64_t)frozen_ns,
+                                        .tip = tip.id,
+                                        .root = sharechain_root_height(upgrade->sharechain),
+                                        .is_synced = swarm_refuses_work(upgrade->swarm) == NULL,
+                                        .is_drained = upgrade->operate->is_drained,
+                                        .is_idle = upgrade->work->block_template == NULL,
+                                        .version = SHOAL_VERSION};
+    size_t place = field_begin(out, "node");
+    write_members(out, &upgrade_facts, &facts);
+    field_end(out, place);
+}
+
+static void save_all(struct passing *passing, uint64_t frozen_ns, struct buffer *out)
+{
+    const struct stratum_saver saver = {
+        .context = passing, .save_owner = save_work, .is_passed_on = pass_on};
+    save_facts(passing->upgrade, frozen_ns, out);
+    size_t place = field_begin(out, "stratum");
+    stratum_save(passing->upgrade->stratum, &saver, out);
+    field_end(out, place);
+    for (size_t i = 0; i < passing->count; i++) {
+        place = field_begin(out, "connection");
+        write_members(out, &upgrade_connection, &passing->connections[i]);
+        field_end(out, place);
+    }
+}
+
+static bool send_state(int socket, const struct buffer *state)
+{
+    struct net_message message = {.text = UPGRADE_STATE, .files_count = 1};
+    message.files[0] = net_memory_file(state->data, state->size);
+    bool is_sent = message.files[0] >= 0 && net_message_send(socket, &message);
+    if (message.files[0] >= 0)
+        close(message.files[0]);
+    return is_sent;
+}
+
+static bool send_connections(int socket, const struct passing *passing)
+{
+    bool is_sent = true;
+    for (size_t at = 0; at < passing->count && is_sent;) {
+        struct net_message message = {.text = UPGRADE_FILES};
+        while (message.files_count < NET_FILES_MAX && at < passing->count)
+            message.files[message.files_count++] = passing->connections[at++].descriptor;
+        is_sent = net_message_send(socket, &message);
+    }
+    return is_sent;
+}
+
+static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
+{
+    int socket = upgrade->attempt->successor.socket;
+    struct passing passing = {.upgrade = upgrade};
+    struct buffer state;
+    buffer_init(&state, SIZE_MAX);
+    passing.connections = memory_resize(NULL, SOCKETS_MAX, sizeof(*passing.connections));
+    save_all(&passing, frozen_ns, &state);
+    bool is_sent =
+        !state.failed && send_state(socket, &state) && send_connections(socket, &passing);
+    free(passing.connections);
+    buffer_clear(&state);
+    return is_sent;
+}
+
+// ---- The switch. Nothing else happens in this process meanwhile.
+
+static void save_books(struct node_upgrade *upgrade)
+{
+    miners_count_shares(upgrade->miners);
+    miner_book_save(upgrade->miner_book, net_loop_now(upgrade->loop));
+    work_days_save(upgrade->work_days);
+}
+
+// The step of a compaction or migration may follow the last commit.
+static bool settle_and_hold(struct store *store)
+{
+    return store_settle(store, SETTLE_MS) &&
+           (store_hold(store, true) || (store_settle(store, SETTLE_MS) && store_hold(store, true)));
+}
+
+static void switch_over(struct node_upgrade *upgrade)
+{
+    struct net_successor *successor = &upgrade->attempt->successor;
+    struct net_message message = {.files_count = 0};
+    uint64_t frozen_ns = net_clock_ns();
+    swarm_flush(upgrade->swarm); // the new process announces no old shares
+    save_books(upgrade);
+    // Held, because sending the answers can close connections, which changes records.
+    if (!settle_and_hold(upgrade->store)) {
+        fail(upgrade, "the disk is too slow: try again when it has less to do");
+        return;
+    }
+    stratum_release(upgrade->stratum, store_durable(upgrade->store), net_loop_now(upgrade->loop));
+    if (!send_all(upgrade, frozen_ns) ||
+        net_message_receive(successor->socket, READY_MS, &message) != NET_MESSAGE_ARRIVED ||
+        strcmp(message.text, UPGRADE_READY) != 0) {
+        fail(upgrade, reason_of(&message));
+        return;
+    }
+    message = (struct net_message){.text = UPGRADE_GO};
+    if (!net_message_send(successor->socket, &message)) {
+        fail(upgrade, "the new program ended without a message");
+        return;
+    }
+    // Last, as systemd accepts messages of the main process only.
+    net_service_pass_on(successor->pid);
+    upgrade->replaced(upgrade->replaced_context); // does not return
+}
+
+// ---- Steps
+
+static void look_again(struct attempt *attempt, int64_t ms)
+{
+    struct mono_time now = net_loop_now(attempt->upgrade->loop).mono;
+    net_timer_start(attempt->timer, mono_after(now, ms));
+}
+
+static void begin_step(struct attempt *attempt, enum step step, int64_t limit_ms)
+{
+    attempt->step = step;
+    attempt->until = mono_after(net_loop_now(attempt->upgrade->loop).mono, limit_ms);
+    look_again(attempt, 0);
+}
+
+static void hold_store(struct attempt *attempt)
+{
+    struct node_upgrade *upgrade = attempt->upgrade;
+    if (attempt->flushed == 0) // the new process loads these puts while miners still work
+        attempt->flushed = store_flush(upgrade->store);
+    if (store_durable(upgrade->store) < attempt->flushed || !store_hold(upgrade->store, true)) {
+        look_again(attempt, LOOK_MS);
+        return;
+    }
+    if (net_successor_start(&attempt->successor, store_lmdb_lock(upgrade->store),
+                            access_lock(upgrade->access)))
+        begin_step(attempt, STEP_LOAD, LOAD_MS);
+    else
+        fail(upgrade, "the installed program cannot be started");
+}
+
+static void await_load(struct attempt *attempt)
+{
+    struct node_upgrade *upgrade = attempt->upgrade;
+    struct net_message message;
+    switch (net_message_receive(attempt->successor.socket, 0, &message)) {
+    case NET_MESSAGE_LATE:
+        look_again(attempt, LOOK_MS);
+        return;
+    case NET_MESSAGE_ENDED:
+        fail(upgrade, "the new program ended without a message");
+        return;
+    case NET_MESSAGE_ARRIVED:
+        break;
+    }
+    if (strcmp(message.text, UPGRADE_LOADED) != 0) {
+        fail(upgrade, reason_of(&message));
+        return;
+    }
+    store_hold(upgrade->store, false);
+    save_books(upgrade); // so that little is left to save during the switch
+    store_flush(upgrade->store);
+    miners_pause(upgrade->miners, true);
+    begin_step(attempt, STEP_HASHES, HASHES_MS);
+}
+
+static void await_hashes(struct attempt *attempt)
+{
+    struct stratum_totals totals;
+    struct node_upgrade *upgrade = attempt->upgrade;
+    stratum_totals(upgrade->stratum, net_loop_now(upgrade->loop), &totals);
+    if (totals.hashes_pending > 0 || access_is_busy(upgrade->access))
+        look_again(attempt, 1);
+    else
+        switch_over(upgrade);
+}
+
+static void on_timer(void *context, struct now now)
+{
+    struct attempt *attempt = context;
+    if (mono_is_due(attempt->until, now)) {
+        fail(attempt->upgrade, "the new program did not become ready in time");
+        return;
+    }
+    switch (attempt->step) {
+    case STEP_HOLD:
+        hold_store(attempt);
+        return;
+    case STEP_LOAD:
+        await_load(attempt);
+        return;
+    case STEP_HASHES:
+        await_hashes(attempt);
+        return;
+    }
+}
+
+const char *upgrade_refusal(const struct node_upgrade *upgrade)
+{
+    if (upgrade->attempt != NULL)
+        return "An upgrade is in progress.";
+    if (upgrade->is_stopping)
+        return "The node is stopping.";
+    if (upgrade->replaced == NULL)
+        return "This program cannot be replaced.";
+    if (getpid() == 1)
+        return "The node is the first process of a container, which ends with it: start a "
+               "container of the new image instead.";
+    return NULL;
+}
+
+void upgrade_begin(struct node_upgrade *upgrade)
+{
+    struct attempt *attempt = memory_new(1, sizeof(*attempt));
+    attempt->timer = net_timer_new(upgrade->loop, on_timer, attempt);
+    attempt->upgrade = upgrade;
+    attempt->successor = (struct net_successor){.socket = -1, .errors = -1};
+    upgrade->attempt = attempt;
+    upgrade->state = UPGRADE_LOADING;
+    upgrade->problem[0] = '\0';
+    log_plain(upgrade->log, LOG_INFO, "upgrade", "starting the installed version");
+    sharechain_keep_root(upgrade->sharechain, true);
+    begin_step(attempt, STEP_HOLD, LOAD_MS);
+}
+
+// ---- Report
+
+void upgrade_report(const struct node_upgrade *upgrade, struct json_writer *writer)
+{
+    static const char *const states[] = {[UPGRADE_NONE] = "none",
+                                         [UPGRADE_LOADING] = "loading",
+                                         [UPGRADE_FAILED] = "failed",
+                                         [UPGRADE_DONE] = "done"};
+    json_begin_object(writer, "upgrade");
+    json_write_text(writer, "state", states[upgrade->state]);
+    json_write_text(writer, "problem", upgrade->problem[0] == '\0' ? NULL : upgrade->problem);
+    json_write_text(writer, "before", upgrade->before[0] == '\0' ? NULL : upgrade->before);
+    json_write_i64(writer, "silence_ms", upgrade->silence_ms);
+    json_write_i64(writer, "process", getpid());
+    json_end_object(writer);
+}

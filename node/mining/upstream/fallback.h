@@ -1,0 +1,34 @@
+// Decides when miners work for another pool: some time after the node's own work has ended, until
+// the node has had work again for a while. Returns that soon fail make the next wait longer, so
+// that an unstable daemon does not move the miners every few minutes. No I/O; feeds.c moves them.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_FALLBACK_H
+#define SHOAL_NODE_MINING_UPSTREAM_FALLBACK_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/time.h"
+
+struct fallback {
+    int64_t after_ms; // without own work
+    int64_t back_ms;  // with own work; doubled for each relapse
+    bool has_work;    // the node's own
+    bool is_away;     // miners work for another pool
+    unsigned relapses;
+    struct mono_time since; // of has_work
+    struct mono_time returned_at;
+};
+
+void fallback_init(struct fallback *fallback, struct mono_time now);
+void fallback_set_work(struct fallback *fallback, bool has_work, struct mono_time now);
+// The own work will not return soon: miners need not wait for it.
+void fallback_expect_none(struct fallback *fallback, struct mono_time now);
+// Updates is_away. Without work from another pool, there is no reason to stay there.
+void fallback_decide(struct fallback *fallback, bool is_served_there, struct mono_time now);
+// When the next decision is due; MONO_NEVER if only fallback_set_work can lead to one.
+struct mono_time fallback_deadline(const struct fallback *fallback);
+// The number of miners that change at once, every FALLBACK_GROUP_MS.
+#define FALLBACK_GROUP_MS 250
+size_t fallback_group(size_t miners);
+
+#endif

@@ -1,0 +1,41 @@
+// One connection to a pool: a socket (net/client_stream) with the Stratum client
+// (stratum/upstream). Used by upstreams.c, which decides where to connect and when.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
+#define SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
+
+#include "node/base/log.h"
+#include "node/config/pool_url.h"
+#include "node/io/net/loop.h"
+#include "stratum/upstream.h"
+
+struct pool_client;
+
+// Events never come from inside a call of these functions, and may close the client.
+struct pool_client_events {
+    void (*job)(void *context, const struct upstream_job *job);
+    void (*answered)(void *context, uint64_t token, enum upstream_verdict verdict,
+                     const char *reason);
+    // The last event; the client still has to be closed.
+    void (*ended)(void *context, enum upstream_end end, const char *reason);
+};
+
+struct pool_client_options {
+    struct net_loop *loop;
+    struct log *log;
+    const struct pool_url *pool;
+    const char *user, *password;
+    uint32_t number; // of the connection (struct upstream_options)
+    uint32_t version_mask;
+};
+
+// Copies options and events. NULL if the thread that connects cannot start.
+struct pool_client *pool_client_open(const struct pool_client_options *options,
+                                     const struct pool_client_events *events, void *context);
+void pool_client_close(struct pool_client *client); // accepts NULL
+
+// As in stratum/upstream.h.
+const struct upstream_job *pool_client_job(const struct pool_client *client);
+bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);
+void pool_client_counts(const struct pool_client *client, struct upstream_counts *counts);
+
+#endif

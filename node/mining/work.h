@@ -1,0 +1,113 @@
+// Creates the work of this node's miners: template -> mint -> job -> every session. Runs on a new
+// block, on a new link and every 30 s. Events of the daemons and the share-chain request new work;
+// the end of the loop's turn creates it.
+#ifndef SHOAL_NODE_MINING_WORK_H
+#define SHOAL_NODE_MINING_WORK_H
+
+#include "node/io/daemon/backend.h"
+#include "node/mining/grain_shift.h"
+#include "sharechain/sharechain.h"
+#include "stratum/stratum.h"
+
+struct feeds;
+struct meter;
+struct net_loop;
+struct net_timer;
+struct node_clock;
+struct node_daemons;
+struct node_dashboard;
+struct node_merged;
+struct node_operate;
+struct swarm;
+
+// Data shared by all jobs of one template. The jobs in the Stratum engine hold the references.
+struct node_workbase {
+    struct mint *mint;
+    struct block_template *block_template;
+    struct block_template *aux_template; // of the auxiliary chain; NULL: none
+    struct buffer prefix; // of the coinbase; if mint->is_solo, each miner has its own
+};
+
+struct node_work {
+    // Borrowed, set by node_join
+    const struct config *config;
+    const struct pool *pool;
+    struct net_loop *loop;
+    struct log *log;
+    const struct env *env;
+    struct store *store;
+    struct sharechain *sharechain;
+    struct stratum *stratum;
+    struct feeds *feeds;
+    struct swarm *swarm;
+    struct meter *meter;
+    const struct node_dashboard *dashboard;
+    struct node_daemons *daemons;
+    struct node_merged *merged;
+    struct node_clock *clock;
+    const struct node_operate *operate;
+    const uint8_t *node_tag;
+    // State
+    struct block_template *block_template; // the newest; NULL before the first
+    struct hash256 new_tip;                // of the daemon, while its header is fetched; zero: none
+    struct mint *mint;                     // the newest; NULL before the first
+    struct address_parts parts;            // for the grain shift
+    // Previous block of the work that is served; zero: none is served
+    struct hash256 prev;
+    struct net_timer *timer; // next renewal or retry
+    bool is_wanted;          // create new work at the end of this turn
+    bool is_paused_for_store;
+    struct hash256 lost_header; // the last damaged one that the daemon was asked for
+    struct mono_time lost_header_due;
+    bool is_fetching_headers;
+    // Since when the template is newer than the work served; or MONO_NEVER
+    struct mono_time stale_since;
+    struct mono_time short_chain_since; // since when peers have a longer chain; or MONO_NEVER
+    // Counted while a share of this node is wanted as proof of work
+    uint64_t jobs_made;
+    // The last log lines, and when each may be repeated.
+    enum mint_result mint_logged;
+    struct mono_time mint_log_again_at;
+    const char *refusal_logged; // why no work is created; NULL if it is
+    struct mono_time chain_log_again_at;
+};
+
+void work_open(struct node_work *work);
+void work_close(struct node_work *work);
+// Requests new work at the end of this turn of the loop.
+void work_want(struct node_work *work);
+// Called after a found block: the next work waits for the daemon's template on it.
+void work_leave_to_next_block(struct node_work *work);
+// The daemons were replaced: pending requests to the old ones get no answer.
+void work_daemons_changed(struct node_work *work);
+
+// The daemon has accepted a block: miners get an empty block on it until its template arrives. That
+// takes the daemon tens of milliseconds.
+void work_tip_changed(void *context, const struct hash256 *tip);
+void work_template_changed(void *context, struct block_template *block_template, bool is_new_block);
+void work_unsafe(void *context, const char *reason);
+void work_headers_arrived(void *context, const uint8_t *headers, size_t count);
+bool work_has_header(void *context, const struct hash256 *id);
+void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result);
+// Creates new work from the newest template and the best link, or logs why it cannot.
+void work_make(struct node_work *work);
+// Stops serving work until work_make succeeds again. Miners get the work of a fall-back pool, if
+// one is configured; else they are disconnected and fail over.
+void work_stop(struct node_work *work, const char *reason);
+// The same, but asks miners to reconnect elsewhere (client.reconnect).
+void work_send_away(struct node_work *work, const char *reason);
+// The scripts that shares of this work pay: without a template of the auxiliary chain only the own
+// one (protocol section 9).
+struct payee work_payee(const struct node_workbase *base, const struct payee *payee);
+// Fills in the share_info that the shares of a job commit to.
+void work_share_info(const struct node_workbase *base, const struct payee *payee,
+                     const struct stratum_commitment *commitment, struct share_info *info);
+// False if the miner gets no job.
+bool work_job_commitment(struct node_work *work, const struct stratum_job_request *request,
+                         struct stratum_commitment *commitment, struct buffer *own_prefix);
+void work_released(void *context, void *owner);
+// Serves a work of the process that this one continues. New jobs have it until the daemons send a
+// template.
+void work_continue(struct node_work *work, const struct node_workbase *base);
+
+#endif

@@ -1,0 +1,266 @@
+// Tasks on a loop: their order, a disk that does not respond, the end of the process. A closed gate
+// stands for the disk.
+#include "node/api/accounts/access_task.h"
+#include <pthread.h>
+#include <semaphore.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/api/accounts/access_state.h"
+#include "tests/unit/node/api/accounts/access_fixture.h"
+
+#define LONG_MS     60000 // never reached
+#define ANSWERS_MAX 4
+
+struct test {
+    struct access_fixture *fixture;
+    struct net_loop *loop;
+    pthread_mutex_t gate;
+    sem_t freed;
+    int statuses[ANSWERS_MAX]; // of the answers, in their order; 0: done
+    uint64_t tickets[ANSWERS_MAX];
+    int answers_count, awaited;
+};
+
+// Adds an account.
+struct adding {
+    struct access_task task;
+    struct test *test;
+    char name[ACCESS_NAME_SIZE];
+    bool stops; // the loop, when the task is checked
+};
+
+static int set_up(void **state)
+{
+    struct test *test = calloc(1, sizeof(*test));
+    void *fixture;
+    access_fixture_open(&fixture);
+    test->fixture = fixture;
+    test->loop = net_loop_new();
+    pthread_mutex_init(&test->gate, NULL);
+    sem_init(&test->freed, 0, 0);
+    assert_true(access_serve(test->fixture->access, test->loop));
+    *state = test;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct test *test = *state;
+    void *fixture = test->fixture;
+    access_fixture_close(&fixture);
+    net_loop_free(test->loop);
+    pthread_mutex_destroy(&test->gate);
+    sem_destroy(&test->freed);
+    free(test);
+    return 0;
+}
+
+static void on_answer(struct access_task *task)
+{
+    struct test *test = task->caller.context;
+    assert_true(test->answers_count < ANSWERS_MAX);
+    test->statuses[test->answers_count] = task->change.problem.status;
+    test->tickets[test->answers_count] = task->caller.ticket;
+    test->answers_count++;
+    if (test->answers_count == test->awaited)
+        net_loop_stop(test->loop);
+}
+
+static bool check_adding(struct access_task *task)
+{
+    struct adding *adding = (struct adding *)task;
+    if (adding->stops)
+        net_loop_stop(adding->test->loop);
+    return access_account_add(task->access, &task->change, adding->name, API_ADMIN,
+                              access_fixture_hash());
+}
+
+static struct adding *adding_new(struct test *test, const char *name, uint64_t ticket)
+{
+    struct api_identity who = access_local();
+    struct adding *adding = access_task_new(sizeof(*adding), &who, test->fixture->now);
+    adding->test = test;
+    adding->task.caller = (struct access_caller){on_answer, test, ticket};
+    adding->task.check = check_adding;
+    snprintf(adding->name, sizeof(adding->name), "%s", name);
+    return adding;
+}
+
+static void add(struct test *test, const char *name, uint64_t ticket)
+{
+    access_task_run(test->fixture->access, &adding_new(test, name, ticket)->task);
+}
+
+static void await(struct test *test, int count)
+{
+    test->awaited = count;
+    net_loop_run(test->loop);
+}
+
+static void assert_answer(const struct test *test, int i, uint64_t ticket, int status)
+{
+    assert_int_equal(test->tickets[i], ticket);
+    assert_int_equal(test->statuses[i], status);
+}
+
+static bool has_account(const struct test *test, const char *name)
+{
+    return access_account_find(test->fixture->access->book, name) != NULL;
+}
+
+static void each_task_sees_what_the_one_before_has_changed(void **state)
+{
+    struct test *test = *state;
+    add(test, "bob", 1);
+    add(test, "bob", 2);
+    add(test, "eve", 3);
+    assert_int_equal(test->answers_count, 0); // never inside the call
+    await(test, 3);
+    assert_answer(test, 0, 1, 0);
+    assert_answer(test, 1, 2, 409);
+    assert_answer(test, 2, 3, 0);
+    access_fixture_reopen(test->fixture); // reads the files
+    assert_true(has_account(test, "bob") && has_account(test, "eve"));
+}
+
+static void session_that_an_earlier_task_has_ended_changes_nothing(void **state)
+{
+    struct test *test = *state;
+    struct adding *adding = adding_new(test, "eve", 1);
+    adding->task.who.session = 77;
+    access_task_run(test->fixture->access, &adding->task);
+    await(test, 1);
+    assert_answer(test, 0, 1, 401);
+    assert_false(has_account(test, "eve"));
+}
+
+static void pass_gate(void *files, struct net_blocking_call *call)
+{
+    struct test *test = *(struct test **)files;
+    (void)call;
+    pthread_mutex_lock(&test->gate);
+    pthread_mutex_unlock(&test->gate);
+}
+
+static void free_files(void *files)
+{
+    struct test *test = *(struct test **)files;
+    free(files);
+    sem_post(&test->freed);
+}
+
+static void task_whose_files_are_blocked_delays_no_other_for_long(void **state)
+{
+    struct test *test = *state;
+    struct adding *adding = adding_new(test, "bob", 1);
+    struct test **files = malloc(sizeof(test));
+    *files = test;
+    adding->task.files = files;
+    adding->task.read = pass_gate;
+    adding->task.free_files = free_files;
+    pthread_mutex_lock(&test->gate);
+    access_task_run(test->fixture->access, &adding->task);
+    adding->task.until = mono_after(net_loop_now(test->loop).mono, 20);
+    await(test, 1);
+    add(test, "eve", 2);
+    await(test, 2);
+    pthread_mutex_unlock(&test->gate);
+    sem_wait(&test->freed);
+    assert_answer(test, 0, 1, 503);
+    assert_answer(test, 1, 2, 0);
+    assert_false(has_account(test, "bob"));
+    assert_true(has_account(test, "eve"));
+}
+
+// ---- A change that the disk accepts too late
+
+struct late {
+    struct test *test;
+    struct access_change change;
+};
+
+static void save_late(void *data, struct net_blocking_call *call)
+{
+    struct late *late = data;
+    pthread_mutex_lock(&late->test->gate);
+    pthread_mutex_unlock(&late->test->gate);
+    assert_false(access_change_save(late->test->fixture->access, &late->change, call));
+}
+
+static void free_late(void *data)
+{
+    struct late *late = data;
+    struct test *test = late->test;
+    access_change_clear(&late->change);
+    free(late);
+    sem_post(&test->freed);
+}
+
+static void on_late(void *context, void *data)
+{
+    struct test *test = context;
+    assert_null(data);
+    net_loop_stop(test->loop);
+}
+
+static void change_that_is_saved_too_late_is_taken_back(void **state)
+{
+    struct test *test = *state;
+    struct access_fixture *fixture = test->fixture;
+    struct late *late = calloc(1, sizeof(*late));
+    struct net_blocking *blocking = net_blocking_new(test->loop);
+    const struct net_blocking_job job = {
+        .run = save_late, .done = on_late, .free_data = free_late, .context = test, .data = late};
+    late->test = test;
+    late->change = (struct access_change){.who = &fixture->local, .now = fixture->now};
+    assert_true(access_account_add(fixture->access, &late->change, "bob", API_ADMIN,
+                                   access_fixture_hash()));
+    pthread_mutex_lock(&test->gate);
+    assert_true(net_blocking_start(blocking, &job));
+    net_loop_run(test->loop); // until it is given up
+    pthread_mutex_unlock(&test->gate);
+    sem_wait(&test->freed);
+    assert_true(net_blocking_free(blocking, LONG_MS));
+    assert_true(access_fixture_has_line(fixture, "\"result\":\"done\""));
+    assert_true(access_fixture_has_line(fixture, "\"result\":\"not done: the disk did not"));
+    access_fixture_reopen(fixture);
+    assert_false(has_account(test, "bob"));
+}
+
+// ---- The end of the process
+
+static void task_that_is_being_saved_ends_with_the_process_and_no_other_begins(void **state)
+{
+    struct test *test = *state;
+    struct adding *adding = adding_new(test, "bob", 1);
+    adding->stops = true;
+    access_task_run(test->fixture->access, &adding->task);
+    add(test, "eve", 2);
+    net_loop_run(test->loop);
+    assert_int_equal(test->answers_count, 0);
+    access_fixture_reopen(test->fixture);
+    assert_int_equal(test->answers_count, 2);
+    assert_answer(test, 0, 1, 0);
+    assert_answer(test, 1, 2, 503);
+    assert_true(has_account(test, "bob"));
+    assert_false(has_account(test, "eve"));
+}
+
+int main(void)
+{
+#define TASK_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        TASK_TEST(each_task_sees_what_the_one_before_has_changed),
+        TASK_TEST(session_that_an_earlier_task_has_ended_changes_nothing),
+        TASK_TEST(task_whose_files_are_blocked_delays_no_other_for_long),
+        TASK_TEST(change_that_is_saved_too_late_is_taken_back),
+        TASK_TEST(task_that_is_being_saved_ends_with_the_process_and_no_other_begins),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

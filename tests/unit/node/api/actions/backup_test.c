@@ -1,0 +1,183 @@
+// What a running node hands to `shoal backup`.
+#include "node/api/actions/backup.h"
+#include <setjmp.h>
+#include <sodium.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/config/config_table.h"
+#include "sharechain/store_copy.h"
+#include "tests/unit/node/node_fixture.h"
+#include "tests/unit/sharechain/store_folder.h"
+
+#define RECORDS      4000u // several parts
+#define RECORD_SIZE  1000u
+#define ANSWER_MAX   (16u << 20)
+#define TOKENS_MAX   64
+#define SECRET_VALUE "hush"
+
+struct test {
+    struct node_fixture fixture;
+    struct store_folder data, chain;
+    struct store *store; // that of the fixture comes back at the end
+    struct store *copy;  // in memory
+    struct buffer answer;
+};
+
+static int set_up(void **state)
+{
+    struct test *test = calloc(1, sizeof(*test));
+    uint8_t record[RECORD_SIZE] = {0};
+    char error[API_PROBLEM_SIZE];
+    assert_non_null(test);
+    node_fixture_open(&test->fixture);
+    struct node *node = &test->fixture.node;
+    test->data = store_folder_new();
+    test->chain = store_folder_new();
+    node->access = access_open(test->data.path, &node->env, error);
+    assert_non_null(node->access);
+    test->store = node->store;
+    node->store = store_lmdb_open(&(struct store_lmdb_options){.path = test->chain.path}, error,
+                                  sizeof(error));
+    assert_non_null(node->store);
+    for (uint32_t i = 0; i < RECORDS; i++)
+        store_put(node->store, STORE_SHARES, &i, sizeof(i), record, sizeof(record));
+    assert_true(store_settle(node->store, 60000));
+    node_join(node);
+    test->copy = store_memory_new();
+    buffer_init(&test->answer, ANSWER_MAX);
+    *state = test;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct test *test = *state;
+    struct node *node = &test->fixture.node;
+    char path[300];
+    store_copy_end(node->operate.copy);
+    store_close(node->store);
+    node->store = test->store;
+    node_join(node);
+    access_close(node->access);
+    unlink(store_folder_file(&test->data, "accounts.lock", path));
+    unlink(store_folder_file(&test->data, "audit.log", path));
+    store_folder_remove(&test->data);
+    store_folder_remove(&test->chain);
+    store_close(test->copy);
+    buffer_clear(&test->answer);
+    node_fixture_close(&test->fixture);
+    free(test);
+    return 0;
+}
+
+static void take_answer(struct access_task *task)
+{
+    struct test *test = task->caller.context;
+    if (task->change.problem.status != 0)
+        api_problem_write(task->change.problem.detail, &test->answer);
+    else
+        write_bytes(&test->answer, task->document.data, task->document.size);
+}
+
+// The answer to a client. Without a loop it comes at once.
+static struct json *ask(struct test *test, const char *command, uint64_t client)
+{
+    const struct access_caller caller = {take_answer, test, client};
+    buffer_reset(&test->answer);
+    assert_true(backup_answer(&test->fixture.node.operate, command, &caller));
+    struct json *json = json_parse((const char *)test->answer.data, test->answer.size, TOKENS_MAX);
+    assert_non_null(json);
+    return json;
+}
+
+static void apply(struct test *test, struct json_value entries)
+{
+    const char *text;
+    size_t text_size, size;
+    json_raw(entries, &text, &text_size);
+    uint8_t *part = malloc(text_size + 1);
+    assert_int_equal(sodium_base642bin(part, text_size, text, text_size, NULL, &size, NULL,
+                                       sodium_base64_VARIANT_ORIGINAL),
+                     0);
+    assert_true(store_copy_apply(test->copy, part, size));
+    free(part);
+}
+
+static bool count(void *context, const void *key, size_t key_size, const void *value,
+                  size_t value_size)
+{
+    (void)key;
+    (void)key_size;
+    (void)value;
+    assert_int_equal(value_size, RECORD_SIZE);
+    ++*(uint32_t *)context;
+    return true;
+}
+
+static void client_gets_configuration_pool_and_store(void **state)
+{
+    struct test *test = *state;
+    struct config *config = &test->fixture.config;
+    struct pool pool;
+    struct pool_error wrong;
+    char text[4096];
+    bool is_last = false;
+    uint32_t records = 0;
+    snprintf(config->daemon.password, sizeof(config->daemon.password), SECRET_VALUE);
+    config->given[config_row_index(config_row_find("daemon-password"))] = CONFIG_LAYER_FLAG;
+    struct json *json = ask(test, "backup/begin", 1);
+    assert_true(json_to_text(json_get(json_root(json), "config"), text, sizeof(text)));
+    assert_non_null(strstr(text, "password = " SECRET_VALUE "\n"));
+    assert_true(json_to_text(json_get(json_root(json), "pool"), text, sizeof(text)));
+    assert_true(pool_parse(text, strlen(text), &pool, &wrong));
+    assert_true(hash_equal(&pool.id, &test->fixture.pool.id));
+    for (;;) {
+        apply(test, json_get(json_root(json), "entries"));
+        assert_true(json_to_bool(json_get(json_root(json), "is_last"), &is_last));
+        json_free(json);
+        if (is_last)
+            break;
+        json = ask(test, "backup/next", 1);
+    }
+    store_each(test->copy, STORE_SHARES, NULL, 0, count, &records);
+    assert_int_equal(records, RECORDS);
+}
+
+static bool is_refused(struct test *test, const char *command, uint64_t client)
+{
+    struct json *json = ask(test, command, client);
+    bool is_refused = json_exists(json_get(json_root(json), "error"));
+    json_free(json);
+    return is_refused;
+}
+
+static void backup_ends_with_its_client(void **state)
+{
+    struct test *test = *state;
+    struct node *node = &test->fixture.node;
+    assert_true(is_refused(test, "backup/next", 1));
+    assert_false(is_refused(test, "backup/begin", 1));
+    assert_true(is_refused(test, "backup/begin", 2));
+    assert_false(is_refused(test, "backup/next", 1));
+    backup_end(&node->operate, 2);
+    assert_non_null(node->operate.copy);
+    backup_end(&node->operate, 1);
+    assert_null(node->operate.copy); // else it would keep all later commits in memory
+    assert_false(is_refused(test, "backup/begin", 2));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(client_gets_configuration_pool_and_store, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(backup_ends_with_its_client, set_up, tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

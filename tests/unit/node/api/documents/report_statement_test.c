@@ -1,0 +1,317 @@
+// Work per worker and day, and the parts that workers get of a sum.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/coin/address.h"
+#include "node/books/payments/statement.h"
+#include "tests/support/hanging_store.h"
+#include "tests/unit/node/node_fixture.h"
+#include "tests/unit/node/api/documents/report_ask.h"
+
+#define DAY_S  86400
+#define DAY_MS ((int64_t)1000 * DAY_S)
+
+// ---- Work per day
+
+static struct now time_of(int64_t day, int64_t seconds)
+{
+    int64_t ms = day * DAY_MS + seconds * 1000;
+    return (struct now){.mono = {ms}, .wall = {ms}};
+}
+
+static void add(struct work_days *days, uint32_t script, const char *worker, double shares,
+                struct now now)
+{
+    struct script payout = maker_script(script);
+    struct stratum_checked_share share = {
+        .worker = worker, .payout = &payout, .difficulty = shares, .verdict = STRATUM_ACCEPTED};
+    work_days_add(days, &share, now);
+}
+
+static double read_shares(struct work_days *days, uint32_t script, int64_t day, const char *worker)
+{
+    struct work_list list = {0};
+    struct script payout = maker_script(script);
+    double shares = 0;
+    assert_true(work_days_read(days, &payout, day, &list));
+    for (size_t i = 0; i < list.count; i++)
+        shares += strcmp(list.items[i].name, worker) == 0 ? list.items[i].shares : 0;
+    work_list_clear(&list);
+    return shares;
+}
+
+static void assert_shares(double found, double wanted)
+{
+    assert_true(found > wanted - 1e-6 && found < wanted + 1e-6);
+}
+
+static void work_counts_for_its_day_also_after_a_restart(void **state)
+{
+    struct node_fixture *fixture = *state;
+    const struct env *env = &fixture->node.env;
+    struct work_days *days = work_days_new(env, fixture->node.store);
+    add(days, 1, "a", 3, time_of(20000, 0));
+    add(days, 1, "a", 4, time_of(20000, DAY_S - 1));
+    add(days, 1, "b", 5, time_of(20000, DAY_S - 1));
+    add(days, 2, "a", 9, time_of(20000, DAY_S - 1));
+    work_days_tick(days, time_of(20000, DAY_S - 1));
+    add(days, 1, "a", 1, time_of(20000, DAY_S - 1)); // after the save
+    add(days, 1, "a", 10, time_of(20001, 0));
+    assert_shares(read_shares(days, 1, 20000, "a"), 8);
+    assert_shares(read_shares(days, 1, 20001, "a"), 10);
+    work_days_free(days);
+    days = work_days_new(env, fixture->node.store);
+    add(days, 1, "a", 100, time_of(20001, 60));
+    assert_shares(read_shares(days, 1, 20000, "a"), 8);
+    assert_shares(read_shares(days, 1, 20000, "b"), 5);
+    assert_shares(read_shares(days, 2, 20000, "a"), 9);
+    assert_shares(read_shares(days, 1, 20001, "a"), 110);
+    assert_shares(read_shares(days, 1, 20002, "a"), 0);
+    work_days_free(days);
+}
+
+static void invented_names_share_one_row(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
+    struct now now = time_of(20000, 0);
+    for (int i = 0; i < WORK_WORKERS_MAX + 100; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "rig%05d", i);
+        add(days, 1, name, 1, now);
+    }
+    add(days, 1, "rig00007", 1, now);
+    work_days_tick(days, now);
+    assert_shares(read_shares(days, 1, 20000, "rig00007"), 2);
+    assert_shares(read_shares(days, 1, 20000, ""), 100);
+    work_days_free(days);
+}
+
+static void work_at_midnight_survives_a_disk_that_hangs(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct hanging_store hanging;
+    struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
+    add(days, 1, "a", 3, time_of(20000, DAY_S - 1));
+    hanging_store_hang(&hanging, fixture->node.store);
+    add(days, 1, "a", 4, time_of(20001, 0));
+    hanging_store_respond(&hanging, fixture->node.store);
+    add(days, 1, "a", 5, time_of(20001, 60));
+    assert_shares(read_shares(days, 1, 20000, "a"), 7);
+    assert_shares(read_shares(days, 1, 20001, "a"), 5);
+    work_days_free(days);
+}
+
+static void days_older_than_three_years_are_removed(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct work_days *days = work_days_new(&fixture->node.env, fixture->node.store);
+    add(days, 1, "a", 1, time_of(20000, 0));
+    work_days_tick(days, time_of(20000, 0));
+    add(days, 1, "a", 1, time_of(20001, 0));
+    work_days_tick(days, time_of(20000 + WORK_DAYS_KEPT, 60));
+    assert_shares(read_shares(days, 1, 20000, "a"), 1);
+    work_days_tick(days, time_of(20001 + WORK_DAYS_KEPT, 60));
+    assert_shares(read_shares(days, 1, 20000, "a"), 0);
+    assert_shares(read_shares(days, 1, 20001, "a"), 1);
+    work_days_free(days);
+}
+
+// ---- Dividing
+
+static void parts_add_up_to_the_sum(void **state)
+{
+    (void)state;
+    for (int64_t sum = 0; sum < 2000; sum += 7) {
+        struct statement_row rows[7];
+        int64_t total = 0;
+        memset(rows, 0, sizeof(rows));
+        for (int i = 0; i < 7; i++)
+            rows[i].counted = i * 1.1; // the first worker has none
+        statement_divide(rows, 7, sum);
+        for (int i = 0; i < 7; i++) {
+            double exact = (double)sum * rows[i].counted / (1.1 * 21);
+            assert_true((double)rows[i].amount > exact - 1 && (double)rows[i].amount < exact + 1);
+            total += rows[i].amount;
+        }
+        assert_int_equal(total, sum);
+        assert_int_equal(rows[0].amount, 0);
+    }
+}
+
+static void equal_work_differs_by_one_unit_at_most(void **state)
+{
+    (void)state;
+    struct statement_row rows[3] = {{.counted = 5}, {.counted = 5}, {.counted = 5}};
+    statement_divide(rows, 3, 10000); // 100.00
+    assert_int_equal(rows[0].amount, 3334);
+    assert_int_equal(rows[1].amount, 3333);
+    assert_int_equal(rows[2].amount, 3333);
+    struct statement_row none[2] = {{.counted = 0}};
+    statement_divide(none, 2, 100);
+    assert_int_equal(none[0].amount, 0);
+}
+
+static void names_that_begin_alike_are_a_group(void **state)
+{
+    static const char *const cases[][5] = {
+        {"ana-01", "ana-02", "ben-01", "ben-02", "ana ben"},
+        {"site1.ana-01", "site1.ana-02", "site1.ben", "site1.ben-7", "site1.ana site1.ben"},
+        {"ana", "ana-1", "ben", "cleo", "ana ben cleo"},
+        {"ana-1", "ana2-1", "ana_2", "ben", "ana ana2 ben"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct statement_row rows[4];
+        char names[400] = "";
+        double shares = 0;
+        memset(rows, 0, sizeof(rows));
+        for (size_t j = 0; j < 4; j++) {
+            snprintf(rows[j].name, sizeof(rows[j].name), "%s", cases[i][j]);
+            rows[j].shares = rows[j].counted = (double)j + 1;
+        }
+        size_t count = statement_group(rows, 4);
+        for (size_t j = 0; j < count; j++) {
+            snprintf(names + strlen(names), sizeof(names) - strlen(names), "%s%s",
+                     j == 0 ? "" : " ", rows[j].name);
+            shares += rows[j].counted;
+        }
+        assert_string_equal(names, cases[i][4]);
+        assert_shares(shares, 10);
+    }
+}
+
+// ---- The document
+
+// ana: 100 shares a day for four days; ben: 100 on the last two.
+static void mine_four_days(struct node_fixture *fixture, int64_t today)
+{
+    for (int64_t day = today - 3; day <= today; day++) {
+        add(fixture->node.work_days, 1, "ana-1", 60, time_of(day, 0));
+        add(fixture->node.work_days, 1, "ana-2", 40, time_of(day, 1));
+        if (day >= today - 1)
+            add(fixture->node.work_days, 1, "ben-1", 100, time_of(day, 2));
+    }
+}
+
+static void ask_statement(struct node_fixture *fixture, const char *more, struct answer *answer)
+{
+    char address[ADDRESS_SIZE_MAX], request[400];
+    struct script payout = maker_script(1);
+    assert_true(address_encode(fixture->pool.chain, &payout, address));
+    snprintf(request, sizeof(request), "{\"command\":\"statement\",\"address\":\"%s\"%s}", address,
+             more);
+    ask(&fixture->node, answer, request);
+}
+
+static void assert_amounts(struct json_value statement, const char *first, const char *second,
+                           const char *rest)
+{
+    struct json_value workers = json_get(statement, "workers");
+    assert_text_has(json_first(workers), "amount", first);
+    assert_text_has(json_next(json_first(workers)), "amount", second);
+    assert_text_has(statement, "rest", rest);
+}
+
+static void each_method_divides_as_it_says(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct answer answer;
+    int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
+    mine_four_days(fixture, today);
+#define GROUPS ",\"since\":\"2020\",\"by\":\"group\",\"decimals\":2,\"sum\":\"60\""
+    ask_statement(fixture, GROUPS, &answer);
+    assert_int_equal(json_size(json_get(answer.root, "workers")), 2);
+    assert_amounts(answer.root, "40.00", "20.00", "0.00");
+    answer_clear(&answer);
+    // The last 500 shares: all of the last two days, and the day before.
+    ask_statement(fixture, GROUPS ",\"method\":\"pplns\",\"last\":500", &answer);
+    assert_amounts(answer.root, "36.00", "24.00", "0.00");
+    answer_clear(&answer);
+    ask_statement(fixture, GROUPS ",\"method\":\"pplns\",\"last\":50", &answer);
+    assert_amounts(answer.root, "30.00", "30.00", "0.00");
+    answer_clear(&answer);
+    ask_statement(fixture, GROUPS ",\"method\":\"fixed\",\"price\":\"50000\"", &answer);
+    assert_amounts(answer.root, "20.00", "10.00", "30.00");
+    answer_clear(&answer);
+    // A single share costs 0.0115, which has no exact binary form.
+    ask_statement(fixture, GROUPS ",\"method\":\"fixed\",\"price\":\"11500\"", &answer);
+    assert_amounts(answer.root, "4.60", "2.30", "53.10");
+    answer_clear(&answer);
+    ask_statement(fixture, GROUPS ",\"method\":\"fixed\",\"price\":\"500000\"", &answer);
+    assert_amounts(answer.root, "200.00", "100.00", "-240.00");
+    answer_clear(&answer);
+}
+
+// Returns the status.
+static int write_three_years(struct node_fixture *fixture, enum api_role role)
+{
+    char address[ADDRESS_SIZE_MAX];
+    struct script payout = maker_script(1);
+    struct report_call call;
+    struct buffer out;
+    assert_true(address_encode(fixture->pool.chain, &payout, address));
+    report_call_init(&call, report_find("statement"), role);
+    assert_true(report_set(&call, "address", address, strlen(address)));
+    assert_true(report_set(&call, "since", "2020", 4));
+    buffer_init(&out, REPORT_SIZE_MAX);
+    (void)report_write(idle_node_sources(&fixture->node), &call, &out);
+    buffer_clear(&out);
+    return call.status;
+}
+
+static void visitors_cannot_keep_the_node_busy_with_statements(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct work_days *days = fixture->node.work_days;
+    int written = 0;
+    while (written < 100 && write_three_years(fixture, API_PUBLIC) == 200)
+        written++;
+    assert_in_range(written, 2, 20);
+    assert_int_equal(write_three_years(fixture, API_VIEWER), 200);
+    struct now later = net_loop_now(fixture->node.loop);
+    later.mono.ms += 10000;
+    assert_true(work_days_may_read(days, later));
+}
+
+static void what_a_method_lacks_is_named(void **state)
+{
+    static const char *const cases[][2] = {
+        {",\"method\":\"pplns\"", "\"last\""},
+        {",\"method\":\"fixed\"", "\"price\""},
+        {",\"sum\":\"1.005,00\"", "1234.50"},
+        {",\"sum\":\"1.0055\",\"decimals\":2", "at most 2 decimals"},
+        {",\"sum\":\"99999999999999\"", "at most 8 decimals"},
+    };
+    struct node_fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct answer answer;
+        ask_statement(fixture, cases[i][0], &answer);
+        assert_text_has(answer.root, "error", cases[i][1]);
+        answer_clear(&answer);
+    }
+}
+
+int main(void)
+{
+#define NODE_TEST(name)                                                                            \
+    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
+    const struct CMUnitTest tests[] = {
+        NODE_TEST(work_counts_for_its_day_also_after_a_restart),
+        NODE_TEST(invented_names_share_one_row),
+        NODE_TEST(work_at_midnight_survives_a_disk_that_hangs),
+        NODE_TEST(days_older_than_three_years_are_removed),
+        cmocka_unit_test(parts_add_up_to_the_sum),
+        cmocka_unit_test(equal_work_differs_by_one_unit_at_most),
+        cmocka_unit_test(names_that_begin_alike_are_a_group),
+        NODE_TEST(each_method_divides_as_it_says),
+        NODE_TEST(visitors_cannot_keep_the_node_busy_with_statements),
+        NODE_TEST(what_a_method_lacks_is_named),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

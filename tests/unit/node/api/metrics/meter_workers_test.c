@@ -1,0 +1,93 @@
+// The series of each worker, and their number by state.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/coin/address.h"
+#include "node/api/metrics/meter.h"
+#include "tests/unit/node/node_fixture.h"
+
+// A worker with one accepted and one rejected share; it leaves if is_away.
+static void add_worker(struct node *node, uint64_t session, const char *name, bool is_away)
+{
+    struct now now = net_loop_now(node->loop);
+    struct script payout = maker_script(1);
+    struct stratum_session_view view = {
+        .session = session, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
+    struct stratum_checked_share checked = {
+        .session = session, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
+    miner_book_connected(node->miner_book, &view, now);
+    miner_book_checked(node->miner_book, &checked, now);
+    checked.verdict = STRATUM_STALE;
+    miner_book_checked(node->miner_book, &checked, now);
+    if (is_away)
+        miner_book_gone(node->miner_book, session, now);
+}
+
+static void assert_line(const struct buffer *text, const struct node *node, const char *form)
+{
+    char address[ADDRESS_SIZE_MAX], line[256];
+    struct script payout = maker_script(1);
+    assert_true(address_encode(node->pool->chain, &payout, address));
+    size_t name_size = strcspn(form, "{") + 1;
+    snprintf(line, sizeof(line), "\n%.*saddress=\"%s\",%s", (int)name_size, form, address,
+             form + name_size);
+    if (memmem(text->data, text->size, line, strlen(line)) == NULL)
+        fail_msg("no line %s in\n%.*s", line, (int)text->size, (const char *)text->data);
+}
+
+static void workers_have_series_of_their_own(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    struct buffer text;
+    add_worker(node, 1, "attic", true);
+    add_worker(node, 2, "a\"b\\", false);
+    buffer_init(&text, METER_WORKERS_SIZE_MAX);
+    meter_write_workers(idle_node_sources(node), &text);
+    assert_false(text.failed);
+    assert_line(&text, node, "shoal_worker_state{worker=\"attic\",state=\"away\"} 1\n");
+    assert_line(&text, node, "shoal_worker_state{worker=\"a\\\"b\\\\\",state=\"mining\"} 1\n");
+    assert_line(&text, node, "shoal_worker_shares_total{worker=\"attic\",result=\"accepted\"} 1\n");
+    assert_line(&text, node, "shoal_worker_shares_total{worker=\"attic\",result=\"rejected\"} 1\n");
+    assert_line(&text, node, "shoal_worker_last_share_timestamp_seconds{worker=\"attic\"} 1");
+    buffer_clear(&text);
+}
+
+static uint64_t no_clock(void)
+{
+    return 0;
+}
+
+static void metrics_of_the_node_count_workers_by_state(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    struct buffer text;
+    add_worker(node, 1, "attic", true);
+    add_worker(node, 2, "garage", false);
+    buffer_init(&text, METER_SIZE_MAX);
+    struct meter *meter = meter_new(idle_node_sources(node), NULL, no_clock);
+    assert_non_null(meter);
+    meter_write(meter, &text);
+    write_u8(&text, 0);
+    assert_non_null(strstr((const char *)text.data, "\nshoal_workers{state=\"away\"} 1\n"));
+    assert_non_null(strstr((const char *)text.data, "\nshoal_workers{state=\"mining\"} 1\n"));
+    assert_null(strstr((const char *)text.data, "attic"));
+    meter_free(meter);
+    buffer_clear(&text);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(workers_have_series_of_their_own, node_fixture_set_up,
+                                        node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(metrics_of_the_node_count_workers_by_state,
+                                        node_fixture_set_up, node_fixture_tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,193 @@
+// Messages as each receiver gets them, and what its answers mean.
+#include "node/api/notify/format.h"
+#include "node/base/json.h"
+#include "node/api/notify/sender.h"
+#include "tests/unit/node/api/notify/small_farm.h"
+
+// The last message in JSON.
+struct formatted {
+    struct buffer text;
+    struct json *json;
+};
+
+static int set_up(void **state)
+{
+    *state = calloc(1, sizeof(struct formatted));
+    return *state == NULL;
+}
+
+static int tear_down(void **state)
+{
+    struct formatted *formatted = *state;
+    json_free(formatted->json);
+    buffer_clear(&formatted->text);
+    free(formatted);
+    return 0;
+}
+
+static struct notify_message example(void)
+{
+    struct notify_message message = {.kind = NOTIFY_WORKER_AWAY,
+                                     .at = {INT64_C(1700000000000)},
+                                     .workers = "rig_1\n*b*\n",
+                                     .workers_count = 2};
+    snprintf(message.title, sizeof(message.title), "rig_1 <@5> has stopped");
+    snprintf(message.text, sizeof(message.text), "- a [b](http://c)");
+    return message;
+}
+
+static void format(const char *to, const struct notify_message *message, int64_t late_ms,
+                   struct buffer *out)
+{
+    struct receiver receiver;
+    const char *wrong;
+    assert_true(receiver_parse(to, &receiver, &wrong));
+    struct format_options options = {.receiver = &receiver,
+                                     .topic = "rigs",
+                                     .pool = "mine",
+                                     .number = 7,
+                                     .now = {{1}, {message->at.ms + late_ms}}};
+    buffer_init(out, 32768);
+    format_message(&options, message, out);
+    assert_false(out->failed);
+}
+
+static struct json_value format_json(struct formatted *formatted, const char *to,
+                                     const struct notify_message *message)
+{
+    json_free(formatted->json);
+    buffer_clear(&formatted->text);
+    format(to, message, 0, &formatted->text);
+    formatted->json = json_parse((const char *)formatted->text.data, formatted->text.size, 100);
+    assert_non_null(formatted->json);
+    return json_root(formatted->json);
+}
+
+static void expect_text(struct json_value root, const char *name, const char *wanted)
+{
+    char text[4096];
+    assert_true(json_to_text(json_get(root, name), text, sizeof(text)));
+    assert_string_equal(text, wanted);
+}
+
+static void webhook_gets_all_members(void **state)
+{
+    struct notify_message message = example();
+    struct json_value root = format_json(*state, "https://example.org/hook", &message);
+    expect_text(root, "event", "worker_away");
+    expect_text(root, "level", "problem");
+    expect_text(root, "title", message.title);
+    expect_text(root, "pool", "mine");
+    assert_int_equal(json_size(json_get(root, "workers")), 2);
+    assert_true(json_is_null(json_get(root, "amount_sats")));
+    assert_true(json_is_null(json_get(root, "address")));
+}
+
+static void names_stay_text_at_each_receiver(void **state)
+{
+    struct notify_message message = example();
+    struct json_value root = format_json(*state, "telegram://1:a/5", &message);
+    expect_text(root, "text", "rig_1 <@5> has stopped\n- a [b](http://c)");
+    expect_text(root, "chat_id", "5");
+    assert_false(json_exists(json_get(root, "parse_mode")));
+    root = format_json(*state, "https://discord.com/api/webhooks/1/t", &message);
+    expect_text(root, "content", "rig\\_1 \\<@5\\> has stopped\n\\- a \\[b](http\\://c)");
+    assert_int_equal(json_size(json_get(json_get(root, "allowed_mentions"), "parse")), 0);
+    root = format_json(*state, "ntfy.sh/x", &message);
+    expect_text(root, "topic", "rigs");
+    expect_text(root, "message", message.text);
+    assert_false(json_exists(json_get(root, "markdown")));
+}
+
+static void long_messages_are_cut_between_characters(void **state)
+{
+    struct notify_message message = example();
+    for (size_t i = 0; i + 3 < sizeof(message.text); i += 3)
+        memcpy(message.text + i, "_\xc3\xa4", 4);
+    for (int size = 0; size < 4; size++) { // the limit falls on each byte in turn
+        snprintf(message.title, sizeof(message.title), "%.*s", size, "abc");
+        struct json_value root =
+            format_json(*state, "https://discord.com/api/webhooks/1/t", &message);
+        char text[4096];
+        assert_true(json_to_text(json_get(root, "content"), text, sizeof(text)));
+        assert_true(strlen(text) <= 2000 && strlen(text) > 1990);
+        assert_null(strstr(text, "\xef\xbf\xbd")); // no half character was replaced
+    }
+}
+
+static void mail_has_valid_headers_whatever_the_title_contains(void **state)
+{
+    (void)state;
+    struct notify_message message = example();
+    struct buffer out;
+    snprintf(message.title, sizeof(message.title), "a\r\nBcc: x@example.org %0100d", 0);
+    format("smtps://a:b@example.org/ana@example.org", &message, 0, &out);
+    write_u8(&out, '\0');
+    const char *text = (const char *)out.data;
+    assert_int_equal(strncmp(text, "Date: Tue, 14 Nov 2023 22:13:20 +0000\r\n", 39), 0);
+    assert_non_null(strstr(text, "\r\nTo: <ana@example.org>\r\n"));
+    assert_null(strstr(text, "Bcc"));
+    for (const char *line = text, *end; (end = strstr(line, "\r\n")) != NULL; line = end + 2)
+        assert_true(end - line <= 78);
+    buffer_clear(&out);
+}
+
+static void late_message_says_so(void **state)
+{
+    (void)state;
+    struct notify_message message = example();
+    struct buffer out;
+    format("telegram://1:a/5", &message, 3 * HOUR_MS, &out);
+    write_u8(&out, '\0');
+    assert_non_null(strstr((const char *)out.data, "This message is 3 h 0 min late."));
+    buffer_clear(&out);
+}
+
+static const struct {
+    int status;
+    const char *body;
+    enum outbox_result result;
+    int64_t wait_ms;
+    const char *text;
+} answers[] = {
+    {200, "{\"ok\":true}", OUTBOX_DELIVERED, 0, "accepted (HTTP 200)"},
+    {204, "", OUTBOX_DELIVERED, 0, "accepted (HTTP 204)"},
+    {429, "{\"ok\":false,\"description\":\"Too Many\",\"parameters\":{\"retry_after\":9}}",
+     OUTBOX_FAILED, 9001, "HTTP 429: Too Many"},
+    {429, "{\"message\":\"slow\",\"retry_after\":0.5}", OUTBOX_FAILED, 501, "HTTP 429: slow"},
+    {400, "{\"code\":40009,\"error\":\"topic invalid\"}", OUTBOX_REFUSED, 0,
+     "HTTP 400: topic invalid"},
+    {401, "{\"description\":\"Unauthorized\"}", OUTBOX_FAILED, 0, "HTTP 401: Unauthorized"},
+    {500, "<html>the page of a router</html>", OUTBOX_FAILED, 0, "HTTP 500"},
+    {302, "", OUTBOX_FAILED, 0, "HTTP 302"},
+};
+
+static void answers_are_understood(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < sizeof(answers) / sizeof(answers[0]); i++) {
+        struct buffer body;
+        int64_t wait_ms = 0;
+        buffer_init(&body, 1000);
+        write_text(&body, answers[i].body);
+        struct outbox_answer answer = sender_read_answer(answers[i].status, &body, &wait_ms);
+        assert_int_equal(answer.result, answers[i].result);
+        assert_int_equal(wait_ms, answers[i].wait_ms);
+        assert_string_equal(answer.text, answers[i].text);
+        buffer_clear(&body);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(webhook_gets_all_members, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(names_stay_text_at_each_receiver, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(long_messages_are_cut_between_characters, set_up,
+                                        tear_down),
+        cmocka_unit_test(mail_has_valid_headers_whatever_the_title_contains),
+        cmocka_unit_test(late_message_says_so),
+        cmocka_unit_test(answers_are_understood),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

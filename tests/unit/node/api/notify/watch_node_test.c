@@ -1,0 +1,70 @@
+// Problems of the node: reported once they last, together, and once when they end.
+#include "node/api/notify/watch_node.h"
+#include "tests/unit/node/api/notify/small_farm.h"
+
+static void pass(struct farm *farm, struct watch_node *watch, int64_t ms)
+{
+    struct notify_source source = farm_source(farm);
+    for (int64_t passed = 0; passed < ms; passed += 10000) {
+        farm_pass(farm, 10000);
+        watch_node_look(watch, &source, MINUTE_MS, farm->now);
+    }
+}
+
+static void lasting_problem_is_reported_with_its_effects(void **state)
+{
+    (void)state;
+    struct farm farm;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    farm_open(&farm, 1);
+    farm.problems[0] = "daemon";
+    pass(&farm, &watch, 50000);
+    farm.problems[0] = NULL; // a restart of the daemon
+    pass(&farm, &watch, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+    farm.problems[0] = "daemon";
+    farm.problems[1] = "paused";
+    pass(&farm, &watch, HOUR_MS);
+    assert_string_equal(farm.events[0].text, "Problem with daemon 1.5. Problem with paused 1.5.");
+    assert_string_equal(farm.events[0].advice, "Repair it.");
+    farm_expect(&farm, NOTIFY_PROBLEM, 1);
+    farm.problems[0] = farm.problems[1] = NULL;
+    pass(&farm, &watch, HOUR_MS);
+    assert_int_equal(farm.events[0].first.until.ms - farm.events[0].first.since.ms, HOUR_MS);
+    farm_expect(&farm, NOTIFY_SOLVED, 1);
+    assert_int_equal(watch.count, 0);
+    maker_env_clear(&farm.env);
+}
+
+static void restart_does_not_repeat_a_problem(void **state)
+{
+    (void)state;
+    struct farm farm;
+    struct watch_node watch = {.happened = farm_happened, .context = &farm}, next = watch;
+    struct buffer saved;
+    farm_open(&farm, 1);
+    farm.problems[0] = "disk";
+    pass(&farm, &watch, HOUR_MS);
+    farm_expect(&farm, NOTIFY_PROBLEM, 1);
+    buffer_init(&saved, 10000);
+    watch_node_save(&watch, &saved);
+    struct reader reader = reader_init(saved.data, saved.size);
+    watch_node_load(&next, &reader, farm.now);
+    assert_true(reader_is_done(&reader));
+    pass(&farm, &next, HOUR_MS);
+    assert_int_equal(farm.events_count, 0);
+    farm.problems[0] = NULL;
+    pass(&farm, &next, HOUR_MS);
+    farm_expect(&farm, NOTIFY_SOLVED, 1);
+    buffer_clear(&saved);
+    maker_env_clear(&farm.env);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(lasting_problem_is_reported_with_its_effects),
+        cmocka_unit_test(restart_does_not_repeat_a_problem),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,166 @@
+// CSV files of payments, their cells, and the prices that owners provide for them.
+#include "node/base/text/payment_csv.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/base/text/calendar.h"
+
+#define MARK "\xef\xbb\xbf"
+
+static void assert_written(struct buffer *out, const char *wanted)
+{
+    write_u8(out, 0);
+    assert_string_equal((const char *)out->data, wanted);
+    buffer_clear(out);
+}
+
+static void text_stays_text_in_a_spreadsheet(void **state)
+{
+    static const char *const cells[][2] = {
+        {"rig 1", "rig 1"},
+        {"", ""},
+        {"=1+1", "'=1+1"},
+        {"+49", "'+49"},
+        {"-rig", "'-rig"},
+        {"@SUM(A1)", "'@SUM(A1)"},
+        {"17", "17"},
+        {"0", "0"},
+        {"007", "'007"},
+        {"1-2", "'1-2"},
+        {"1e5", "'1e5"},
+        {"1234567890123456", "'1234567890123456"},
+        {"3rd rack", "3rd rack"},
+        {"a,b", "\"a,b\""},
+        {"a;b", "\"a;b\""},
+        {"say \"hi\"", "\"say \"\"hi\"\"\""},
+        {"=HYPERLINK(\"x\",\"y\")", "\"'=HYPERLINK(\"\"x\"\",\"\"y\"\")\""},
+        {"Z\xc3\xbcrich", "Z\xc3\xbcrich"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
+        struct csv csv;
+        struct buffer out, wanted;
+        buffer_init(&out, 1000);
+        buffer_init(&wanted, 1000);
+        csv_begin(&csv, CSV_COMMA, &out);
+        csv_text(&csv, cells[i][0]);
+        csv_end_row(&csv);
+        write_format(&wanted, MARK "%s\r\n", cells[i][1]);
+        write_u8(&wanted, 0);
+        assert_written(&out, (const char *)wanted.data);
+        buffer_clear(&wanted);
+    }
+}
+
+static const struct payment_csv_row row = {.time_s = 1798759800, // 2026-12-31 23:30:00 UTC
+                                           .coin = "BTC",
+                                           .height = 1,
+                                           .hash = "00ab",
+                                           .amount_sats = 6300000,
+                                           .address = "bc1q"};
+
+static void assert_file(struct payment_csv *file, const char *wanted)
+{
+    struct buffer out;
+    buffer_init(&out, 4000);
+    payment_csv_begin(file, &out);
+    payment_csv_add(file, &row);
+    assert_written(&out, wanted);
+    prices_clear(&file->prices);
+}
+
+static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
+{
+    (void)state;
+    char error[PRICES_ERROR_SIZE];
+    struct payment_csv file = {.csv.form = CSV_COMMA};
+    assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address\r\n"
+                            "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q\r\n");
+    file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .offset_s = 3600};
+    assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address\r\n"
+                            "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q\r\n");
+    file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
+    assert_true(prices_read(&file.prices, "61000,50", error));
+    assert_file(&file, MARK "date (UTC);coin;block;hash;amount;address;price;value\r\n"
+                            "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03\r\n");
+}
+
+static const char *price_of(const struct prices *prices, const char *date)
+{
+    int64_t first, end;
+    assert_true(calendar_read_days(date, &first, &end));
+    return prices_at(prices, first);
+}
+
+static void price_applies_from_its_day_until_the_next(void **state)
+{
+    static const char *const tables[] = {
+        "2026-01-01 61000 2026-02 58000.50",
+        "Date,Price\r\n2026-02-01,58000.50\r\n2026-01-01,61000\r\n",
+        "2026-01;61000\n2026-02;58000,50",
+        "\"2026-01-01\";\"61000\"\n\"2026-02-01\";\"58000,50\"\n",
+        "2026-01=61000;2026-02=58000.50",
+        "2026-01\xc2\xa0"
+        "61000\xc2\xa0\r\n2026-02\xc2\xa0"
+        "58000.50",
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
+        struct prices prices;
+        char error[PRICES_ERROR_SIZE];
+        if (!prices_read(&prices, tables[i], error))
+            fail_msg("%s: %s", tables[i], error);
+        assert_int_equal(prices.count, 2);
+        assert_string_equal(price_of(&prices, "2025-12-31"), "");
+        assert_string_equal(price_of(&prices, "2026-01-01"), "61000");
+        assert_string_equal(price_of(&prices, "2026-01-31"), "61000");
+        assert_string_equal(price_of(&prices, "2026-02-01"), "58000.50");
+        assert_string_equal(price_of(&prices, "2030-01-01"), "58000.50");
+        prices_clear(&prices);
+    }
+}
+
+static void price_that_could_mean_two_things_is_refused(void **state)
+{
+    static const struct {
+        const char *text, *named;
+    } cases[] = {
+        {"61.000", "\"61.000\""},
+        {"61,000", "\"61,000\""},
+        {"61.000,50", "\"61.000,50\""},
+        {"2026-01-01 61'000", "61'000"},
+        {"2026-01-01", "price"},
+        {"01.02.2026 61000", "\"01.02.2026\""},
+        {"2026-02-30 61000", "\"2026-02-30\""},
+        {"-5", "-5"},
+        {"", "price"},
+        {"Date,Price\n", "price"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct prices prices;
+        char error[PRICES_ERROR_SIZE];
+        if (prices_read(&prices, cases[i].text, error) || strstr(error, cases[i].named) == NULL)
+            fail_msg("%s: %s", cases[i].text, error);
+        prices_clear(&prices);
+    }
+    struct prices small;
+    char error[PRICES_ERROR_SIZE];
+    assert_true(prices_read(&small, "0.081", error));
+    prices_clear(&small);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(text_stays_text_in_a_spreadsheet),
+        cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
+        cmocka_unit_test(price_applies_from_its_day_until_the_next),
+        cmocka_unit_test(price_that_could_mean_two_things_is_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,166 @@
+// A book of miners over a store in memory, and a clock that a test moves.
+#ifndef SHOAL_TESTS_UNIT_NODE_BOOKS_MINERS_MINER_BOOK_FIXTURE_H
+#define SHOAL_TESTS_UNIT_NODE_BOOKS_MINERS_MINER_BOOK_FIXTURE_H
+
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/books/miners/miner_book.h"
+#include "tests/support/share_maker.h"
+
+#define BEGIN_S INT64_C(1700000400) // on a border of ten minutes
+#define HASHES  4096.0              // of a share of difficulty 1
+
+struct fixture {
+    struct maker_random random;
+    struct env env;
+    struct store *store;
+    struct miner_book *book;
+    struct now now;
+    size_t addresses_max, workers_max;
+    const char *workers[16]; // by session
+};
+
+static inline void open_book(struct fixture *fixture)
+{
+    struct miner_book_options options = {
+        .env = &fixture->env,
+        .store = fixture->store,
+        .hashes_per_difficulty = HASHES,
+        .addresses_max = fixture->addresses_max,
+        .workers_max = fixture->workers_max,
+    };
+    fixture->book = miner_book_new(&options, fixture->now);
+    assert_non_null(fixture->book);
+}
+
+static inline int set_up(void **state)
+{
+    struct fixture *fixture = calloc(1, sizeof(*fixture));
+    maker_env_init(&fixture->env, &fixture->random, 3);
+    fixture->store = store_memory_new();
+    fixture->now = (struct now){{5000}, {BEGIN_S * 1000}};
+    fixture->addresses_max = 4;
+    fixture->workers_max = 100;
+    open_book(fixture);
+    *state = fixture;
+    return 0;
+}
+
+static inline int tear_down(void **state)
+{
+    struct fixture *fixture = *state;
+    miner_book_free(fixture->book, fixture->now);
+    store_close(fixture->store);
+    maker_env_clear(&fixture->env);
+    free(fixture);
+    return 0;
+}
+
+static inline void pass_s(struct fixture *fixture, int64_t seconds)
+{
+    fixture->now.mono.ms += seconds * 1000;
+    fixture->now.wall.ms += seconds * 1000;
+}
+
+// The program ends and begins anew: the monotonic clock begins somewhere else.
+static inline void restart(struct fixture *fixture, int64_t down_s)
+{
+    miner_book_free(fixture->book, fixture->now);
+    fixture->now.wall.ms += down_s * 1000;
+    fixture->now.mono.ms = 77;
+    open_book(fixture);
+}
+
+// address: with port; NULL for none.
+static inline void connect_from(struct fixture *fixture, uint64_t session, uint32_t script,
+                                const char *worker, const char *address)
+{
+    struct script payout = maker_script(script);
+    struct stratum_session_view view = {.session = session,
+                                        .address = address,
+                                        .worker = worker,
+                                        .kind = "bitaxe",
+                                        .team = "",
+                                        .payout = &payout};
+    miner_book_connected(fixture->book, &view, fixture->now);
+    if (session < 16)
+        fixture->workers[session] = worker;
+}
+
+static inline void connect_as(struct fixture *fixture, uint64_t session, uint32_t script,
+                              const char *worker)
+{
+    connect_from(fixture, session, script, worker, NULL);
+}
+
+static inline void judge(struct fixture *fixture, uint64_t session, enum stratum_verdict verdict,
+                         double hash_difficulty)
+{
+    struct stratum_checked_share checked = {
+        .session = session,
+        .worker =
+            session < 16 && fixture->workers[session] != NULL ? fixture->workers[session] : "",
+        .verdict = verdict,
+        .difficulty = 2,
+        .hash_difficulty = hash_difficulty,
+    };
+    miner_book_checked(fixture->book, &checked, fixture->now);
+}
+
+static inline struct miner_view get_miner(struct fixture *fixture, uint32_t script)
+{
+    struct miner_view view;
+    struct script payout = maker_script(script);
+    assert_true(miner_book_find(fixture->book, &payout, fixture->now, &view));
+    return view;
+}
+
+static inline bool has_miner(struct fixture *fixture, uint32_t script)
+{
+    struct miner_view view;
+    struct script payout = maker_script(script);
+    return miner_book_find(fixture->book, &payout, fixture->now, &view);
+}
+
+struct found_worker {
+    const char *name;
+    bool is_found;
+    struct worker_view view;
+};
+
+static inline void match_worker(void *context, const struct worker_view *view)
+{
+    struct found_worker *found = context;
+    if (strcmp(view->name, found->name) != 0)
+        return;
+    assert_false(found->is_found); // once only
+    found->is_found = true;
+    found->view = *view;
+}
+
+static inline bool find_worker(struct fixture *fixture, uint32_t script, const char *name,
+                               struct worker_view *view)
+{
+    struct found_worker found = {.name = name};
+    struct script payout = maker_script(script);
+    miner_book_each_worker(fixture->book, &payout, fixture->now, match_worker, &found);
+    *view = found.view;
+    return found.is_found;
+}
+
+static inline void assert_near(double value, double wanted)
+{
+    if (fabs(value - wanted) > 1e-6 * (1 + fabs(wanted)))
+        fail_msg("%.12g is not %.12g", value, wanted);
+}
+
+#define BOOK_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+#endif

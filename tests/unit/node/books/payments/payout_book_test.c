@@ -1,0 +1,146 @@
+// The books of blocks, payments and auxiliary addresses when the node changes to a chain without a
+// common link.
+#include "node/books/payments/payout_book.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <cmocka.h>
+#include "node/books/payments/aux_book.h"
+#include "node/books/payments/payments.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+
+static void grow(struct port_node *node, uint32_t links, uint32_t block_links, int64_t *clock_s)
+{
+    const struct port_growth growth = {
+        .links = links, .seconds = 30, .block_links = block_links, .scripts = 2};
+    port_node_grow(node, &growth, clock_s);
+}
+
+// Mines links until the header of one is also a block.
+static struct hash256 find_block(struct port_node *node, int64_t *clock_s)
+{
+    struct link_view tip;
+    struct share share;
+    struct hash256 pow;
+    do {
+        grow(node, 1, 0, clock_s);
+        sharechain_tip(node->chain, &tip);
+        assert_true(sharechain_share_stored(node->chain, &tip.id, &share, &pow));
+    } while (sharechain_add_header(node->chain, share.header) != VERDICT_VALID);
+    return tip.id;
+}
+
+static void follow(struct payout_book *book, const struct port_node *node)
+{
+    while (payout_book_follow(book)) {
+    }
+    payout_book_record(book, &header_chain_best(sharechain_headers(node->chain))->id);
+}
+
+static bool is_recorded(const struct payout_book *book, const struct port_node *node,
+                        const struct hash256 *id)
+{
+    struct payment_list list;
+    bool is_found = false;
+    const struct paid_block *block = payout_book_find(book, id);
+    if (block == NULL || block->outputs_count == 0)
+        return false;
+    assert_true(payments_read(node->store, COIN_OWN, &block->outputs[0].script, &list));
+    for (size_t i = 0; i < list.count; i++)
+        is_found = is_found || hash_equal(&list.items[i].id, id);
+    free(list.items);
+    return is_found;
+}
+
+static void blocks_of_both_chains_are_known_after_a_replacement(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct port_node large, small;
+    port_pool(&pool);
+    port_node_open(&large, &pool, 1);
+    port_node_open(&small, &pool, 2);
+    int64_t clock_s = pool.genesis_time + 100;
+    const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 2};
+    port_node_grow(&large, &fast, &clock_s);
+    grow(&large, 1000, 9, &clock_s);
+    const struct hash256 theirs = find_block(&large, &clock_s);
+    grow(&large, 1, 0, &clock_s);
+
+    port_node_give_headers(&small, &large);
+    grow(&small, 40, 1, &clock_s); // more blocks than the book checks again by itself
+    struct payout_book *book = payout_book_new(small.chain, small.store);
+    const struct hash256 ours = find_block(&small, &clock_s);
+    follow(book, &small);
+    assert_true(is_recorded(book, &small, &ours));
+    assert_false(is_recorded(book, &small, &theirs));
+
+    struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
+    struct link_view link;
+    assert_true(port_sync_run(&sync));
+    assert_false(sharechain_link(small.chain, &ours, &link));
+    follow(book, &small);
+    assert_true(is_recorded(book, &small, &ours));
+    assert_true(is_recorded(book, &small, &theirs));
+    payout_book_free(book);
+    port_node_close(&large);
+    port_node_close(&small);
+}
+
+// Follows the chain to its end. Returns the number of shares in the book.
+static uint64_t follow_aux(struct aux_book *book, size_t *steps)
+{
+    uint64_t shares = 0;
+    size_t cursor = 0;
+    *steps = 0;
+    do {
+        aux_book_follow(book, NULL);
+        ++*steps;
+    } while (aux_book_has_more(book));
+    for (const struct aux_pair *pair; (pair = aux_book_next(book, &cursor)) != NULL;)
+        shares += pair->shares;
+    return shares;
+}
+
+static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct port_node large, small;
+    struct aux_paid paid = {.count = 0};
+    size_t steps;
+    port_pool_aux(&pool);
+    port_node_open(&large, &pool, 3);
+    port_node_open(&small, &pool, 4);
+    int64_t clock_s = pool.genesis_time + 100;
+    const struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 2};
+    port_node_grow(&large, &fast, &clock_s);
+    grow(&large, 1000, 9, &clock_s);
+    port_node_give_headers(&small, &large);
+    grow(&small, 5, 0, &clock_s);
+    struct aux_book *theirs = aux_book_new(&large.env, large.chain, &paid);
+    struct aux_book *ours = aux_book_new(&small.env, small.chain, &paid);
+    uint64_t expected = follow_aux(theirs, &steps);
+    assert_int_equal(follow_aux(ours, &steps), 5);
+
+    struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
+    assert_true(port_sync_run(&sync));
+    assert_int_equal(follow_aux(ours, &steps), expected);
+    assert_true(steps > 10);
+    aux_book_free(theirs);
+    aux_book_free(ours);
+    aux_paid_clear(&paid);
+    port_node_close(&large);
+    port_node_close(&small);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(blocks_of_both_chains_are_known_after_a_replacement),
+        cmocka_unit_test(auxiliary_addresses_are_those_of_the_new_chain),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

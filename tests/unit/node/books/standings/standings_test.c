@@ -1,0 +1,589 @@
+// Standings, kept link by link through reorganisations, restarts and pruning, are those of the
+// whole chain computed anew.
+#include "node/books/standings/standings.h"
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/books/standings/standings_state.h"
+#include "tests/support/hanging_store.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/books/standings/standings_naive.h"
+
+#define SPACING 30 // of the pool
+
+struct follower {
+    struct port_node port;
+    struct standings *standings;
+};
+
+struct world {
+    struct pool pool;
+    struct follower a, b;
+    int64_t clock_s;
+};
+
+static void follow(struct standings *standings)
+{
+    while (standings_follow(standings, false)) {
+    }
+}
+
+// Piece 1 of a slot; NULL removes it.
+static void spoil_slot(const struct follower *follower, uint8_t slot, const char *text)
+{
+    char key[] = "standings/?\0\0\0\1";
+    key[10] = (char)slot;
+    if (text == NULL)
+        store_remove(follower->port.store, STORE_META, key, 15);
+    else
+        store_put(follower->port.store, STORE_META, key, 15, text, strlen(text));
+}
+
+static void follower_start(struct follower *follower)
+{
+    follower->standings =
+        standings_new(&follower->port.env, follower->port.chain, follower->port.store);
+    assert_non_null(follower->standings);
+    follow(follower->standings);
+}
+
+static void follower_restart(struct follower *follower)
+{
+    standings_free(follower->standings);
+    port_node_restart(&follower->port);
+    follower_start(follower);
+}
+
+// Makes links harder than the easiest, so that there are grains which are none.
+static void harden(struct world *world)
+{
+    struct port_growth fast = {.links = 12, .seconds = 1, .block_links = 6, .scripts = 3};
+    port_node_grow(&world->a.port, &fast, &world->clock_s);
+    follow(world->a.standings);
+}
+
+static void world_open(struct world *world, uint64_t seed)
+{
+    memset(world, 0, sizeof(*world));
+    port_pool(&world->pool);
+    port_node_open(&world->a.port, &world->pool, seed);
+    port_node_open(&world->b.port, &world->pool, seed + 1000);
+    world->clock_s = world->pool.genesis_time + 100;
+    follower_start(&world->a);
+    follower_start(&world->b);
+    harden(world);
+}
+
+static void world_close(struct world *world)
+{
+    struct follower *followers[2] = {&world->a, &world->b};
+    for (size_t i = 0; i < 2; i++) {
+        standings_free(followers[i]->standings);
+        port_node_close(&followers[i]->port);
+    }
+}
+
+static bool learn(struct world *world, struct follower *from, struct follower *to)
+{
+    struct port_sync sync = {
+        .from = &from->port, .to = &to->port, .source = 5, .clock_s = world->clock_s};
+    struct hanging_store hanging;
+    bool is_followed = port_sync_run(&sync);
+    hanging_store_hang(&hanging, to->port.store); // makes no difference
+    follow(to->standings);
+    hanging_store_respond(&hanging, to->port.store);
+    follow(to->standings);
+    return is_followed;
+}
+
+static void grow(struct world *world, struct follower *follower, uint32_t links, uint32_t seconds)
+{
+    struct port_growth growth = {
+        .links = links,
+        .grains = seconds > SPACING ? 0 : 3, // slow links are the easiest: grains are hard to find
+        .seconds = seconds,
+        .block_links = 9,
+        .scripts = 6,
+        .teams = 3,
+    };
+    port_node_grow(&follower->port, &growth, &world->clock_s);
+    follow(follower->standings);
+}
+
+// ---- Comparing
+
+static void assert_entry(const struct standings_entry *told, const struct standings_entry *known)
+{
+    assert_true(script_equal(&told->script, &known->script));
+    assert_string_equal(told->team.name, known->team.name);
+    assert_int_equal(u256_compare(&told->work, &known->work), 0);
+    assert_true(fabs(told->hashrate - known->hashrate) <= known->hashrate * 1e-12);
+    assert_int_equal(told->shares, known->shares);
+    assert_int_equal(told->blocks, known->blocks);
+    if (known->shares > 0)
+        assert_memory_equal(&told->best, &known->best, sizeof(told->best));
+    assert_int_equal(told->streak_days, known->streak_days);
+    assert_int_equal(told->streak_longest_days, known->streak_longest_days);
+    assert_int_equal(told->first_at, known->first_at);
+    assert_int_equal(told->last_at, known->last_at);
+}
+
+static void assert_list(const struct follower *follower, const struct naive *naive,
+                        const struct standings_query *query)
+{
+    size_t told_count, known_count;
+    struct standings_entry *told = standings_rank(follower->standings, query, &told_count);
+    struct standings_entry *known = naive_rank(naive, query, &known_count);
+    assert_int_equal(told_count, known_count);
+    for (size_t i = 0; i < told_count; i++)
+        assert_entry(&told[i], &known[i]);
+    free(told);
+    free(known);
+}
+
+static void assert_lists(const struct follower *follower, const struct naive *naive)
+{
+    for (unsigned i = 0; i < 4 * 3; i++) {
+        struct standings_query query = {.kind = (enum standings_kind)(i / 3),
+                                        .period = (enum standings_period)(i % 3)};
+        query.subject = STANDINGS_ADDRESSES;
+        assert_list(follower, naive, &query);
+        query.subject = STANDINGS_TEAMS;
+        assert_list(follower, naive, &query);
+        query.subject = STANDINGS_MEMBERS;
+        query.team = (struct team){.name = "ab"};
+        assert_list(follower, naive, &query);
+    }
+}
+
+static void assert_milestones(const struct follower *follower, const struct naive *naive)
+{
+    size_t count;
+    struct milestone *known = naive_milestones(naive, &count);
+    struct milestone told;
+    for (size_t i = 0; i < count; i++) {
+        assert_true(standings_milestone(follower->standings, i, &told));
+        const struct milestone *expected = &known[count - 1 - i];
+        assert_int_equal(told.number, expected->number);
+        assert_int_equal(told.kind, expected->kind);
+        assert_int_equal(told.value, expected->value);
+        assert_int_equal(told.height, expected->height);
+        assert_int_equal(told.time, expected->time);
+        assert_true(script_equal(&told.script, &expected->script));
+        assert_memory_equal(&told.share, &expected->share, sizeof(told.share));
+        assert_memory_equal(&told.pow, &expected->pow, sizeof(told.pow));
+    }
+    assert_false(standings_milestone(follower->standings, count, &told));
+    free(known);
+}
+
+// `whole` has all links of the same best chain.
+static void assert_as_of_chain(const struct follower *follower, const struct follower *whole)
+{
+    struct standings_view view;
+    struct link_view tip;
+    struct naive naive;
+    standings_view(follower->standings, &view);
+    sharechain_tip(whole->port.chain, &tip);
+    assert_true(view.is_known);
+    assert_memory_equal(&view.id, &tip.id, sizeof(tip.id));
+    assert_int_equal(view.height, tip.height);
+    assert_int_equal(view.time, tip.time);
+    naive_read(&naive, whole->port.chain, view.since);
+    assert_int_equal(view.since_time, naive.since_time);
+    assert_lists(follower, &naive);
+    assert_milestones(follower, &naive);
+    naive_clear(&naive);
+}
+
+// ---- Chains by chance
+
+// Both mine at once for a while, then the one with less work follows the other.
+static void race(struct world *world)
+{
+    struct env *env = &world->a.port.env;
+    static const uint32_t spacings[] = {SPACING, SPACING, SPACING, 5000, 70000};
+    uint32_t seconds = spacings[env_random_below(env, 5)];
+    int64_t clock_s = world->clock_s;
+    grow(world, &world->a, 1 + (uint32_t)env_random_below(env, 5), seconds);
+    int64_t later = world->clock_s;
+    world->clock_s = clock_s;
+    grow(world, &world->b, 1 + (uint32_t)env_random_below(env, 5), seconds);
+    world->clock_s = world->clock_s > later ? world->clock_s : later;
+    while (learn(world, &world->a, &world->b) || learn(world, &world->b, &world->a)) {
+    }
+    if (seconds == SPACING)
+        return;
+    harden(world);
+    learn(world, &world->a, &world->b);
+}
+
+static void incremental_standings_are_those_of_the_whole_chain(void **state)
+{
+    (void)state;
+    for (uint64_t seed = 1; seed <= 12; seed++) {
+        struct world world;
+        struct standings_stats a, b;
+        world_open(&world, seed);
+        assert_true(learn(&world, &world.a, &world.b));
+        for (size_t i = 0; i < 40; i++) {
+            race(&world);
+            if (i % 10 != 9)
+                continue;
+            assert_as_of_chain(&world.a, &world.a);
+            assert_as_of_chain(&world.b, &world.b);
+        }
+        standings_stats(world.a.standings, &a);
+        standings_stats(world.b.standings, &b);
+        assert_true(a.rebuilds > 3 && b.rebuilds > 3); // there were reorganisations
+        world_close(&world);
+    }
+}
+
+static void restart_comes_to_the_same_state(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 21);
+    learn(&world, &world.a, &world.b);
+    for (size_t i = 0; i < 30; i++) {
+        race(&world);
+        if (i % 5 != 4)
+            continue;
+        follower_restart(&world.b);
+        assert_as_of_chain(&world.b, &world.b);
+    }
+    // As well where no state was kept, or none that can be read.
+    spoil_slot(&world.b, 0, "\1junk");
+    spoil_slot(&world.b, 1, NULL);
+    follower_restart(&world.b);
+    assert_as_of_chain(&world.b, &world.b);
+    world_close(&world);
+}
+
+static void prune(struct follower *follower)
+{
+    while (sharechain_prune(follower->port.chain, 16) > 0) {
+    }
+}
+
+// Mines until the first links are pruned. `b` has the same chain and prunes; `a` keeps all.
+static void grow_old(struct world *world)
+{
+    learn(world, &world->a, &world->b);
+    for (size_t i = 0; i < 400 && sharechain_root_height(world->b.port.chain) < 30; i++) {
+        grow(world, &world->a, 8, SPACING);
+        learn(world, &world->a, &world->b);
+        prune(&world->b);
+    }
+    assert_true(sharechain_root_height(world->b.port.chain) >= 30);
+}
+
+static uint32_t since_height(const struct follower *follower)
+{
+    struct standings_view view;
+    standings_view(follower->standings, &view);
+    return view.since;
+}
+
+static void state_of_an_earlier_release_is_read_and_then_replaced(void **state)
+{
+    (void)state;
+    struct world world;
+    struct buffer bytes;
+    struct state_encoder encoder = {.parts_done = 0};
+    world_open(&world, 22);
+    grow_old(&world);
+    buffer_init(&bytes, 1 << 24);
+    while (state_encode_next(standings_state(world.b.standings), &encoder, &bytes)) {
+    }
+    store_put(world.b.port.store, STORE_META, "standings3", 10, bytes.data, bytes.size);
+    store_put(world.b.port.store, STORE_META, "standings2", 10, bytes.data, bytes.size - 1);
+    spoil_slot(&world.b, 0, NULL);
+    spoil_slot(&world.b, 1, NULL);
+    follower_restart(&world.b);
+    assert_int_equal(since_height(&world.b), 1);
+    assert_as_of_chain(&world.b, &world.a);
+    for (size_t i = 0;
+         i < 400 && store_get(world.b.port.store, STORE_META, "standings3", 10, &bytes); i++) {
+        buffer_reset(&bytes);
+        grow(&world, &world.b, 8, SPACING);
+    }
+    assert_false(store_get(world.b.port.store, STORE_META, "standings3", 10, &bytes));
+    follower_restart(&world.b);
+    assert_int_equal(since_height(&world.b), 1);
+    buffer_clear(&bytes);
+    world_close(&world);
+}
+
+static void either_slot_is_enough(void **state)
+{
+    (void)state;
+    for (uint8_t slot = 0; slot < 2; slot++) {
+        struct world world;
+        world_open(&world, 23);
+        grow_old(&world);
+        spoil_slot(&world.b, slot, "half of a newer state");
+        follower_restart(&world.b);
+        assert_int_equal(since_height(&world.b), 1);
+        assert_as_of_chain(&world.b, &world.a);
+        world_close(&world);
+    }
+}
+
+static bool note_largest(void *context, const void *key, size_t key_size, const void *value,
+                         size_t value_size)
+{
+    size_t *largest = context;
+    (void)value;
+    if (key_size >= 9 && memcmp(key, "standings", 9) == 0 && value_size > *largest)
+        *largest = value_size;
+    return true;
+}
+
+static void long_chain_is_counted_in_steps_and_saved_once_in_small_records(void **state)
+{
+    (void)state;
+    struct world world;
+    size_t steps = 1, largest = 0;
+    world_open(&world, 24);
+    grow(&world, &world.a, 400, SPACING);
+    struct store *store = store_memory_new();
+    standings_free(world.a.standings);
+    world.a.standings = standings_new(&world.a.port.env, world.a.port.chain, store);
+    while (standings_follow(world.a.standings, true))
+        steps++;
+    assert_true(steps >= 3);
+    assert_as_of_chain(&world.a, &world.a);
+    assert_int_equal(store_durable(store), 0); // nothing while the node catches up
+    follow(world.a.standings);
+    store_each(store, STORE_META, NULL, 0, note_largest, &largest);
+    assert_int_equal(largest, 4000);
+    uint64_t puts = store_durable(store);
+    grow(&world, &world.a, 100, SPACING);
+    assert_int_equal(store_durable(store), puts);
+    world_close(&world);
+    store_close(store);
+}
+
+// ---- Other chains
+
+static struct u256 credits_after(const struct follower *follower, uint32_t time)
+{
+    struct u256 sum = u256_from_u64(0);
+    struct link_view link;
+    for (uint32_t height = port_node_height(&follower->port);
+         sharechain_link_at(follower->port.chain, height, &link) && link.time > time; height--)
+        sum = u256_add(&sum, &link.credits);
+    return sum;
+}
+
+// `b` keeps all that it has counted and adds the later links of `a`, also over a restart.
+static void assert_carried_over(struct world *world)
+{
+    struct standings_view before, after;
+    standings_view(world->b.standings, &before);
+    struct u256 expected = standings_work(world->b.standings, STANDINGS_ALL);
+    struct u256 later = credits_after(&world->a, before.time);
+    assert_false(u256_is_zero(&later));
+    expected = u256_add(&expected, &later);
+    port_node_give_headers(&world->b.port, &world->a.port);
+    assert_true(learn(world, &world->a, &world->b));
+    for (size_t i = 0; i < 2; i++) {
+        struct u256 work = standings_work(world->b.standings, STANDINGS_ALL);
+        standings_view(world->b.standings, &after);
+        assert_int_equal(after.height, port_node_height(&world->a.port));
+        assert_int_equal(after.since_time, before.since_time);
+        assert_int_equal(u256_compare(&work, &expected), 0);
+        follower_restart(&world->b);
+    }
+}
+
+static void deep_reorganisation_of_a_pruned_chain_keeps_the_counts(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 25);
+    grow_old(&world);
+    int64_t clock_s = world.clock_s;
+    uint32_t known = port_node_height(&world.b.port) - sharechain_whole_from(world.b.port.chain);
+    uint32_t depth = (known / 2 < 240 ? known / 2 : 240) + 10;
+    const struct port_growth apart = {.links = depth, .seconds = SPACING, .scripts = 9};
+    port_node_grow(&world.b.port, &apart, &clock_s);
+    follow(world.b.standings);
+    grow(&world, &world.a, depth + 30, SPACING);
+    assert_carried_over(&world);
+    world_close(&world);
+}
+
+static void chain_without_a_common_link_keeps_the_counts(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 26);
+    grow(&world, &world.a, 1000, SPACING);
+    int64_t clock_s = world.clock_s - 40 * SPACING;
+    const struct port_growth apart = {.links = 20, .seconds = SPACING, .scripts = 9};
+    port_node_grow(&world.b.port, &apart, &clock_s);
+    follow(world.b.standings);
+    assert_carried_over(&world);
+    assert_true(sharechain_whole_from(world.b.port.chain) > 0);
+    world_close(&world);
+}
+
+// ---- Old links that are gone
+
+static void pruned_links_stay_counted(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 31);
+    learn(&world, &world.a, &world.b);
+    for (size_t i = 0; i < 80; i++) {
+        grow(&world, &world.a, 8, SPACING);
+        learn(&world, &world.a, &world.b);
+        while (sharechain_prune(world.b.port.chain, 16) > 0) {
+        }
+        if (i % 10 == 5)
+            follower_restart(&world.b);
+    }
+    assert_true(sharechain_root_height(world.b.port.chain) > 60);
+    struct standings_view view;
+    standings_view(world.b.standings, &view);
+    assert_int_equal(view.since, 1);
+    assert_as_of_chain(&world.b, &world.a);
+    world_close(&world);
+}
+
+static void standings_without_kept_states_say_from_where_they_are_known(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 32);
+    grow(&world, &world.a, 480, SPACING);
+    learn(&world, &world.a, &world.b);
+    struct follower *pruner = &world.b;
+    while (sharechain_prune(pruner->port.chain, 16) > 0) {
+    }
+    assert_true(sharechain_root_height(pruner->port.chain) > 60);
+    spoil_slot(pruner, 0, NULL);
+    spoil_slot(pruner, 1, NULL);
+    follower_restart(pruner);
+    struct standings_view view;
+    standings_view(pruner->standings, &view);
+    assert_int_equal(view.since, sharechain_whole_from(pruner->port.chain) + 1);
+    assert_true(view.since > sharechain_root_height(pruner->port.chain));
+    assert_as_of_chain(pruner, &world.a);
+    grow(&world, &world.a, 10, SPACING);
+    learn(&world, &world.a, pruner);
+    assert_as_of_chain(pruner, &world.a);
+    world_close(&world);
+}
+
+static void pruned_start_counts_from_where_credits_are_known(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 33);
+    grow(&world, &world.a, 700, SPACING);
+    assert_true(learn(&world, &world.a, &world.b));
+    assert_true(sharechain_root_height(world.b.port.chain) > 0);
+    struct standings_view view;
+    standings_view(world.b.standings, &view);
+    assert_int_equal(view.since, sharechain_whole_from(world.b.port.chain) + 1);
+    assert_as_of_chain(&world.b, &world.a);
+    world_close(&world);
+}
+
+// ---- The small print
+
+static void nothing_is_known_of_an_empty_chain(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 41);
+    struct standings_view view;
+    struct milestone milestone;
+    size_t count;
+    struct standings_query query = {.kind = STANDINGS_HASHRATE, .period = STANDINGS_ALL};
+    standings_view(world.b.standings, &view);
+    assert_int_equal(view.height, 0);
+    assert_int_equal(view.since, 1);
+    struct standings_entry *list = standings_rank(world.b.standings, &query, &count);
+    assert_int_equal(count, 0);
+    free(list);
+    assert_false(standings_milestone(world.b.standings, 0, &milestone));
+    world_close(&world);
+}
+
+static void credited_work_is_that_of_the_links_credits(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 42);
+    grow(&world, &world.a, 40, SPACING);
+    struct standings_query query = {.kind = STANDINGS_HASHRATE, .period = STANDINGS_ALL};
+    size_t count;
+    struct standings_entry *list = standings_rank(world.a.standings, &query, &count);
+    struct u256 told = u256_from_u64(0), known = u256_from_u64(0);
+    for (size_t i = 0; i < count; i++)
+        told = u256_add(&told, &list[i].work);
+    free(list);
+    struct link_view link;
+    for (uint32_t height = 1; sharechain_link_at(world.a.port.chain, height, &link); height++)
+        known = u256_add(&known, &link.credits);
+    assert_int_equal(u256_compare(&told, &known), 0);
+    world_close(&world);
+}
+
+static void one_is_found_by_itself(void **state)
+{
+    (void)state;
+    struct world world;
+    world_open(&world, 43);
+    grow(&world, &world.a, 40, SPACING);
+    struct standings_query query = {
+        .subject = STANDINGS_TEAMS, .kind = STANDINGS_HASHRATE, .period = STANDINGS_DAY};
+    size_t count, members;
+    struct standings_entry *teams = standings_rank(world.a.standings, &query, &count);
+    assert_int_equal(count, 3);
+    for (size_t i = 0; i < count; i++) {
+        struct standings_entry found;
+        assert_true(standings_find(world.a.standings, &teams[i], STANDINGS_DAY, &found));
+        assert_entry(&found, &teams[i]);
+        query.subject = STANDINGS_MEMBERS;
+        query.team = teams[i].team;
+        free(standings_rank(world.a.standings, &query, &members));
+        assert_int_equal(standings_members(world.a.standings, &teams[i].team), members);
+        assert_true(members > 0);
+    }
+    struct standings_entry nobody = {.subject = STANDINGS_TEAMS, .team = {.name = "nobody"}};
+    assert_false(standings_find(world.a.standings, &nobody, STANDINGS_DAY, &nobody));
+    free(teams);
+    world_close(&world);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(incremental_standings_are_those_of_the_whole_chain),
+        cmocka_unit_test(restart_comes_to_the_same_state),
+        cmocka_unit_test(state_of_an_earlier_release_is_read_and_then_replaced),
+        cmocka_unit_test(either_slot_is_enough),
+        cmocka_unit_test(long_chain_is_counted_in_steps_and_saved_once_in_small_records),
+        cmocka_unit_test(deep_reorganisation_of_a_pruned_chain_keeps_the_counts),
+        cmocka_unit_test(chain_without_a_common_link_keeps_the_counts),
+        cmocka_unit_test(pruned_links_stay_counted),
+        cmocka_unit_test(standings_without_kept_states_say_from_where_they_are_known),
+        cmocka_unit_test(pruned_start_counts_from_where_credits_are_known),
+        cmocka_unit_test(nothing_is_known_of_an_empty_chain),
+        cmocka_unit_test(credited_work_is_that_of_the_links_credits),
+        cmocka_unit_test(one_is_found_by_itself),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,32 @@
+// Permission to change accounts while no node runs.
+#include "node/cli/command/access_client.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <cmocka.h>
+
+static void files_of_another_user_are_left_alone(void **state)
+{
+    char folder[] = "/tmp/shoal-owner-XXXXXX", error[CLIENT_ERROR_SIZE] = "";
+    bool is_root = geteuid() == 0;
+    (void)state;
+    assert_non_null(mkdtemp(folder));
+    // Only root can change the owner; other users test with /, which belongs to root.
+    if (is_root)
+        assert_int_equal(chown(folder, 1, 1), 0);
+    assert_null(access_client_open(is_root ? folder : "/", error));
+    assert_non_null(strstr(error, "belongs to another user"));
+    assert_int_equal(rmdir(folder), 0); // no file was created in it
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(files_of_another_user_are_left_alone),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

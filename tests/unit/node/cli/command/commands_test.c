@@ -1,0 +1,299 @@
+// Commands without a running node, and commands with wrong arguments: exit status and output.
+#include "node/cli/command/command_line.h"
+#include <fcntl.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/cli/command/password_prompt.h"
+#include "tests/unit/node/cli/command/command_run.h"
+
+static void question_without_a_node_says_where_it_was_asked(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"status",  "miners", "blocks", "luck", "credits",
+                                        "daemons", "peers",  "dht",    "chain"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        struct run what = {names[i], ARGV("--data", "/nowhere/at/all")};
+        assert_fails(&what, EXIT_UNREACHED, "no node answers at /nowhere/at/all/control.sock");
+        what.argv = ARGV("--json", "--data", "/nowhere/at/all");
+        assert_fails(&what, EXIT_UNREACHED, "check that \"shoal node\" runs");
+        what.argv = ARGV("--dat", "/x");
+        assert_fails(&what, EXIT_MISUSED, "did you mean --data?");
+        what.argv = ARGV("all");
+        assert_fails(&what, EXIT_MISUSED, "unexpected argument \"all\"");
+    }
+    struct run block = {"block", ARGV("--json")};
+    assert_fails(&block, EXIT_MISUSED, "HASH is missing: shoal block HASH");
+    block.argv = ARGV("00ff");
+    assert_fails(&block, EXIT_MISUSED, "64 hex digits");
+    struct run payouts = {"payouts", ARGV("--data", "/nowhere/at/all")};
+    assert_fails(&payouts, EXIT_UNREACHED, "no node answers at /nowhere/at/all/control.sock");
+    payouts.argv = ARGV("--csv", "--data", "/nowhere/at/all");
+    assert_fails(&payouts, EXIT_UNREACHED, "no node answers at /nowhere/at/all/control.sock");
+    payouts.argv = ARGV("--csv", "--format", "xls");
+    assert_fails(&payouts, EXIT_MISUSED, "comma|semicolon|decimal-comma");
+}
+
+static void node_without_its_files_does_not_start(void **state)
+{
+    (void)state;
+    struct run what = {"node", ARGV("--daemon", "http://a")};
+    assert_fails(&what, EXIT_MISUSED, "pool: missing");
+    what.argv = ARGV("--pool", "/nowhere/p", "--daemon", "http://a");
+    assert_fails(&what, EXIT_FAILED, "pool: cannot read \"/nowhere/p\"");
+    what.argv = ARGV("--config", "/nowhere/c");
+    assert_fails(&what, EXIT_MISUSED, "config: cannot read \"/nowhere/c\"");
+}
+
+static void values_in_force_are_printed(void **state)
+{
+    (void)state;
+    struct said said;
+    struct run what = {"config",
+                       ARGV("--pool", "p", "--daemon", "http://a", "--log-level", "warn")};
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "[log]\nlevel = warn\n"));
+    assert_non_null(strstr(said.error, "warning: pool: cannot read \"p\""));
+    assert_null(strstr(said.error, "daemon-cookie"));
+    what.argv = ARGV("--pool", "p", "--daemon", "http://a", "--daemon-cookie", "/nowhere/c");
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_non_null(strstr(said.error, "daemon-cookie: cannot read \"/nowhere/c\""));
+    what.argv = ARGV("--pool", "p");
+    assert_fails(&what, EXIT_MISUSED, "daemon: missing");
+}
+
+// In roff a hyphen is \\-.
+static void write_name(const char *name, bool is_roff, char out[64])
+{
+    size_t size = 0;
+    for (; *name != '\0' && size < 62; name++) {
+        if (*name == '-' && is_roff)
+            out[size++] = '\\';
+        out[size++] = *name;
+    }
+    out[size] = '\0';
+}
+
+static void every_command_is_in_the_help_the_manual_and_the_completions(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *name;
+        const char *argument; // NULL: none
+        const char *form;     // how a command name appears in the output
+    } texts[] = {
+        {"help", NULL, "\n  %s "},
+        {"man", NULL, "\\fBshoal %s\\fR"},
+        {"completion", "bash", "    '%s ')"},
+        {"completion", "zsh", "        '%s:"},
+        {"completion", "fish", "__fish_use_subcommand -a %s -d"},
+    };
+    struct said *said = malloc(sizeof(*said));
+    assert_non_null(said);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        struct run what = {texts[i].name, ARGV(texts[i].argument)};
+        assert_int_equal(run(&what, said), EXIT_OK);
+        const struct command *command;
+        for (size_t j = 0; (command = command_row(j)) != NULL; j++) {
+            char part[128], name[64];
+            bool is_roff = strcmp(texts[i].name, "man") == 0;
+            write_name(command->name, is_roff, name);
+            const char *place = strchr(texts[i].form, '%');
+            snprintf(part, sizeof(part), "%.*s%s%s", (int)(place - texts[i].form), texts[i].form,
+                     name, place + 2);
+            if (strstr(said->out, part) == NULL)
+                fail_msg("\"%s\" is not in what \"shoal %s\" prints", part, texts[i].name);
+        }
+    }
+    free(said);
+}
+
+static void flags_that_may_be_left_out_stand_in_brackets(void **state)
+{
+    (void)state;
+    struct said said;
+    struct run what = {"help", ARGV("account")};
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "add NAME --role viewer|operator|admin [--"));
+    what.argv = ARGV("token");
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "create --role viewer|operator|admin --label TEXT [--"));
+}
+
+static void every_flag_is_shown_with_hyphens(void **state)
+{
+    (void)state;
+    struct said said;
+    struct run what = {"help", ARGV("pool")};
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "\n  --link-spacing VALUE\n"));
+    for (const char *flag = said.out; (flag = strstr(flag, "--")) != NULL; flag += 2)
+        assert_null(memchr(flag, '_', strcspn(flag, " \n")));
+    what = (struct run){"completion", ARGV("bash")};
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, " --link-spacing "));
+    assert_null(strstr(said.out, "--link_spacing"));
+}
+
+static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state)
+{
+    (void)state;
+    struct run what = {"help", ARGV("stats")};
+    assert_fails(&what, EXIT_MISUSED, "did you mean \"status\"?");
+    what.argv = ARGV("foo"); // two letters off "pool"
+    assert_fails(&what, EXIT_MISUSED, "unknown command \"foo\"; \"shoal help\" lists all");
+    what.argv = ARGV("nonsense");
+    assert_fails(&what, EXIT_MISUSED, "unknown command \"nonsense\"; \"shoal help\" lists all");
+    what.argv = ARGV("status", "x");
+    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"x\"");
+    what.argv = ARGV("--data", "x");
+    assert_fails(&what, EXIT_MISUSED, "unknown flag --data");
+    what = (struct run){"man", ARGV("shoal.txt")};
+    assert_fails(&what, EXIT_MISUSED, "\"shoal.txt\" must be one of shoal|shoal.conf");
+    what = (struct run){"completion", ARGV(NULL)};
+    assert_fails(&what, EXIT_MISUSED, "bash|zsh|fish is missing");
+    what = (struct run){"status", ARGV("--json=1")};
+    assert_fails(&what, EXIT_MISUSED, "--json takes no value");
+    what.argv = ARGV("-j");
+    assert_fails(&what, EXIT_MISUSED, "flags begin with --");
+    what.argv = ARGV("--", "--json");
+    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"--json\"");
+}
+
+static void version_names_copyright_and_licence(void **state)
+{
+    (void)state;
+    struct said said;
+    struct run what = {"version", ARGV(NULL)};
+    assert_int_equal(run(&what, &said), EXIT_OK);
+    assert_string_equal(said.out, "shoal " SHOAL_VERSION "\n"
+                                  "Copyright (c) 2026 The shoal developers\n"
+                                  "Licence: MIT\n");
+    what.argv = ARGV("1");
+    assert_fails(&what, EXIT_MISUSED, "unexpected argument \"1\"");
+}
+
+static int run_with_input(const struct run *what, const char *input, struct said *said)
+{
+    int file = temporary_file(), old = dup(STDIN_FILENO);
+    assert_int_equal(pwrite(file, input, strlen(input), 0), strlen(input));
+    dup2(file, STDIN_FILENO);
+    int status = run(what, said);
+    dup2(old, STDIN_FILENO);
+    close(old);
+    close(file);
+    return status;
+}
+
+// Without a running node, the commands use its files.
+static void accounts_are_made_and_removed_while_no_node_runs(void **state)
+{
+    (void)state;
+    char folder[] = "/tmp/shoal-owner-XXXXXX", path[64];
+    struct said *said = malloc(sizeof(*said));
+    assert_non_null(said);
+    assert_non_null(mkdtemp(folder));
+    struct run what = {"account", ARGV("add", "alice", "--role", "admin", "--data", folder)};
+    assert_int_equal(run_with_input(&what, "too short\n", said), EXIT_FAILED);
+    assert_non_null(strstr(said->error, "fewer than 10 bytes"));
+    assert_int_equal(run_with_input(&what, "", said), EXIT_FAILED);
+    assert_non_null(strstr(said->error, "the password is missing"));
+    assert_int_equal(run_with_input(&what, "correct horse battery\n", said), EXIT_OK);
+    assert_int_equal(run_with_input(&what, "correct horse battery\n", said), EXIT_FAILED);
+    assert_non_null(strstr(said->error, "already"));
+    what =
+        (struct run){"token", ARGV("create", "--role", "viewer", "--label", "x", "--data", folder)};
+    assert_int_equal(run(&what, said), EXIT_OK);
+    assert_int_equal(strncmp(said->out, "shoal_", 6), 0);
+    what = (struct run){"account", ARGV("remove", "alice", "--data", folder)};
+    assert_int_equal(run(&what, said), EXIT_OK);
+    assert_int_equal(run(&what, said), EXIT_FAILED);
+    what = (struct run){"audit", ARGV("--data", folder)};
+    assert_int_equal(run(&what, said), EXIT_OK);
+    assert_non_null(strstr(said->out, "accounts/remove"));
+    assert_null(strstr(said->out, "argon2"));
+    what = (struct run){"drain", ARGV("--data", folder)};
+    assert_int_equal(run(&what, said), EXIT_UNREACHED);
+    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log"};
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        snprintf(path, sizeof(path), "%s/%s", folder, names[i]);
+        assert_int_equal(unlink(path), 0);
+    }
+    assert_int_equal(rmdir(folder), 0);
+    free(said);
+}
+
+static void wrong_words_of_an_operator_are_named(void **state)
+{
+    (void)state;
+    struct run what = {"ban", ARGV("192.0.2.1", "--for", "5y", "--data", "/x")};
+    assert_fails(&what, EXIT_MISUSED, "\"5y\" must be a duration");
+    what = (struct run){"log-level", ARGV("loud")};
+    assert_fails(&what, EXIT_MISUSED, "must be one of error|warn|info|debug");
+    what = (struct run){"token", ARGV("create", "--role", "god", "--label", "x")};
+    assert_fails(&what, EXIT_MISUSED, "must be one of viewer|operator|admin");
+    what = (struct run){"account", ARGV("add", "bob", "--data", "/nowhere/at")};
+    assert_fails(&what, EXIT_FAILED, "/nowhere/at");
+}
+
+static void assert_password(const char *bytes, size_t size, const char *password)
+{
+    int ends[2], old = dup(STDIN_FILENO);
+    char out[PASSWORD_PROMPT_SIZE];
+    assert_int_equal(pipe(ends), 0);
+    assert_int_equal(write(ends[1], bytes, size), size);
+    close(ends[1]);
+    dup2(ends[0], STDIN_FILENO);
+    close(ends[0]);
+    assert_true(password_prompt_read("", out));
+    dup2(old, STDIN_FILENO);
+    close(old);
+    assert_string_equal(out, password);
+}
+
+static void password_from_any_shell_is_the_same(void **state)
+{
+    (void)state;
+    static const char wide[] = "\xff\xfe \0s\0e\0\"\0\r\0\n";
+    assert_password(" se\"\n", 5, " se\"");
+    assert_password(" se\"\r\n", 6, " se\"");
+    assert_password("\ufeff se\"", 7, " se\"");
+    assert_password(wide, sizeof(wide), " se\"");
+}
+
+static void pasted_words_are_taken_as_meant(void **state)
+{
+    (void)state;
+    struct said said;
+    struct run new = {"pool", ARGV("new", "--chain", "“regtest”", "--name=\u00a0reef", "--hashrate",
+                                   "'1M'", "--anchor-height", "0", "--anchor-header", ANCHOR, "-")};
+    assert_int_equal(run(&new, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "\nname = reef\n"));
+    struct run dash = {"pool", ARGV("check", "p", "—daemon")};
+    assert_fails(&dash, EXIT_MISUSED, "it contains U+2014, a dash instead of a hyphen");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(question_without_a_node_says_where_it_was_asked),
+        cmocka_unit_test(node_without_its_files_does_not_start),
+        cmocka_unit_test(values_in_force_are_printed),
+        cmocka_unit_test(accounts_are_made_and_removed_while_no_node_runs),
+        cmocka_unit_test(wrong_words_of_an_operator_are_named),
+        cmocka_unit_test(password_from_any_shell_is_the_same),
+        cmocka_unit_test(pasted_words_are_taken_as_meant),
+        cmocka_unit_test(every_command_is_in_the_help_the_manual_and_the_completions),
+        cmocka_unit_test(flags_that_may_be_left_out_stand_in_brackets),
+        cmocka_unit_test(every_flag_is_shown_with_hyphens),
+        cmocka_unit_test(version_names_copyright_and_licence),
+        cmocka_unit_test(command_that_is_none_is_told_from_one_that_may_be_meant),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,68 @@
+// The operator's account of the first start, in the files of a data directory.
+#include "node/cli/setup/account.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/api/accounts/password.h"
+#include "node/base/json.h"
+
+// Whether accounts.json has one account, with this name and password.
+static bool has_only(const char *data, const char *name, const char *password)
+{
+    char path[64], text[4096];
+    snprintf(path, sizeof(path), "%s/accounts.json", data);
+    FILE *file = fopen(path, "r");
+    assert_non_null(file);
+    size_t size = fread(text, 1, sizeof(text), file);
+    fclose(file);
+    struct json *json = json_parse(text, size, 100);
+    struct json_value accounts = json_get(json_root(json), "accounts");
+    struct json_value account = json_first(accounts);
+    struct password_job job = {.is_right = false};
+    snprintf(job.old, sizeof(job.old), "%s", password);
+    bool is_named = json_size(accounts) == 1 && json_text_equals(json_get(account, "name"), name) &&
+                    json_text_equals(json_get(account, "role"), "admin") &&
+                    json_to_text(json_get(account, "password"), job.against, sizeof(job.against));
+    json_free(json);
+    password_job_run(&job);
+    return is_named && job.is_right;
+}
+
+static void repeated_attempt_sets_the_new_password(void **state)
+{
+    static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log"};
+    char data[] = "/tmp/shoal-account-XXXXXX", error[CLIENT_ERROR_SIZE];
+    bool exists;
+    (void)state;
+    assert_non_null(mkdtemp(data));
+    assert_true(setup_account_exists(data, NULL, &exists, error));
+    assert_false(exists);
+    assert_true(setup_account_set(data, "admin", "first password", error));
+    assert_true(has_only(data, "admin", "first password"));
+    assert_true(setup_account_set(data, "admin", "second password", error));
+    assert_true(has_only(data, "admin", "second password"));
+    assert_true(setup_account_exists(data, NULL, &exists, error));
+    assert_true(exists);
+    assert_true(setup_account_exists(data, "other", &exists, error));
+    assert_false(exists);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        char path[64];
+        snprintf(path, sizeof(path), "%s/%s", data, names[i]);
+        unlink(path);
+    }
+    assert_int_equal(rmdir(data), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(repeated_attempt_sets_the_new_password),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

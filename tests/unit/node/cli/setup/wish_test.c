@@ -1,0 +1,120 @@
+// The answers of the first start, as people type and paste them.
+#include "node/cli/setup/wish.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <cmocka.h>
+
+#define KEY   "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+#define SEED1 "pool.example:8400/" KEY
+#define SEED2 "[2001:db8::1]:8400/" KEY
+
+struct fixture {
+    struct setup_wish wish;
+    struct setup_problem problem;
+};
+
+static bool read_wish(struct fixture *fixture, const char *body)
+{
+    fixture->problem = (struct setup_problem){.about = ""};
+    return setup_wish_read(&fixture->wish, body, strlen(body), &fixture->problem);
+}
+
+static void url_gets_its_scheme_and_the_credentials(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    static const struct {
+        const char *body, *url;
+    } cases[] = {
+        {"{\"url\":\" \\\"192.168.1.20:8332\\\"\\u00a0\"}", "http://192.168.1.20:8332"},
+        {"{\"url\":\"HTTP://Node.lan\"}", "http://Node.lan"},
+        {"{\"url\":\"https://a\",\"user\":\"u\",\"password\":\"p@:/\"}", "https://u:p%40%3A%2F@a"},
+        {"{\"url\":\"http://x:y@a\",\"user\":\"u\"}", "http://x:y@a"},
+        {"{}", ""},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        if (!read_wish(&fixture, cases[i].body))
+            fail_msg("%s", fixture.problem.text);
+        assert_string_equal(fixture.wish.url, cases[i].url);
+        setup_wish_clear(&fixture.wish);
+    }
+}
+
+static void wrong_answer_names_its_part_of_the_page(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    static const struct {
+        const char *body, *about;
+    } cases[] = {
+        {"{\"url\":\"http://a:99999\"}", "daemon"},
+        {"{\"url\":\"a\\nupnp = 1\"}", "daemon"},
+        {"{\"aux_url\":\"a:99999\"}", "daemon"},
+        {"{\"seed\":\"pool.example:8400\"}", "seed"},
+        {"{\"seed\":\"pool.example:8400/abc\"}", "seed"},
+        {"{\"pool_file\":\"0\"}", "pool"},
+        {"{\"secret\":\"hush\"}", "pool"},
+        {"{\"account\":\"a name of more than 32 characters\"}", "account"},
+        {"{", ""},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_false(read_wish(&fixture, cases[i].body));
+        assert_string_equal(fixture.problem.about, cases[i].about);
+        assert_true(strlen(fixture.problem.text) > 10);
+        setup_wish_clear(&fixture.wish);
+    }
+}
+
+static void seeds_are_found_in_pasted_text(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    assert_true(read_wish(&fixture, "{\"seed\":\"--seed=\\\"" SEED1 "\\\"\\r\\nseed = " SEED2
+                                    "\",\"pool_name\":\"My Home_2\"}"));
+    assert_string_equal(fixture.wish.seed, SEED1 ", " SEED2);
+    assert_string_equal(fixture.wish.pool_name, "my-home-2");
+    setup_wish_clear(&fixture.wish);
+}
+
+static void hashrate_is_read_as_people_write_it(void **state)
+{
+    (void)state;
+    double hashrate;
+    static const struct {
+        const char *text;
+        double hashrate;
+    } right[] = {{"5 TH/s", 5e12}, {"1,5th/s", 1.5e12}, {"2PH", 2e15},  {"500 g", 5e11},
+                 {"300", 300},     {"80 h/s", 80},      {"4 kH/s", 4e3}};
+    static const char *const wrong[] = {"", "fast", "5 TB", "5 T per s", "-1T", "0"};
+    for (size_t i = 0; i < sizeof(right) / sizeof(right[0]); i++) {
+        assert_true(setup_parse_hashrate(right[i].text, &hashrate));
+        assert_true(hashrate == right[i].hashrate);
+    }
+    for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
+        assert_false(setup_parse_hashrate(wrong[i], &hashrate));
+}
+
+static void code_may_be_typed_with_blanks_and_in_small_letters(void **state)
+{
+    (void)state;
+    char shown[SETUP_CODE_SIZE], typed[SETUP_CODE_SIZE];
+    assert_int_equal(setup_code_normalise("ABCD-2345", shown), 8);
+    assert_int_equal(setup_code_normalise(" abcd 2345\n", typed), 8);
+    assert_memory_equal(shown, typed, sizeof(shown));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(url_gets_its_scheme_and_the_credentials),
+        cmocka_unit_test(wrong_answer_names_its_part_of_the_page),
+        cmocka_unit_test(seeds_are_found_in_pasted_text),
+        cmocka_unit_test(hashrate_is_read_as_people_write_it),
+        cmocka_unit_test(code_may_be_typed_with_blanks_and_in_small_letters),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

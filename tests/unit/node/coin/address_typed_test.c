@@ -1,0 +1,177 @@
+#include "node/coin/address_typed.h"
+
+#include <stdio.h>
+#include "tests/unit/node/coin/support.h"
+
+#define SEGWIT "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
+#define LEGACY "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAMH"
+
+static void assert_read(const char *text, const char *address, char separator, const char *rest)
+{
+    struct address_typed typed;
+    address_typed_read(text, strlen(text), &typed);
+    assert_string_equal(typed.text, address);
+    assert_int_equal(typed.size, strlen(address));
+    assert_int_equal(typed.separator, separator);
+    assert_string_equal(text + typed.rest, rest);
+}
+
+static void pasted_addresses_are_read_as_they_are_meant(void **state)
+{
+    (void)state;
+    assert_read(SEGWIT, SEGWIT, '\0', "");
+    assert_read(SEGWIT ".rig", SEGWIT, '.', "rig");
+    assert_read(SEGWIT "/rig", SEGWIT, '.', "rig");
+    assert_read(SEGWIT "_rig.2", SEGWIT, '_', "rig.2");
+    assert_read(SEGWIT "  rig", SEGWIT, '.', "rig");
+    assert_read(SEGWIT " .rig", SEGWIT, '.', "rig");
+    assert_read("bitcoin:" SEGWIT "?amount=0.1&label=a_b", SEGWIT, '\0', "");
+    assert_read("BITCOIN:" LEGACY, LEGACY, '\0', "");
+    assert_read("stratum+tcp://" SEGWIT ".rig", SEGWIT, '.', "rig");
+    assert_read("\"" SEGWIT "\"", SEGWIT, '\0', "");
+    assert_read("\u201c" SEGWIT "\u201d.rig", SEGWIT, '.', "rig");
+    assert_read("<" SEGWIT ">.rig", SEGWIT, '.', "rig");
+    assert_read("\ufeff" LEGACY "\u200b\u202a\u202c.rig", LEGACY, '.', "rig");
+    assert_read("bc1q w508 d6qe jxtd g4y5 r3za rvar y0c5 xw7k v8f3 t4", SEGWIT, '\0', "");
+    assert_read("bc1q\u00a0w508\u00a0d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4\u00a0.rig", SEGWIT, '.',
+                "rig");
+    // Fullwidth letters and the full stop of an input method.
+    assert_read("\uff11BgGZ\uff19tcN4rm9KBzDn7KprQz87SZ26SAMH\u3002rig", LEGACY, '.', "rig");
+    assert_read("", "", '\0', "");
+    assert_read(".rig", "", '.', "rig");
+}
+
+static void what_is_longer_than_any_address_stays_too_long(void **state)
+{
+    (void)state;
+    char text[300];
+    struct address_typed typed;
+    struct script script;
+    memset(text, 'q', sizeof(text));
+    memcpy(text + 250, ".rig", 4);
+    address_typed_read(text, sizeof(text), &typed);
+    assert_int_equal(typed.size, ADDRESS_SIZE_MAX);
+    assert_int_equal(typed.rest, 251);
+    assert_int_equal(
+        address_decode(chain_params_by_name("bitcoin"), typed.text, typed.size, &script),
+        ADDRESS_BAD_LENGTH);
+}
+
+static void assert_explained(const char *chain, const char *text, const char *reason)
+{
+    char why[ADDRESS_WHY_SIZE];
+    address_typed_explain(chain_params_by_name(chain), text, why);
+    if (strstr(why, reason) == NULL)
+        fail_msg("%s on %s: \"%s\" does not say \"%s\"", text, chain, why, reason);
+    for (size_t i = 0; why[i] != '\0'; i++) // it goes into a JSON string as it is
+        assert_true(why[i] >= ' ' && why[i] < 0x7f && why[i] != '"' && why[i] != '\\');
+}
+
+static void kinds_that_a_coinbase_cannot_pay_are_named(void **state)
+{
+    (void)state;
+    static const char q[] = "qpzry9x8gf2tvdw0s3jn54khce6mua7lqpzry9x8gf2tvdw0s3jn54khce6mua7l"
+                            "qpzry9x8gf2tvdw0s3jn54khce6mua7lqpzry9x8";
+    char text[200];
+    snprintf(text, sizeof(text), "ltcmweb1%s", q);
+    assert_explained("litecoin", text, "an MWEB address cannot be paid by a coinbase");
+    snprintf(text, sizeof(text), "sp1%s", q);
+    assert_explained("bitcoin", text, "a silent payment address cannot be paid");
+    snprintf(text, sizeof(text), "lnbc20m1%s", q);
+    assert_explained("bitcoin", text, "a Lightning invoice cannot be paid");
+    assert_explained("bitcoin", "alice@getalby.com", "a Lightning address cannot be paid");
+    // The account key of BIP 32, test vector 1. In the form of BIP 49 and 84 it begins with y and
+    // z.
+    snprintf(
+        text, sizeof(text), "%s",
+        "xpub661MyMwAqRbcFtXgS5sYJABqqG9YLmC4Q1Rdap9gSE8NqtwybGhePY2gZ29ESFjqJoCu1Rupje8YtGqsef"
+        "D265TMg7usUDFdp6W1EGMcet8");
+    for (const char *first = "xyz"; *first != '\0'; first++) {
+        text[0] = *first;
+        assert_explained("bitcoin", text, "extended public key");
+    }
+    assert_explained("bitcoin", "worker1", "the pool has no accounts");
+    assert_explained("bitcoin", "", "the address is missing");
+}
+
+static void address_of_another_coin_is_named(void **state)
+{
+    (void)state;
+    assert_explained("litecoin", SEGWIT, "this is a Bitcoin address");
+    assert_explained("litecoin", LEGACY, "this is a Bitcoin address");
+    assert_explained("bitcoin", "LVuDpNCSSj6pQ7t9Pv6d6sUkLKoqDEVUnJ", "this is a Litecoin address");
+    assert_explained("bitcoin", "tb1qw508d6qejxtdg4y5r3zarvary0c5xw7kxpjzsx", "a test network");
+    assert_explained("bitcoin", "mrCDrCybB6J1vRfbwM5hemdJz73FwDBC8r", "a test network");
+    assert_explained("bitcoin", "DH5yaieqoZN36fDVciNyRueRGvGLR3mr7L", "this is a Dogecoin address");
+    assert_explained("bitcoin", "bitcoincash:qpm2qsznhks23z7629mms6s4cwef74vcwvy22gdx6a",
+                     "another coin");
+    assert_explained("bitcoin", "0x52908400098527886E0F7030069857D2E4169EE7", "Ethereum");
+}
+
+static void wrong_character_is_named(void **state)
+{
+    (void)state;
+    assert_explained("bitcoin", "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAM0", "0, O, I or l");
+    assert_explained("bitcoin", "bc1qw5o8d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4", "1, b, i or o");
+    assert_explained("bitcoin", "bc1qw508d6qejxtdg4y5r3z\u0430rvary0c5xw7kv8f3t4", "Cyrillic");
+    assert_explained("bitcoin", "bc1qw508d6qejxtdg4y5r3z*rvary0c5xw7kv8f3t4", "contains a '*'");
+    assert_explained("bitcoin", "bc1qw508d6qejxtdg4y5r3z\u00e4rvary0c5xw7kv8f3t4", "U+00E4");
+    assert_explained("bitcoin", "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t5", "typing error");
+}
+
+// Every script type, with the smallest and the largest payload.
+static void kinds_that_can_be_paid_are_listed_by_coin(void **state)
+{
+    (void)state;
+    const struct chain_params *params;
+    assert_explained("bitcoin", "x", "; use a bitcoin address that begins with bc1q, bc1p, 1 or 3");
+    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++) {
+        for (int fill = 0; fill <= 0xff; fill += 0xff) {
+            uint8_t hash[32];
+            memset(hash, fill, sizeof(hash));
+            struct script scripts[] = {script_p2pkh(hash), script_p2sh(hash), {0}, {0}};
+            assert_true(script_witness(0, hash, 20, &scripts[2]));
+            assert_true(script_witness(1, hash, 32, &scripts[3]));
+            for (size_t j = 0; j < 4; j++) {
+                char text[ADDRESS_SIZE_MAX];
+                assert_true(address_encode(params, &scripts[j], text));
+                text[j < 2 ? 1 : strlen(params->bech32_prefix) + 2] = '\0';
+                assert_non_null(strstr(params->address_beginnings, text));
+            }
+        }
+    }
+}
+
+static void private_keys_are_recognised(void **state)
+{
+    (void)state;
+    // Published examples: BIP 32 (test vector 1) and the wiki page about the import format.
+    static const char *const keys[] = {
+        ("xprv9s21ZrQH143K3QTDL4LXw2F7HEK3wJUD2nW2nRk4stbPy6cq3jPPqjiChkVvvNKmPGJxWUtg6LnF5kejMRNNU"
+         "3TGtRBeJgk33yuGBxrMPHi"),
+        "5HueCGU8rMjxEXxiPuD5BDku4MkFqeZyd4dZ1jvhTVqvbTLvyTJ",
+        "KwdMAjGmerYanjeui5SHS7JkmpZvVipYvB2LJGU1ZxJwYvP98617",
+        "QNrHeExAKZ1buJrHgur2HyHtmydZgoQMrZoHRSDodfLkzrRFQ9x3", // Dogecoin
+    };
+    for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
+        assert_true(address_typed_is_secret(keys[i], strlen(keys[i])));
+        assert_explained("bitcoin", keys[i], "this is a private key");
+    }
+    assert_false(address_typed_is_secret(LEGACY, strlen(LEGACY)));
+    assert_false(address_typed_is_secret(SEGWIT, strlen(SEGWIT)));
+    assert_false(address_typed_is_secret("", 0));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(pasted_addresses_are_read_as_they_are_meant),
+        cmocka_unit_test(what_is_longer_than_any_address_stays_too_long),
+        cmocka_unit_test(kinds_that_a_coinbase_cannot_pay_are_named),
+        cmocka_unit_test(address_of_another_coin_is_named),
+        cmocka_unit_test(wrong_character_is_named),
+        cmocka_unit_test(kinds_that_can_be_paid_are_listed_by_coin),
+        cmocka_unit_test(private_keys_are_recognised),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

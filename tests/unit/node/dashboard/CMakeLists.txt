@@ -1,3 +1,0 @@
-shoal_test(node_web_passwords_test SOURCES web_passwords_test.c LINKS shoal_node)
-shoal_test(node_web_openapi_test SOURCES web_openapi_test.c LINKS shoal_node)
-shoal_test(node_web_public_pool_test SOURCES web_public_pool_test.c LINKS node_fixture)

@@ -1,1 +1,0 @@
-shoal_test(node_devices_test SOURCES devices_test.c LINKS shoal_devices)

@@ -1,0 +1,371 @@
+// Address and authentication of a daemon: URLs, users, cookie files, and no secret in messages.
+#include <fcntl.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/coin/chain_params.h"
+#include "tests/unit/node/io/daemon/harness.h"
+
+static bool is_refused(struct world *world)
+{
+    return strstr(world_daemon_view(world, 0).error, "rejected the user and password") != NULL;
+}
+
+static bool is_unreached(struct world *world)
+{
+    return strstr(world_daemon_view(world, 0).error, "connection refused") != NULL;
+}
+
+// The advice contains an option only if the daemon supports it.
+static void advice_fits_the_daemon_of_the_chain(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *chain, *advice;
+    } cases[] = {{"regtest", "start bitcoind with server=1, or"},
+                 {"devchain", "start devchain, or"}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct world world;
+        world_init(&world, 1);
+        world.config.params = chain_params_by_name(cases[i].chain);
+        world_kill(&world, 0);
+        world_start(&world);
+        world_run_until(&world, is_unreached);
+        assert_non_null(strstr(world_daemon_view(&world, 0).error, cases[i].advice));
+        world_clear(&world);
+    }
+}
+
+static void user_and_password_are_taken_from_the_config(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.daemons[0].user = "alice";
+    world.config.daemons[0].password = "opensesame";
+    // echo -n alice:opensesame | base64
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ==";
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_clear(&world);
+}
+
+static void password_without_a_user_is_sent(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.daemons[0].password = "opensesame";
+    // echo -n :opensesame | base64
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic Om9wZW5zZXNhbWU=";
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_clear(&world);
+}
+
+static void user_and_password_are_taken_from_the_url_and_never_shown(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    snprintf(world.urls[0], sizeof(world.urls[0]), "http://alice:opensesame@127.0.0.1:%u",
+             world.ports[0]);
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic YWxpY2U6b3BlbnNlc2FtZQ==";
+    world_hurry(&world);
+    world_start(&world);
+    world_run_until(&world, has_work);
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic b3RoZXI=";
+    world_run_until(&world, is_refused);
+    world_kill(&world, 0);
+    world_run_until(&world, is_unsafe);
+    struct daemon_view view = world_daemon_view(&world, 0);
+    char wanted[64];
+    snprintf(wanted, sizeof(wanted), "http://127.0.0.1:%u/", world.ports[0]);
+    assert_string_equal(view.url, wanted);
+    assert_null(strstr(view.error, "opensesame"));
+    assert_null(strstr(world.unsafe_reason, "opensesame"));
+    assert_int_equal(world_log_count(&world, "opensesame"), 0);
+    assert_int_equal(world_log_count(&world, "alice"), 0);
+    assert_true(world_log_count(&world, wanted) > 0);
+    world_clear(&world);
+}
+
+static void write_file(const char *path, const char *text)
+{
+    int file = open(path, O_CREAT | O_TRUNC | O_WRONLY, 0600);
+    assert_true(file >= 0);
+    assert_int_equal(write(file, text, strlen(text)), strlen(text));
+    close(file);
+}
+
+static bool has_error(struct world *world)
+{
+    return world_daemon_view(world, 0).error[0] != '\0';
+}
+
+static bool has_no_error(struct world *world)
+{
+    return !has_error(world);
+}
+
+static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void **state)
+{
+    (void)state;
+    struct world world;
+    char path[64];
+    snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
+    unlink(path);
+    world_init(&world, 1);
+    world.config.daemons[0].cookie_file = path;
+    // echo -n __cookie__:one | base64; the same with two
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
+    world_start(&world);
+    world_run_until(&world, has_error);
+    assert_non_null(strstr(world_daemon_view(&world, 0).error, "cannot read the cookie file"));
+    assert_non_null(strstr(world_daemon_view(&world, 0).error, "No such file"));
+    write_file(path, "\ufeff__cookie__:one\r\n"); // as copied by PowerShell
+    world_run_until(&world, has_work);
+
+    uint64_t failures = world_daemon_view(&world, 0).failures_count;
+    write_file(path, "__cookie__:two");
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzp0d28=";
+    world_run_for(&world, 200);
+    assert_int_equal(world.unsafe_count, 0);
+    assert_int_equal(world_daemon_view(&world, 0).failures_count,
+                     failures); // no failure was counted
+
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic b3RoZXI=";
+    world_run_until(&world, is_refused);
+    assert_non_null(
+        strstr(world_daemon_view(&world, 0).error, "cookie file belongs to this daemon"));
+    unlink(path);
+    world_clear(&world);
+}
+
+// A pipe without a writer stands for the disk that does not respond.
+static void blocked_cookie_file_delays_no_other_daemon(void **state)
+{
+    (void)state;
+    struct world world;
+    char path[64];
+    snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
+    assert_int_equal(mkfifo(path, 0600), 0);
+    world_init(&world, 2);
+    world_hurry(&world);
+    world.config.connect_timeout_ms = 100;
+    world.config.daemons[0].cookie_file = path;
+    fake_daemon_settings(world.daemons[0])->authorization = "Basic X19jb29raWVfXzpvbmU=";
+    world_start(&world);
+    world_run_until(&world, has_error);
+    assert_non_null(strstr(world_daemon_view(&world, 0).error, "does not respond"));
+    world_run_until(&world, has_work); // from the other daemon
+    int pipe = open(path, O_WRONLY | O_CLOEXEC);
+    assert_int_equal(unlink(path), 0);
+    write_file(path, "__cookie__:one");
+    close(pipe); // the blocked thread ends
+    world_run_until(&world, has_no_error);
+    unlink(path);
+    world_clear(&world);
+}
+
+static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
+{
+    (void)state;
+    static const struct {
+        int status;
+        const char *text;
+        const char *remedy;
+    } cases[] = {
+        {401, NULL, "check rpcuser and rpcpassword"},
+        {403, NULL, "check rpcallowip and rpcwhitelist"},
+        {404, NULL, "write the URL of bitcoind without a path"},
+        {500, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"}, // litecoind 0.21
+        {503, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct world world;
+        world_init(&world, 1);
+        fake_daemon_settings(world.daemons[0])->status = cases[i].status;
+        fake_daemon_settings(world.daemons[0])->status_text = cases[i].text;
+        world_start(&world);
+        world_run_until(&world, has_error);
+        assert_non_null(strstr(world_daemon_view(&world, 0).error, cases[i].remedy));
+        fake_daemon_settings(world.daemons[0])->status = 0;
+        world_run_until(&world, has_work);
+        world_clear(&world);
+    }
+}
+
+static void file_that_is_no_cookie_is_told(void **state)
+{
+    (void)state;
+    struct world world;
+    char path[64];
+    snprintf(path, sizeof(path), "/tmp/shoal-cookie-test-%d", (int)getpid());
+    write_file(path, "no colon here\n");
+    world_init(&world, 1);
+    world.config.daemons[0].cookie_file = path;
+    world_start(&world);
+    world_run_until(&world, has_error);
+    assert_non_null(strstr(world_daemon_view(&world, 0).error, "does not contain user:password"));
+    assert_int_equal(world_log_count(&world, "no colon here"), 0); // it may be a secret
+    assert_int_equal(fake_daemon_requests(world.daemons[0]), 0);
+    unlink(path);
+    world_clear(&world);
+}
+
+static void assert_rule(const struct fake_daemon_settings *settings, const char *part)
+{
+    struct world world;
+    world_init(&world, 1);
+    *fake_daemon_settings(world.daemons[0]) = *settings;
+    world_start(&world);
+    world_run_until(&world, has_error);
+    struct daemon_view view = world_daemon_view(&world, 0);
+    if (strstr(view.error, part) == NULL)
+        fail_msg("\"%s\" is not in \"%s\"", part, view.error);
+    *fake_daemon_settings(world.daemons[0]) = (struct fake_daemon_settings){.rule = "optional"};
+    world_run_until(&world, has_work);
+    world_clear(&world);
+}
+
+static void rule_that_is_not_known_is_named_with_what_to_do(void **state)
+{
+    (void)state;
+    struct fake_daemon_settings settings = {
+        .error_method = "getblocktemplate",
+        .error_code = -8,
+        .error_message = "Support for 'blake2b' rule requires explicit client support"};
+    assert_rule(&settings, "is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later");
+    assert_rule(&settings, "Use Bitcoin Core, or Knots up to 29.3.knots20260507");
+    settings.error_message = "Support for 'newer' rule requires explicit client support";
+    assert_rule(&settings,
+                "requires the consensus rule \"newer\", which this version of shoal does");
+    settings.error_message = "Client must support newer."; // bcoin
+    assert_rule(&settings, "\"newer\"");
+    settings = (struct fake_daemon_settings){.rule = "!newer"};
+    assert_rule(&settings, "\"newer\", which this version of shoal does not support: update shoal");
+}
+
+// Both call their chain "main", and here "regtest".
+static void litecoind_in_place_of_dogecoind_is_named(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
+    *fake_daemon_settings(world.daemons[0]) = (struct fake_daemon_settings){
+        .error_method = "getblocktemplate",
+        .error_code = -8,
+        .error_message = "getblocktemplate must be called with the segwit & mweb rule sets"};
+    world_start(&world);
+    world_run_until(&world, has_error);
+    assert_non_null(strstr(world_daemon_view(&world, 0).error,
+                           "is not on dogecoin-regtest: it requires the consensus rule \"segwit\"; "
+                           "write the URL of a dogecoind"));
+    world_clear(&world);
+}
+
+static void auxiliary_daemon_on_another_chain_is_named_as_such(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.params = &aux_chain_by_name("dogecoin-regtest")->params;
+    world.config.is_aux = true;
+    fake_daemon_settings(world.daemons[0])->chain = "test";
+    world_start(&world);
+    world_run_until(&world, has_error);
+    assert_non_null(strstr(world_daemon_view(&world, 0).error,
+                           "is on the chain \"test\", but the auxiliary chain of this pool is "
+                           "dogecoin-regtest (\"regtest\"): start dogecoind on that chain"));
+    world_clear(&world);
+}
+
+static void url_without_a_port_goes_to_the_usual_one(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.daemons[0].url = "http://127.0.0.1";
+    world_start(&world);
+    assert_string_equal(world_daemon_view(&world, 0).url, "http://127.0.0.1:18443/");
+    world_clear(&world);
+}
+
+static void assert_refused(struct world *world, const char *part)
+{
+    char error[BACKEND_ERROR_SIZE] = "";
+    const struct backend_events events = {.context = world};
+    assert_null(backend_new(world->loop, &world->env, &world->config, &events, error));
+    if (strstr(error, part) == NULL)
+        fail_msg("'%s' lacks '%s'", error, part);
+    assert_null(strstr(error, "opensesame"));
+}
+
+static void wrong_configs_are_refused_with_what_would_be_right(void **state)
+{
+    (void)state;
+    struct world world;
+    char long_text[600];
+    memset(long_text, 'a', sizeof(long_text) - 1);
+    long_text[sizeof(long_text) - 1] = '\0';
+    world_init(&world, 1);
+    struct backend_config good = world.config;
+    world.config.daemons_count = 0;
+    assert_refused(&world, "1 to 8 are supported");
+    world.config.daemons_count = LIMIT_DAEMONS + 1;
+    assert_refused(&world, "1 to 8 are supported");
+    world.config = good;
+    world.config.daemons[0].url = "ftp://alice:opensesame@host";
+    assert_refused(&world, "usually http://127.0.0.1:18443");
+    world.config.daemons[0].url = "127.0.0.1:18443";
+    assert_refused(&world, "write http://host:port");
+    world.config = good;
+    world.config.daemons[0].user = long_text;
+    assert_refused(&world, "longer than 255");
+    world.config = good;
+    world.config.daemons[0].cookie_file = long_text;
+    assert_refused(&world, "cookie file is too long");
+    world_clear(&world);
+}
+
+static void backend_may_be_freed_at_any_moment(void **state)
+{
+    (void)state;
+    for (int64_t ms = 0; ms < 40; ms++) {
+        struct world world;
+        world_init(&world, 2);
+        fake_daemon_settings(world.daemons[0])->fault = ms % 2 == 0 ? FAULT_NONE : FAULT_HANG;
+        world_start(&world);
+        world_run_for(&world, ms / 2);
+        world_clear(&world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(advice_fits_the_daemon_of_the_chain),
+        cmocka_unit_test(user_and_password_are_taken_from_the_config),
+        cmocka_unit_test(password_without_a_user_is_sent),
+        cmocka_unit_test(user_and_password_are_taken_from_the_url_and_never_shown),
+        cmocka_unit_test(cookie_file_is_read_and_read_again_when_the_daemon_starts_anew),
+        cmocka_unit_test(blocked_cookie_file_delays_no_other_daemon),
+        cmocka_unit_test(refusals_of_the_http_server_name_the_setting_to_change),
+        cmocka_unit_test(file_that_is_no_cookie_is_told),
+        cmocka_unit_test(rule_that_is_not_known_is_named_with_what_to_do),
+        cmocka_unit_test(litecoind_in_place_of_dogecoind_is_named),
+        cmocka_unit_test(auxiliary_daemon_on_another_chain_is_named_as_such),
+        cmocka_unit_test(url_without_a_port_goes_to_the_usual_one),
+        cmocka_unit_test(wrong_configs_are_refused_with_what_would_be_right),
+        cmocka_unit_test(backend_may_be_freed_at_any_moment),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

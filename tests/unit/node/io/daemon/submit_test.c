@@ -1,0 +1,457 @@
+// Submitting found blocks: to all daemons at once, their results, and daemons that are not
+// reachable.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/base/hex.h"
+#include "tests/unit/node/io/daemon/harness.h"
+
+static bool has_report_of_each(struct world *world)
+{
+    return world->reports_count >= world->daemons_count;
+}
+
+static void words_of_the_daemons_become_fates(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *result;
+        enum block_fate fate;
+        const char *reason;
+    } cases[] = {
+        {NULL, BLOCK_ACCEPTED, ""},
+        {"duplicate", BLOCK_KNOWN, "duplicate"},
+        {"duplicate-inconclusive", BLOCK_KNOWN, "duplicate-inconclusive"},
+        {"duplicate-invalid", BLOCK_REJECTED, "duplicate-invalid"},
+        {"inconclusive", BLOCK_INCONCLUSIVE, "inconclusive"},
+        {"inconclusive-not-best-prevblk", BLOCK_STALE, "inconclusive-not-best-prevblk"},
+        {"stale-prevblk", BLOCK_STALE, "stale-prevblk"},
+        {"high-hash", BLOCK_REJECTED, "high-hash"},
+        {"bad-cb-amount", BLOCK_REJECTED, "bad-cb-amount"},
+        {"bad-prevblk", BLOCK_REJECTED, "bad-prevblk"},
+        {"rejected: bad-witness-merkle-match", BLOCK_REJECTED, "bad-witness-merkle-match"},
+        {"rejected: duplicate", BLOCK_KNOWN, "duplicate"},
+        {"rejected: already have block 00000000000000000001", BLOCK_KNOWN,
+         "already have block 00000000000000000001"},
+        {"rejected", BLOCK_REJECTED, "rejected"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct world world;
+        world_init(&world, 1);
+        fake_daemon_settings(world.daemons[0])->submit_result = cases[i].result;
+        world_start(&world);
+        world_run_until(&world, has_work);
+        struct hash256 id = world_submit(&world);
+        assert_int_equal(world.reports_count, 0); // events come later
+        world_run_until(&world, has_report);
+        assert_int_equal(world.reports[0].fate, cases[i].fate);
+        assert_string_equal(world.reasons[0], cases[i].reason);
+        assert_true(hash_equal(&world.reports[0].hash, &id));
+        assert_int_equal(world.reports[0].daemon, 0);
+        world_clear(&world);
+    }
+}
+
+static void block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_again(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+    settings->error_method = "submitblock";
+    settings->error_message = "Block decode failed";
+    settings->error_code = -22;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_submit(&world);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_REJECTED);
+    assert_string_equal(world.reasons[0], "Block decode failed");
+
+    // The daemon is starting, or cannot write the block: the block may still be valid.
+    static const int64_t codes[] = {-28, -25};
+    settings->error_message = "not now";
+    for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++) {
+        settings->error_code = codes[i];
+        world.reports_count = 0;
+        world_submit(&world);
+        world_run_for(&world, 100);
+        assert_int_equal(world.reports_count, 0);
+        settings->error_code = 0;
+        world_run_until(&world, has_report);
+        assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    }
+    world_clear(&world);
+}
+
+// Temporary reasons: the parent is still on its way, or the daemon's clock is behind.
+static void passing_words_are_asked_about_again(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *result;
+        enum block_fate fate; // if the reason persists
+        const char *reason;
+    } cases[] = {
+        {"prev-blk-not-found", BLOCK_UNREACHABLE, "prev-blk-not-found"},
+        {"rejected: bad-prevblk", BLOCK_UNREACHABLE, "prev-blk-not-found"},
+        {"time-too-new", BLOCK_UNREACHABLE, "time-too-new"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct world world;
+        world_init(&world, 1);
+        struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+        world_start(&world);
+        world_run_until(&world, has_work);
+        settings->submit_result = cases[i].result;
+        world_submit(&world);
+        world_run_for(&world, 100);
+        assert_int_equal(world.reports_count, 0);
+        settings->submit_result = NULL;
+        world_run_until(&world, has_report);
+        assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+        world.reports_count = 0;
+        settings->submit_result = cases[i].result;
+        world_submit(&world);
+        world_run_until(&world, has_report);
+        assert_int_equal(world.reports[0].fate, cases[i].fate);
+        assert_string_equal(world.reasons[0], cases[i].reason);
+        assert_int_equal(world_log_count(&world, "found block not accepted yet"), 2);
+        world_clear(&world);
+    }
+}
+
+static void last_daemon_that_judges_is_told_as_such(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 2);
+    world_start(&world);
+    world_run_until(&world, has_work);
+    fake_daemon_settings(world.daemons[1])->submit_result = "high-hash";
+    world_kill(&world, 0);
+    world_submit(&world);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_REJECTED);
+    assert_false(world.reports[0].is_final_for_all);
+    world_revive(&world, 0, 10, 1);
+    world_run_until(&world, has_report_of_each);
+    assert_int_equal(world.reports[1].fate, BLOCK_ACCEPTED);
+    assert_true(world.reports[1].is_final_for_all);
+
+    world.reports_count = 0;
+    world_kill(&world, 0);
+    world_submit(&world);
+    world_run_until(&world, has_report_of_each);
+    assert_int_equal(world.reports[1].fate, BLOCK_UNREACHABLE);
+    assert_false(world.reports[1].is_final_for_all);
+    world_clear(&world);
+}
+
+static void block_goes_to_every_daemon_at_once_and_whole(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 3);
+    world_hurry(&world);
+    world_start(&world);
+    world_run_until(&world, has_work);
+    fake_daemon_settings(world.daemons[0])->fault_method = "submitblock";
+    fake_daemon_settings(world.daemons[0])->fault = FAULT_HANG; // does not delay the others
+    uint8_t block[100];
+    char hex[201];
+    world_make_block(&world, block);
+    hex_encode(block, sizeof(block), hex);
+    world_submit(&world);
+    world_run_until(&world, has_two_reports);
+    for (size_t i = 1; i < 3; i++) {
+        assert_string_equal(fake_daemon_submitted(world.daemons[i]), hex);
+        assert_int_equal(fake_daemon_calls(world.daemons[i], "submitblock"), 1);
+    }
+    struct backend_view view;
+    backend_get_view(world.backend, &view);
+    assert_int_equal(view.submissions_count, 1);
+    fake_daemon_settings(world.daemons[0])->fault = FAULT_NONE;
+    world_run_until(&world, has_report_of_each);
+    assert_int_equal(world.reports[2].daemon, 0);
+    assert_int_equal(world.reports[2].fate, BLOCK_ACCEPTED);
+    world_run_for(&world, 20);
+    backend_get_view(world.backend, &view);
+    assert_int_equal(view.submissions_count, 0);
+    world_clear(&world);
+}
+
+static void faults_delay_a_block_but_do_not_lose_it(void **state)
+{
+    (void)state;
+    static const enum fake_fault faults[] = {FAULT_HANG,  FAULT_GARBAGE,       FAULT_HTTP_500,
+                                             FAULT_EMPTY, FAULT_CLOSE_AT_ONCE, FAULT_CLOSE_MID_BODY,
+                                             FAULT_RESET};
+    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+        struct world world;
+        world_init(&world, 1);
+        world_hurry(&world);
+        world_start(&world);
+        world_run_until(&world, has_work);
+        fake_daemon_settings(world.daemons[0])->fault = faults[i];
+        struct hash256 id = world_submit(&world);
+        world_run_for(&world, 50);
+        assert_int_equal(world.reports_count, 0);
+        fake_daemon_settings(world.daemons[0])->fault = FAULT_NONE;
+        world_run_until(&world, has_report);
+        assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+        assert_true(hash_equal(&world.reports[0].hash, &id));
+        assert_int_equal(world_log_count(&world, "found block not accepted yet"), 1);
+        world_clear(&world);
+    }
+}
+
+// Tries follow after 250, 750 and 1750 ms; the last one would be too late.
+#define SUBMIT_FOR_MS 1700
+#define AFTER_TRY_MS  800
+
+static void block_is_sent_again_as_soon_as_the_daemon_is_back(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.submit_for_ms = SUBMIT_FOR_MS;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_submit_unheard(&world);
+    world_run_for(&world, AFTER_TRY_MS);
+    assert_int_equal(world.reports_count, 0);
+    world_revive(&world, 0, 10, 1);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    world_clear(&world);
+}
+
+static void block_is_sent_again_as_soon_as_the_daemon_has_another_tip(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.submit_for_ms = SUBMIT_FOR_MS;
+    fake_daemon_settings(world.daemons[0])->submit_result = "prev-blk-not-found";
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_submit(&world);
+    world_run_for(&world, AFTER_TRY_MS);
+    assert_int_equal(world.reports_count, 0);
+    fake_daemon_settings(world.daemons[0])->submit_result = NULL;
+    fake_daemon_mine(world.daemons[0], 1, 1);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    world_clear(&world);
+}
+
+// After a crash a daemon may lack several found blocks.
+static void block_is_sent_again_as_soon_as_the_daemon_has_the_one_below(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.submit_for_ms = SUBMIT_FOR_MS;
+    fake_daemon_settings(world.daemons[0])->submit_result = "prev-blk-not-found";
+    world_start(&world);
+    world_run_until(&world, has_work);
+    uint8_t below[100];
+    uint8_t above[100];
+    struct hash256 below_id = world_make_block(&world, below);
+    struct hash256 above_id = world_make_block_on(below_id, above);
+    backend_submit_block(world.backend, &above_id, above, sizeof(above));
+    world_run_for(&world, AFTER_TRY_MS);
+    assert_int_equal(world.reports_count, 0);
+    fake_daemon_settings(world.daemons[0])->submit_result = NULL;
+    backend_submit_block(world.backend, &below_id, below, sizeof(below));
+    world_run_until(&world, has_two_reports);
+    assert_int_equal(world.reports[1].fate, BLOCK_ACCEPTED);
+    world_clear(&world);
+}
+
+static bool is_second_known(struct world *world)
+{
+    return world_daemon_view(world, 1).state == DAEMON_READY;
+}
+
+// bitcoind would lose blocks if it got one while reindexing.
+static void daemon_that_reads_its_chain_gets_no_block_before_it_is_done(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 2);
+    world.config.probe_ms = 50;
+    fake_daemon_settings(world.daemons[1])->says_syncing = true;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_run_until(&world, is_second_known);
+    world_submit(&world);
+    world_run_until(&world, has_report);
+    world_run_for(&world, AFTER_TRY_MS);
+    assert_int_equal(world.reports[0].daemon, 0);
+    assert_int_equal(fake_daemon_calls(world.daemons[1], "submitblock"), 0);
+    fake_daemon_settings(world.daemons[1])->says_syncing = false;
+    world_run_until(&world, has_two_reports);
+    assert_int_equal(world.reports[1].fate, BLOCK_ACCEPTED);
+    world_clear(&world);
+}
+
+static void say_reading(struct fake_daemon_settings *settings, bool is_reading)
+{
+    settings->says_syncing = is_reading;
+    settings->error_method = "getblocktemplate";
+    settings->error_message = "Bitcoin Core is in initial sync and waiting for blocks...";
+    settings->error_code = is_reading ? -10 : 0;
+}
+
+static bool is_first_syncing(struct world *world)
+{
+    return world_daemon_view(world, 0).state == DAEMON_SYNCING;
+}
+
+// After a crash the daemon is probed less often than the pending block is retried.
+static void daemon_that_starts_anew_says_first_whether_it_reads_its_chain(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.backoff_min_ms = 1500;
+    world.config.submit_for_ms = 20000;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_submit_unheard(&world);
+    world_run_for(&world, AFTER_TRY_MS);
+    world_revive(&world, 0, 10, 1);
+    say_reading(fake_daemon_settings(world.daemons[0]), true);
+    world_run_until(&world, is_first_syncing);
+    assert_int_equal(fake_daemon_calls(world.daemons[0], "submitblock"), 0);
+    say_reading(fake_daemon_settings(world.daemons[0]), false);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    world_clear(&world);
+}
+
+// A stored block is submitted before the state of the daemon is known.
+static void block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.submit_for_ms = 20000;
+    say_reading(fake_daemon_settings(world.daemons[0]), true);
+    world_start(&world);
+    world_submit(&world);
+    world_run_until(&world, is_first_syncing);
+    assert_int_equal(fake_daemon_calls(world.daemons[0], "submitblock"), 0);
+    say_reading(fake_daemon_settings(world.daemons[0]), false);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    world_clear(&world);
+}
+
+// Sending megabytes over a slow connection takes longer than any other call.
+static void block_that_takes_long_has_more_time_with_each_try(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.template_timeout_ms = 100;
+    world.config.submit_for_ms = 5000;
+    fake_daemon_settings(world.daemons[0])->submit_delay_ms = 350;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_submit(&world);
+    world_run_until(&world, has_report);
+    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    assert_int_equal(fake_daemon_calls(world.daemons[0], "submitblock"), 3); // 100, 200, 400 ms
+    world_clear(&world);
+}
+
+static void block_that_reaches_nobody_is_given_up_after_its_time(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 2);
+    world.config.submit_for_ms = 300;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_kill(&world, 0);
+    int64_t began_ms = net_loop_now(world.loop).mono.ms;
+    world_submit(&world);
+    world_run_until(&world, has_report_of_each);
+    int64_t took_ms = net_loop_now(world.loop).mono.ms - began_ms;
+    assert_int_equal(world.reports[0].daemon, 1);
+    assert_int_equal(world.reports[0].fate, BLOCK_ACCEPTED);
+    assert_int_equal(world.reports[1].daemon, 0);
+    assert_int_equal(world.reports[1].fate, BLOCK_UNREACHABLE);
+    assert_true(took_ms >= 300);
+    world_clear(&world);
+}
+
+static bool has_height_12(struct world *world)
+{
+    return world->template_height == 12;
+}
+
+static void accepted_block_brings_a_fresh_template_at_once(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, 1);
+    world.config.poll_ms = 60000;
+    world.config.refresh_ms = 60000;
+    world.config.unsafe_after_ms = 60000;
+    struct fake_daemon_settings *settings = fake_daemon_settings(world.daemons[0]);
+    settings->has_no_longpoll = true;
+    settings->submit_extends = true;
+    world_start(&world);
+    world_run_until(&world, has_work);
+    world_run_for(&world, 50);
+    struct hash256 id = world_submit(&world);
+    world_run_until(&world, has_height_12);
+    assert_int_equal(fake_daemon_calls(world.daemons[0], "getbestblockhash"), 1);
+    assert_true(hash_equal(&world.template_prev, &id));
+    world_clear(&world);
+}
+
+static void backend_may_be_freed_with_blocks_on_their_way(void **state)
+{
+    (void)state;
+    for (int64_t ms = 0; ms < 20; ms++) {
+        struct world world;
+        world_init(&world, 2);
+        world_start(&world);
+        world_run_for(&world, ms);
+        world_submit(&world);
+        world_submit(&world);
+        world_run_for(&world, ms % 3);
+        world_clear(&world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(words_of_the_daemons_become_fates),
+        cmocka_unit_test(block_that_does_not_decode_is_rejected_but_a_busy_daemon_is_asked_again),
+        cmocka_unit_test(passing_words_are_asked_about_again),
+        cmocka_unit_test(last_daemon_that_judges_is_told_as_such),
+        cmocka_unit_test(block_goes_to_every_daemon_at_once_and_whole),
+        cmocka_unit_test(faults_delay_a_block_but_do_not_lose_it),
+        cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_is_back),
+        cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_has_another_tip),
+        cmocka_unit_test(block_is_sent_again_as_soon_as_the_daemon_has_the_one_below),
+        cmocka_unit_test(daemon_that_reads_its_chain_gets_no_block_before_it_is_done),
+        cmocka_unit_test(daemon_that_starts_anew_says_first_whether_it_reads_its_chain),
+        cmocka_unit_test(block_of_an_earlier_life_waits_for_the_first_word_of_the_daemon),
+        cmocka_unit_test(block_that_takes_long_has_more_time_with_each_try),
+        cmocka_unit_test(block_that_reaches_nobody_is_given_up_after_its_time),
+        cmocka_unit_test(accepted_block_brings_a_fresh_template_at_once),
+        cmocka_unit_test(backend_may_be_freed_with_blocks_on_their_way),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

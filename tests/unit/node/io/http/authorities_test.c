@@ -1,0 +1,182 @@
+// The HTTP client and the authorities that it trusts. The functions that this file replaces show
+// which thread reads their certificates.
+#include <curl/curl.h>
+#include <dlfcn.h>
+#include <pthread.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/io/http/http_client.h"
+#include "tests/unit/node/io/http/secure_server.h"
+
+#define GUARD_MS 30000
+
+struct world {
+    char path[32]; // of the authorities
+    pthread_t thread;
+    atomic_int opened, opened_by_loop;
+    struct net_loop *loop;
+    struct net_timer *guard;
+    struct secure_server *server;
+    struct http_client *client;
+    enum http_result result;
+};
+
+static struct world *world(void)
+{
+    static struct world world;
+    return &world;
+}
+
+typedef curl_version_info_data *describe(CURLversion);
+
+// Replaces the function of libcurl.
+curl_version_info_data *curl_version_info(CURLversion version)
+{
+    static curl_version_info_data info;
+    union {
+        void *symbol;
+        describe *call;
+    } real = {.symbol = dlsym(RTLD_NEXT, "curl_version_info")};
+    info = *real.call(version);
+    info.cainfo = world()->path;
+    return &info;
+}
+
+typedef FILE *open_file(const char *, const char *);
+
+static FILE *open_counted(const char *path, const char *mode)
+{
+    union {
+        void *symbol;
+        open_file *call;
+    } real = {.symbol = dlsym(RTLD_NEXT, "fopen")};
+    if (strstr(path, "shoal-authorities") != NULL || strstr(path, "ca-certificates") != NULL) {
+        world()->opened++;
+        world()->opened_by_loop += pthread_equal(pthread_self(), world()->thread) != 0;
+    }
+    return real.call(path, mode);
+}
+
+// Replace those of the C library for OpenSSL. The parameter names in the system header are
+// reserved. NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
+FILE *fopen(const char *path, const char *mode)
+{
+    return open_counted(path, mode);
+}
+
+FILE *fopen64(const char *path, const char *mode)
+{
+    return open_counted(path, mode);
+}
+// NOLINTEND(readability-inconsistent-declaration-parameter-name)
+
+static void on_guard(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+    fail_msg("the test hangs");
+}
+
+static int set_up(void **state)
+{
+    struct world *w = world();
+    *w = (struct world){.path = "/tmp/shoal-authorities-XXXXXX", .thread = pthread_self()};
+    close(mkstemp(w->path));
+    w->loop = net_loop_new();
+    w->guard = net_timer_new(w->loop, on_guard, NULL);
+    net_timer_start(w->guard, mono_after(net_loop_now(w->loop).mono, GUARD_MS));
+    w->server = secure_server_new(w->loop, w->path);
+    w->client = http_client_new(w->loop);
+    w->opened = w->opened_by_loop = 0;
+    *state = w;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct world *w = *state;
+    http_client_free(w->client);
+    secure_server_free(w->server);
+    net_timer_free(w->guard);
+    net_loop_free(w->loop);
+    unlink(w->path);
+    return 0;
+}
+
+static void answered(void *context, const struct http_answer *answer)
+{
+    struct world *w = context;
+    w->result = answer->result;
+    net_loop_stop(w->loop);
+}
+
+static enum http_result ask(struct world *w)
+{
+    char url[64];
+    snprintf(url, sizeof(url), "https://127.0.0.1:%u/", secure_server_port(w->server));
+    const struct http_call request = {.url = url,
+                                      .timeout_ms = 10000,
+                                      .connect_timeout_ms = 10000,
+                                      .answered = answered,
+                                      .context = w};
+    assert_non_null(http_client_start(w->client, &request));
+    net_loop_run(w->loop);
+    return w->result;
+}
+
+static void certificates_are_not_read_by_the_loop(void **state)
+{
+    struct world *w = *state;
+    enum http_result result = ask(w);
+    assert_int_equal(w->opened_by_loop, 0);
+    assert_int_equal(result, HTTP_OK);
+    http_client_free(w->client);
+    w->client = http_client_new(w->loop); // makes a new connection
+    assert_int_equal(ask(w), HTTP_OK);
+    assert_int_equal(w->opened_by_loop, 0);
+}
+
+static void authority_that_was_missing_is_found_after_its_installation(void **state)
+{
+    struct world *w = *state;
+    char other[sizeof(w->path) + 8];
+    snprintf(other, sizeof(other), "%s.other", w->path);
+    assert_int_equal(rename(w->path, other), 0);
+    assert_int_equal(ask(w), HTTP_TLS_FAILED);
+    assert_int_equal(rename(other, w->path), 0);
+    assert_int_equal(ask(w), HTTP_OK);
+    assert_int_equal(w->opened_by_loop, 0);
+}
+
+static void cancelled_request_does_not_wait_for_certificates(void **state)
+{
+    struct world *w = *state;
+    const struct http_call request = {.url = "https://127.0.0.1:1/",
+                                      .timeout_ms = 10000,
+                                      .connect_timeout_ms = 10000,
+                                      .answered = answered,
+                                      .context = NULL};
+    struct http_exchange *exchange = http_client_start(w->client, &request);
+    assert_non_null(exchange);
+    http_exchange_cancel(exchange);
+    assert_int_equal(ask(w), HTTP_OK);
+}
+
+int main(void)
+{
+#define AUTHORITIES_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        AUTHORITIES_TEST(certificates_are_not_read_by_the_loop),
+        AUTHORITIES_TEST(authority_that_was_missing_is_found_after_its_installation),
+        AUTHORITIES_TEST(cancelled_request_does_not_wait_for_certificates),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

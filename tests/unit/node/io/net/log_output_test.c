@@ -1,0 +1,107 @@
+// A log whose reader pauses, and the last lines before a crash.
+#include "node/io/net/log_output.h"
+#include <setjmp.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+#include <cmocka.h>
+
+#define LINES_COUNT 40000 // more than a pipe and the queue hold
+
+static void write_lines(struct log *log, uint64_t count)
+{
+    for (uint64_t i = 0; i < count; i++)
+        log_event(log, LOG_INFO, "test", "a line that is long enough to fill a queue of a mebibyte",
+                  LOG_U64("number", i));
+}
+
+// The number after `name` in a line.
+static uint64_t field_of(const char *line, const char *name)
+{
+    const char *at = strstr(line, name);
+    assert_non_null(at);
+    return strtoull(at + strlen(name), NULL, 10);
+}
+
+// Reads numbered lines up to `count` in order. If some are missing, a line must report their
+// number.
+static uint64_t read_lines(FILE *reader, uint64_t count)
+{
+    char line[512];
+    uint64_t dropped = 0;
+    for (uint64_t next = 0; next < count;) {
+        assert_non_null(fgets(line, sizeof(line), reader));
+        if (strstr(line, "log lines dropped") == NULL) {
+            assert_int_equal(field_of(line, "number="), next);
+            next++;
+            continue;
+        }
+        dropped += field_of(line, "count=");
+        next += field_of(line, "count=");
+    }
+    return dropped;
+}
+
+static void unread_pipe_does_not_block_logging(void **state)
+{
+    (void)state;
+    int ends[2];
+    assert_int_equal(pipe(ends), 0);
+    struct log_output *output = log_output_new(ends[1], LOG_INFO, LOG_FORM_TEXT);
+    assert_non_null(output);
+    write_lines(log_output_log(output), LINES_COUNT);
+    uint64_t dropped = log_output_dropped(output);
+    assert_in_range(dropped, 1, LINES_COUNT - 1);
+    FILE *reader = fdopen(ends[0], "r");
+    assert_int_equal(read_lines(reader, LINES_COUNT), dropped);
+    write_lines(log_output_log(output), 1);
+    log_output_free(output);
+    close(ends[1]);
+    assert_int_equal(read_lines(reader, 1), 0);
+    assert_int_equal(fgetc(reader), EOF);
+    fclose(reader);
+}
+
+static void crash(int file)
+{
+    struct rlimit none = {0, 0};
+    setrlimit(RLIMIT_CORE, &none);
+    struct log_output *output = log_output_new(file, LOG_INFO, LOG_FORM_TEXT);
+    if (output != NULL)
+        write_lines(log_output_log(output), 100);
+    abort();
+}
+
+static void lines_before_a_crash_are_written(void **state)
+{
+    (void)state;
+    int ends[2];
+    assert_int_equal(pipe(ends), 0);
+    pid_t child = fork();
+    if (child == 0)
+        crash(ends[1]);
+    close(ends[1]);
+    FILE *reader = fdopen(ends[0], "r");
+    int status;
+    assert_int_equal(read_lines(reader, 100), 0);
+    assert_int_equal(fgetc(reader), EOF);
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT);
+    fclose(reader);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(unread_pipe_does_not_block_logging),
+        cmocka_unit_test(lines_before_a_crash_are_written),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

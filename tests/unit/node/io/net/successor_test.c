@@ -1,0 +1,179 @@
+// What passes between the old and the new process of an upgrade.
+#include "node/io/net/successor.h"
+#include <fcntl.h>
+#include <poll.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/io/net/inherited.h"
+#include "node/io/net/tcp.h"
+
+static void open_pair(int pair[2])
+{
+    assert_int_equal(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair), 0);
+}
+
+static void message_arrives_with_its_files(void **state)
+{
+    (void)state;
+    int pair[2];
+    static const char content[] = "state";
+    struct net_message sent = {.text = "files", .files_count = NET_FILES_MAX}, received;
+    struct buffer read;
+    open_pair(pair);
+    assert_int_equal(net_message_receive(pair[1], 0, &received), NET_MESSAGE_LATE);
+    for (size_t i = 0; i < NET_FILES_MAX; i++)
+        sent.files[i] = net_memory_file(content, sizeof(content));
+    assert_true(net_message_send(pair[0], &sent));
+    assert_int_equal(net_message_receive(pair[1], 1000, &received), NET_MESSAGE_ARRIVED);
+    assert_string_equal(received.text, "files");
+    assert_int_equal(received.files_count, NET_FILES_MAX);
+    for (size_t i = 0; i < NET_FILES_MAX; i++) {
+        buffer_init(&read, 100);
+        assert_int_equal(fcntl(received.files[i], F_GETFD), FD_CLOEXEC);
+        assert_true(net_memory_read(received.files[i], &read));
+        assert_memory_equal(read.data, content, sizeof(content));
+        buffer_clear(&read);
+        close(sent.files[i]);
+    }
+    close(pair[0]);
+    assert_int_equal(net_message_receive(pair[1], 1000, &received), NET_MESSAGE_ENDED);
+    assert_false(net_message_send(pair[1], &sent));
+    close(pair[1]);
+}
+
+static void files_above_the_limit_do_not_arrive(void **state)
+{
+    (void)state;
+    int pair[2];
+    struct rlimit limit, lower;
+    struct net_message message = {.text = "files", .files_count = 50};
+    open_pair(pair);
+    for (size_t i = 0; i < message.files_count; i++)
+        message.files[i] = pair[0];
+    assert_true(net_message_send(pair[0], &message));
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
+    lower = limit;
+    lower.rlim_cur = (rlim_t)pair[1] + 20;
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &lower), 0);
+    assert_int_equal(net_message_receive(pair[1], 1000, &message), NET_MESSAGE_ARRIVED);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_int_equal(message.files_count, 0);
+    close(pair[0]);
+    close(pair[1]);
+}
+
+// A listener of this process stands for one of the old process: it has no close-on-exec flag.
+static void listener_continues_with_an_inherited_socket(void **state)
+{
+    (void)state;
+    int files[64];
+    char address[64], error[NET_ERROR_SIZE];
+    struct log *log = log_new_silent();
+    struct net_loop *loop = net_loop_new();
+    struct net_listen_options options = {.address = "127.0.0.1:0", .log = log};
+    struct net_listener *old = net_listener_open(loop, &options, error);
+    assert_non_null(old);
+    assert_int_equal(net_listening(files, 64), 1);
+    int inherited = fcntl(files[0], F_DUPFD, 3);
+    uint16_t port = net_listener_port(old);
+    snprintf(address, sizeof(address), "127.0.0.1:%d", port);
+    options.address = address;
+    struct net_listener *successor = net_listener_open(loop, &options, error);
+    assert_non_null(successor); // the port is in use by the old one
+    assert_int_equal(net_listener_port(successor), port);
+    assert_int_equal(fcntl(inherited, F_GETFD), FD_CLOEXEC);
+    assert_null(net_listener_open(loop, &options, error)); // taken once
+    net_listener_close(old);
+    net_listener_close(successor);
+    net_loop_free(loop);
+    log_free(log);
+}
+
+static void sockets_that_are_not_wanted_any_more_are_closed(void **state)
+{
+    (void)state;
+    int files[64];
+    char error[NET_ERROR_SIZE];
+    struct log *log = log_new_silent();
+    struct net_loop *loop = net_loop_new();
+    struct net_listen_options options = {.address = "127.0.0.1:0", .log = log};
+    struct net_listener *old = net_listener_open(loop, &options, error);
+    assert_int_equal(net_listening(files, 64), 1);
+    int inherited = fcntl(files[0], F_DUPFD, 3);
+    net_inherited_close();
+    assert_int_equal(fcntl(inherited, F_GETFD), -1);
+    assert_int_equal(net_listening(files, 64), 1);
+    net_listener_close(old);
+    net_loop_free(loop);
+    log_free(log);
+}
+
+// ---- This program as its own successor
+
+#define LIBRARY_FILE "SUCCESSOR_TEST_FILE" // the descriptor of a library in the old process
+
+// Tells whether the file is open, and then receives nothing.
+static int run_successor(const struct net_predecessor *predecessor)
+{
+    struct net_message message = {.files_count = 0};
+    int file = (int)strtol(getenv(LIBRARY_FILE), NULL, 10);
+    snprintf(message.text, sizeof(message.text), "%s",
+             fcntl(file, F_GETFD) < 0 ? "closed" : "open");
+    struct pollfd end = {.fd = predecessor->socket}; // reports the end of the test only
+    return net_message_send(predecessor->socket, &message) && poll(&end, 1, 60000) == 1
+               ? EXIT_SUCCESS
+               : EXIT_FAILURE;
+}
+
+static void successor_gets_no_other_files_and_blocks_nothing(void **state)
+{
+    (void)state;
+    char number[16];
+    struct buffer errors;
+    struct net_message message;
+    struct net_successor successor;
+    struct timeval limit;
+    socklen_t size = sizeof(limit);
+    int library = socket(AF_UNIX, SOCK_STREAM, 0); // without a close-on-exec flag
+    int locks[2] = {net_memory_file("", 0), net_memory_file("", 0)};
+    snprintf(number, sizeof(number), "%d", library);
+    setenv(LIBRARY_FILE, number, 1);
+    assert_true(net_successor_start(&successor, locks[0], locks[1]));
+    assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
+    assert_string_equal(message.text, "closed");
+    assert_int_equal(getsockopt(successor.socket, SOL_SOCKET, SO_SNDTIMEO, &limit, &size), 0);
+    assert_in_range(limit.tv_sec, 1, 30);
+    limit = (struct timeval){.tv_usec = 1000};
+    setsockopt(successor.socket, SOL_SOCKET, SO_SNDTIMEO, &limit, sizeof(limit));
+    while (net_message_send(successor.socket, &message)) // ends although nothing is received
+        continue;
+    buffer_init(&errors, 1 << 16);
+    net_successor_end(&successor, &errors);
+    buffer_clear(&errors);
+    close(library);
+    close(locks[0]);
+    close(locks[1]);
+}
+
+int main(void)
+{
+    struct net_predecessor predecessor;
+    if (net_predecessor_find(&predecessor))
+        return run_successor(&predecessor);
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(message_arrives_with_its_files),
+        cmocka_unit_test(files_above_the_limit_do_not_arrive),
+        cmocka_unit_test(listener_continues_with_an_inherited_socket),
+        cmocka_unit_test(sockets_that_are_not_wanted_any_more_are_closed),
+        cmocka_unit_test(successor_gets_no_other_files_and_blocks_nothing),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

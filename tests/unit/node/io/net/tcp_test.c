@@ -1,0 +1,391 @@
+// Connections over real loopback sockets on one loop.
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "tests/unit/node/io/net/tcp_world.h"
+
+// Returns a plain client whose connection has been accepted.
+static int world_init_with_client(struct world *world)
+{
+    world_init(world, "127.0.0.1:0", 0);
+    int client = plain_client(net_listener_port(world->listener));
+    world_run_for(world, 5);
+    return client;
+}
+
+static void echo_over_ipv4_knows_the_peer(void **state)
+{
+    (void)state;
+    struct world world;
+    char text[NET_ADDRESS_TEXT_SIZE];
+    world_init(&world, "127.0.0.1:0", 0);
+    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
+    const struct net_address *peer = net_connection_peer(world.server.connection);
+    static const uint8_t loopback[16] = {[10] = 0xff, 0xff, 127, 0, 0, 1};
+    assert_memory_equal(peer->ip, loopback, 16);
+    assert_true(peer->port != 0);
+    net_address_to_text(net_connection_peer(world.client.connection), text);
+    char wanted[32];
+    snprintf(wanted, sizeof(wanted), "127.0.0.1:%u", net_listener_port(world.listener));
+    assert_string_equal(text, wanted);
+    world_clear(&world);
+}
+
+static void echo_over_ipv6_knows_the_peer(void **state)
+{
+    (void)state;
+    struct world world;
+    char text[NET_ADDRESS_TEXT_SIZE];
+    world_init(&world, "[::1]:0", 0);
+    world_echo(&world, "::1", net_listener_port(world.listener));
+    net_address_to_text(net_connection_peer(world.server.connection), text);
+    assert_memory_equal(text, "[::1]:", 6);
+    world_clear(&world);
+}
+
+// Milliseconds after which the kernel gives up on the peer at this port; -1 if there is no such
+// connection.
+static int unheard_ms_of_peer(uint16_t port)
+{
+    for (int descriptor = 3; descriptor < 256; descriptor++) {
+        struct sockaddr_in peer = {0};
+        socklen_t size = sizeof(peer);
+        unsigned unheard_ms = 0;
+        socklen_t option_size = sizeof(unheard_ms);
+        if (getpeername(descriptor, (struct sockaddr *)&peer, &size) == 0 &&
+            peer.sin_family == AF_INET && ntohs(peer.sin_port) == port &&
+            getsockopt(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, &unheard_ms, &option_size) == 0)
+            return (int)unheard_ms;
+    }
+    return -1;
+}
+
+static void peer_that_lost_its_power_is_given_up_within_a_minute(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, "127.0.0.1:0", 0);
+    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
+    assert_int_equal(unheard_ms_of_peer(net_connection_peer(world.server.connection)->port), 60000);
+    assert_int_equal(unheard_ms_of_peer(net_listener_port(world.listener)), 60000);
+    world_clear(&world);
+}
+
+static void refused_connection_is_told_as_closed(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, "127.0.0.1:0", 0);
+    uint16_t port = net_listener_port(world.listener);
+    net_listener_close(world.listener);
+    world.listener = NULL;
+    world_run_for(&world, 1);
+    world.stop_when_closed = &world.client;
+    world_connect(&world, "127.0.0.1", port);
+    assert_int_equal(world.client.closed_count, 0); // events come later
+    net_loop_run(world.loop);
+    assert_int_equal(world.client.connected_count, 0);
+    assert_string_equal(world.client.reason, "connection refused");
+    world_clear(&world);
+}
+
+// A host name, and a link-local address without an interface: connecting fails at once.
+static void host_that_cannot_be_connected_to_is_told_as_closed(void **state)
+{
+    (void)state;
+    static const char *const hosts[] = {"localhost", "fe80::1"};
+    for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
+        struct world world;
+        world_init(&world, "127.0.0.1:0", 0);
+        world.stop_when_closed = &world.client;
+        world_connect(&world, hosts[i], 1);
+        assert_int_equal(world.client.closed_count, 0); // events come later
+        net_loop_run(world.loop);
+        assert_string_equal(world.client.reason, "invalid argument");
+        world_clear(&world);
+    }
+}
+
+static void dialing_ends_at_its_timeout_and_may_be_ended_before(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, "127.0.0.1:0", 0);
+    // A listener with a full backlog does not answer, so connecting hangs.
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t size = sizeof(address);
+    int full = socket(AF_INET, SOCK_STREAM, 0);
+    assert_int_equal(bind(full, (struct sockaddr *)&address, sizeof(address)), 0);
+    assert_int_equal(listen(full, 0), 0);
+    assert_int_equal(getsockname(full, (struct sockaddr *)&address, &size), 0);
+    int fillers[4];
+    for (size_t i = 0; i < 4; i++) {
+        fillers[i] = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+        (void)connect(fillers[i], (struct sockaddr *)&address, sizeof(address));
+    }
+    struct net_connect_options options = {
+        .host = "127.0.0.1", .port = ntohs(address.sin_port), .timeout_ms = 100};
+    struct side other = {.world = &world};
+    struct side never = {.world = &world};
+    net_connect(world.loop, &options, &side_events, &world.client);
+    struct net_connection *early = net_connect(world.loop, &options, &side_events, &other);
+    net_connection_close(early);
+    options.timeout_ms = 60000;
+    net_connect(world.loop, &options, &side_events, &never);
+    world.stop_when_closed = &world.client;
+    net_loop_run(world.loop);
+    assert_string_equal(world.client.reason, "connection timed out");
+    assert_string_equal(other.reason, "closed by this node");
+    assert_int_equal(never.closed_count, 0);
+    world_clear(&world);
+    assert_string_equal(never.reason, "shutting down");
+    close(full);
+    for (size_t i = 0; i < 4; i++)
+        close(fillers[i]);
+}
+
+static void slow_reader_is_queued_then_drained(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    static uint8_t block[1 << 18];
+    for (size_t i = 0; i < sizeof(block); i++)
+        block[i] = (uint8_t)(i * 7 + (i >> 8));
+    size_t sent = 0;
+    while (net_connection_queued(world.server.connection) == 0) {
+        size_t queued = net_connection_write(world.server.connection, block, sizeof(block));
+        assert_int_not_equal(queued, NET_WRITE_OVERFLOW);
+        sent += sizeof(block);
+    }
+    size_t queued = net_connection_write(world.server.connection, "end", 3);
+    sent += 3;
+    assert_int_equal(queued, net_connection_queued(world.server.connection));
+    assert_true(queued > 3 && queued <= sizeof(block) + 3);
+    assert_int_equal(world.server.drained_count, 0);
+
+    size_t received = 0;
+    uint8_t part[65536];
+    while (received < sent) {
+        ssize_t size = recv(client, part, sizeof(part), MSG_DONTWAIT);
+        if (size < 0) {
+            world_run_for(&world, 1);
+            continue;
+        }
+        for (ssize_t i = 0; i < size && received + 3 < sent; i++, received++)
+            assert_int_equal(part[i], block[received % sizeof(block)]);
+        received = received + 3 >= sent ? sent : received;
+    }
+    world_run_for(&world, 5);
+    assert_int_equal(world.server.drained_count, 1);
+    assert_int_equal(net_connection_queued(world.server.connection), 0);
+    close(client);
+    world_clear(&world);
+}
+
+static void peer_that_never_reads_is_reset_at_the_cap(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    static uint8_t block[1 << 18];
+    size_t queued = 0;
+    size_t writes = 0;
+    while (queued != NET_WRITE_OVERFLOW) {
+        queued = net_connection_write(world.server.connection, block, sizeof(block));
+        assert_true(queued == NET_WRITE_OVERFLOW || queued <= 1 << 20);
+        assert_true(++writes < 1000);
+    }
+    assert_int_equal(world.server.closed_count, 0);
+    assert_int_equal(net_connection_write(world.server.connection, "x", 1), 0);
+    world.stop_when_closed = &world.server;
+    net_loop_run(world.loop);
+    assert_int_equal(world.server.closed_count, 1);
+    assert_string_equal(world.server.reason, "peer does not read, send queue full");
+    assert_int_equal(world.server.drained_count, 0);
+    close(client);
+    world_clear(&world);
+}
+
+// While reading is paused, only a write shows that the peer has disconnected.
+static void peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    net_connection_pause(world.server.connection, true);
+    assert_int_equal(send(client, "last words", 10, 0), 10);
+    plain_reset(client);
+    world_run_for(&world, 5);
+    assert_int_equal(world.server.closed_count, 0);
+    for (size_t i = 0; i < 3; i++)
+        assert_int_equal(net_connection_write(world.server.connection, "answer", 6), 0);
+    net_connection_pause(world.server.connection, false);
+    world.stop_when_closed = &world.server;
+    net_loop_run(world.loop);
+    assert_int_equal(world.server.closed_count, 1);
+    assert_int_equal(world.server.in_size, 10);
+    world_clear(&world);
+}
+
+static void close_delivers_the_last_words_to_a_peer_that_still_talks(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    // Because of the unread bytes, a plain close() would send a reset.
+    assert_int_equal(send(client, "unread", 6, 0), 6);
+    net_connection_write(world.server.connection, "last words", 10);
+    net_connection_close(world.server.connection);
+    world_run_for(&world, 20);
+    assert_int_equal(send(client, "more", 4, MSG_NOSIGNAL), 4);
+    world_run_for(&world, 20);
+    assert_int_equal(world.server.in_size, 0); // nothing is received after close
+    assert_int_equal(world.server.closed_count, 0);
+    char text[16];
+    assert_int_equal(recv(client, text, sizeof(text), 0), 10);
+    assert_memory_equal(text, "last words", 10);
+    assert_int_equal(recv(client, text, sizeof(text), 0), 0); // a clean end
+    close(client);
+    world.stop_when_closed = &world.server;
+    net_loop_run(world.loop);
+    assert_string_equal(world.server.reason, "closed by this node");
+    world_clear(&world);
+}
+
+// Discarding a flood would occupy the loop until the connection is reset.
+static void closing_connection_stops_reading_a_flood(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    net_connection_write(world.server.connection, "last words", 10);
+    net_connection_close(world.server.connection);
+    static uint8_t block[1 << 18];
+    size_t sent = 0;
+    for (size_t refusals = 0; refusals < 5;) {
+        ssize_t size = send(client, block, sizeof(block), MSG_DONTWAIT | MSG_NOSIGNAL);
+        assert_true(size > 0 || errno == EAGAIN);
+        sent += size > 0 ? (size_t)size : 0;
+        assert_true(sent < 64u << 20); // far more than the kernel's buffers
+        refusals = size > 0 ? 0 : refusals + 1;
+        world_run_for(&world, 2);
+    }
+    assert_int_equal(recv(client, block, sizeof(block), 0), 10);
+    world.stop_when_closed = &world.server;
+    net_loop_run(world.loop);
+    assert_string_equal(world.server.reason, "closed by this node");
+    close(client);
+    world_clear(&world);
+}
+
+static void peer_that_ends_its_sending_side_still_gets_queued_answers(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    static uint8_t block[1 << 18];
+    size_t sent = 0;
+    while (net_connection_queued(world.server.connection) == 0) {
+        net_connection_write(world.server.connection, block, sizeof(block));
+        sent += sizeof(block);
+    }
+    shutdown(client, SHUT_WR);
+    world_run_for(&world, 20);
+    assert_int_equal(world.server.closed_count, 0);
+    size_t received = 0;
+    for (;;) {
+        ssize_t size = recv(client, block, sizeof(block), MSG_DONTWAIT);
+        if (size == 0)
+            break;
+        if (size < 0) {
+            assert_int_equal(errno, EAGAIN);
+            world_run_for(&world, 1);
+            continue;
+        }
+        received += (size_t)size;
+    }
+    assert_int_equal(received, sent);
+    world_run_for(&world, 5);
+    assert_string_equal(world.server.reason, "closed by the peer");
+    close(client);
+    world_clear(&world);
+}
+
+static void reset_drops_at_once(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    net_connection_reset(world.server.connection);
+    net_connection_reset(world.server.connection); // a second call does nothing
+    net_connection_close(world.server.connection);
+    assert_int_equal(world.server.closed_count, 0);
+    world_run_for(&world, 5);
+    assert_int_equal(world.server.closed_count, 1);
+    char byte;
+    assert_int_equal(recv(client, &byte, 1, 0), -1);
+    assert_int_equal(errno, ECONNRESET);
+    close(client);
+    world_clear(&world);
+}
+
+static void paused_connection_receives_nothing_until_resumed(void **state)
+{
+    (void)state;
+    struct world world;
+    int client = world_init_with_client(&world);
+    net_connection_pause(world.server.connection, true);
+    assert_int_equal(send(client, "wait", 4, 0), 4);
+    world_run_for(&world, 20);
+    assert_int_equal(world.server.in_size, 0);
+    net_connection_pause(world.server.connection, false);
+    world_run_for(&world, 20);
+    assert_int_equal(world.server.in_size, 4);
+    close(client);
+    world_clear(&world);
+}
+
+static void loop_that_is_freed_ends_what_is_open(void **state)
+{
+    (void)state;
+    struct world world;
+    world_init(&world, "127.0.0.1:0", 0);
+    world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
+    world_clear(&world);
+    assert_int_equal(world.client.closed_count, 1);
+    assert_int_equal(world.server.closed_count, 1);
+    assert_string_equal(world.server.reason, "shutting down");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(echo_over_ipv4_knows_the_peer),
+        cmocka_unit_test(echo_over_ipv6_knows_the_peer),
+        cmocka_unit_test(peer_that_lost_its_power_is_given_up_within_a_minute),
+        cmocka_unit_test(refused_connection_is_told_as_closed),
+        cmocka_unit_test(host_that_cannot_be_connected_to_is_told_as_closed),
+        cmocka_unit_test(dialing_ends_at_its_timeout_and_may_be_ended_before),
+        cmocka_unit_test(slow_reader_is_queued_then_drained),
+        cmocka_unit_test(peer_that_never_reads_is_reset_at_the_cap),
+        cmocka_unit_test(peer_that_has_gone_is_no_slow_reader_and_its_last_words_are_read),
+        cmocka_unit_test(close_delivers_the_last_words_to_a_peer_that_still_talks),
+        cmocka_unit_test(closing_connection_stops_reading_a_flood),
+        cmocka_unit_test(peer_that_ends_its_sending_side_still_gets_queued_answers),
+        cmocka_unit_test(reset_drops_at_once),
+        cmocka_unit_test(paused_connection_receives_nothing_until_resumed),
+        cmocka_unit_test(loop_that_is_freed_ends_what_is_open),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

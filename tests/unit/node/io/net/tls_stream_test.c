@@ -1,0 +1,357 @@
+// TLS over real loopback sockets: the server on the loop, a GnuTLS client on a thread.
+#include "node/io/net/tls_stream.h"
+#include <gnutls/gnutls.h>
+#include <pthread.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "tests/unit/node/io/net/tcp_world.h"
+
+#define TLS_1_2    "NORMAL:-VERS-ALL:+VERS-TLS1.2"
+#define TLS_1_3    "NORMAL:-VERS-ALL:+VERS-TLS1.3"
+#define LARGE_SIZE 700000
+
+struct client {
+    uint16_t port;
+    const char *priorities;
+    const char *host;      // for SNI; NULL: none
+    const char *text;      // sent right after the handshake
+    size_t wanted;         // bytes to read; 0: until the end
+    size_t step;           // bytes of one send; 0: all
+    bool is_checking;      // verifies the certificate
+    gnutls_datum_t ticket; // of an earlier session
+    // Results
+    int result;   // of the handshake
+    ssize_t last; // result of the last read
+    size_t size;
+    char bytes[LARGE_SIZE];
+    bool is_resumed;
+    char cipher[128];
+};
+
+struct tls_world {
+    struct world tcp;                                  // first, so that a side leads to all
+    struct net_connection_events first_events, events; // of the server: for the first bytes, later
+    struct tls_server *server;
+    struct tls_identity *identity;
+    enum tls_refusal refusal;
+    int refused_count;
+};
+
+// ---- Client
+
+static int descriptor_of(gnutls_transport_ptr_t pointer)
+{
+    return (int)(intptr_t)pointer;
+}
+
+static ssize_t send_slowly(gnutls_transport_ptr_t pointer, const void *data, size_t size)
+{
+    (void)size;
+    return send(descriptor_of(pointer), data, 1, MSG_NOSIGNAL);
+}
+
+static void talk(struct client *client, gnutls_session_t session)
+{
+    do {
+        client->result = gnutls_handshake(session);
+    } while (client->result < 0 && !gnutls_error_is_fatal(client->result));
+    if (client->result != 0) {
+        gnutls_alert_send_appropriate(session, client->result);
+        return;
+    }
+    if (client->text != NULL)
+        gnutls_record_send(session, client->text, strlen(client->text));
+    do {
+        client->last = gnutls_record_recv(session, client->bytes + client->size,
+                                          sizeof(client->bytes) - client->size);
+        client->size += client->last > 0 ? (size_t)client->last : 0;
+        // A session ticket is reported as GNUTLS_E_AGAIN.
+    } while (client->last == GNUTLS_E_AGAIN ||
+             (client->last > 0 && (client->wanted == 0 || client->size < client->wanted)));
+    char *description = gnutls_session_get_desc(session);
+    snprintf(client->cipher, sizeof(client->cipher), "%s", description);
+    gnutls_free(description);
+    client->is_resumed = gnutls_session_is_resumed(session) != 0;
+    gnutls_free(client->ticket.data);
+    gnutls_session_get_data2(session, &client->ticket);
+    gnutls_bye(session, GNUTLS_SHUT_WR);
+}
+
+static void *run_client(void *context)
+{
+    struct client *client = context;
+    int descriptor = plain_client(client->port);
+    gnutls_session_t session;
+    gnutls_certificate_credentials_t trust;
+    gnutls_certificate_allocate_credentials(&trust);
+    gnutls_init(&session, GNUTLS_CLIENT);
+    gnutls_priority_set_direct(session, client->priorities, NULL);
+    gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, trust);
+    if (client->host != NULL)
+        gnutls_server_name_set(session, GNUTLS_NAME_DNS, client->host, strlen(client->host));
+    if (client->is_checking)
+        gnutls_session_set_verify_cert(session, client->host, 0);
+    if (client->ticket.data != NULL)
+        gnutls_session_set_data(session, client->ticket.data, client->ticket.size);
+    gnutls_transport_set_int(session, descriptor);
+    if (client->step == 1)
+        gnutls_transport_set_push_function(session, send_slowly);
+    talk(client, session);
+    gnutls_deinit(session);
+    gnutls_certificate_free_credentials(trust);
+    close(descriptor);
+    return NULL;
+}
+
+// ---- Server
+
+static void on_refused(void *context, const struct net_connection *connection,
+                       enum tls_refusal refusal, const char *reason)
+{
+    (void)connection;
+    struct tls_world *world = context;
+    assert_non_null(reason);
+    world->refusal = refusal;
+    world->refused_count++;
+}
+
+static void echo(void *context, struct net_connection *connection, const uint8_t *data, size_t size)
+{
+    struct side *side = context;
+    side->in_size += size;
+    assert_true(tls_stream_is(connection));
+    tls_stream_write(connection, data, size);
+}
+
+static void answer_and_close(void *context, struct net_connection *connection, const uint8_t *data,
+                             size_t size)
+{
+    echo(context, connection, data, size);
+    tls_stream_write(connection, "reconnect", 9);
+    tls_stream_close(connection);
+    assert_int_equal(tls_stream_write(connection, "late", 4), 0);
+}
+
+static void send_much(void *context, struct net_connection *connection, const uint8_t *data,
+                      size_t size)
+{
+    struct side *side = context;
+    static const char much[LARGE_SIZE - 5];
+    echo(context, connection, data, size);
+    side->sent = tls_stream_write(connection, much, sizeof(much));
+}
+
+static void on_first(void *context, struct net_connection *connection, const uint8_t *data,
+                     size_t size)
+{
+    const struct side *side = context;
+    struct tls_world *world = (struct tls_world *)side->world;
+    net_connection_hand_over(connection, &world->events, context);
+    assert_true(tls_stream_begin(world->server, world->identity, connection, data, size));
+}
+
+typedef void receive(void *context, struct net_connection *connection, const uint8_t *data,
+                     size_t size);
+
+static struct tls_world *open_world(receive *received)
+{
+    struct buffer pem;
+    struct tls_world *world = calloc(1, sizeof(*world));
+    assert_non_null(world);
+    world_init(&world->tcp, "127.0.0.1:0", 0);
+    buffer_init(&pem, 65536);
+    assert_true(tls_self_signed_write(&pem));
+    world->identity = tls_identity_parse(&pem);
+    assert_non_null(world->identity);
+    buffer_clear(&pem);
+    world->server = tls_server_new(world->tcp.loop, on_refused, world);
+    world->events = world->first_events = side_events;
+    world->events.received = received;
+    world->first_events.received = on_first;
+    world->tcp.server_events = &world->first_events;
+    world->tcp.stop_when_closed = &world->tcp.server;
+    return world;
+}
+
+static void close_world(struct tls_world *world)
+{
+    tls_server_free(world->server);
+    tls_identity_unref(world->identity);
+    world_clear(&world->tcp);
+    free(world);
+}
+
+// Runs until the server's connection is closed.
+static void run(struct tls_world *world, struct client *client)
+{
+    pthread_t thread;
+    client->port = net_listener_port(world->tcp.listener);
+    client->size = 0;
+    assert_int_equal(pthread_create(&thread, NULL, run_client, client), 0);
+    net_loop_run(world->tcp.loop);
+    pthread_join(thread, NULL);
+}
+
+static struct client *client_new(const char *priorities)
+{
+    struct client *client = calloc(1, sizeof(*client));
+    assert_non_null(client);
+    client->priorities = priorities;
+    client->text = "hello";
+    client->wanted = 5;
+    return client;
+}
+
+static void client_free(struct client *client)
+{
+    gnutls_free(client->ticket.data);
+    free(client);
+}
+
+// ---- Tests
+
+static void both_versions_work_with_and_without_server_name(void **state)
+{
+    (void)state;
+    static const char *const versions[] = {TLS_1_2, TLS_1_3, TLS_1_2 ":-GROUP-ALL:+GROUP-SECP256R1",
+                                           TLS_1_2 ":-CIPHER-ALL:+AES-128-CBC"};
+    for (size_t i = 0; i < 2 * sizeof(versions) / sizeof(versions[0]); i++) {
+        struct tls_world *world = open_world(echo);
+        struct client *client = client_new(versions[i / 2]);
+        client->host = i % 2 == 0 ? "pool.example.org" : NULL;
+        client->step = i % 2; // 1: the handshake arrives in single bytes
+        run(world, client);
+        assert_int_equal(client->result, 0);
+        assert_memory_equal(client->bytes, "hello", 5);
+        assert_non_null(strstr(client->cipher, "ECDSA"));
+        assert_int_equal(world->tcp.server.closed_count, 1);
+        assert_int_equal(world->refused_count, 0);
+        client_free(client);
+        close_world(world);
+    }
+}
+
+static void last_bytes_arrive_before_an_orderly_end(void **state)
+{
+    (void)state;
+    struct tls_world *world = open_world(answer_and_close);
+    struct client *client = client_new(TLS_1_2);
+    client->wanted = 0;
+    run(world, client);
+    assert_int_equal(client->size, 14);
+    assert_memory_equal(client->bytes, "helloreconnect", 14);
+    assert_int_equal(client->last, 0); // not GNUTLS_E_PREMATURE_TERMINATION
+    client_free(client);
+    close_world(world);
+}
+
+static void unsent_bytes_are_counted_and_drained_is_reported(void **state)
+{
+    (void)state;
+    struct tls_world *world = open_world(send_much);
+    struct client *client = client_new(TLS_1_3);
+    client->wanted = LARGE_SIZE;
+    run(world, client);
+    assert_int_equal(client->size, LARGE_SIZE);
+    assert_true(world->tcp.server.sent == 0 || world->tcp.server.drained_count > 0);
+    client_free(client);
+    close_world(world);
+}
+
+static void returning_client_resumes_its_session(void **state)
+{
+    (void)state;
+    static const char *const versions[] = {TLS_1_2, TLS_1_3};
+    for (size_t i = 0; i < 2; i++) {
+        struct tls_world *world = open_world(echo);
+        struct client *client = client_new(versions[i]);
+        run(world, client);
+        assert_false(client->is_resumed);
+        run(world, client);
+        assert_true(client->is_resumed);
+        assert_memory_equal(client->bytes, "hello", 5);
+        client_free(client);
+        close_world(world);
+    }
+}
+
+static void refusals_name_the_cause(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *priorities;
+        bool is_checking;
+        enum tls_refusal refusal;
+    } cases[] = {
+        {"NORMAL:-VERS-ALL:+VERS-TLS1.1:%COMPAT", false, TLS_REFUSED_VERSION},
+        {TLS_1_2 ":-KX-ALL:+RSA", false, TLS_REFUSED_CIPHERS},
+        {TLS_1_2 ":-KX-ALL:+ECDHE-RSA", false, TLS_REFUSED_CIPHERS},
+        {TLS_1_2, true, TLS_REFUSED_CERTIFICATE},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct tls_world *world = open_world(echo);
+        struct client *client = client_new(cases[i].priorities);
+        client->is_checking = cases[i].is_checking;
+        client->host = "pool.example.org";
+        run(world, client);
+        assert_int_not_equal(client->result, 0);
+        assert_int_equal(world->refused_count, 1);
+        assert_int_equal(world->refusal, cases[i].refusal);
+        assert_int_equal(world->tcp.server.in_size, 0);
+        client_free(client);
+        close_world(world);
+    }
+}
+
+static void reset_on_first(void *context, struct net_connection *connection, const uint8_t *data,
+                           size_t size)
+{
+    on_first(context, connection, data, size);
+    net_connection_reset(connection);
+}
+
+static void close_on_first(void *context, struct net_connection *connection, const uint8_t *data,
+                           size_t size)
+{
+    on_first(context, connection, data, size);
+    assert_int_equal(tls_stream_write(connection, "early", 5), 0);
+    tls_stream_close(connection);
+}
+
+static void connection_can_end_during_a_handshake(void **state)
+{
+    (void)state;
+    receive *const ends[] = {reset_on_first, close_on_first};
+    for (size_t i = 0; i < 2; i++) {
+        struct tls_world *world = open_world(echo);
+        world->first_events.received = ends[i];
+        struct client *client = client_new(TLS_1_2);
+        run(world, client);
+        assert_int_not_equal(client->result, 0);
+        assert_int_equal(world->tcp.server.closed_count, 1);
+        assert_int_equal(world->refused_count, 0);
+        client_free(client);
+        close_world(world);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(both_versions_work_with_and_without_server_name),
+        cmocka_unit_test(last_bytes_arrive_before_an_orderly_end),
+        cmocka_unit_test(unsent_bytes_are_counted_and_drained_is_reported),
+        cmocka_unit_test(returning_client_resumes_its_session),
+        cmocka_unit_test(refusals_name_the_cause),
+        cmocka_unit_test(connection_can_end_during_a_handshake),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,97 @@
+// Turns of the loop while many clients send at once.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "tests/unit/node/io/net/tcp_world.h"
+
+#define CLIENTS 100
+
+struct crowd {
+    struct world world;
+    struct net_connection *connections[CLIENTS];
+    size_t accepted_count;
+    size_t received_count;
+    struct net_connection *preferred;
+    size_t unread_count; // when the preferred connection is served
+};
+
+// A connection whose bytes the loop holds for a later turn has no descriptor to hand over.
+static size_t count_unread(const struct crowd *crowd)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < CLIENTS; i++)
+        count += net_connection_descriptor(crowd->connections[i]) >= 0;
+    return count;
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    (void)data;
+    struct crowd *crowd = context;
+    crowd->received_count += size;
+    if (connection == crowd->preferred)
+        crowd->unread_count = count_unread(crowd);
+    if (crowd->received_count == CLIENTS)
+        net_loop_stop(crowd->world.loop);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)context;
+    (void)connection;
+    (void)reason;
+}
+
+static void on_accepted(void *context, struct net_connection *connection)
+{
+    static const struct net_connection_events events = {.received = on_received,
+                                                        .closed = on_closed};
+    struct crowd *crowd = context;
+    crowd->connections[crowd->accepted_count++] = connection;
+    net_connection_begin(connection, &events, crowd);
+    if (crowd->accepted_count == CLIENTS)
+        net_loop_stop(crowd->world.loop);
+}
+
+static void preferred_connection_does_not_wait_until_a_burst_is_read(void **state)
+{
+    (void)state;
+    struct crowd crowd = {.accepted_count = 0};
+    int clients[CLIENTS];
+    char error[NET_ERROR_SIZE] = "";
+    world_init(&crowd.world, "127.0.0.1:0", 0);
+    const struct net_listen_options options = {.address = "127.0.0.1:0",
+                                               .is_patient = true,
+                                               .accepted = on_accepted,
+                                               .context = &crowd,
+                                               .log = crowd.world.log};
+    struct net_listener *listener = net_listener_open(crowd.world.loop, &options, error);
+    assert_non_null(listener);
+    for (size_t i = 0; i < CLIENTS; i++)
+        clients[i] = plain_client(net_listener_port(listener));
+    net_loop_run(crowd.world.loop);
+    crowd.preferred = crowd.connections[CLIENTS - 1];
+    net_connection_prefer(crowd.preferred);
+    for (size_t i = 0; i < CLIENTS; i++)
+        assert_int_equal(send(clients[i], "x", 1, 0), 1);
+    net_loop_run(crowd.world.loop);
+    assert_int_equal(crowd.received_count, CLIENTS);
+    assert_true(crowd.unread_count > CLIENTS / 2);
+    for (size_t i = 0; i < CLIENTS; i++)
+        close(clients[i]);
+    net_listener_close(listener);
+    world_clear(&crowd.world);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(preferred_connection_does_not_wait_until_a_burst_is_read),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

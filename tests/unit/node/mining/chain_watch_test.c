@@ -1,0 +1,79 @@
+// What the operator reads in the log while the node catches up, and after a deep fork.
+#include "node/mining/chain_watch.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/base/log.h"
+
+struct lines {
+    char last[512];
+    size_t count;
+};
+
+static void note_line(void *context, enum log_level level, const char *line, size_t size)
+{
+    (void)level;
+    struct lines *lines = context;
+    snprintf(lines->last, sizeof(lines->last), "%.*s", (int)size, line);
+    lines->count++;
+}
+
+static struct wall_time log_time(void *context)
+{
+    (void)context;
+    return (struct wall_time){0};
+}
+
+static void look(struct chain_watch *watch, struct swarm_progress progress, int64_t seconds)
+{
+    chain_watch_look(watch, &progress, (struct now){.mono = {1000 * seconds}});
+}
+
+static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state)
+{
+    (void)state;
+    struct lines lines = {.count = 0};
+    struct chain_watch watch = {.log =
+                                    log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines)};
+    struct swarm_progress behind = {.is_behind = true, .done_percent = 42, .remaining_s = 90};
+    look(&watch, behind, 1);
+    look(&watch, (struct swarm_progress){.is_behind = false}, 2);
+    assert_int_equal(lines.count, 0);
+    for (int64_t second = 100; second < 130; second++)
+        look(&watch, behind, second);
+    assert_int_equal(lines.count, 3);
+    assert_non_null(strstr(lines.last, "done_percent=42 remaining_s=90"));
+    look(&watch, (struct swarm_progress){.is_behind = false}, 130);
+    assert_non_null(strstr(lines.last, "catching up has ended"));
+    log_free(watch.log);
+}
+
+static void each_deep_fork_is_reported_once(void **state)
+{
+    (void)state;
+    struct lines lines = {.count = 0};
+    struct chain_watch watch = {.log =
+                                    log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines)};
+    struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
+    look(&watch, progress, 1);
+    look(&watch, progress, 2);
+    assert_int_equal(lines.count, 1);
+    assert_non_null(strstr(lines.last, "deep fork links_left=500"));
+    progress.deep_forks = 2;
+    look(&watch, progress, 3);
+    assert_int_equal(lines.count, 2);
+    log_free(watch.log);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(progress_is_logged_every_ten_seconds_unless_it_is_brief),
+        cmocka_unit_test(each_deep_fork_is_reported_once),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,154 @@
+// What the coin's blocks, the pool and peers say about this machine's clock.
+#include "node/mining/clock.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+
+#define HOUR  3600
+#define RIGHT INT64_C(1800000000) // the time of day, in seconds
+
+struct test {
+    struct node_clock clock;
+    struct clock_evidence evidence;
+    struct clock_view view;
+    int64_t mono_s; // since the start
+};
+
+// A Bitcoin pool of last year; blocks came every ten minutes.
+static struct test begin(void)
+{
+    return (struct test){.evidence = {.chain = chain_params_by_name("bitcoin"),
+                                      .median_time = RIGHT - HOUR,
+                                      .block_time = RIGHT - 300,
+                                      .pool_time = RIGHT - 365 * 24 * HOUR}};
+}
+
+// This machine's clock is so far off.
+static const struct clock_view *judge(struct test *test, int64_t off_s)
+{
+    struct now now = {.mono = {(5 + test->mono_s) * 1000},
+                      .wall = {(RIGHT + test->mono_s + off_s) * 1000}};
+    clock_check(&test->clock, &test->evidence, now, &test->view);
+    return &test->view;
+}
+
+static void clock_that_is_right_is_left_alone(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    assert_int_equal(judge(&test, 0)->ahead_s, 0);
+    assert_string_equal(test.view.text, "");
+    assert_false(test.view.is_refused);
+    assert_int_equal(judge(&test, -HOUR / 2)->ahead_s, 0); // work is credited all the same
+}
+
+static void clock_behind_the_blocks_ends_work_until_it_is_set(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    assert_true(judge(&test, -3 * HOUR)->is_refused);
+    assert_string_equal(test.view.text, "this machine's clock is at least 2 h 0 min behind");
+    assert_non_null(strstr(clock_advice(&test.view), "timedatectl"));
+    assert_false(judge(&test, 0)->is_refused);
+    assert_true(judge(&test, -RIGHT)->is_refused); // a board without a clock
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+// Blocks that come late must not let miners in again, to send them away with the next block.
+static void what_a_block_has_proven_holds_while_no_other_comes(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.median_time = RIGHT - HOUR / 2; // many came in the last hour
+    assert_true(judge(&test, -HOUR)->is_refused);
+    test.mono_s = 2 * HOUR;
+    assert_true(judge(&test, -HOUR)->is_refused);
+    assert_int_equal(test.view.ahead_s, -HOUR / 2);
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+static void peers_say_by_how_much_the_clock_is_behind(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.ahead_of_peers_s = -3 * HOUR;
+    assert_true(judge(&test, -3 * HOUR)->is_refused);
+    assert_string_equal(test.view.text, "this machine's clock is about 3 h 0 min behind");
+}
+
+static void peers_alone_end_no_work(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    static const int64_t lies_s[] = {-9 * HOUR, -600, 600, 9 * HOUR};
+    for (size_t i = 0; i < sizeof lies_s / sizeof *lies_s; i++) {
+        test.evidence.ahead_of_peers_s = lies_s[i];
+        assert_int_equal(judge(&test, 0)->ahead_s, lies_s[i]);
+        assert_false(test.view.is_refused);
+    }
+}
+
+static void clock_hours_ahead_ends_work_where_blocks_agree_with_peers(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.ahead_of_peers_s = 3 * HOUR;
+    assert_true(judge(&test, 3 * HOUR)->is_refused);
+    assert_string_equal(test.view.text, "this machine's clock is about 3 h 0 min ahead");
+    test.evidence.ahead_of_peers_s = 0; // they said it of the clock before it was set
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+static void node_that_cannot_join_is_told_of_its_clock(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.is_held_back = true;
+    assert_false(judge(&test, 0)->is_refused); // that is said elsewhere
+    test.evidence.ahead_of_peers_s = -300;
+    assert_false(judge(&test, -300)->is_refused); // it will catch up all the same
+    test.evidence.ahead_of_peers_s = 5 * HOUR;
+    assert_true(judge(&test, 5 * HOUR)->is_refused);
+}
+
+// On testnet4 most blocks of an hour may be dated ahead.
+static void blocks_that_cost_little_prove_little(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.chain = chain_params_by_name("testnet4");
+    test.evidence.median_time = RIGHT + HOUR;
+    assert_false(judge(&test, 0)->is_refused);
+    assert_true(judge(&test, -2 * HOUR)->is_refused);
+}
+
+// The file may come from a machine whose clock was ahead: its time comes.
+static void pool_that_has_not_begun_is_waited_for(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.pool_time = RIGHT + 600;
+    assert_true(judge(&test, 0)->is_refused);
+    assert_string_equal(test.view.text, "this machine's clock is at least 10 min behind");
+    test.mono_s = 600;
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(clock_that_is_right_is_left_alone),
+        cmocka_unit_test(clock_behind_the_blocks_ends_work_until_it_is_set),
+        cmocka_unit_test(what_a_block_has_proven_holds_while_no_other_comes),
+        cmocka_unit_test(peers_say_by_how_much_the_clock_is_behind),
+        cmocka_unit_test(peers_alone_end_no_work),
+        cmocka_unit_test(clock_hours_ahead_ends_work_where_blocks_agree_with_peers),
+        cmocka_unit_test(node_that_cannot_join_is_told_of_its_clock),
+        cmocka_unit_test(blocks_that_cost_little_prove_little),
+        cmocka_unit_test(pool_that_has_not_begun_is_waited_for),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

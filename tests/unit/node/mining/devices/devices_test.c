@@ -1,0 +1,290 @@
+// Devices as the node asks them: mocks of AxeOS and of the cgminer API on loopback.
+#include "node/mining/devices/devices.h"
+#include <arpa/inet.h>
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/io/net/tcp.h"
+
+#define GUARD_MS    15000
+#define INTERVAL_MS 24
+
+// Answers each connection with one text, then closes it.
+struct mock {
+    struct net_listener *listener;
+    const char *answer;
+    size_t answer_size;
+    char asked[256]; // the first bytes of the last request
+    unsigned count;
+};
+
+struct world {
+    struct net_loop *loop;
+    struct log *log;
+    struct env env;
+    struct net_timer *guard, *tick;
+    struct mock axeos, cgminer;
+    struct devices *devices;
+    struct device_session sessions[4];
+    struct net_address addresses[4];
+    size_t sessions_count;
+    struct script payout;
+};
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    struct mock *mock = context;
+    snprintf(mock->asked, sizeof(mock->asked), "%.*s", (int)size, (const char *)data);
+    mock->count++;
+    net_connection_write(connection, mock->answer, mock->answer_size);
+    net_connection_close(connection);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)context;
+    (void)connection;
+    (void)reason;
+}
+
+static const struct net_connection_events events = {.received = on_received, .closed = on_closed};
+
+static void on_accepted(void *context, struct net_connection *connection)
+{
+    net_connection_begin(connection, &events, context);
+}
+
+static void mock_open(struct world *world, struct mock *mock)
+{
+    char error[NET_ERROR_SIZE];
+    struct net_listen_options options = {.address = "127.0.0.1:0",
+                                         .send_bytes_max = 1u << 20,
+                                         .accepted = on_accepted,
+                                         .context = mock,
+                                         .log = world->log};
+    mock->listener = net_listener_open(world->loop, &options, error);
+    assert_non_null(mock->listener);
+    mock->answer = "";
+}
+
+static void on_guard(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+    fail_msg("the test hangs");
+}
+
+static void on_tick(void *context, struct now now)
+{
+    struct world *world = context;
+    (void)now;
+    net_loop_stop(world->loop);
+}
+
+static void each_session(void *context, device_session_seen *seen, void *visitor)
+{
+    const struct world *world = context;
+    for (size_t i = 0; i < world->sessions_count; i++)
+        seen(visitor, &world->sessions[i]);
+}
+
+static struct net_address address_of(const char *text)
+{
+    struct net_address address = {.port = 50000};
+    uint8_t v4[4];
+    if (inet_pton(AF_INET6, text, address.ip) == 1)
+        return address;
+    assert_int_equal(inet_pton(AF_INET, text, v4), 1);
+    memset(address.ip, 0, sizeof(address.ip));
+    address.ip[10] = address.ip[11] = 0xff;
+    memcpy(address.ip + 12, v4, sizeof(v4));
+    return address;
+}
+
+static void add_session(struct world *world, const char *worker)
+{
+    size_t i = world->sessions_count++;
+    world->addresses[i] = address_of("127.0.0.1");
+    world->sessions[i] = (struct device_session){
+        .address = &world->addresses[i], .payout = &world->payout, .worker = worker};
+}
+
+static int set_up(void **state)
+{
+    struct world *world = calloc(1, sizeof(*world));
+    world->loop = net_loop_new();
+    world->log = log_new_silent();
+    assert_true(net_env_init(&world->env, world->log));
+    world->guard = net_timer_new(world->loop, on_guard, world);
+    world->tick = net_timer_new(world->loop, on_tick, world);
+    net_timer_start(world->guard, mono_after(net_loop_now(world->loop).mono, GUARD_MS));
+    world->payout = (struct script){.size = 3, .bytes = {1, 2, 3}};
+    mock_open(world, &world->axeos);
+    mock_open(world, &world->cgminer);
+    *state = world;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct world *world = *state;
+    devices_free(world->devices);
+    net_listener_close(world->axeos.listener);
+    net_listener_close(world->cgminer.listener);
+    net_timer_free(world->guard);
+    net_timer_free(world->tick);
+    net_loop_free(world->loop);
+    log_free(world->log);
+    free(world);
+    return 0;
+}
+
+static void begin(struct world *world)
+{
+    struct devices_options options = {
+        .loop = world->loop,
+        .env = &world->env,
+        .each_session = each_session,
+        .context = world,
+        .http_port = net_listener_port(world->axeos.listener),
+        .cgminer_port = net_listener_port(world->cgminer.listener),
+        .interval_ms = INTERVAL_MS,
+        .has_loopback = true,
+    };
+    world->devices = devices_new(&options);
+    assert_non_null(world->devices);
+}
+
+static void turn(struct world *world)
+{
+    net_timer_start(world->tick, mono_after(net_loop_now(world->loop).mono, 2));
+    net_loop_run(world->loop);
+}
+
+static struct device_figures wait_for_figures(struct world *world, const char *worker)
+{
+    struct device_figures figures;
+    while (
+        !devices_find(world->devices, &world->payout, worker, net_loop_now(world->loop), &figures))
+        turn(world);
+    return figures;
+}
+
+static void answer(struct mock *mock, const char *text)
+{
+    mock->answer = text;
+    mock->answer_size = strlen(text);
+}
+
+static void axeos_tells_power_and_temperature(void **state)
+{
+    struct world *world = *state;
+    answer(&world->axeos, "HTTP/1.1 200 OK\r\nContent-Length: 53\r\n\r\n"
+                          "{\"power\":17.5,\"voltage\":5.1,\"temp\":58.25,\"vrTemp\":61}");
+    add_session(world, "garage");
+    begin(world);
+    struct device_figures figures = wait_for_figures(world, "garage");
+    assert_true(fabs(figures.watts - 17.5) < 1e-9 && fabs(figures.temperature_c - 58.25) < 1e-9);
+    assert_non_null(strstr(world->axeos.asked, "GET /api/system/info HTTP/1.1\r\n"));
+    assert_int_equal(world->cgminer.count, 0);
+    world->sessions_count = 0; // it disconnects
+    while (
+        devices_find(world->devices, &world->payout, "garage", net_loop_now(world->loop), &figures))
+        turn(world);
+}
+
+static void cgminer_api_is_asked_without_axeos(void **state)
+{
+    struct world *world = *state;
+    static const char text[] = "{\"SUMMARY\":[{\"Power Limit\":3600,\"Power\":3420,"
+                               "\"Temperature\":71.0}],\"id\":1}"; // with its zero byte
+    answer(&world->axeos, "HTTP/1.1 302 Found\r\nLocation: /api/system/info\r\n"
+                          "Content-Length: 0\r\n\r\n");
+    world->cgminer.answer = text;
+    world->cgminer.answer_size = sizeof(text);
+    add_session(world, "m50");
+    begin(world);
+    struct device_figures figures = wait_for_figures(world, "m50");
+    assert_true(fabs(figures.watts - 3420) < 1e-9 && fabs(figures.temperature_c - 71) < 1e-9);
+    assert_string_equal(world->cgminer.asked, "{\"command\":\"summary\"}");
+    assert_int_equal(world->axeos.count, 1); // the redirect was not followed
+}
+
+static void several_miners_behind_one_address_are_not_asked(void **state)
+{
+    struct world *world = *state;
+    add_session(world, "a");
+    add_session(world, "b");
+    begin(world);
+    for (int i = 0; i < 20; i++)
+        turn(world);
+    assert_int_equal(world->axeos.count + world->cgminer.count, 0);
+}
+
+// Only the decision: nothing connects to these addresses.
+static void only_private_addresses_of_direct_connections_may_be_asked(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *address;
+        bool is_proxied, may;
+    } cases[] = {
+        {"192.168.1.20", false, true}, {"10.0.0.7", false, true},    {"fd00::7", false, true},
+        {"192.168.1.20", true, false}, {"127.0.0.1", false, false},  {"::1", false, false},
+        {"203.0.113.5", false, false}, {"172.32.0.1", false, false}, {"2001:db8::1", false, false},
+    };
+    const struct devices_options options = {.loop = NULL};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct net_address address = address_of(cases[i].address);
+        struct device_session session = {.address = &address, .is_proxied = cases[i].is_proxied};
+        if (devices_may_request(&options, &session) != cases[i].may)
+            fail_msg("%s", cases[i].address);
+    }
+    struct net_address local = {.is_unix = true};
+    assert_false(devices_may_request(&options, &(struct device_session){.address = &local}));
+}
+
+static void replies_of_known_firmware_are_read_and_others_are_not(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *text;
+        double watts; // 0: not read
+    } cases[] = {
+        {"{\"STATS\":[{\"MM ID0\":\"Ver[1] MTmax[84 85] WALLPOWER[3350] \"}{\"ID\":1}]}", 3350},
+        {"{\"SUMMARY\":[{\"Power\": 3400}]}", 3400},
+        {"{\"SUMMARY\":[{\"Power\":-1}]}", 0},
+        {"{\"SUMMARY\":[{\"Power\":1e300}]}", 0},
+        {"{\"SUMMARY\":[{\"Power Limit\":3400}]}", 0},
+        {"{\"power\":", 0},
+        {"", 0},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct device_figures figures;
+        bool is_read = device_reply_read(cases[i].text, strlen(cases[i].text), &figures);
+        if (is_read != (cases[i].watts > 0) ||
+            (is_read && fabs(figures.watts - cases[i].watts) > 1e-9))
+            fail_msg("%s", cases[i].text);
+    }
+}
+
+#define WORLD_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        WORLD_TEST(axeos_tells_power_and_temperature),
+        WORLD_TEST(cgminer_api_is_asked_without_axeos),
+        WORLD_TEST(several_miners_behind_one_address_are_not_asked),
+        cmocka_unit_test(only_private_addresses_of_direct_connections_may_be_asked),
+        cmocka_unit_test(replies_of_known_firmware_are_read_and_others_are_not),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,405 @@
+// From templates of the auxiliary chain to the jobs of miners and to the blocks found there.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/coin/aux_check.h"
+#include "node/mining/chain_port/chain_port.h"
+#include "node/coin/pow/target.h"
+#include "tests/unit/node/node_fixture.h"
+
+#define EASY_BITS NODE_FIXTURE_BITS
+
+static void bring_own_template(struct node_fixture *fixture)
+{
+    struct node *node = &fixture->node;
+    const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
+    struct block_template *made =
+        node_fixture_template(fixture->pool.chain, &best->id, best->height + 1, 5000000000);
+    work_template_changed(&node->work, made, true);
+    block_template_release(made);
+}
+
+static void bring_aux_template(struct node_fixture *fixture, uint8_t tip, uint64_t fees)
+{
+    const struct hash256 id = {{tip}};
+    struct node_merged *merged = &fixture->node.merged;
+    struct block_template *made = node_fixture_template(&fixture->pool.aux_chain->params, &id,
+                                                        100 + tip, 1000000000000 + fees);
+    bool is_new = merged->block_template == NULL || !hash_equal(&merged->block_template->prev, &id);
+    merged_template_changed(&fixture->node.merged, made, is_new);
+    block_template_release(made);
+}
+
+static int set_up(void **state)
+{
+    struct node_fixture *fixture = malloc(sizeof(*fixture));
+    node_fixture_open_merged(fixture);
+    struct config_list *daemons = &fixture->config.aux_daemon.urls;
+    snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
+    daemons->count = 1;
+    fixture->config.aux_required = true;
+    assert_true(merged_open(&fixture->node.merged, fixture->error));
+    bring_own_template(fixture);
+    *state = fixture;
+    return 0;
+}
+
+// ---- Work
+
+static void every_job_has_the_newest_auxiliary_template(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    work_make(&node->work);
+    assert_null(node->work.mint); // the first template is on its way
+    bring_aux_template(fixture, 1, 7);
+    assert_true(node->work.is_wanted);
+    work_make(&node->work);
+    const struct aux_work *aux = &node->work.mint->aux_work;
+    assert_int_equal(aux->version, 0x00620104);
+    assert_int_equal(aux->prev.bytes[0], 1);
+    assert_int_equal(aux->time, 1700000020);
+    assert_int_equal(aux->bits, EASY_BITS);
+    assert_int_equal(aux->height, 101);
+    assert_int_equal(aux->value, 1000000000007);
+
+    bring_aux_template(fixture, 1, 8); // more fees
+    assert_false(node->work.is_wanted);
+    bring_aux_template(fixture, 2, 0);
+    assert_true(node->work.is_wanted);
+}
+
+static void new_auxiliary_tip_is_new_once(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    struct stratum_work work = {.height = 0};
+    bring_aux_template(fixture, 1, 0);
+    merged_serve(&node->merged, node->merged.block_template, &work);
+    assert_true(work.is_new_aux_block);
+    assert_false(u256_is_zero(&work.aux_target));
+    merged_serve(&node->merged, node->merged.block_template, &work);
+    assert_false(work.is_new_aux_block);
+    bring_aux_template(fixture, 2, 0);
+    merged_serve(&node->merged, node->merged.block_template, &work);
+    assert_true(work.is_new_aux_block);
+}
+
+// ---- Miners
+
+static const struct payee payee_of_both = {
+    .payout = {.size = 22, .bytes = {0x00, 0x14, 1}},
+    .aux = {.size = 25, .bytes = {0x76, 0xa9, 0x14, [23] = 0x88, [24] = 0xac}},
+};
+
+static void work_init(const struct node *node, struct node_workbase *work)
+{
+    *work = (struct node_workbase){.mint = node->work.mint,
+                                   .block_template = node->work.block_template,
+                                   .aux_template = node->merged.block_template};
+}
+
+static bool gets_job(struct node *node, const struct payee *payee, struct share_info *info)
+{
+    struct node_workbase work;
+    work_init(node, &work);
+    const struct team team = {.name = ""};
+    const struct stratum_job_request request = {
+        .owner = &work, .payee = payee, .team = &team, .hashrate = 1};
+    struct stratum_commitment commitment;
+    struct buffer own_prefix;
+    buffer_init(&own_prefix, STRATUM_OWN_PREFIX_MAX);
+    bool has_job = work_job_commitment(&node->work, &request, &commitment, &own_prefix);
+    if (has_job)
+        work_share_info(&work, payee, &commitment, info);
+    buffer_clear(&own_prefix);
+    return has_job;
+}
+
+static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    const struct payee payee_of_one = {.payout = payee_of_both.payout};
+    struct share_info info;
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->work);
+    assert_true(gets_job(node, &payee_of_both, &info));
+    assert_true(script_equal(&info.aux_script, &payee_of_both.aux));
+
+    node->work.is_wanted = false;
+    merged_unsafe(&node->merged, "no answer");
+    assert_true(node->work.is_wanted);
+    work_make(&node->work);
+    assert_true(gets_job(node, &payee_of_both, &info)); // the node has just started
+    node->merged.awaited_until.ms = 0;
+    assert_int_equal(node->work.mint->aux_work.height, 0);
+    assert_int_equal(node->work.mint->aux_work.value, fixture->pool.aux_chain->nominal_value);
+    assert_false(gets_job(node, &payee_of_both, &info));
+    assert_true(gets_job(node, &payee_of_one, &info));
+
+    fixture->config.aux_required = false;
+    assert_true(gets_job(node, &payee_of_both, &info));
+    assert_int_equal(info.aux_script.size, 0);
+}
+
+// ---- Settings
+
+static void daemon_without_an_auxiliary_chain_is_refused(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    fixture->pool.aux_chain = NULL;
+    assert_false(merged_open(&node->merged, fixture->error));
+    assert_non_null(strstr(fixture->error, "aux-daemon: this pool has no auxiliary chain"));
+    fixture->config.aux_daemon.urls.count = 0;
+    assert_true(merged_open(&node->merged, fixture->error));
+}
+
+static void pool_mines_without_an_auxiliary_daemon(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    bring_aux_template(fixture, 1, 0);
+    fixture->config.aux_daemon.urls.count = 0;
+    assert_true(merged_open(&node->merged, fixture->error)); // a reload
+    assert_null(node->aux_daemons.backend);
+    struct share_info info;
+    work_make(&node->work);
+    assert_int_equal(node->work.mint->aux_work.height, 0);
+    assert_true(gets_job(node, &payee_of_both, &info));
+    assert_int_equal(info.aux_script.size, 0);
+}
+
+// ---- Blocks
+
+// Searches the nonce; the first links of a pool are as easy as the blocks of both chains.
+static void mine_header(const struct node *node, const struct hash256 *merkle_root,
+                        struct stratum_share *found)
+{
+    const struct mint *mint = node->work.mint;
+    struct header header = {.version = 0x20000000,
+                            .prev = mint->prev,
+                            .merkle_root = *merkle_root,
+                            .time = mint->info.time,
+                            .bits = mint->header_bits};
+    struct pow_memory *memory = pow_memory_new(node->pool->chain->pow);
+    do {
+        header.nonce++;
+        header_encode(&header, found->header);
+        pow_hash(memory, found->header, &found->hash);
+    } while (!target_is_met(&found->hash, &mint->link_target));
+    pow_memory_free(memory);
+}
+
+// A miner's share for the work in use; its id.
+static struct hash256 find_aux_block(struct node *node, uint8_t salt)
+{
+    struct node_workbase work;
+    struct share_info info;
+    struct buffer bytes;
+    struct coinbase_prefix prefix;
+    struct stratum_commitment commitment = {.grain_shift = 0};
+    struct stratum_share found = {.user = "ana.rig",
+                                  .owner = &work,
+                                  .payee = &payee_of_both,
+                                  .commitment = &commitment,
+                                  .prefix = &prefix,
+                                  .extranonce = {salt},
+                                  .is_aux_block = true,
+                                  .is_link = true,
+                                  .is_grain = true};
+    work_init(node, &work);
+    work_share_info(&work, &payee_of_both, &commitment, &info);
+    share_info_hash(&info, &commitment.share_info_hash);
+    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    mint_write_prefix(node->work.mint, &payee_of_both, &bytes);
+    coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
+    const struct coinbase_end end = {&commitment.share_info_hash, found.extranonce,
+                                     node->work.mint->height};
+    struct hash256 txid, id;
+    coinbase_txid(&prefix, &end, &txid);
+    mine_header(node, &txid, &found);
+    own_share_found(&node->own_shares, &found);
+    buffer_clear(&bytes);
+    header_id(found.header, &id);
+    return id;
+}
+
+static size_t submissions(struct node *node)
+{
+    struct backend_view view;
+    backend_get_view(node->aux_daemons.backend, &view);
+    return view.submissions_count;
+}
+
+static void read_kept_block(void *context, const void *value, size_t size)
+{
+    const struct hash256 pow = {{0}};
+    size_t *blocks = context;
+    assert_null(aux_block_fault(value, size, &pow));
+    ++*blocks;
+}
+
+static bool visit_kept(void *context, const void *key, size_t key_size, const void *value,
+                       size_t size)
+{
+    (void)key;
+    if (key_size > 8)
+        read_kept_block(context, value, size);
+    return true;
+}
+
+static void found_block_goes_to_the_auxiliary_daemons(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    bring_aux_template(fixture, 1, 5);
+    work_make(&node->work);
+    find_aux_block(node, 1);
+    assert_int_equal(submissions(node), 1);
+    assert_int_equal(node->blocks.count, 0);
+    assert_int_equal(node->aux_blocks.count, 1);
+    const struct found_block *block = &node->aux_blocks.items[0];
+    assert_int_equal(block->height, 101);
+    assert_int_equal(block->coinbase_value, 1000000000005);
+    assert_string_equal(block->user, "ana.rig");
+    size_t kept = 0;
+    assert_true(store_each(node->store, STORE_BLOCKS, NULL, 0, visit_kept, &kept));
+    assert_int_equal(kept, 1);
+
+    find_aux_block(node, 2); // another proof of the same block
+    assert_int_equal(submissions(node), 1);
+    assert_int_equal(node->aux_blocks.count, 1);
+}
+
+static void second_proof_is_submitted_after_a_refusal(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->work);
+    find_aux_block(node, 1);
+    const struct block_report refused = {.hash = node->aux_blocks.items[0].id,
+                                         .fate = BLOCK_REJECTED,
+                                         .reason = "high-hash",
+                                         .is_final_for_all = true};
+    blocks_result(&node->aux_blocks, &refused);
+    assert_false(node->aux_blocks.items[0].is_kept);
+    find_aux_block(node, 2);
+    assert_int_equal(submissions(node), 2);
+    assert_int_equal(node->aux_blocks.count, 1);
+    assert_true(node->aux_blocks.items[0].is_kept);
+}
+
+static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    struct found_block own = {.id = {{9}}, .height = 5, .payout_script = payee_of_both.payout};
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->work);
+    find_aux_block(node, 1);
+    assert_non_null(blocks_add(&node->blocks, &own));
+    struct found_block found = node->aux_blocks.items[0];
+    node->blocks.count = 0;
+    node->aux_blocks.count = 0;
+    assert_true(blocks_load(&node->blocks) && blocks_load(&node->aux_blocks));
+    assert_int_equal(node->blocks.count, 1);
+    assert_int_equal(node->aux_blocks.count, 1);
+    const struct found_block *loaded = &node->aux_blocks.items[0];
+    assert_int_equal(loaded->number, 1);
+    assert_true(loaded->is_kept);
+    assert_true(hash_equal(&loaded->id, &found.id));
+    assert_true(hash_equal(&loaded->share, &found.share));
+    assert_true(blocks_find(&node->aux_blocks, &found.id) == loaded);
+    assert_null(blocks_find(&node->blocks, &found.id));
+    assert_int_equal(submissions(node), 2); // no daemon has accepted it yet
+}
+
+// ---- Blocks of other nodes
+
+static bool is_awaited(const struct network_chain *table, const struct hash256 *share)
+{
+    return table->awaits_block(table->context, share, COIN_AUX);
+}
+
+static void block_of_a_peer_needs_a_tip_that_the_daemon_knows(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    struct network_chain table;
+    struct chain_port *port = chain_port_new(&node->env, node->sharechain);
+    chain_port_table(port, &table);
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->work);
+    struct hash256 share = find_aux_block(node, 1);
+    const struct hash256 tip = {{1}}, other_tip = {{2}};
+    assert_false(is_awaited(&table, &share));
+    chain_port_add_aux_tip(port, &other_tip, EASY_BITS);
+    chain_port_add_aux_tip(port, &tip, EASY_BITS - 1);
+    assert_false(is_awaited(&table, &share));
+    chain_port_add_aux_tip(port, &tip, EASY_BITS);
+    assert_true(is_awaited(&table, &share));
+    for (int i = 0; i < CHAIN_PORT_AUX_TIPS; i++)
+        chain_port_add_aux_tip(port, &other_tip, EASY_BITS);
+    assert_false(is_awaited(&table, &share)); // too old
+    chain_port_free(port);
+}
+
+static void block_of_a_peer_is_made_from_its_share(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node *node = &fixture->node;
+    struct network_chain table;
+    struct chain_port *port = chain_port_new(&node->env, node->sharechain);
+    chain_port_table(port, &table);
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->work);
+    struct hash256 share = find_aux_block(node, 1);
+    const struct hash256 tip = {{1}};
+    chain_port_add_aux_tip(port, &tip, EASY_BITS);
+    const uint8_t no_txs[] = {0, 0};
+    const struct chain_block block = {COIN_AUX, no_txs, 1}, longer = {COIN_AUX, no_txs, 2};
+    assert_true(table.is_block(table.context, &share, &block));
+    assert_false(table.is_block(table.context, &share, &longer));
+
+    struct buffer whole;
+    const struct aux_txs txs = {.count = 0};
+    const struct hash256 pow = {{0}};
+    buffer_init(&whole, 100000);
+    assert_true(sharechain_aux_block(node->sharechain, &share, &txs, &whole));
+    assert_null(aux_block_fault(whole.data, whole.size, &pow));
+    struct hash256 id;
+    header_id(whole.data, &id);
+    assert_non_null(blocks_find(&node->aux_blocks, &id)); // the finder made the same block
+    buffer_clear(&whole);
+    merged_block_arrived(&node->merged, &share, &block);
+    assert_int_equal(submissions(node), 2);
+    assert_int_equal(node->merged.blocks_arrived, 1);
+    chain_port_free(port);
+}
+
+#define MERGED_TEST(f) cmocka_unit_test_setup_teardown(f, set_up, node_fixture_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        MERGED_TEST(every_job_has_the_newest_auxiliary_template),
+        MERGED_TEST(new_auxiliary_tip_is_new_once),
+        MERGED_TEST(miner_fails_over_without_a_template_unless_the_operator_forbids_it),
+        MERGED_TEST(daemon_without_an_auxiliary_chain_is_refused),
+        MERGED_TEST(pool_mines_without_an_auxiliary_daemon),
+        MERGED_TEST(found_block_goes_to_the_auxiliary_daemons),
+        MERGED_TEST(second_proof_is_submitted_after_a_refusal),
+        MERGED_TEST(auxiliary_blocks_survive_a_restart_in_their_own_list),
+        MERGED_TEST(block_of_a_peer_needs_a_tip_that_the_daemon_knows),
+        MERGED_TEST(block_of_a_peer_is_made_from_its_share),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

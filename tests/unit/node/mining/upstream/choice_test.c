@@ -1,0 +1,197 @@
+// Choice among several pools: fail-over, the slow way back, and pools that keep failing.
+#include "node/mining/upstream/choice.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <cmocka.h>
+
+#define MINUTE_MS 60000
+
+struct rig {
+    struct pool_choice choice;
+    struct now now;
+};
+
+static struct rig make_rig(size_t pools)
+{
+    struct rig rig = {.now = {.mono = {1000000}}};
+    choice_init(&rig.choice, pools, rig.now);
+    return rig;
+}
+
+static void fail_pool(struct rig *rig, size_t pool)
+{
+    choice_failed(&rig->choice, pool, rig->now);
+}
+
+// Lets the time pass from deadline to deadline. A better pool answers its tests if it is in `up`.
+// Returns how often the current pool changed.
+static unsigned pass(struct rig *rig, int64_t ms, uint32_t up)
+{
+    int64_t end_ms = rig->now.mono.ms + ms;
+    unsigned changes = 0;
+    while (choice_next_deadline(&rig->choice).ms <= end_ms) {
+        struct mono_time deadline = choice_next_deadline(&rig->choice);
+        if (deadline.ms > rig->now.mono.ms)
+            rig->now.mono = deadline;
+        changes += choice_tick(&rig->choice, rig->now);
+        for (size_t pool; (pool = choice_probe(&rig->choice, rig->now)) != CHOICE_NONE;) {
+            if ((up >> pool & 1) != 0)
+                choice_worked(&rig->choice, pool, rig->now);
+            else
+                choice_failed(&rig->choice, pool, rig->now);
+        }
+    }
+    rig->now.mono.ms = end_ms;
+    return changes;
+}
+
+static size_t pool_of(const struct rig *rig)
+{
+    return choice_pool_for(&rig->choice, 0, rig->now);
+}
+
+static void third_pool_follows_two_that_fail(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(3);
+    assert_int_equal(pool_of(&rig), 0);
+    fail_pool(&rig, 0);
+    assert_int_equal(pool_of(&rig), 1);
+    fail_pool(&rig, 1);
+    assert_int_equal(pool_of(&rig), 2);
+    fail_pool(&rig, 2);
+    assert_true(pool_of(&rig) == CHOICE_NONE);
+    rig.now.mono = choice_retry_at(&rig.choice, 0);
+    assert_int_equal(pool_of(&rig), 0);
+}
+
+static void only_pool_is_tried_again_ever_more_slowly(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(1);
+    int64_t waits[6];
+    for (size_t i = 0; i < 6; i++) {
+        fail_pool(&rig, 0);
+        assert_true(pool_of(&rig) == CHOICE_NONE);
+        waits[i] = choice_retry_at(&rig.choice, 0).ms - rig.now.mono.ms;
+        rig.now.mono.ms += waits[i];
+        assert_int_equal(pool_of(&rig), 0);
+    }
+    assert_int_equal(waits[0], CHOICE_RETRY_MS);
+    assert_int_equal(waits[1], 2 * CHOICE_RETRY_MS);
+    assert_int_equal(waits[5], CHOICE_RETRY_MAX_MS);
+}
+
+static void better_pool_must_work_for_five_minutes(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(2);
+    fail_pool(&rig, 0);
+    choice_worked(&rig.choice, 1, rig.now);
+    assert_int_equal(pass(&rig, 60 * MINUTE_MS, 0), 0);
+    choice_worked(&rig.choice, 0, rig.now);
+    assert_int_equal(pass(&rig, CHOICE_HEALTHY_MS - 1, 1), 0);
+    assert_int_equal(pool_of(&rig), 1);
+    assert_int_equal(pass(&rig, 1, 1), 1);
+    assert_int_equal(pool_of(&rig), 0);
+}
+
+static void one_failed_test_starts_the_five_minutes_again(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(2);
+    fail_pool(&rig, 0);
+    assert_int_equal(pass(&rig, 4 * MINUTE_MS, 1), 0);
+    assert_int_equal(pass(&rig, CHOICE_PROBE_MS, 0), 0);
+    assert_int_equal(pass(&rig, 4 * MINUTE_MS, 1), 0);
+    assert_int_equal(pass(&rig, 2 * MINUTE_MS, 1), 1);
+}
+
+// A pool that works only until its miners are back.
+static void pool_that_keeps_failing_gets_the_miners_ever_less_often(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(2);
+    unsigned returns = 0;
+    fail_pool(&rig, 0);
+    for (int64_t end_ms = rig.now.mono.ms + 24 * 60 * MINUTE_MS; rig.now.mono.ms < end_ms;) {
+        returns += pass(&rig, MINUTE_MS, 1);
+        if (pool_of(&rig) == 0)
+            fail_pool(&rig, 0);
+    }
+    // After 5, 10, 20, 40, 80, 160 and 320 minutes, then every 320: not 288 times.
+    assert_in_range(returns, 7, 9);
+}
+
+static void return_that_lasts_is_forgiven(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(2);
+    fail_pool(&rig, 0);
+    for (size_t i = 0; i < 3; i++) {
+        assert_int_equal(pass(&rig, 60 * MINUTE_MS, 1), 1);
+        rig.choice.since = rig.now.mono; // it has just returned
+        fail_pool(&rig, 0);
+    }
+    assert_int_equal(rig.choice.pools[0].relapses, 3);
+    assert_int_equal(pass(&rig, 60 * MINUTE_MS, 1), 1);
+    rig.now.mono.ms += CHOICE_LASTING_MS;
+    fail_pool(&rig, 0);
+    assert_int_equal(pass(&rig, 6 * MINUTE_MS, 1), 1);
+}
+
+static void returns_are_a_minute_apart(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(3);
+    fail_pool(&rig, 0);
+    fail_pool(&rig, 1);
+    // The second pool becomes healthy half a minute before the first one.
+    assert_int_equal(pass(&rig, CHOICE_PROBE_MS, 2), 0);
+    assert_int_equal(pass(&rig, CHOICE_HEALTHY_MS, 3), 1);
+    assert_int_equal(pool_of(&rig), 1);
+    assert_int_equal(pass(&rig, CHOICE_SWITCH_MS - 1, 3), 0);
+    assert_int_equal(pass(&rig, CHOICE_PROBE_MS, 3), 1);
+    assert_int_equal(pool_of(&rig), 0);
+}
+
+static void pool_that_was_not_tested_is_unknown(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(2);
+    fail_pool(&rig, 0);
+    assert_int_equal(pass(&rig, 2 * MINUTE_MS, 1), 0);
+    rig.now.mono.ms += 60 * MINUTE_MS;
+    assert_false(choice_tick(&rig.choice, rig.now));
+    assert_int_equal(pass(&rig, 4 * MINUTE_MS, 1), 0);
+    assert_int_equal(pass(&rig, 2 * MINUTE_MS, 1), 1);
+}
+
+static void refused_miner_gets_another_pool_and_the_others_stay(void **state)
+{
+    (void)state;
+    struct rig rig = make_rig(2);
+    assert_int_equal(choice_pool_for(&rig.choice, 1, rig.now), 1);
+    assert_int_equal(pool_of(&rig), 0);
+    assert_true(choice_pool_for(&rig.choice, 3, rig.now) == CHOICE_NONE);
+    assert_int_equal(choice_retry_at(&rig.choice, 3).ms, INT64_MAX);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(third_pool_follows_two_that_fail),
+        cmocka_unit_test(only_pool_is_tried_again_ever_more_slowly),
+        cmocka_unit_test(better_pool_must_work_for_five_minutes),
+        cmocka_unit_test(one_failed_test_starts_the_five_minutes_again),
+        cmocka_unit_test(pool_that_keeps_failing_gets_the_miners_ever_less_often),
+        cmocka_unit_test(return_that_lasts_is_forgiven),
+        cmocka_unit_test(returns_are_a_minute_apart),
+        cmocka_unit_test(pool_that_was_not_tested_is_unknown),
+        cmocka_unit_test(refused_miner_gets_another_pool_and_the_others_stay),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,138 @@
+// When miners leave for a fall-back pool, and when they return.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <cmocka.h>
+#include "node/mining/upstream/fallback.h"
+
+#define AFTER 20000
+#define BACK  300000
+
+struct scene {
+    struct fallback fallback;
+    struct mono_time now;
+    bool is_served_there;
+};
+
+static struct scene begin(void)
+{
+    struct scene scene = {.now = {5000000}, .is_served_there = true};
+    fallback_init(&scene.fallback, scene.now);
+    scene.fallback.after_ms = AFTER;
+    scene.fallback.back_ms = BACK;
+    return scene;
+}
+
+static void work(struct scene *scene, bool has_work)
+{
+    fallback_set_work(&scene->fallback, has_work, scene->now);
+    fallback_decide(&scene->fallback, scene->is_served_there, scene->now);
+}
+
+static bool is_away_after(struct scene *scene, int64_t ms)
+{
+    scene->now.ms += ms;
+    fallback_decide(&scene->fallback, scene->is_served_there, scene->now);
+    return scene->fallback.is_away;
+}
+
+static void miners_leave_and_return_after_their_times(void **state)
+{
+    (void)state;
+    struct scene scene = begin();
+    assert_false(is_away_after(&scene, AFTER - 1)); // as in the first sync
+    assert_true(is_away_after(&scene, 1));
+    assert_int_equal(fallback_deadline(&scene.fallback).ms, MONO_NEVER.ms);
+    work(&scene, true);
+    assert_int_equal(fallback_deadline(&scene.fallback).ms, scene.now.ms + BACK);
+    assert_true(is_away_after(&scene, BACK - 1));
+    assert_false(is_away_after(&scene, 1));
+    assert_int_equal(fallback_deadline(&scene.fallback).ms, MONO_NEVER.ms);
+}
+
+static void long_absence_that_is_foreseen_begins_at_once(void **state)
+{
+    (void)state;
+    struct scene scene = begin();
+    assert_false(is_away_after(&scene, 1000));
+    fallback_expect_none(&scene.fallback, scene.now);
+    assert_true(is_away_after(&scene, 0));
+    work(&scene, true);
+    assert_true(is_away_after(&scene, BACK - 1)); // the way back takes its time
+    assert_false(is_away_after(&scene, 1));
+    fallback_expect_none(&scene.fallback, scene.now); // there is work meanwhile
+    assert_false(is_away_after(&scene, AFTER));
+}
+
+static void short_interruptions_change_nothing(void **state)
+{
+    (void)state;
+    struct scene scene = begin();
+    work(&scene, true);
+    for (int i = 0; i < 10; i++) {
+        work(&scene, false);
+        assert_false(is_away_after(&scene, AFTER - 1));
+        work(&scene, true);
+        assert_false(is_away_after(&scene, 1000));
+    }
+    work(&scene, false);
+    assert_true(is_away_after(&scene, AFTER));
+    for (int i = 0; i < 10; i++) {
+        work(&scene, true);
+        assert_true(is_away_after(&scene, BACK - 1));
+        work(&scene, false);
+    }
+}
+
+// A daemon that fails every few minutes must not move the miners each time.
+static void each_relapse_doubles_the_wait(void **state)
+{
+    (void)state;
+    struct scene scene = begin();
+    int64_t wait = BACK;
+    for (int i = 0; i < 4; i++) {
+        assert_true(is_away_after(&scene, AFTER));
+        work(&scene, true);
+        assert_true(is_away_after(&scene, wait - 1));
+        assert_false(is_away_after(&scene, 1));
+        work(&scene, false);
+        wait *= 2;
+    }
+    work(&scene, true);
+    is_away_after(&scene, 3600000);
+    work(&scene, false);
+    assert_true(is_away_after(&scene, AFTER));
+    work(&scene, true);
+    assert_false(is_away_after(&scene, BACK));
+}
+
+static void miners_return_at_once_if_the_other_pool_fails(void **state)
+{
+    (void)state;
+    struct scene scene = begin();
+    assert_true(is_away_after(&scene, AFTER));
+    scene.is_served_there = false;
+    assert_true(is_away_after(&scene, 1000));
+    work(&scene, true);
+    assert_false(scene.fallback.is_away);
+}
+
+static void miners_move_in_groups(void **state)
+{
+    (void)state;
+    assert_true(fallback_group(1) >= 1);
+    assert_true(fallback_group(5000) < 1000 && fallback_group(5000) * 16 >= 5000);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(miners_leave_and_return_after_their_times),
+        cmocka_unit_test(long_absence_that_is_foreseen_begins_at_once),
+        cmocka_unit_test(short_interruptions_change_nothing),
+        cmocka_unit_test(each_relapse_doubles_the_wait),
+        cmocka_unit_test(miners_return_at_once_if_the_other_pool_fails),
+        cmocka_unit_test(miners_move_in_groups),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

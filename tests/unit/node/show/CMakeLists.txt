@@ -1,3 +1,0 @@
-foreach(part show top)
-  shoal_test(node_${part}_test SOURCES ${part}_test.c LINKS shoal_show)
-endforeach()
