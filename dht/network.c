@@ -84,8 +84,6 @@ static void save(struct network *network, struct now now)
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
 }
 
-// ---- Outgoing shares
-
 static void remove_first(struct relay_queue *outbox)
 {
     struct queued_share *first = outbox->first;
@@ -131,8 +129,6 @@ static void queue_share(struct network *network, const struct new_share *share,
     outbox->count++;
     outbox->bytes += queued->size;
 }
-
-// ---- The main cycle
 
 static void begin(struct network *network, struct now now)
 {

@@ -35,7 +35,7 @@ struct network;
 // the network, except where a function allows it.
 struct network_events {
     void *context;
-    // ---- Requests to the caller
+    // Requests to the caller.
     void (*send_datagram)(void *context, const struct endpoint *to, const uint8_t *data,
                           size_t size);
     // Open a stream. The caller answers later by network_connected or network_closed.
@@ -48,7 +48,7 @@ struct network_events {
     void (*close)(void *context, uint32_t stream, bool is_graceful);
     // State to keep over a restart; pass it to network_new next time.
     void (*save)(void *context, const uint8_t *data, size_t size);
-    // ---- Events
+    // Events.
     void (*peer_opened)(void *context, uint32_t peer, struct now now);
     void (*peer_closed)(void *context, uint32_t peer, const char *reason, struct now now);
     void (*peer_banned)(void *context, uint32_t peer, const char *reason, struct now now);
@@ -161,8 +161,6 @@ int64_t network_clock_ahead_ms(const struct network *network, struct now now);
 // The wall clock was set, manually or by NTP. A node that could not join because of it retries at
 // once.
 void network_clock_was_set(struct network *network, struct now now);
-
-// ---- Status, for `shoal peers`, `shoal dht` and the API
 
 struct network_peer_view {
     struct peers_view peer;

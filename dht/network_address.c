@@ -67,7 +67,7 @@ void network_fix_configured(struct network *network, struct now now)
         network_fix_endpoint(network, &network->config.public_ipv6, now);
 }
 
-// ---- Saved addresses
+// Saved addresses.
 //
 // Without them, the first record after a restart would say "unreachable", and other nodes would
 // remove this node from their books.
@@ -102,8 +102,6 @@ void network_restore_addresses(struct network *network, const struct address own
         dht_set_endpoint(network->dht, &at->current, now);
     }
 }
-
-// ---- Votes
 
 struct address_group network_voter(const struct network *network, const struct endpoint *teller)
 {
@@ -176,8 +174,6 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     own->failures = 0;
     own->check_at = now.mono;
 }
-
-// ---- Checks
 
 static bool is_in_question(const struct own_address *own, struct now now)
 {
@@ -350,8 +346,6 @@ struct mono_time network_address_deadline(const struct network *network)
     return deadline;
 }
 
-// ---- Votes of peers
-
 // Collects the peers that have a vote on facts that the node cannot check itself: the difference of
 // clocks, and whether the up-link is saturated. An attacker has many addresses but few networks,
 // and cannot make this node dial them.
@@ -382,8 +376,6 @@ size_t network_witnesses(const struct network *network, network_is_witness *is_w
     return count >= CALLED_MIN ? count
                                : collect_witnesses(network, true, is_witness, now, witnesses);
 }
-
-// ---- Clock
 
 // A peer's time is void after our clock was set or the machine was suspended. The next HELLO brings
 // a new one.

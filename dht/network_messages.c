@@ -19,8 +19,6 @@ static unsigned *expected(struct stream *stream, enum peer_message_type answer)
     return &stream->expected[answer - PEER_HELLO];
 }
 
-// ---- Events of gossip and sync
-
 static void on_delivered(void *context, uint32_t peer, const struct hash256 *id, struct now now)
 {
     struct network *network = context;
@@ -75,8 +73,6 @@ void network_make_sync(struct network *network)
                                                   .voters = list_voters}};
     network->sync = sync_new(&network->env, &config);
 }
-
-// ---- Incoming messages
 
 bool network_is_arriving(const struct stream *stream)
 {
@@ -358,7 +354,7 @@ void network_receive_message(struct stream *stream, uint8_t type, const uint8_t 
     dispatch(stream, &message, &bytes, now);
 }
 
-// ---- Upload rate
+// Upload rate.
 //
 // Limits the upload rate of answers, so that new shares do not wait behind them (docs/p2p.md, Room
 // on the up-link).
@@ -459,8 +455,6 @@ static bool may_answer(struct network *network, struct now now)
     network->wake_at = mono_min(network->wake_at, when);
     return false;
 }
-
-// ---- Answers
 
 static void remove_first(struct stream *stream)
 {

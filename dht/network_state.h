@@ -232,10 +232,10 @@ struct network {
     struct stream_place places[STREAMS_MAX]; // ordered by stream number
 };
 
-// ---- network.c
+// network.c.
 bool network_has_peer(const struct network *network);
 
-// ---- network_streams.c
+// network_streams.c.
 //
 // NULL if the stream does not exist or is being ended.
 struct stream *network_stream(const struct network *network, uint32_t number);
@@ -267,7 +267,7 @@ bool network_send(struct stream *stream, enum transport_lane lane,
 bool network_send_shared(void *context, uint32_t peer, enum transport_lane lane,
                          enum peer_message_type type, struct shared_bytes *bytes);
 
-// ---- network_peers.c
+// network_peers.c.
 // Also called by gossip and sync; `context` is the network.
 void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now);
 // Starts the exchange after the handshake. `record` is that of the initiator; NULL if we dialled.
@@ -287,7 +287,7 @@ void network_announce_record(struct network *network, struct now now);
 void network_dial(struct network *network, struct now now);
 void network_peers_tick(struct network *network, struct now now);
 
-// ---- network_messages.c
+// network_messages.c.
 void network_receive_message(struct stream *stream, uint8_t type, const uint8_t *data, size_t size,
                              struct now now);
 bool network_is_arriving(const struct stream *stream);
@@ -300,14 +300,14 @@ void network_make_gossip(struct network *network);
 void network_make_sync(struct network *network);
 void network_requests_free(struct stream *stream);
 
-// ---- network_dht.c
+// network_dht.c.
 void network_make_dht(struct network *network, struct now now);
 // Searches soon: too few nodes are known, or this node became reachable.
 void network_discover_soon(struct network *network, struct now now);
 void network_dht_tick(struct network *network, struct now now);
 struct mono_time network_dht_deadline(const struct network *network);
 
-// ---- network_address.c
+// network_address.c.
 // Events of the DHT; `context` is the network.
 void network_vote(void *context, const struct endpoint *teller,
                   const struct endpoint *own_endpoint);

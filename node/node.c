@@ -27,8 +27,6 @@
 // leader. A repeat within this time is not a second request to stop.
 #define STOP_AGAIN_MS 200
 
-// ---- Event loop
-
 static void log_store_health(struct node *node)
 {
     enum store_health health = store_health(node->store);
@@ -148,8 +146,6 @@ static void wake_loop(void *context)
     net_wake_send(context);
 }
 
-// ---- Share-chain events
-
 static void on_share_became_valid(void *context, const struct new_share *news)
 {
     struct node *node = context;
@@ -183,8 +179,6 @@ static void on_tip_changed(void *context, const struct new_tip *tip)
     web_events_link(node->dashboard.events, tip);
     work_want(&node->work);
 }
-
-// ---- Creation
 
 static bool make_folder(const char *path, char error[NODE_ERROR_SIZE])
 {

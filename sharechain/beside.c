@@ -31,8 +31,6 @@ void sharechain_other_discard(struct sharechain *chain)
     retire(other);
 }
 
-// ---- Start
-
 bool sharechain_can_continue(const struct sharechain *chain)
 {
     return !chain->is_damaged && chain->old_segments_count < OLD_SEGMENTS_MAX;
@@ -96,8 +94,6 @@ struct sharechain *sharechain_other_begin(struct sharechain *chain,
     return other;
 }
 
-// ---- Skeletons of own links that the other chain continues
-
 bool beside_awaits_skeletons(const struct chain_home *home)
 {
     return home->other != NULL && home->handed_to < home->common_height;
@@ -128,8 +124,6 @@ void beside_hand_over(struct sharechain *chain)
         home->handed_to = height;
     }
 }
-
-// ---- Replacement
 
 uint32_t sharechain_other_depth(const struct sharechain *chain)
 {

@@ -7,8 +7,6 @@
 #define BEST_CAPACITY_FIRST 1024
 #define DAEMON_BEHIND_MAX   144 // blocks behind the best header; then it is gone or syncing
 
-// ---- Recent work
-
 void sharechain_set_daemon_height(struct sharechain *chain, int64_t height)
 {
     chain->home->daemon_height = height;
@@ -49,8 +47,6 @@ bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id
         return hash_equal(id, &chain->pool->id);
     return chain->pool->version < 3 || recent_work(chain, link, blocks, work);
 }
-
-// ---- Fork choice
 
 // Positive if the chain of `a`, with `more` added, has more work than that of `b`.
 static int compare_work(const struct sharechain *chain, struct link *a, const struct u256 *more,
@@ -147,7 +143,7 @@ void best_update(struct sharechain *chain, size_t first)
         chain->events.tip_changed(chain->events.context, &tip);
 }
 
-// ---- Detached shares of peers
+// Detached shares of peers.
 //
 // Easing makes shares on old anchors nearly free. Links of nodes that wake a pool together have
 // about the same work, and must be kept: the next link decides between them.

@@ -36,8 +36,6 @@ static bool is_best(const struct descent *walk)
            header_index_is_best(walk->chain->index, &walk->at);
 }
 
-// ---- Marking the best chain
-
 // If it does not reach the fork, the rest is left in `unmarked`.
 static void mark_down(struct header_chain *chain, struct header_place from)
 {
@@ -68,8 +66,6 @@ void header_branch_switch(struct header_chain *chain, const struct header_node *
     mark_down(chain, header_place_of(chain->best));
     header_store_save_index(chain);
 }
-
-// ---- Ancestors
 
 // Walks from tip down to this height, or until the index knows the rest of the way.
 static bool descend(const struct header_node *tip, int64_t height, struct descent *walk)
@@ -116,8 +112,6 @@ bool header_chain_id_at(const struct header_chain *chain, const struct header_no
     header_id(bytes, id);
     return true;
 }
-
-// ---- Peers
 
 size_t header_chain_locator(const struct header_chain *chain, struct hash256 *ids, size_t ids_max)
 {

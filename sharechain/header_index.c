@@ -189,8 +189,6 @@ bool header_index_find(struct header_index *index, int64_t lowest, struct header
     return is_found && place->height >= lowest;
 }
 
-// ---- Flags
-
 static bool has_flag(const struct header_index *index, const struct header_place *place,
                      uint64_t flag)
 {
@@ -235,8 +233,6 @@ void header_index_set_lost(struct header_index *index, const struct header_place
     if (entry != NULL)
         *entry |= ENTRY_IS_LOST;
 }
-
-// ---- Saved pages: salt || u64 entries
 
 bool header_index_take_changed(struct header_index *index, int64_t below, uint32_t *number,
                                struct buffer *out)

@@ -104,8 +104,6 @@ size_t header_chain_memory_count(const struct header_chain *chain)
     return map_count(chain->cache->nodes);
 }
 
-// ---- Freeing
-
 static bool is_swept(const struct header_chain *chain, const struct header_node *node,
                      int64_t height)
 {

@@ -137,8 +137,6 @@ size_t header_store_read_best(const struct header_chain *chain, int64_t height, 
     return (size_t)(walk.next - height);
 }
 
-// ---- The index
-
 static void make_page_key(uint32_t number, uint8_t key[PAGE_KEY_SIZE])
 {
     struct buffer buffer;

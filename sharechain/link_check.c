@@ -51,8 +51,6 @@ static bool grain_branch_is_recent(const struct sharechain *chain, const struct 
     return link_common_ancestor(grain->anchor, anchor)->height >= lowest;
 }
 
-// ---- Credits
-
 // Section 7, tip(L): the header with more chain work; tip(A) on a tie.
 static const struct header_node *link_tip(const struct link *anchor, const struct header_node *prev)
 {
@@ -145,8 +143,6 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
     credits_merge(list);
     list->credits = memory_resize(list->credits, list->count, sizeof(*list->credits));
 }
-
-// ---- Turning a share into a link
 
 void links_append(struct sharechain *chain, struct link *link)
 {
@@ -314,7 +310,7 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate)
     waiting_wake(chain, WAIT_LINK, &entry->id, true);
 }
 
-// ---- Loose grains
+// Loose grains.
 //
 // These are valid shares that the best chain has not credited and can still include (sections 7
 // and 9). The list follows the best chain. What a new link may include is decided when it is
@@ -393,8 +389,6 @@ void loose_move(struct sharechain *chain, struct link *from, struct link *to)
             i++;
     }
 }
-
-// ---- Choosing grains for a new link
 
 struct grain_choice {
     struct entry *entry;

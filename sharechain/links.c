@@ -207,7 +207,7 @@ const struct hash256 *link_id(const struct sharechain *chain, const struct link 
     return link->entry == NULL ? &chain->pool->id : &link->entry->id;
 }
 
-// ---- Payout windows
+// Payout windows.
 //
 // The table of weights per script belongs to one epoch at a time. Moving it to another one, on any
 // branch, adds and removes only the links between them. Payout plans are made from it, and cached

@@ -294,7 +294,7 @@ void mint_grain_target(const struct mint *mint, uint8_t grain_shift, struct u256
     *target = u256_shift_right(&mint->grain_target, grain_shift);
 }
 
-// ---- Passing a mint to another process (node/mining/upgrade)
+// Passing a mint to another process (node/mining/upgrade).
 //
 // The payout plans follow from the anchor and the block that the mint builds on, so they are
 // computed again.

@@ -40,8 +40,6 @@ uint32_t old_serial(const struct sharechain *chain, uint32_t height)
     return serial;
 }
 
-// ---- Access by height and id
-
 bool old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out)
 {
     return height > 0 && height <= chain->root->height &&
@@ -101,8 +99,6 @@ uint32_t sharechain_root_height(const struct sharechain *chain)
     return chain->root->height;
 }
 
-// ---- Skeletons of a proof
-
 static void make_proof_key(uint32_t serial, uint8_t key[PROOF_KEY_SIZE])
 {
     struct buffer buffer;
@@ -151,8 +147,6 @@ void old_remove(struct sharechain *chain, uint32_t height)
     make_key(old_serial(chain, height), height, key);
     chain->sequence = store_remove(chain->store, STORE_OLD_LINKS, key, sizeof(key));
 }
-
-// ---- Removing skeletons that no chain needs
 
 static void serial_end(struct chain_home *home, uint32_t serial)
 {

@@ -99,7 +99,7 @@ uint64_t sharechain_sequence(const struct sharechain *chain)
     return chain->sequence;
 }
 
-// ---- Skeletons
+// Skeletons.
 //
 // A link's skeleton is built and stored when the link becomes valid, while its payout list is
 // available. Later, the window would have to move back for it. A skeleton missing after a disk
@@ -142,8 +142,6 @@ bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct bu
     persist_skeleton(chain, entry);
     return record_get(chain, STORE_SKELETONS, entry, out);
 }
-
-// ---- Records that the store has lost
 
 static void note_loss(struct sharechain *chain, uint64_t reads_refused, const char *record)
 {

@@ -14,8 +14,6 @@
 #define KEPT_MARGINS 4  // time for a new node to fetch what it has proven
 #define KEPT_WINDOWS 10 // versions 1 and 2
 
-// ---- Choosing the new root
-
 // The oldest epoch that a share may still need: a grain can be included for one horizon, by a link
 // that lost and is itself included within another horizon. NULL: the chain is too short.
 static struct link *oldest_epoch(struct sharechain *chain)
@@ -96,8 +94,6 @@ static int64_t wanted_root(struct sharechain *chain)
     by_work = by_work < highest ? by_work : highest;
     return by_work > base ? by_work : base;
 }
-
-// ---- Removing
 
 static void entry_drop(struct sharechain *chain, struct entry *entry)
 {

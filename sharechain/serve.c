@@ -2,8 +2,6 @@
 #include "sharechain/locator.h"
 #include "sharechain/state.h"
 
-// ---- Locators
-
 size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, struct hash256 *ids,
                                size_t ids_max)
 {
@@ -19,8 +17,6 @@ size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, 
         ids[count++] = chain->pool->id;
     return count;
 }
-
-// ---- Skeletons
 
 bool sharechain_skeleton(struct sharechain *chain, const struct hash256 *id, struct buffer *out)
 {
@@ -82,8 +78,6 @@ size_t sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size
     }
     return count;
 }
-
-// ---- Start of a skeleton walk, windows
 
 bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *id,
                           struct skeleton_walk *walk)

@@ -7,8 +7,6 @@
 
 #define HEADER_TIME_AHEAD_MAX 7200
 
-// ---- Looking up ids
-
 struct link *find_entry_link(const struct sharechain *chain, const struct hash256 *id)
 {
     const struct entry *entry = map_find(chain->entries, id);
@@ -59,7 +57,7 @@ bool is_detached(const struct link *anchor, const struct header_node *prev)
     return prev->height > anchor->tip->height + DETACHED_BLOCKS;
 }
 
-// ---- Coinbases
+// Coinbases.
 //
 // They are not part of shares: every node rebuilds them from the payout lists (section 3). What all
 // shares of a template have in common is rebuilt once.
@@ -223,8 +221,6 @@ bool coinbase_rebuild(struct sharechain *chain, const struct entry *entry,
     coinbase_write(prefix_find(chain, share, &context), &end, out);
     return !out->failed;
 }
-
-// ---- Section 5
 
 static bool has_link_work(const struct sharechain *chain, const struct copy *copy,
                           const struct link *anchor, const struct header_node *prev)
@@ -401,8 +397,6 @@ void share_wait(struct sharechain *chain, struct waiting_copy *waiting)
     if (header_chain_find(chain->headers, &header.prev) == NULL)
         waiting_add(chain, &waiting->waiter, WAIT_HEADER, &header.prev);
 }
-
-// ---- Queries about coinbases
 
 // A share of the store, and what its coinbases depend on. Returns false if one of them is missing.
 static bool find_share(struct sharechain *chain, const struct hash256 *id, struct share *share,

@@ -8,8 +8,6 @@
 #define WAITING_IDS_REMEMBERED 16384
 #define CHEAP_IDS_REMEMBERED   4096
 
-// ---- Creation and release
-
 static void wake_for_header(const struct chain_home *home, const struct hash256 *id, bool is_bad)
 {
     waiting_wake(home->own, WAIT_HEADER, id, is_bad);
@@ -165,7 +163,7 @@ void sharechain_free(struct sharechain *chain)
     free(home);
 }
 
-// ---- Announcing new valid shares
+// Announcing new valid shares.
 //
 // A share that cannot be a link is announced at once. Others are announced after the search for
 // their body: with the body if they are a link, else without it, and again if they become a link
@@ -215,8 +213,6 @@ void announce_candidate(const struct sharechain *chain, struct candidate *candid
     candidate->is_announced = true;
     chain->events.share_became_valid(chain->events.context, &link);
 }
-
-// ---- Checking shares
 
 static void copy_hash(struct copy *copy)
 {
@@ -306,8 +302,6 @@ void sharechain_settle(struct sharechain *chain)
     if (beside != NULL && beside->queue_first != NULL)
         settle(beside);
 }
-
-// ---- Adding
 
 // Any peer can produce a large body. It is kept only if a share with a link's work commits to it.
 static void add_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
@@ -425,8 +419,6 @@ enum verdict sharechain_add_share(struct sharechain *chain, const struct share_a
     sharechain_settle(chain);
     return verdict;
 }
-
-// ---- Queries
 
 enum verdict sharechain_share_verdict(const struct sharechain *chain, const struct hash256 *id,
                                       const uint8_t *bytes, size_t size)

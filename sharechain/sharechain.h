@@ -103,8 +103,6 @@ uint64_t sharechain_pending_bytes(const struct sharechain *chain);
 const struct pool *sharechain_pool(const struct sharechain *chain);
 struct header_chain *sharechain_headers(const struct sharechain *chain);
 
-// ---- Reading the chain
-
 struct link_view {
     struct hash256 id;
     struct hash256 anchor;
@@ -217,7 +215,7 @@ struct aux_txs {
 bool sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
                           const struct aux_txs *txs, struct buffer *out);
 
-// ---- Browsing the chain (views.c)
+// Browsing the chain (views.c).
 
 struct share_browse {
     const struct script *script; // NULL: all scripts
@@ -276,8 +274,6 @@ void sharechain_counts(const struct sharechain *chain, struct sharechain_counts 
 uint64_t sharechain_sequence(const struct sharechain *chain); // only the last of them
 uint32_t sharechain_tip_height(const struct sharechain *chain);
 
-// ---- Serving peers (docs/p2p.md)
-
 // Locators for links and headers: ids of the best chain, the newest ten in a row, then at growing
 // distances. The last is that of link 0 or the anchor header. At most ids_max ids (at least 3). No
 // other link is below the height `lowest`, nor below the root.
@@ -312,7 +308,7 @@ bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *
 bool sharechain_is_credited(const struct sharechain *chain, const struct hash256 *id,
                             uint32_t links_max);
 
-// ---- History (protocol section 9)
+// History (protocol section 9).
 
 #define SHARECHAIN_DEEP_FORK 360 // links; deeper forks are reported
 
@@ -369,8 +365,6 @@ bool sharechain_proof_get(const struct sharechain *chain, uint32_t serial, uint3
                           struct buffer *out);
 void sharechain_proof_end(struct sharechain *chain, uint32_t serial);
 
-// ---- Another chain, fetched beside the own one
-
 // Where it starts.
 struct sharechain_start {
     const struct trail *trail; // of its proof
@@ -398,14 +392,10 @@ bool sharechain_replace(struct sharechain *chain);
 // earlier.
 struct u256 sharechain_window_wanted(const struct sharechain *chain, const struct header_node *tip);
 
-// ---- Missing objects
-
 // Returns up to count_max missing objects of one kind, each with the source of an object that waits
 // for it. If there are more, the next call continues after the last one.
 size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, struct hash256 *ids,
                           uint32_t *sources, size_t count_max);
-
-// ---- Minting: computing new shares
 
 struct mint_spec {
     struct hash256 prev;     // the daemon's tip; must be a valid header here

@@ -95,8 +95,6 @@ struct entry {
 #define LOOSE_NONE  UINT32_MAX
 #define SCRIPT_NONE UINT32_MAX
 
-// ---- Waiting
-
 enum wait_kind { WAIT_LINK, WAIT_SHARE, WAIT_HEADER, WAIT_BODY, WAIT_KINDS_COUNT };
 enum waiter_kind { WAITER_COPY, WAITER_CANDIDATE };
 
@@ -186,8 +184,6 @@ struct candidate {
     bool is_fetched; // as in struct new_share
     bool is_announced;
 };
-
-// ---- Caches
 
 struct plan_slot {
     const struct link *epoch;

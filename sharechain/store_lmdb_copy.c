@@ -145,8 +145,6 @@ bool store_copy_apply(struct store *store, const void *part, size_t size)
     return true;
 }
 
-// ---- Import
-
 static int copy_bytes(int from, int to)
 {
     uint8_t *bytes = memory_resize(NULL, STEP_BYTES, 1);

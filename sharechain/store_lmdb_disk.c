@@ -18,8 +18,6 @@
 // Larger than any single write of LMDB. A disk that truncated such a write has no room for this.
 #define PROBE_BYTES (1 << 20)
 
-// ---- Files
-
 static int open_snapshot(struct lmdb_disk *disk)
 {
     int fd = open(disk->folder.data_path, O_RDONLY | O_CLOEXEC);
@@ -101,8 +99,6 @@ static int find_real_reason(const char *path, int result)
     return is_undone && lmdb_env_is_full(reason) ? reason : result;
 }
 
-// ---- Notices
-
 static struct store_notice *add_notice(struct lmdb_disk *disk, enum store_notice_kind kind)
 {
     disk->news |= 1u << kind;
@@ -124,8 +120,6 @@ static void report_loss(struct lmdb_disk *disk, uint64_t lost[STORE_TABLES_COUNT
     if (was_damaged)
         lmdb_pass_describe_loss(lost, add_notice(disk, STORE_REPAIRED));
 }
-
-// ---- Commits
 
 // Damage may have arrived since the start. A put first tries the end of its table.
 static int check_paths(const struct lmdb_snapshot *snapshot, const struct store_entry *first,
@@ -224,8 +218,6 @@ int lmdb_disk_commit(struct lmdb_disk *disk, const struct store_entry *first,
     return result;
 }
 
-// ---- Chores
-
 static bool needs_compaction(const struct lmdb_disk *disk)
 {
     if (!disk->has_committed || disk->snapshot.error != 0)
@@ -315,8 +307,6 @@ int lmdb_disk_tend(struct lmdb_disk *disk)
         give_up_pass(disk);
     return result;
 }
-
-// ---- Start and stop
 
 static int create_data(struct lmdb_disk *disk)
 {

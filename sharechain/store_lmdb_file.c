@@ -179,8 +179,6 @@ bool lmdb_file_reread(struct lmdb_file *file)
     return result == 0;
 }
 
-// ---- Writing
-
 // A sweep in progress may have passed a damaged record already, so that report waits for its end.
 static void take_damage(struct lmdb_file *file)
 {
@@ -236,8 +234,6 @@ bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice)
     pthread_mutex_unlock(&file->news_mutex);
     return kind < STORE_NOTICE_KINDS;
 }
-
-// ---- Reading
 
 static void write_item(const struct lmdb_item *item, struct buffer *out)
 {
@@ -296,8 +292,6 @@ bool lmdb_range_next(struct reader *entries, struct lmdb_item *item)
     item->value = read_view(entries, item->value_size);
     return true;
 }
-
-// ---- The log of commits
 
 void lmdb_file_write_entry(enum store_table table, bool is_removal, const struct lmdb_item *item,
                            struct buffer *out)

@@ -70,8 +70,6 @@ void lmdb_pass_select(const struct lmdb_pass *pass, const struct store_entry *fi
     }
 }
 
-// ---- Rescue
-
 struct rescue {
     struct lmdb_env *copy;
     struct lmdb_batch batch;

@@ -29,8 +29,6 @@ struct lmdb_reader {
     uint64_t refused;
 };
 
-// ---- Ranges
-
 void lmdb_range_free(struct lmdb_range *range)
 {
     if (range != NULL)
@@ -95,8 +93,6 @@ void lmdb_reader_forget(struct lmdb_reader *reader, enum store_table table, cons
     *slot = NULL;
 }
 
-// ---- The thread
-
 static void *run(void *context)
 {
     struct lmdb_reader *reader = context;
@@ -116,8 +112,6 @@ static void *run(void *context)
     lmdb_thread_end(&reader->thread);
     return NULL;
 }
-
-// ---- Reading
 
 bool lmdb_reader_is_busy(struct lmdb_reader *reader)
 {
@@ -241,8 +235,6 @@ struct lmdb_range *lmdb_reader_walk(struct lmdb_reader *reader, enum store_table
         memcpy(wanted.first, from, from_size);
     return read_range(reader, &wanted);
 }
-
-// ---- Start and stop
 
 static void free_reader(struct lmdb_reader *reader)
 {

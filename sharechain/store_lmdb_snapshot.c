@@ -67,8 +67,6 @@ static void decode_tree(struct lmdb_snapshot *snapshot, unsigned number, const u
         snapshot->is_damaged = true;
 }
 
-// ---- Meta pages
-
 // A meta page that the file lacks reads as zeros.
 static int read_meta(const struct lmdb_pages *pages, uint64_t offset, uint8_t meta[META_SIZE])
 {
@@ -152,8 +150,6 @@ static int choose_meta(struct lmdb_snapshot *snapshot)
         return result;
     return decode_meta(snapshot, metas[newer], &commits[newer]);
 }
-
-// ---- Tables and schema
 
 static bool note_table(void *context, struct lmdb_item *item)
 {

@@ -59,8 +59,6 @@ bool lmdb_tree_mark(const struct lmdb_pages *pages, uint8_t *marks, uint64_t fir
     return is_new;
 }
 
-// ---- Walk
-
 // Notes the result of a step. Returns true if it succeeded.
 static bool note(struct walker *walker, int result)
 {
@@ -121,8 +119,6 @@ int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk 
     free(walker.path);
     return walker.result;
 }
-
-// ---- Paths
 
 static bool contains(const struct lmdb_span *span, enum lmdb_content content, struct lmdb_key key)
 {

@@ -55,8 +55,6 @@ uint32_t sharechain_checkable_from(const struct sharechain *chain)
     return high;
 }
 
-// ---- Credited grains that are not present
-
 static void early_clear(struct sharechain *chain)
 {
     map_free(chain->trust.early);

@@ -203,7 +203,7 @@ void sharechain_counts(const struct sharechain *chain, struct sharechain_counts 
     };
 }
 
-// ---- Newest shares, shares of one script, weights of a script, blocks of the pool, credits of a
+// Newest shares, shares of one script, weights of a script, blocks of the pool, credits of a
 // link
 //
 // The cost is that of the results plus at most one look at each link's credits, never a walk over
@@ -407,7 +407,7 @@ bool sharechain_block(const struct sharechain *chain, const struct hash256 *id,
     return true;
 }
 
-// ---- The shares that a link credits (protocol section 7)
+// The shares that a link credits (protocol section 7).
 //
 // Read from the store, because memory has no copy of their bytes.
 

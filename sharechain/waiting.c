@@ -18,8 +18,6 @@
 #define LOOKED_AT_MAX     1024 // wait lists examined per call of sharechain_lacking
 #define WAITS_COST        384  // bytes charged for the ids that a copy waits for
 
-// ---- Wait lists
-
 static struct wait_list *wait_list_get(struct sharechain *chain, enum wait_kind kind,
                                        const struct hash256 *key)
 {
@@ -116,8 +114,6 @@ void waiting_wake(struct sharechain *chain, enum wait_kind kind, const struct ha
     }
     wait_list_free_if_empty(chain, list);
 }
-
-// ---- Bytes held for sources
 
 static struct source *source_get(struct sharechain *chain, struct payer payer)
 {
@@ -236,8 +232,6 @@ void sharechain_forget_source(struct sharechain *chain, uint32_t number)
     }
 }
 
-// ---- Copies and bodies
-
 struct waiting_copy *waiting_copy_new(struct sharechain *chain, const struct copy *copy)
 {
     assert(copy->mint == NULL && copy->has_object);
@@ -336,8 +330,6 @@ void body_entry_free(struct sharechain *chain, struct body_entry *body)
     map_remove(chain->bodies, &body->root);
     free(body);
 }
-
-// ---- Missing objects that waiting ones refer to
 
 struct missing_search {
     struct sharechain *chain;

@@ -357,7 +357,7 @@ void assign_rebalance(struct stratum *stratum)
     free(channels);
 }
 
-// ---- Solo by choice: for a part of its time, a miner works for its own address alone
+// Solo by choice: for a part of its time, a miner works for its own address alone.
 
 // Length of the shorter one of the two slices that alternate. A device receives new jobs more often
 // than that anyway.

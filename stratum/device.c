@@ -157,8 +157,6 @@ void device_refuse_spoiler(struct channel *channel, const struct job *job)
     refuse(channel, NULL, reason);
 }
 
-// ---- The list of refused miners
-
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context)
 {

@@ -51,8 +51,6 @@ static void offer_to_all(struct stratum *stratum, struct stratum_feed *feed, boo
     free(channels);
 }
 
-// ---- The extranonce
-
 static size_t room_of(const struct stratum *stratum, const struct workbase *work)
 {
     size_t room = workbase_extranonce_size(work);
@@ -117,8 +115,6 @@ bool feed_adapt_extranonce(struct channel *channel)
     channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
     return false;
 }
-
-// ---- Work
 
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now)
 {

@@ -353,8 +353,6 @@ void job_header(const struct job *job, const struct job_solution *solution,
     header_encode(&header, header_bytes);
 }
 
-// ---- Extranonce
-
 struct extranonce_parts extranonce_divide(size_t room)
 {
     size_t most = EXTRANONCE_NUMBER_SIZE + EXTRANONCE2_SIZE;
@@ -374,8 +372,6 @@ void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRAN
         memcpy(out + parts.fixed, rolled, parts.rolled);
     memcpy(out + parts.fixed + parts.rolled, number, rest);
 }
-
-// ---- Duplicates
 
 #define CAPACITY_FIRST 8
 #define CAPACITY_MAX   8192 // DUPLICATES_MAX is three quarters of it

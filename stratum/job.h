@@ -17,8 +17,6 @@
 #include "node/coin/pow/sha256.h"
 #include "stratum/stratum.h"
 
-// ---- Extranonce
-
 // The extranonce of a miner: a number that no other miner of this node has, and the bytes that the
 // miner rolls. Coinbases of this pool have twelve bytes for both, those of other pools often fewer.
 // They contain, in this order:
@@ -39,8 +37,6 @@ struct extranonce_parts extranonce_divide(size_t room);
 // Writes the whole extranonce. `rolled` may be NULL for zeros.
 void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRANONCE_NUMBER_SIZE],
                       const uint8_t *rolled, uint8_t out[COINBASE_EXTRANONCE_SIZE]);
-
-// ---- Duplicates
 
 // The set of shares already received for one job. It compares the hashed values, not their text, so
 // a share repeated with other capitals or padding is a duplicate. Bounded, freed with its job, and
@@ -71,8 +67,6 @@ bool duplicates_has(const struct duplicates *set, const struct duplicates_key *k
 // Iterates over all keys in no particular order. Start with cursor 0.
 bool duplicates_next(const struct duplicates *set, uint32_t *cursor, struct duplicates_key *key);
 void duplicates_clear(struct duplicates *set);
-
-// ---- Workbase and jobs
 
 // The coinbase of another pool. The bytes belong to the work.
 struct received_coinbase {

@@ -57,8 +57,6 @@ static struct solo_wish wanted_solo(const struct login *login)
     return login->options.solo.is_given ? login->options.solo : login->wishes.solo;
 }
 
-// ---- The address of the auxiliary chain
-
 // An address with the hash of the payout address was probably converted. It usually wraps a segwit
 // script, which anybody can spend on a chain without segwit.
 static bool is_converted(const struct payee *payee)
@@ -110,8 +108,6 @@ static bool is_own_aux(const struct channel *channel, const char *text)
     address_decode(aux_params(channel), text, strlen(text), &aux);
     return script_equal(&aux, &channel->payee.aux);
 }
-
-// ---- Workers
 
 void login_count_user(struct channel *channel, const struct user_name *name)
 {

@@ -63,8 +63,6 @@ bool tokens_are_full(const struct tokens *tokens, struct tokens_rule rule, struc
     return spent_at(tokens, rule, now) <= 0;
 }
 
-// ---- Variable difficulty
-
 #define FADE_SECONDS     300.0 // decay time of the window after the fast phase
 #define STEP_DOWN_MAX    8.0   // largest factor of one decrease; increases are not limited
 #define CLEAN_FROM       8.0   // from this factor on, an increase also discards old work

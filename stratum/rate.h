@@ -39,7 +39,7 @@ bool tokens_take(struct tokens *tokens, struct tokens_rule rule, struct mono_tim
 void tokens_give_back(struct tokens *tokens);
 bool tokens_are_full(const struct tokens *tokens, struct tokens_rule rule, struct mono_time now);
 
-// ---- Variable difficulty
+// Variable difficulty.
 //
 // Vardiff estimates the hashrate of a session and chooses the difficulty that gives the wanted rate
 // of shares.

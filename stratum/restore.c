@@ -15,8 +15,6 @@ struct stratum_restore {
     bool is_serving;
 };
 
-// ---- Works
-
 static struct workbase *make_work(const struct stratum_restore *restoring, struct reader record)
 {
     struct workbase saved = {.era = 0};
@@ -82,8 +80,6 @@ static void settle_works(struct stratum_restore *restoring)
     free(restoring->works);
 }
 
-// ---- Jobs
-
 static void restore_seen(const struct stratum *stratum, struct reader keys, struct duplicates *seen)
 {
     while (keys.left > 0) {
@@ -133,8 +129,6 @@ static void restore_job(const struct stratum_restore *restoring, struct reader r
     restore_seen(restoring->stratum, seen, &job->seen);
     channel->jobs[channel->jobs_count++] = job;
 }
-
-// ---- Sessions
 
 static void restore_users(struct reader from, struct channel *channel)
 {
@@ -209,8 +203,6 @@ static void restore_lost(const struct stratum_restore *restoring, struct reader 
     fill_session(restoring, record, session);
     resume_park(session);
 }
-
-// ---- The engine
 
 static void restore_ban(struct stratum *stratum, struct reader record)
 {

@@ -4,8 +4,6 @@
 #include "stratum/save_tables.h"
 #include "stratum/submit.h"
 
-// ---- Members
-
 #define ENGINE(path)  MEMBER(struct stratum, path)
 #define FEED(path)    MEMBER(struct stratum_feed, path)
 #define WORK(path)    MEMBER(struct workbase, path)
@@ -159,8 +157,6 @@ static const struct member job_rows[] = {
 };
 const struct members saved_job = MEMBERS_OF(job_rows);
 
-// ---- Works
-
 struct stratum_save {
     const struct stratum *stratum;
     const struct stratum_saver *saver;
@@ -218,8 +214,6 @@ static void add_works_of(struct stratum_save *saving, const struct session *sess
     for (size_t i = 0; i < session->channel.jobs_count; i++)
         add_work(saving, session->channel.jobs[i]->work);
 }
-
-// ---- Sessions
 
 static void save_seen(const struct duplicates *seen, struct buffer *out)
 {
@@ -286,8 +280,6 @@ static void save_sessions(const struct stratum_save *saving)
             save_session(saving, session, "lost");
     }
 }
-
-// ---- The engine
 
 static void save_bans(const struct stratum *stratum, struct buffer *out)
 {

@@ -312,8 +312,6 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     }
 }
 
-// ---- Operators
-
 bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now)
 {
     engine_enter(stratum, now);

@@ -32,8 +32,6 @@ static const struct verdict_row {
     [STRATUM_LOW_DIFFICULTY] = {BAN_SHARE_INVALID, true},
 };
 
-// ---- Answers
-
 // Answers wait until their share is on disk, for one second at most: a full disk must not stop the
 // miners. Except on a slower disk, a miner that received `true` keeps its credit after a crash.
 // Sequence numbers never decrease and all answers have the same time limit, so one queue serves all
@@ -135,8 +133,6 @@ struct mono_time answers_deadline(const struct stratum *stratum)
 {
     return stratum->answers.count > 0 ? held_at(&stratum->answers, 0)->due : MONO_NEVER;
 }
-
-// ---- Checks
 
 static bool is_time_valid(const struct stratum *stratum, const struct job *job, uint32_t time)
 {
@@ -424,7 +420,7 @@ void submit_share(struct channel *channel, struct submit *submit)
     }
 }
 
-// ---- Pending hashes
+// Pending hashes.
 //
 // Submits that wait for a worker thread to compute a slow hash. Each holds its job, so a share is
 // checked and credited even if the miner has disconnected. Any share can be a block, so none is

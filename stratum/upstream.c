@@ -44,8 +44,6 @@ void upstream_fail(struct upstream *upstream, enum upstream_end end, const char 
     upstream->events.ended(upstream->events.context, end, reason);
 }
 
-// ---- Requests
-
 void upstream_begin(struct upstream *upstream, struct json_writer *json, uint64_t id,
                     const char *method)
 {
@@ -110,8 +108,6 @@ static void flush(struct upstream *upstream)
     buffer_reset(&upstream->out);
 }
 
-// ---- Jobs
-
 void upstream_authorized(struct upstream *upstream)
 {
     upstream->is_authorized = true;
@@ -148,8 +144,6 @@ const struct upstream_job *upstream_job(const struct upstream *upstream)
         upstream->end == UPSTREAM_OPEN && upstream->is_authorized && upstream->job.id != 0;
     return has_job ? &upstream->job : NULL;
 }
-
-// ---- Shares
 
 static void write_submit(struct upstream *upstream, const struct upstream_old_job *job,
                          const struct upstream_share *share)
@@ -223,8 +217,6 @@ void upstream_counts(const struct upstream *upstream, struct upstream_counts *co
     *counts = upstream->counts;
 }
 
-// ---- Time
-
 static struct mono_time share_answer_by(const struct upstream *upstream)
 {
     const struct upstream_pending *oldest =
@@ -252,8 +244,6 @@ void upstream_tick(struct upstream *upstream, struct now now)
         upstream_fail(upstream, UPSTREAM_NO_JOB, "pool sends no %s",
                       upstream->job.id == 0 ? "job" : "new job");
 }
-
-// ---- Opening and receiving
 
 void upstream_receive(struct upstream *upstream, const void *bytes, size_t size, struct now now)
 {

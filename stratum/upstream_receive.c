@@ -12,8 +12,6 @@
 #define DIFFICULTY_MAX 1e18
 #define NOTIFY_PARAMS  9
 
-// ---- Texts
-
 // Copies a text of the pool for the log: printable ASCII, cut to the capacity.
 static void copy_text(struct json_value value, char out[UPSTREAM_REASON_SIZE])
 {
@@ -56,8 +54,6 @@ static bool is_refused(struct json_value message)
         return true;
     return json_to_bool(result, &is_true) && !is_true;
 }
-
-// ---- Answers
 
 static bool read_number(struct json_value value, uint32_t *number)
 {
@@ -184,8 +180,6 @@ static void read_answer(struct upstream *upstream, struct json_value message)
         on_share_answered(upstream, id - UPSTREAM_SUBMIT, message);
 }
 
-// ---- Jobs
-
 // Stratum sends the hash with the bytes of each of its eight words reversed.
 static bool read_prev(struct json_value value, struct hash256 *prev)
 {
@@ -288,8 +282,6 @@ static void on_notify(struct upstream *upstream, struct json_value params)
     upstream_announce(upstream, name);
 }
 
-// ---- Other notifications
-
 // Valid from the next job on. The first one is also for a job that came just before it: some pools
 // send them in this order.
 static void on_set_difficulty(struct upstream *upstream, struct json_value params)
@@ -340,8 +332,6 @@ static void on_reconnect(struct upstream *upstream, struct json_value params)
     snprintf(text, sizeof(text), "refused to connect to another host: %s", host);
     upstream->events.message(upstream->events.context, text);
 }
-
-// ---- Lines
 
 // Answers a request of the pool, with its id as it is.
 static void answer_request(struct upstream *upstream, const char *method, struct json_value id)

@@ -77,8 +77,6 @@ static size_t trim(char *text, size_t size)
     return size - begin;
 }
 
-// ---- Options
-
 static bool is_key(const char *text, size_t size, const char *key)
 {
     return size == strlen(key) && strncasecmp(text, key, size) == 0;
@@ -202,8 +200,6 @@ void password_parse(const struct line_value *value, struct password_options *opt
     else
         *options = (struct password_options){.fixed = 0};
 }
-
-// ---- User names
 
 static void read_wish(const char *text, size_t size, struct user_wishes *wishes)
 {
@@ -357,8 +353,6 @@ bool user_name_parse(const struct line_value *value, const struct chain_params *
     memcpy(name->text, text, out.size);
     return out.size > 0;
 }
-
-// ---- Sets of names
 
 #define CAPACITY_FIRST 4
 

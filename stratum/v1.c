@@ -9,7 +9,7 @@
 #include "stratum/login.h"
 #include "stratum/submit.h"
 
-// ---- Answers
+// Answers.
 //
 // An answer returns the id exactly as the miner wrote it. A message without an id, or with a null
 // id, is not answered.
@@ -70,8 +70,6 @@ static void reply_extranonce(struct buffer *out, struct extranonce_parts parts,
     hex_encode(bytes, parts.fixed, hex);
     write_format(out, "\"%s\",%d", hex, parts.rolled);
 }
-
-// ---- Shares
 
 static struct job *find_job(const struct channel *channel, const struct line_value *text)
 {
@@ -247,8 +245,6 @@ const struct dialect dialect_v1 = {
     .reconnect = write_reconnect,
 };
 
-// ---- Other methods
-
 // The argument can also be in brackets after the method name, as in
 // "mining.suggest_difficulty(16)". ABSENT if there is none.
 static struct line_value first_argument(const struct line *line)
@@ -382,7 +378,7 @@ static void method_ignore(struct session *session, const struct line *line)
     (void)line;
 }
 
-// ---- mining.configure (BIP 310): each requested extension is answered, and no others
+// mining.configure (BIP 310): each requested extension is answered, and no others.
 
 #define EXTENSIONS_MAX     16
 #define EXTENSION_SIZE_MAX 32
@@ -488,8 +484,6 @@ static void method_configure(struct session *session, const struct line *line)
         reply_end(out);
     }
 }
-
-// ---- All methods
 
 typedef void method_handler(struct session *session, const struct line *line);
 

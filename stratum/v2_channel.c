@@ -11,8 +11,6 @@
 #define CHANNELS_MAX     1024 // of a connection
 #define LATE_EXTRANONCE2 7    // see extranonce2_size in miner_kind.h
 
-// ---- The channels of a connection
-
 static int compare_number(const void *number, const void *element)
 {
     uint32_t wanted = *(const uint32_t *)number;
@@ -76,8 +74,6 @@ static void detach(struct session *session, const struct channel *channel)
     memmove(&session->channels[i], &session->channels[i + 1],
             (session->channels_count - i) * sizeof(struct channel *));
 }
-
-// ---- Opening
 
 void v2_channel_write_error(struct session *session, uint32_t request, const char *code)
 {
@@ -213,8 +209,6 @@ void v2_channel_update(struct session *session, const struct v2_message *message
     if (u256_compare(&channel->v2->target, &update->maximum_target) > 0)
         assign_job(channel, false);
 }
-
-// ---- Closing
 
 static void remove_channel(struct channel *channel, enum stratum_close reason)
 {

@@ -184,8 +184,6 @@ static void write_job(struct channel *channel, const struct job *job, bool is_cl
     v2->era = work->era;
 }
 
-// ---- Others
-
 // Standard channels receive complete jobs.
 static bool has_changed_extranonce(struct channel *channel)
 {
@@ -213,8 +211,6 @@ static void write_reconnect(struct session *session)
     struct v2_message message = {.type = V2_RECONNECT}; // to the same address
     v2_session_write(session, &message);
 }
-
-// ---- Shares and the answers to them
 
 #define TLV_HEAD_SIZE       5
 #define FIELD_WORKER_NAME   1

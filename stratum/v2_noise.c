@@ -5,8 +5,6 @@
 #include "node/base/bytes.h"
 #include "node/coin/pow/sha256.h"
 
-// ---- Keys
-
 bool v2_key_from_secret(struct v2_key *key, const uint8_t secret[CURVE_SECRET_SIZE],
                         const struct env *env)
 {
@@ -48,8 +46,6 @@ void v2_key_stock_take(struct v2_key_stock *stock, const struct env *env, struct
     *key = *last;
     v2_key_clear(last);
 }
-
-// ---- Certificate
 
 #define DAY_S       86400
 #define LIFETIME_S  (30 * DAY_S)
@@ -141,8 +137,6 @@ const char *v2_certificate_result_text(enum v2_certificate_result result)
     }
     return "invalid certificate";
 }
-
-// ---- Handshake
 
 #define SEALED_KEY_SIZE         (sizeof(struct ellswift) + V2_NOISE_MAC_SIZE)
 #define SEALED_CERTIFICATE_SIZE (V2_CERTIFICATE_SIZE + V2_NOISE_MAC_SIZE)

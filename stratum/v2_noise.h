@@ -12,8 +12,6 @@
 #include "node/base/time.h"
 #include "node/coin/curve.h"
 
-// ---- Keys
-
 // Key pairs for handshakes, and a stock of them that is made in advance:
 // a pair costs as much CPU as the rest of a handshake, and many miners connect at once after an
 // outage.
@@ -42,8 +40,6 @@ struct v2_key_stock {
 bool v2_key_stock_add(struct v2_key_stock *stock, const struct env *env);
 // Moves a key out of the stock, or makes one if it is empty.
 void v2_key_stock_take(struct v2_key_stock *stock, const struct env *env, struct v2_key *key);
-
-// ---- Certificate
 
 // Certificate of a server: the node's authority key signs the static key of its
 // handshakes. Miners have the authority key in their settings (v2_url.h).
@@ -81,8 +77,6 @@ enum v2_certificate_result v2_certificate_check(const struct v2_certificate *cer
 const char *v2_certificate_result_text(enum v2_certificate_result result);
 void v2_certificate_decode(struct v2_certificate *certificate,
                            const uint8_t bytes[V2_CERTIFICATE_SIZE]);
-
-// ---- Handshake
 
 #define V2_NOISE_HELLO_SIZE  64
 #define V2_NOISE_ANSWER_SIZE 234

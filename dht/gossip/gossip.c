@@ -48,8 +48,6 @@ void gossip_free(struct gossip *gossip)
     free(gossip);
 }
 
-// ---- Helpers for the other files of gossip
-
 void gossip_due(struct gossip *gossip, struct mono_time when)
 {
     gossip->deadline = mono_min(gossip->deadline, when);
@@ -80,8 +78,6 @@ bool gossip_send(struct gossip *gossip, const struct gossip_peer *peer, enum tra
     shared_bytes_release(bytes);
     return is_sent;
 }
-
-// ---- Peers
 
 static struct gossip_peer *find_peer(const struct gossip *gossip, uint32_t number)
 {
@@ -152,7 +148,7 @@ void gossip_peer_round_trip(struct gossip *gossip, uint32_t number, uint32_t ms)
     peer->has_round_trip = true;
 }
 
-// ---- Shares, links and blocks of peers
+// Shares, links and blocks of peers.
 //
 // Each copy is validated by its bytes until a valid one is stored. An invalid copy says nothing
 // about the next one with the same id.
@@ -291,8 +287,6 @@ static bool receive_share(struct gossip *gossip, struct gossip_peer *peer,
     return is_stored;
 }
 
-// ---- Incoming messages
-
 bool gossip_receive(struct gossip *gossip, uint32_t number, const struct peer_message *message,
                     struct now now)
 {
@@ -337,8 +331,6 @@ void gossip_set_population(struct gossip *gossip, size_t nodes)
     }
 }
 
-// ---- Time
-
 void gossip_tick(struct gossip *gossip, struct now now)
 {
     if (now.mono.ms < gossip->deadline.ms)
@@ -353,8 +345,6 @@ struct mono_time gossip_next_deadline(const struct gossip *gossip)
 {
     return gossip->deadline;
 }
-
-// ---- Views
 
 bool gossip_peer(const struct gossip *gossip, uint32_t number, struct gossip_peer_view *view)
 {

@@ -8,8 +8,6 @@
 #define BLOCK_LOOK_MS 10   // interval of checks whether it has
 #define BLOCK_SMALL   65536 // total size of the copies sent at once; larger blocks go one at a time
 
-// ---- Announcements
-
 static void announce(struct gossip *gossip, const struct gossip_peer *peer)
 {
     uint8_t ids[GOSSIP_FRESH_MAX * sizeof(struct hash256)];
@@ -40,8 +38,6 @@ static void announce_fresh(struct gossip *gossip)
     }
     gossip->fresh_count = 0;
 }
-
-// ---- Pushes
 
 // Sends the share to the peers that have unchoked us, or to all while it is young: then hardly any
 // copy is wasted, and each delay would delay the whole network. *rest are the peers that neither
@@ -109,8 +105,6 @@ void gossip_announce(struct gossip *gossip, const struct new_share *share, struc
     gossip_due(gossip, now.mono);
 }
 
-// ---- Answers
-
 static void answer(struct gossip *gossip, const struct gossip_peer *peer, const struct hash256 *id,
                    struct seen_entry *entry)
 {
@@ -152,8 +146,6 @@ void gossip_announce_requested(struct gossip *gossip, struct gossip_peer *peer,
         }
     }
 }
-
-// ---- Blocks
 
 // A share can be a block of both chains, so each has its own list.
 static struct gossip_block *find_block(struct gossip *gossip, const struct hash256 *id,

@@ -36,8 +36,6 @@ static void settle(const struct gossip *gossip, struct recent *recent)
     recent->sequence = 0;
 }
 
-// ---- Choking
-
 static void set_choke(struct gossip *gossip, struct gossip_peer *peer, bool is_choked)
 {
     struct peer_message message = {.type = is_choked ? PEER_CHOKE : PEER_UNCHOKE};
@@ -102,8 +100,6 @@ void gossip_rank_closed(struct gossip *gossip, const struct gossip_peer *peer)
     if (!peer->we_choke)
         rank(gossip);
 }
-
-// ---- Shares
 
 void gossip_rank_sent(struct gossip *gossip, struct gossip_peer *peer,
                       const struct seen_entry *entry, bool is_copy, struct now now)

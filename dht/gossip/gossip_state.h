@@ -126,7 +126,7 @@ struct gossip {
     } blocks[COINS_COUNT];
 };
 
-// ---- gossip.c
+// gossip.c.
 
 void gossip_fault(struct gossip *gossip, struct gossip_peer *peer, enum peer_fault fault,
                   struct now now);
@@ -136,7 +136,7 @@ bool gossip_send(struct gossip *gossip, const struct gossip_peer *peer, enum tra
                  const struct peer_message *message);
 void gossip_due(struct gossip *gossip, struct mono_time when);
 
-// ---- gossip_want.c
+// gossip_want.c.
 
 void gossip_want_announced(struct gossip *gossip, struct gossip_peer *peer,
                            const struct bytes_view *ids, struct now now);
@@ -158,7 +158,7 @@ void gossip_want_tick(struct gossip *gossip, struct now now);
 void gossip_want_forget_all(struct gossip *gossip);
 size_t gossip_want_memory(const struct gossip *gossip);
 
-// ---- gossip_rank.c
+// gossip_rank.c.
 
 void gossip_rank_opened(struct gossip *gossip, struct gossip_peer *peer);
 void gossip_rank_closed(struct gossip *gossip, const struct gossip_peer *peer);
@@ -171,7 +171,7 @@ void gossip_rank_sent(struct gossip *gossip, struct gossip_peer *peer,
                       const struct seen_entry *entry, bool is_copy, struct now now);
 uint32_t gossip_rank_delay_ms(const struct gossip_peer *peer);
 
-// ---- gossip_announce.c
+// gossip_announce.c.
 
 void gossip_announce_requested(struct gossip *gossip, struct gossip_peer *peer,
                                const struct bytes_view *ids, struct now now);

@@ -6,8 +6,6 @@
 #include "dht/gossip/gossip_state.h"
 #include "node/base/memory.h"
 
-// ---- Requests to one peer
-
 static struct want *find_want(const struct gossip_peer *peer, const struct hash256 *id)
 {
     for (uint32_t i = 0; i < peer->wants_count; i++) {
@@ -35,8 +33,6 @@ static int64_t hedge_ms(const struct gossip_peer *peer)
         return GOSSIP_HEDGE_MAX_MS;
     return ms > GOSSIP_HEDGE_MS ? ms : GOSSIP_HEDGE_MS;
 }
-
-// ---- Announced ids
 
 static void remove_announced(struct gossip *gossip, struct announced *announced)
 {
@@ -123,8 +119,6 @@ static bool request(struct gossip *gossip, struct announced *announced, struct n
     gossip->has_unsent_wants = true;
     return true;
 }
-
-// ---- Incoming messages
 
 static void receive_id(struct gossip *gossip, struct gossip_peer *peer, const struct hash256 *id,
                        struct now now)
@@ -232,8 +226,6 @@ void gossip_want_unchecked(struct gossip *gossip, struct gossip_peer *peer,
     }
 }
 
-// ---- Sending
-
 // The unsent requests did not fit into our own queue, which is not the peer's fault.
 static void take_back(struct gossip *gossip, struct gossip_peer *peer, struct now now)
 {
@@ -284,8 +276,6 @@ void gossip_want_flush(struct gossip *gossip, struct now now)
         }
     }
 }
-
-// ---- Time
 
 // Requests that time out together count as one failure: the connection may only have stalled.
 static void count_broken(struct gossip *gossip, struct gossip_peer *peer, const struct want *want,
@@ -361,8 +351,6 @@ void gossip_want_tick(struct gossip *gossip, struct now now)
     }
     tick_announced(gossip, now);
 }
-
-// ---- Removal
 
 // Charges the id to another peer that has it. False if there is none.
 static bool change_owner(struct gossip *gossip, struct announced *announced)

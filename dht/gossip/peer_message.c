@@ -262,8 +262,6 @@ size_t peer_message_size_max(uint8_t type)
     return shape == NULL ? 0 : shape->size_max + ENVELOPE_SIZE_MAX;
 }
 
-// ---- Sequences
-
 size_t peer_ids_count(const struct bytes_view *ids)
 {
     return ids->size / HASH_SIZE;
@@ -331,8 +329,6 @@ static bool items_are_whole(const struct shape *shape, const struct peer_message
     return shape->ids_max == 0 || count == peer_ids_count(&message->ids);
 }
 
-// ---- Encoding
-
 static void pack_element(msgpack_packer *packer, enum element element,
                          const struct peer_message *message)
 {
@@ -388,8 +384,6 @@ struct shared_bytes *peer_message_pack(const struct peer_message *message)
     buffer_clear(&out);
     return bytes;
 }
-
-// ---- Decoding
 
 static bool is_size_allowed(const struct shape *shape, enum element element,
                             const struct peer_message *message)

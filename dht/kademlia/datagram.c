@@ -104,8 +104,6 @@ bool datagram_open(const void *data, size_t size, const struct pair_key *key,
     return true;
 }
 
-// ---- Keys
-
 struct cached {
     struct dht_key peer;
     struct pair_key key;

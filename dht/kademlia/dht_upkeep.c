@@ -130,7 +130,7 @@ static void join_tick(struct dht *dht, struct now now)
     }
 }
 
-// ---- Nodes of earlier days
+// Nodes of earlier days.
 //
 // All nodes of a table may be dead or on the smaller side of a network split. So the node keeps
 // querying seeds and nodes it knew days ago, one at a time, to find the others again.

@@ -65,8 +65,6 @@ static unsigned bucket_of(const struct routing_table *table, const struct hash25
     return BUCKETS_COUNT;
 }
 
-// ---- Limits per network
-
 static size_t slot_of(struct address_group group)
 {
     return (size_t)((group.value * 0x9e3779b97f4a7c15u) >> (64 - GROUPS_BITS));
@@ -123,8 +121,6 @@ static bool is_crowded(const struct routing_table *table, unsigned bucket,
         count_crowd(&table->nodes[i], &contact->id, &crowd);
     return crowd.near >= ROUTING_TABLE_NEAR_MAX;
 }
-
-// ---- Answers
 
 // Whether a new node may enter the bucket. ROUTING_REPLACEMENT: once a place is free.
 static enum routing_result check(const struct routing_table *table, unsigned i,

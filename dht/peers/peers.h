@@ -69,8 +69,6 @@ struct peers_config {
 struct peers *peers_new(const struct env *env, const struct peers_config *config);
 void peers_free(struct peers *peers);
 
-// ---- The book
-
 // Adds a verified record to the book. Private endpoints are left out, except in crowded pools.
 // False if the record is outdated, our own, banned, without an endpoint, or if there is no place
 // for it. Per network there are PEERS_BOOK_NEAR_MAX and PEERS_BOOK_WIDE_MAX places. A full book
@@ -95,8 +93,6 @@ bool peers_find_server(struct peers *peers, struct now now, struct endpoint *end
 void peers_save(const struct peers *peers, struct buffer *out);
 bool peers_load(struct peers *peers, const void *data, size_t size, struct now now);
 
-// ---- Outbound
-
 struct peers_dial {
     struct endpoint endpoint;
     struct transport_key key;
@@ -115,8 +111,6 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
 bool peers_next_drop(struct peers *peers, struct now now, uint32_t *peer);
 // When to call peers_next_drop and peers_next_dial again.
 struct mono_time peers_next_deadline(const struct peers *peers);
-
-// ---- Connections
 
 struct peers_connection {
     uint32_t peer; // number of the connection, never reused
@@ -157,8 +151,6 @@ void peers_delivered(struct peers *peers, uint32_t peer, struct now now);
 void peers_add_more(struct peers *peers, struct now now);
 // The peer has proven recent work; the caller has checked the work share in its record.
 void peers_proved_work(struct peers *peers, uint32_t peer);
-
-// ---- Faults
 
 // Adds penalty points. They halve every ten minutes and survive a reconnect. True if the peer is
 // now banned: close its connection. Bans are by address and node id; in crowded pools by node id

@@ -4,8 +4,6 @@
 // Longer than any node runs, and small enough to avoid overflows.
 #define BAN_LONGEST_MS (INT64_C(100) * 365 * 86400 * 1000)
 
-// ---- Queries
-
 static bool names_address(const struct ban *ban, const struct address *address)
 {
     return ban->by_address && address_is_same_host(&ban->address, address);
@@ -45,8 +43,6 @@ bool bans_hit_connection(const struct peers *peers, const struct peers_connectio
     return peers_is_banned(peers, &connection->endpoint.address, now) ||
            peers_is_banned_node(peers, &connection->id, &connection->key, now);
 }
-
-// ---- Bans
 
 static void forget_old(struct peers *peers, struct now now)
 {
@@ -127,8 +123,6 @@ bool peers_next_ban(const struct peers *peers, size_t *cursor, struct address *a
     (*cursor)++;
     return true;
 }
-
-// ---- Scores
 
 // Points halve every ten minutes. The halving is computed when they are read.
 static void fade(unsigned *score, struct mono_time *scored_at, struct now now)

@@ -7,8 +7,6 @@
 #include "dht/peers/peers_state.h"
 #include "node/base/memory.h"
 
-// ---- Nodes
-
 static bool may_dial(const struct peers *peers, const struct endpoint *endpoint)
 {
     if (endpoint->address.family == ADDRESS_NONE)
@@ -85,8 +83,6 @@ static bool is_connected(const struct peers *peers, const struct book_node *node
     return connection != NULL && connection->place != PEER_PLACE_NONE;
 }
 
-// ---- The book
-
 struct book_node *book_find(const struct peers *peers, const struct node_id *id)
 {
     uint64_t start = id_start_of(&id->hash).value;
@@ -161,8 +157,6 @@ void book_remove_banned(struct peers *peers, const struct ban *ban)
             book_remove(peers, &peers->book[i]);
     }
 }
-
-// ---- Replacement
 
 static struct book_node *more_terrible(struct book_node *a, struct book_node *b)
 {

@@ -12,8 +12,6 @@
 
 #define CONNECTIONS_OURS (PEERS_OUTBOUND_LIMIT + PEERS_EXTRA + PEERS_FIXED_MAX)
 
-// ---- Current and desired connections
-
 static void count_place(struct outbound_counts *census, enum peer_place place)
 {
     census->fixed += place == PEER_PLACE_SEED;
@@ -62,8 +60,6 @@ size_t choice_random_places(const struct outbound_counts *census)
         census->kept < choice_kept_places(census) ? census->kept : choice_kept_places(census);
     return census->places - choice_near_places(census) - kept + census->more;
 }
-
-// ---- Candidates
 
 // Networks that already have an outbound connection.
 struct taken {
@@ -217,8 +213,6 @@ static size_t draw(const struct peers *peers, const struct dial_choice *found)
         return found->reached[env_random_below(peers->env, reached)];
     return found->unreached[env_random_below(peers->env, unreached)];
 }
-
-// ---- Dialling
 
 // 30 s after the first failure, doubling up to an hour.
 static int64_t retry_ms(unsigned failures)
@@ -390,8 +384,6 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
     peers->dial_look = later;
     return false;
 }
-
-// ---- Results
 
 static void node_failed(struct peers *peers, const struct node_id *id, struct now now)
 {

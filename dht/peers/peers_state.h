@@ -140,7 +140,7 @@ struct peers {
     uint8_t hash_key[HASH_KEY_SIZE];
 };
 
-// ---- peers.c
+// peers.c.
 
 // Returns the array with room for one more item.
 void *peers_grow(void *items, size_t count, size_t *capacity, size_t item_size);
@@ -156,7 +156,7 @@ struct connected_peer *peers_find_node(const struct peers *peers, const struct n
 void peers_remove_connection(struct peers *peers, struct connected_peer *connection,
                              struct now now);
 
-// ---- peers_book.c
+// peers_book.c.
 
 // Creates a node for book_put. False for our own record.
 bool book_make_node(const struct peers *peers, const struct node_record *record,
@@ -178,7 +178,7 @@ bool book_is_terrible(const struct book_node *node);
 // Removes the nodes that a new ban covers.
 void book_remove_banned(struct peers *peers, const struct ban *ban);
 
-// ---- peers_outbound.c
+// peers_outbound.c.
 
 // Number of outbound connections and dials in progress, by purpose.
 struct outbound_counts {
@@ -224,14 +224,14 @@ void outbound_measured(struct peers *peers, struct connected_peer *connection, u
 // Ends the dial to this key and returns it; place is PEER_PLACE_NONE if there was none.
 struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_key *key);
 
-// ---- peers_inbound.c
+// peers_inbound.c.
 
 // Whether an inbound connection gets a slot, if necessary that of *evicted.
 enum peers_admission inbound_admit(const struct peers *peers,
                                    const struct peers_connection *connection,
                                    struct connected_peer **evicted);
 
-// ---- peers_bans.c
+// peers_bans.c.
 
 bool bans_hit_connection(const struct peers *peers, const struct peers_connection *connection,
                          struct now now);

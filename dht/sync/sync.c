@@ -67,8 +67,6 @@ void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct 
         sync->events.fault(sync->events.context, peer, fault, now);
 }
 
-// ---- Phase
-
 static void look_at_claims(struct sync *sync, struct now now)
 {
     size_t claims = 0;
@@ -142,8 +140,6 @@ static struct mono_time deadline(const struct sync *sync, struct now now)
     return earliest.ms <= now.mono.ms ? mono_after(now.mono, 1) : earliest;
 }
 
-// ---- Answers
-
 // `message` is the answer, or NULL if there was none in time.
 static void end_request(struct sync *sync, struct sync_peer *peer,
                         const struct sync_request *request, const struct peer_message *message,
@@ -205,8 +201,6 @@ static void step(struct sync *sync, struct now now)
     sync->deadline = deadline(sync, now);
 }
 
-// ---- Peers
-
 bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
 {
     assert(number != 0);
@@ -261,8 +255,6 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     step(sync, now);
 }
 
-// ---- Incoming messages
-
 void sync_receive(struct sync *sync, uint32_t number, const struct peer_message *message,
                   struct now now)
 {
@@ -306,8 +298,6 @@ struct mono_time sync_next_deadline(const struct sync *sync)
 {
     return sync->deadline;
 }
-
-// ---- Views
 
 enum sync_phase sync_phase(const struct sync *sync)
 {

@@ -71,8 +71,6 @@ size_t sync_batch_missing(const struct batch *batch, struct hash256 *ids)
     return count;
 }
 
-// ---- Received data
-
 static int compare_items(const void *a, const void *b)
 {
     const struct item *left = a;
@@ -154,8 +152,6 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
     return true;
 }
 
-// ---- List of shares
-
 static size_t body_ids(const struct batch *batch, size_t link, const uint8_t **ids)
 {
     const struct item *body = &batch->bodies[link];
@@ -216,8 +212,6 @@ void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching
     batch->missing_count = batch->items_count;
     batch->stage = BATCH_WANTS_SHARES;
 }
-
-// ---- Suspected bodies
 
 static void hash_body(const struct batch *batch, const struct item *body, struct hash256 *hash)
 {
@@ -286,7 +280,7 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain)
     batch->is_hashing = false;
 }
 
-// ---- Adding to the share-chain
+// Adding to the share-chain.
 //
 // Adds batches to the share-chain, one after another by height, and each link after its grains. So
 // nearly all referenced objects are present. The exceptions, such as a grain on a stale link whose

@@ -10,8 +10,6 @@
 #define BODY_SIZE_GUESSED  4096
 #define SHARE_SIZE_GUESSED 400
 
-// ---- Start and end
-
 // The peer kept mining: its links now show more than its HELLO did.
 static void raise_claim(struct sync *sync)
 {
@@ -166,8 +164,6 @@ void sync_fetch_batch_done(struct sync *sync, struct now now)
     memmove(fetching->batches, fetching->batches + 1, fetching->count * sizeof(struct batch *));
 }
 
-// ---- Memory
-
 static size_t expected_bytes(const struct fetching *fetching, const struct batch *batch)
 {
     size_t shares_link = 1 + fetching->body_size / sizeof(struct hash256);
@@ -200,7 +196,7 @@ static bool has_room(const struct fetching *fetching, const struct batch *batch,
            held_bytes(fetching, false) + bytes <= SYNC_AHEAD_BYTES_MAX - BATCH_BYTES_MAX;
 }
 
-// ---- Choice of a peer
+// Choice of a peer.
 //
 // Of all peers that may have a batch, the least busy one is asked for it. Peers with unanswered
 // requests or without a result are asked last.
@@ -291,8 +287,6 @@ static bool has_free_peer(const struct sync *sync, struct now now)
     return false;
 }
 
-// ---- Requests
-
 static bool wants_request(const struct sync *sync, const struct batch *batch, struct now now)
 {
     if (batch->stage == BATCH_IS_HERE || batch->links_count == 0 ||
@@ -345,8 +339,6 @@ static bool request_from_any(struct sync *sync, struct batch *batch, struct now 
     batch->rounds++;
     return batch->rounds <= ROUNDS_MAX;
 }
-
-// ---- Batches
 
 // Limits the number of links, so that one request can return all their shares.
 static size_t links_wanted(const struct fetching *fetching)
@@ -455,8 +447,6 @@ void sync_fetch_step(struct sync *sync, struct now now)
     if (fetching->count == 0 && fetching->next_height > fetching->tip.height)
         give_up(sync, REFUSED_MISSING, now); // the chain is complete, but is not followed
 }
-
-// ---- Answers
 
 static struct batch *find_batch(const struct sync *sync, uint64_t serial)
 {

@@ -12,8 +12,6 @@
 #define SHARE_EXPECTED 1024
 #define BODY_EXPECTED  8192
 
-// ---- Lists
-
 static int compare_lacks(const void *a, const void *b)
 {
     const struct lack *left = a;
@@ -136,8 +134,6 @@ void sync_lack_update(struct sync *sync, struct now now)
     sync->lacks_refresh_at = mono_after(now.mono, REFRESH_MS);
 }
 
-// ---- Requests
-
 // First the source of the waiting object, then the others in turn. Peers with unanswered requests
 // are asked only if there are no others.
 static struct sync_peer *choose(struct sync *sync, const struct lack *lack, struct now now)
@@ -253,8 +249,6 @@ struct mono_time sync_lack_deadline(const struct sync *sync, struct now now)
     }
     return earliest;
 }
-
-// ---- Answers
 
 void sync_lack_give_up(struct sync *sync, uint32_t peer, enum missing_kind kind, struct now now)
 {
@@ -378,7 +372,7 @@ void sync_lack_answer(struct sync *sync, const struct sync_peer *peer,
     sync->lacks_are_stale = true;
 }
 
-// ---- Uncredited shares
+// Uncredited shares.
 //
 // Fetches shares that no link has credited yet. New shares reach only the nodes connected at that
 // time. After an interruption, a node therefore asks its peers, one after the other, for the ids of

@@ -5,8 +5,6 @@
 #define PROOF_PERMILLE  100  // the part of the proof in catching up
 #define MEASURED_MS_MIN 2000 // before an estimate
 
-// ---- Work
-
 struct u256 sync_own_work(const struct sync *sync, uint32_t blocks)
 {
     struct u256 work = sync->own.work;
@@ -43,8 +41,6 @@ void sync_lead_weigh(const struct sync *sync, struct sync_peer *peer)
         peer->claims_more = false;
     peer->claims_far_more = peer->claims_more && is_far_ahead(sync, &claim->work, &own);
 }
-
-// ---- A proven chain that is far ahead
 
 void sync_lead_proven(struct sync *sync, struct now now)
 {
@@ -119,8 +115,6 @@ struct mono_time sync_lead_deadline(const struct sync *sync, struct now now)
     struct mono_time stalled_at = mono_after(sync->lead.progress_at, SYNC_STALLED_MS);
     return sync->lead.stops_minting && !mono_is_due(stalled_at, now) ? stalled_at : MONO_NEVER;
 }
-
-// ---- Progress
 
 void sync_progress_set(struct sync *sync, uint32_t done, uint32_t total, struct now now)
 {

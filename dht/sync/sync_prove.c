@@ -22,8 +22,6 @@
 #define ANSWER_MS    2000  // average, if other peers could be asked instead
 #define WAITED_MS    10000 // longest silence of a peer
 
-// ---- Choice of the next claim
-
 void sync_prove_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until)
 {
     sync->refused[sync->refused_next] = (struct refused_tip){*id, until};
@@ -119,8 +117,6 @@ struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
     }
     return earliest;
 }
-
-// ---- End of a proof
 
 void sync_prove_clear(struct sync *sync)
 {
@@ -241,8 +237,6 @@ static void finish(struct sync *sync, struct now now)
     sync_prove_clear(sync);
 }
 
-// ---- Requests
-
 static void request_links(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
@@ -332,8 +326,6 @@ void sync_prove_step(struct sync *sync, struct now now)
     else if (has_claims && !is_wanted && proving->proof != NULL)
         sync_prove_clear(sync);
 }
-
-// ---- Verification
 
 // Stores the skeletons from `item` on, to verify them later.
 static bool keep_rest(struct proving *proving, const struct peer_message *message, size_t offset,

@@ -18,8 +18,6 @@
 #define FULL_MS           250               // delay before retrying a full queue
 #define READY_MS          4                 // between two looks at hashes and disk
 
-// ---- Requests
-
 enum purpose {
     FOR_PROOF_LINKS,
     FOR_PROOF_HEADERS,
@@ -74,8 +72,6 @@ struct sync_peer {
     struct sync_request requests[REQUESTS_PEER_MAX];
 };
 
-// ---- Proving
-
 struct proving {
     uint32_t peer;          // 0: none is asked; a proof may wait for the next one
     struct chain_tip claim; // when the proof began
@@ -108,8 +104,6 @@ struct refused_tip {
     struct hash256 id;
     struct mono_time until;
 };
-
-// ---- Fetching
 
 // Received bytes of a share or of a link's body.
 struct item {
@@ -178,8 +172,6 @@ struct fetching {
     uint32_t body_size;
 };
 
-// ---- Being behind
-
 // A proven chain that is far ahead. It stays between attempts to fetch it.
 struct lead {
     bool is_proven;
@@ -196,8 +188,6 @@ struct progress {
     uint32_t done, total; // links
 };
 
-// ---- Missing objects
-
 struct lack {
     struct hash256 id;
     uint32_t source;
@@ -213,8 +203,6 @@ struct lack_list {
     struct lack lacks[LACKS_MAX]; // sorted by id
     size_t count;
 };
-
-// ---- Uncredited shares
 
 struct loose {
     uint32_t peer;       // the peer being asked; 0: none
@@ -261,12 +249,12 @@ struct sync {
     struct hash256 ids[PEER_GET_IDS_MAX]; // for the request being written
 };
 
-// ---- sync.c
+// sync.c.
 struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number);
 unsigned sync_place(const struct sync *sync, const struct sync_peer *peer);
 void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct now now);
 
-// ---- sync_lead.c: claims and proofs, compared with the own chain
+// sync_lead.c: claims and proofs, compared with the own chain.
 //
 // Sets claims_more and claims_far_more.
 void sync_lead_weigh(const struct sync *sync, struct sync_peer *peer);
@@ -281,7 +269,7 @@ struct mono_time sync_lead_deadline(const struct sync *sync, struct now now);
 void sync_progress_set(struct sync *sync, uint32_t done, uint32_t total, struct now now);
 void sync_progress_stats(const struct sync *sync, struct sync_stats *stats);
 
-// ---- sync_request.c: requests to peers
+// sync_request.c: requests to peers.
 //
 // False if the peer's queue is full.
 bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct request_spec *spec,
@@ -303,7 +291,7 @@ uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
                          const struct bytes_view *item, uint64_t before);
 bool sync_is_ready(const struct sync *sync, uint64_t hashes);
 
-// ---- sync_prove.c: proves the best claim
+// sync_prove.c: proves the best claim.
 void sync_prove_step(struct sync *sync, struct now now);
 void sync_prove_links(struct sync *sync, const struct peer_message *message, struct now now);
 void sync_prove_headers(struct sync *sync, const struct peer_message *message, struct now now);
@@ -316,7 +304,7 @@ bool sync_prove_is_promising(const struct sync *sync);
 void sync_prove_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until);
 struct mono_time sync_prove_deadline(const struct sync *sync, struct now now);
 
-// ---- sync_batch.c: one batch, plain data
+// sync_batch.c: one batch, plain data.
 struct batch *sync_batch_new(uint64_t serial);
 void sync_batch_free(struct batch *batch);
 size_t sync_batch_memory(const struct batch *batch);
@@ -338,7 +326,7 @@ bool sync_batch_find_missing(const struct batch *batch, size_t *link);
 // Drops all received data and removes links that have become valid.
 void sync_batch_reset(struct batch *batch, const struct network_chain *chain);
 
-// ---- sync_fetch.c: creates batches and requests their data
+// sync_fetch.c: creates batches and requests their data.
 // Follows the proof, or refuses its tip. False if the disk did not respond in time: try again.
 bool sync_fetch_begin(struct sync *sync, struct now now);
 // Ends the fetch if its chain needs no more links. Call it before that chain is used.
@@ -364,7 +352,7 @@ void sync_feed_step(struct sync *sync, struct now now);
 // A batch is being added, so much of what the chain lacks is about to arrive.
 bool sync_feed_is_busy(const struct sync *sync);
 
-// ---- sync_lack.c: missing objects
+// sync_lack.c: missing objects.
 void sync_lack_step(struct sync *sync, struct now now);
 void sync_lack_answer(struct sync *sync, const struct sync_peer *peer,
                       const struct sync_request *request, const struct peer_message *message,

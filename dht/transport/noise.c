@@ -296,8 +296,6 @@ static void rekey(uint8_t key[NOISE_KEY_SIZE])
     sodium_memzero(sealed, sizeof sealed);
 }
 
-// ---- Frames
-
 // 64 lengths take three blocks of ChaCha20, an epoch four times as many. Block 12 makes the next
 // key.
 #define LENGTHS_KEPT   64

@@ -96,7 +96,7 @@ void noise_derive(const struct noise_handshake *handshake, const char *label,
 // The 12-byte nonce of ChaChaPoly: four zeros, then the counter.
 void noise_nonce(uint64_t counter, uint8_t nonce[12]);
 
-// ---- Frames
+// Frames.
 //
 // Seals and opens the frames of one direction of a connection (docs/wire.md, Frames) after the
 // handshake. A frame is

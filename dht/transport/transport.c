@@ -32,8 +32,6 @@ const char *transport_close_text(enum transport_close reason)
     return texts[reason];
 }
 
-// ---- Bytes that several connections send
-
 struct shared_bytes *shared_bytes_new(const void *data, size_t size)
 {
     struct shared_bytes *bytes = memory_resize(NULL, 1, sizeof *bytes + size);
@@ -59,7 +57,7 @@ void shared_bytes_release(struct shared_bytes *bytes)
         free(bytes);
 }
 
-// ---- Send queue
+// Send queue.
 //
 // Messages wait here unencrypted and become frames only when the socket can take them, so that
 // urgent messages can overtake large ones.
@@ -193,8 +191,6 @@ static bool next_frame(const struct send_queue *queue, struct send_frame *frame)
     }
     return false;
 }
-
-// ---- Life cycle
 
 static void drop_memory(struct transport *transport)
 {

@@ -18,7 +18,7 @@
 #include <jsmn.h>
 #pragma GCC diagnostic pop
 
-// ---- Grammar (RFC 8259), checked before jsmn splits a text into tokens
+// Grammar (RFC 8259), checked before jsmn splits a text into tokens.
 //
 // jsmn 1.1.0 alone accepts `[1,,2]`, `{1:2}`, `1.2.3` and control characters in strings. Without
 // parent links it also takes 1.65 s for 100,000 empty lists. The check counts the tokens, so that
@@ -228,8 +228,6 @@ static size_t check(const char *text, size_t size, size_t tokens_max)
     }
     return scan.expect == EXPECT_NOTHING ? scan.tokens : 0;
 }
-
-// ---- Values
 
 // Longest number that is converted to a double.
 #define NUMBER_SIZE_MAX 127

@@ -13,8 +13,6 @@ struct text_span text_span_of(const char *text)
     return (struct text_span){text, strlen(text)};
 }
 
-// ---- Encodings
-
 // Half of a surrogate pair becomes a replacement character.
 static uint32_t read_utf16(struct reader *reader, bool is_big)
 {
@@ -58,8 +56,6 @@ void plain_text_decode(const void *data, size_t size, struct buffer *out)
     else
         write_bytes(out, reader.at, reader.left);
 }
-
-// ---- Characters
 
 struct character {
     uint32_t code; // for invalid UTF-8 the byte itself, as in Windows-1252, whose quotes differ
@@ -133,8 +129,6 @@ static struct text_span trim(struct text_span text, bool (*is_dropped)(uint32_t 
         text.size -= last_of(text).size;
     return text;
 }
-
-// ---- Lines and values
 
 struct text_span plain_text_line(struct text_span *rest)
 {
@@ -213,8 +207,6 @@ bool plain_text_needs_quotes(struct text_span value)
            plain_text_cut_comment(value, &is_quoted).size < value.size;
 }
 
-// ---- Names and messages
-
 static char plain_letter(char c)
 {
     return c == '_' ? '-' : (char)(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
@@ -263,8 +255,6 @@ void plain_text_note(struct text_span text, char out[PLAIN_TEXT_NOTE_SIZE])
         snprintf(out, PLAIN_TEXT_NOTE_SIZE, "; it contains the byte %02X: save the file as UTF-8",
                  (unsigned)code);
 }
-
-// ---- UTF-8
 
 size_t utf8_read(const char *text, size_t left, uint32_t *code)
 {

@@ -52,7 +52,7 @@ bool plain_text_is_same_name(const char *a, const char *b);
 // no-break space". Empty if there is none.
 void plain_text_note(struct text_span text, char out[PLAIN_TEXT_NOTE_SIZE]);
 
-// ---- Single UTF-8 characters (RFC 3629: shortest form, no surrogates, up to U+10FFFF)
+// Single UTF-8 characters (RFC 3629: shortest form, no surrogates, up to U+10FFFF).
 
 #define UTF8_SIZE_MAX 4 // bytes of one character
 

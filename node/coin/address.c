@@ -205,8 +205,6 @@ bool address_encode(const struct chain_params *params, const struct script *scri
     return false;
 }
 
-// ---- Bech32
-
 #define CHECKSUM_SIZE  6
 #define CONSTANT_PLAIN 1u
 #define CONSTANT_M     0x2bc830a3u

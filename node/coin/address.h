@@ -31,7 +31,7 @@ enum address_result address_decode(const struct chain_params *params, const char
 // False if the script is not one of the chain's payout types. `out` has room for ADDRESS_SIZE_MAX.
 bool address_encode(const struct chain_params *params, const struct script *script, char *out);
 
-// ---- Bech32 (BIP 173) and bech32m (BIP 350): a readable prefix, values of five bits and a
+// Bech32 (BIP 173) and bech32m (BIP 350): a readable prefix, values of five bits and a
 // checksum of six characters
 
 #define BECH32_SIZE_MAX   90 // characters without the terminating zero

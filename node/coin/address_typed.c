@@ -14,8 +14,6 @@
 #define KEY_TEXT_MIN     51 // length of a private key in base58, in characters
 #define KEY_TEXT_MAX     52
 
-// ---- Reading
-
 static bool begins_with(const char *text, size_t size, const char *word)
 {
     size_t word_size = strlen(word);
@@ -127,8 +125,6 @@ void address_typed_read(const char *text, size_t size, struct address_typed *typ
     }
 }
 
-// ---- Private keys
-
 bool address_typed_is_secret(const char *text, size_t size)
 {
     // Bitcoin, Litecoin, Dogecoin, test networks, Dogecoin's testnet.
@@ -143,8 +139,6 @@ bool address_typed_is_secret(const char *text, size_t size)
             base58check_decode(text, size, payload, 1 + KEY_SIZE + 1) == BASE58_OK) &&
            memchr(versions, payload[0], sizeof(versions)) != NULL;
 }
-
-// ---- Explanations
 
 // Recognises addresses that cannot be paid on any supported chain by their first characters.
 static const char *reason_of_kind(const char *text, size_t size)

@@ -265,7 +265,7 @@ bool block_template_write_block(const struct block_template *block_template,
     return block_template_write_txs(block_template, coinbase, coinbase_size, out);
 }
 
-// ---- Passing a template to another process (node/mining/upgrade)
+// Passing a template to another process (node/mining/upgrade).
 //
 // It was checked when the daemon sent it.
 

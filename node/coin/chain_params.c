@@ -202,8 +202,6 @@ uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_
     return target_compact(&target);
 }
 
-// ---- Auxiliary chains
-
 #define DOGECOIN_SUBSIDY 1000000000000 // the least; early blocks and those of regtest have more
 #define DOGECOIN_RULES   .nominal_value = DOGECOIN_SUBSIDY, .outputs = 400, .min_payout = 2000000000
 

@@ -60,7 +60,7 @@ bool curve_verify(const struct curve_x *key, const struct hash256 *message,
                                        &parsed) == 1;
 }
 
-// ---- Arithmetic modulo p = 2^256 - 2^32 - 977, the field of the curve
+// Arithmetic modulo p = 2^256 - 2^32 - 977, the field of the curve.
 //
 // Its time depends on the values: use it for public keys, never for secrets. Arguments and results
 // are below p. They are passed by value, so that calls can be nested.
@@ -190,8 +190,6 @@ static bool field_root(struct u256 a, struct u256 *root)
     struct u256 square = field_multiply(*root, *root);
     return u256_compare(&square, &a) == 0;
 }
-
-// ---- ElligatorSwift
 
 static const struct u256 one = {{1}};
 static const struct u256 root_of_minus_3 = {

@@ -34,8 +34,6 @@ void header_id(const uint8_t bytes[HEADER_SIZE], struct hash256 *id)
     sha256d_80(bytes, id);
 }
 
-// ---- Merkle tree
-
 // Both children of a node in the order in which they are hashed.
 struct merkle_pair {
     struct hash256 left;

@@ -232,8 +232,6 @@ bool template_txs_trim(const struct template_txs *txs, const struct template_roo
     return true;
 }
 
-// ---- Fields other than the transactions
-
 #define WEIGHT_LIMIT_DEFAULT 4000000u // BIP 141, for daemons that send no limit
 #define SIGOP_LIMIT_DEFAULT  80000u
 #define COINBASE_VALUE_MAX   ((uint64_t)1 << 53) // protocol section 5

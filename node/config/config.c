@@ -12,8 +12,6 @@
 #define VARIABLE_PREFIX "SHOAL_"
 #define HELP_SIZE_MAX   4096 // of one key
 
-// ---- Shared by the layers
-
 static void make_printable(char *text)
 {
     for (; *text != '\0'; text++) {
@@ -105,8 +103,6 @@ bool config_reader_unknown(struct config_reader *reader, const char *name, const
     plain_text_note(text_span_of(name), note);
     return config_reader_fail(reader, "%.64s: unknown key (%s)%s; %s", name, where, note, nearest);
 }
-
-// ---- Layers
 
 static bool set_defaults(struct config_reader *reader)
 {
@@ -349,8 +345,6 @@ bool config_read(int argc, const char *const *argv, struct config *config,
     return read_layers(&reader, argc, argv) && check_required(&reader) && check_http(&reader) &&
            check_public(&reader) && check_upstream(&reader);
 }
-
-// ---- Writing
 
 static const char help_begin[] =
     "Every key can be set as a flag (--stratum-listen), as an environment variable "

@@ -161,8 +161,6 @@ bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return pool_url_parse(value, &pool, &text) || fail(wrong, text);
 }
 
-// ---- Hosts and seeds
-
 bool config_parse_host(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
                        const char **wrong)
 {

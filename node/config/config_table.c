@@ -336,8 +336,6 @@ void config_row_clear_list(const struct config_row *row, struct config *config)
     memset(list, 0, sizeof(*list));
 }
 
-// ---- Setting
-
 static bool fail(char wrong[CONFIG_MESSAGE_SIZE], const char *text)
 {
     snprintf(wrong, CONFIG_MESSAGE_SIZE, "%s", text);

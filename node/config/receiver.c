@@ -42,8 +42,6 @@ static bool decode(const char *text, char out[RECEIVER_PART_SIZE])
     return *text == '\0';
 }
 
-// ---- Schemes
-
 static const struct {
     const char *name;
     enum receiver_kind kind;
@@ -82,8 +80,6 @@ static enum receiver_kind kind_of_host(const struct parts *parts)
         return RECEIVER_TELEGRAM;
     return is_discord && strncmp(parts->path, "api/", 4) == 0 ? RECEIVER_DISCORD : RECEIVER_WEBHOOK;
 }
-
-// ---- Parts of a URL
 
 // Cuts the text at the first of these characters and returns what follows; "" if there is none.
 static char *cut(char *text, const char *at)
@@ -128,8 +124,6 @@ static bool read_parameter(const struct parts *parts, const char *name,
     }
     return true;
 }
-
-// ---- Kinds
 
 static bool is_topic(const char *text)
 {
@@ -228,8 +222,6 @@ static const char *set_kind(const struct parts *parts, struct receiver *receiver
     }
     return "";
 }
-
-// ---- The text
 
 // Splits "ADDRESS URL". Returns the URL, or NULL if there is more than one word before it.
 static const char *read_audience(const char *text, struct receiver *receiver)

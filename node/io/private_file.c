@@ -21,8 +21,6 @@ static void fresh_path(const char *path, char fresh[PRIVATE_FILE_PATH_SIZE])
     snprintf(fresh, PRIVATE_FILE_PATH_SIZE, "%s.new", path);
 }
 
-// ---- Read
-
 static bool read_whole(int file, struct buffer *out)
 {
     uint8_t bytes[PART_SIZE];
@@ -74,8 +72,6 @@ enum private_file private_file_read(const char *path, const char *holds, struct 
     close(file);
     return is_good ? PRIVATE_FILE_READ : PRIVATE_FILE_FAILED;
 }
-
-// ---- Write
 
 static bool write_whole(int file, const uint8_t *bytes, size_t size)
 {

@@ -11,8 +11,6 @@
 // Tolerance for a clock that is behind: links may be dated this far ahead of it.
 #define SLACK_S 60
 
-// ---- Check
-
 // Smallest possible lag of the clock behind the coin's blocks; 0 if there is none. The evidence of
 // one block stays valid while the monotonic clock runs. Without that, miners would be served and
 // disconnected in turn as blocks arrive early or late.
@@ -72,8 +70,6 @@ const char *clock_advice(const struct clock_view *view)
                : "Set the clock, best by NTP: \"sudo timedatectl set-ntp true\". Until then other "
                  "nodes may refuse links found by this node.";
 }
-
-// ---- Evidence
 
 static void find_blocks(const struct node_clock *clock, struct clock_evidence *evidence)
 {

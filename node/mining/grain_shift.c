@@ -21,8 +21,6 @@ struct address_part {
     double of_window, of_recent;
 };
 
-// ---- Parts
-
 struct parts_read {
     struct address_parts *parts;
     double sum; // of all weights that are visited
@@ -119,8 +117,6 @@ double address_parts_get(const struct address_parts *parts, const struct script 
     const struct address_part *part = map_find(parts->parts, &key);
     return part == NULL ? 0 : fmax(part->of_window, part->of_recent);
 }
-
-// ---- The shift
 
 static double hashes_for(const struct u256 *target)
 {

@@ -42,8 +42,6 @@ struct handshakes {
     bool is_freed; // by the node; the end of the run frees the memory
 };
 
-// ---- On the worker thread
-
 static void renew_certificate(struct run *run)
 {
     struct curve_x key;
@@ -70,8 +68,6 @@ static void run_work(void *request)
                         &run->answers[i].keys);
     }
 }
-
-// ---- On the loop
 
 static void destroy(struct handshakes *handshakes)
 {
@@ -144,8 +140,6 @@ bool handshakes_add(struct handshakes *handshakes, uint64_t session,
     start(handshakes);
     return true;
 }
-
-// ---- Opening and closing
 
 struct handshakes *handshakes_new(const struct handshakes_options *options)
 {

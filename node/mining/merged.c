@@ -61,8 +61,6 @@ void merged_close(struct node_merged *merged)
     forget_template(merged);
 }
 
-// ---- Events of the daemons
-
 void merged_template_changed(void *context, struct block_template *block_template,
                              bool is_new_block)
 {
@@ -94,8 +92,6 @@ void merged_unsafe(void *context, const char *reason)
     forget_template(merged);
     work_want(merged->work);
 }
-
-// ---- Work
 
 static bool is_starting(const struct node_merged *merged)
 {
@@ -154,8 +150,6 @@ bool merged_refuses(struct node_merged *merged, const struct payee *payee)
                                          "miners continue and earn the pool's own coin only"));
     return is_refused;
 }
-
-// ---- Blocks of other nodes
 
 void merged_block_arrived(struct node_merged *merged, const struct hash256 *share,
                           const struct chain_block *block)

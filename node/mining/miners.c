@@ -47,8 +47,6 @@ struct net_connection *miners_connection(const struct node_miners *miners, uint6
     return socket == NULL ? NULL : socket->connection;
 }
 
-// ---- Sockets to engine
-
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
                         size_t size)
 {
@@ -269,8 +267,6 @@ void miners_deadline(struct node_miners *miners)
     net_timer_start(miners->timer, stratum_next_deadline(miners->stratum));
 }
 
-// ---- Engine to sockets
-
 static size_t on_send(void *context, uint64_t session, const void *bytes, size_t size)
 {
     struct node_miners *miners = context;
@@ -378,7 +374,7 @@ void miners_fill_events(struct node_miners *miners, struct stratum_events *event
     miners_fill_reports(events);
 }
 
-// ---- Passing connections to another process (node/mining/upgrade)
+// Passing connections to another process (node/mining/upgrade).
 
 void miners_pause(struct node_miners *miners, bool is_paused)
 {
@@ -430,8 +426,6 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     net_connection_begin(connection, &first_events, socket);
     return true;
 }
-
-// ---- Opening and closing
 
 // First difficulty of an unknown miner: a few seconds of work for a typical ASIC on a public chain,
 // and for a CPU on a test chain.

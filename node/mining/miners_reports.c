@@ -17,8 +17,6 @@
 #define ADDRESSES_MAX 4096
 #define WORKERS_MAX   131072
 
-// ---- Shares
-
 // A copy until the end of the turn. The pointers of `checked` are set when it is passed on.
 struct waiting_share {
     struct stratum_checked_share checked;
@@ -64,8 +62,6 @@ void miners_count_shares(struct node_miners *miners)
     }
     shares->count = 0;
 }
-
-// ---- Sessions
 
 static void on_session_authorized(void *context, const struct stratum_session_view *session)
 {
@@ -141,8 +137,6 @@ struct miner_book *miners_open_book(struct node_miners *miners)
     };
     return miner_book_new(&options, net_loop_now(miners->loop));
 }
-
-// ---- Devices
 
 struct visit {
     const struct node_miners *miners;

@@ -16,8 +16,6 @@ struct miners_tls {
     struct mono_time log_again_at[TLS_REFUSALS_COUNT]; // limits the log lines
 };
 
-// ---- Certificate
-
 static void clear_secret(struct buffer *pem)
 {
     if (pem->data != NULL)
@@ -59,8 +57,6 @@ static void make_certificate(struct miners_tls *tls, const char *path, bool is_s
     clear_secret(&pem);
 }
 
-// ---- Handshakes
-
 // What to do about failures that the owner of a miner can solve. The others are normal on a public
 // port.
 static const char *const advice[TLS_REFUSALS_COUNT] = {
@@ -96,8 +92,6 @@ bool miners_tls_begin(struct miners_tls *tls, struct tls_identity *dashboard,
     return tls_stream_begin(tls->server, dashboard != NULL ? dashboard : tls->certificate,
                             connection, data, size);
 }
-
-// ---- Opening and closing
 
 struct miners_tls *miners_tls_new(struct net_loop *loop, struct log *log, const char *data)
 {

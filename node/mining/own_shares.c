@@ -51,8 +51,6 @@ static struct found_block *note_block(struct node_own_shares *own,
     return noted;
 }
 
-// ---- Blocks of the auxiliary chain
-
 static bool write_aux_block(const struct node_workbase *work, const struct stratum_share *found,
                             struct buffer *out)
 {
@@ -140,8 +138,6 @@ static void relay_aux_block(struct node_own_shares *own, const struct node_workb
         swarm_block_found(own->swarm, share, &block);
     buffer_clear(&txs);
 }
-
-// ---- Blocks of the pool's own chain
 
 // Leaves the encoded block in `bytes`.
 static void submit_block(struct node_own_shares *own, const struct node_workbase *work,

@@ -99,8 +99,6 @@ void work_continue(struct node_work *work, const struct node_workbase *base)
     work_want(work);
 }
 
-// ---- A new tip, before the daemon's template
-
 static struct block_template *make_empty(const struct node_work *work,
                                          const struct header_node *tip)
 {
@@ -149,7 +147,7 @@ void work_tip_changed(void *context, const struct hash256 *tip)
     backend_fetch_headers(work->daemons->backend, tip);
 }
 
-// ---- Headers: the share-chain needs the header of the block that the template builds on
+// Headers: the share-chain needs the header of the block that the template builds on.
 
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 {
@@ -210,8 +208,6 @@ void work_headers_finished(void *context, const struct hash256 *tip, enum header
         work_want(work);
 }
 
-// ---- Templates
-
 void work_template_changed(void *context, struct block_template *block_template, bool is_new_block)
 {
     struct node_work *work = context;
@@ -259,8 +255,6 @@ void work_unsafe(void *context, const char *reason)
     work_stop(work, "no working coin daemon");
     feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->config));
 }
-
-// ---- Making work
 
 static struct node_workbase *work_new(const struct node_work *work, struct mint *mint)
 {
@@ -494,8 +488,6 @@ void work_make(struct node_work *work)
     }
     mint_release(mint);
 }
-
-// ---- Jobs
 
 // A job that proves this node's work ignores the rest of its address: a small node beside large
 // ones would wait too long for a share.

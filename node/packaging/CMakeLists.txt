@@ -4,7 +4,7 @@ include(GNUInstallDirs)
 set(SHOAL_CONTACT "shoal maintainers <maintainers@shoal.example>" CACHE STRING
   "maintainer of packages built here: Name <address>")
 
-# ---- Manual pages and completions, written by the program itself
+# Manual pages and completions, written by the program itself.
 
 set(made ${CMAKE_CURRENT_BINARY_DIR})
 # made_by_shoal(FILE COMMAND...): the output of `shoal COMMAND...`.
@@ -37,8 +37,6 @@ endforeach()
 add_custom_target(extras ALL
   DEPENDS ${outputs} ${made}/shoal.bash ${made}/_shoal ${made}/shoal.fish)
 
-# ---- Installing
-
 set(data ${CMAKE_INSTALL_DATAROOTDIR})
 install(TARGETS shoal RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 install(FILES ${made}/shoal.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
@@ -55,8 +53,6 @@ install(FILES copyright ${made}/changelog.gz DESTINATION ${CMAKE_INSTALL_DOCDIR}
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR}
   REGEX "/(architecture|contributing|performance|style)\\.md$" EXCLUDE
   PATTERN dashboard.png EXCLUDE)
-
-# ---- The Debian package
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME shoal)

@@ -28,8 +28,6 @@ const store = new Documents(scheduleShow);
 let open = null;
 let isScheduled = false;
 
-// ---- Which page
-
 /** @returns {Place} What the page address selects. */
 function wantedPlace() {
     const [path, query = ''] = location.hash.split('?', 2);
@@ -116,8 +114,6 @@ function openLoaded(page, wanted) {
     }
     show();
 }
-
-// ---- Content
 
 /** @param {Paths} paths @returns {Known} */
 function documentsOf(paths) {
@@ -210,8 +206,6 @@ function scheduleShow() {
     isScheduled = true;
     requestAnimationFrame(show);
 }
-
-// ---- Start
 
 byId('skip').addEventListener('click', (event) => {
     event.preventDefault(); // the hash of the address selects the page

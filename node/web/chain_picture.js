@@ -56,8 +56,6 @@ export function makePicture(parent, onChoose) {
     return picture;
 }
 
-// ---- The columns
-
 /** @param {EventTarget | null} target @returns {string | null} The id of the link there. */
 function columnAt(target) {
     const column = target instanceof HTMLElement ? target.closest('.column') : null;
@@ -86,8 +84,6 @@ function fillColumns(picture, options) {
     setText(picture.scale, `Tallest column: ${counted(most, 'grain')}`);
 }
 
-// ---- The strip of blocks
-
 /** @param {Drawn[]} links */
 function blockRuns(links) {
     /** @type {{ height: number, length: number }[]} */
@@ -112,8 +108,6 @@ function fillStrip({ strip, all }) {
         return block;
     }));
 }
-
-// ---- In words
 
 /** @param {Drawn[]} links */
 function describe(links) {

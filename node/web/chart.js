@@ -92,8 +92,6 @@ export function fillChart(chart, points, span = null) {
     fillDetails(chart);
 }
 
-// ---- In words
-
 /** @param {Chart} chart */
 function inWords({ points, unit, label, empty }) {
     if (points.length === 0)
@@ -117,8 +115,6 @@ function showReadout(chart) {
         setText(chart.readout, `Lowest ${unit(Math.min(...values))}, highest ` +
             `${unit(Math.max(...values))}`);
 }
-
-// ---- The picture
 
 /** @param {Chart} chart */
 function scalesOf({ points, width, span }) {

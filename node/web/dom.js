@@ -98,8 +98,6 @@ export function syncChildren(parent, items, options) {
         child.remove();
 }
 
-// ---- Cells
-
 /**
  * An address or hash. The whole text can be copied and read out; if room is short, its middle is
  * cut off and its end stays visible.

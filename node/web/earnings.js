@@ -22,8 +22,6 @@ export function powerPathOf(address) {
     return `${addressPath(address)}/power`;
 }
 
-// ---- Payments of this month
-
 // How far the browser's time zone is behind UTC at the beginning of the year, in minutes.
 function minutesBehind() {
     return new Date(new Date().getFullYear(), 0, 1).getTimezoneOffset();
@@ -62,8 +60,6 @@ function thisMonth(payments, now) {
              note: all === 0n ? 'no payment yet' : `${roughly(Number(all))} in total` };
 }
 
-// ---- State
-
 /**
  * @param {Api['Address']} miner
  * @param {number} now - The node's clock, in seconds.
@@ -85,8 +81,6 @@ export function stateOf({ is_known_here: isKnown, last_share_at: last, workers_m
             `${share}.` };
     return { tone: 'ok', text: `${counted(all, 'worker')} mining here; ${share}.` };
 }
-
-// ---- Figures
 
 /** @param {Api['Address']} miner @param {Api['Status']} status */
 function nextBlock({ expected_sats: sats, is_exact: isExact, window, earnings }, { job, income }) {
@@ -138,8 +132,6 @@ export function earningFigures({ miner, payments, status }, now) {
     return [{ label: 'Hashrate', value: main, note }, nextBlock(miner, status), perDay(miner),
             thisMonth(payments, now)];
 }
-
-// ---- Odds
 
 /** @param {Api['Address']} miner */
 export function bestOf({ best_difficulty: best }) {

@@ -42,8 +42,6 @@ const luckColumn = { label: 'Luck', kind: 'number', isMinor: true, cell: (block)
     main: block.is_solo ? 'solo' :
         block.luck === null || block.luck === undefined ? 'unknown' : percent(block.luck) }) };
 
-// ---- The block being mined
-
 const WEIGHT_MAX = 4000000;
 
 /**
@@ -67,8 +65,6 @@ function templateRows(template, networkDifficulty) {
     ];
 }
 
-// ---- Blocks of the whole pool
-
 const HISTORY = 'payouts/history?limit=12';
 
 /** @type {Column<Api['PayoutsHistory']['blocks'][number] & Now>[]} */
@@ -85,8 +81,6 @@ const poolColumns = [
           note: `to ${counted(block.outputs.length, 'address', 'addresses')}` }) },
     luckColumn,
 ];
-
-// ---- Blocks of the auxiliary chain
 
 /** @type {Column<NonNullable<Api['Blocks']['aux']>['unseen'][number]>[]} */
 const unseenColumns = [

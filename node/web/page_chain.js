@@ -31,8 +31,6 @@ function makeSteps() {
         make('strong', {}, name), ' ', make('span', {}, text))));
 }
 
-// ---- Links as a table
-
 /** @type {Column<Link & Now>[]} */
 const linkColumns = [
     { label: 'Link', kind: 'number', cell: (link) => ({
@@ -66,8 +64,6 @@ function figures({ status, links }, now) {
           note: 'from credited work' },
     ];
 }
-
-// ---- The page
 
 /** @param {Shown} documents */
 function paidHeight({ payouts }) {

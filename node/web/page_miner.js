@@ -26,8 +26,6 @@ function sharesPathOf(address) {
     return `shares?limit=10&address=${encodeURIComponent(address)}`;
 }
 
-// ---- Workers
-
 /**
  * The status sentence of the page. It shows the node's alarm first, if there is one.
  * @param {Shown} documents
@@ -42,8 +40,6 @@ function stateOfMiner(documents, miner, now) {
         return { tone: trouble.tone, text: `${trouble.text} ${text}` };
     return { tone, text: tone === 'ok' ? `Working: ${text}` : text + advice };
 }
-
-// ---- Figures
 
 /**
  * Orphaned blocks pay nothing, nor do blocks that no daemon has accepted yet.
@@ -75,8 +71,6 @@ function exactness({ window, is_exact: isExact, next_block_sats: sats, explanati
     return [isExact ? 'Exact. ' : 'Drawn by lot. ',
             `Your share of the work is ${percent(window.part)}. ${sentence(explanation)}${now}`];
 }
-
-// ---- Tables
 
 /**
  * @param {import('./units.js').Money} money - Of the coin.
@@ -121,8 +115,6 @@ const shareColumns = [
     { label: 'Counted', kind: 'text', cell: (share) => (share.credited_height === null ?
         { main: 'not yet', tone: 'idle' } : { main: 'yes', tone: 'ok' }) },
 ];
-
-// ---- The page
 
 /** @param {HTMLElement} root @param {string} address */
 function makeParts(root, address) {

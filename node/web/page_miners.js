@@ -15,8 +15,6 @@ const CONNECTIONS = 'miners?limit=25';
 
 /** @typedef {Api['Miners']['miners'][number]} Miner */
 
-// ---- Cells
-
 /**
  * Reasons of rejected shares, [verdict, number], the most frequent first.
  * @param {Api['Shares']} shares
@@ -112,7 +110,7 @@ const refusedColumns = [
     { label: 'Why', kind: 'wide', cell: (device) => ({ main: sentence(device.reason) }) },
 ];
 
-// ---- Workers: the page address stores the choices: "#/miners?state=away&prefix=hall1-"
+// Workers: the page address stores the choices: "#/miners?state=away&prefix=hall1-".
 
 const CHOICES = ['address', 'state', 'search', 'prefix', 'sort'];
 const STATES_SHOWN = [['', 'All'], ['away', 'Away'], ['silent', 'Silent'], ['low', 'Low']];
@@ -245,8 +243,6 @@ function makeWorkersCard(context) {
         fillPager(pager, places, workers.next);
     } };
 }
-
-// ---- The page
 
 /** @param {() => void} onDone @returns {Deed} For followActions (forms.js). */
 export function disconnectDeed(onDone) {

@@ -24,8 +24,6 @@ const SLOW_MS = 200; // response time of a daemon worth showing
  *     note: string, beside?: Api['Beside'][] }} PayoutRow
  */
 
-// ---- Status sentence
-
 /**
  * If a miner has worked here before, its owner needs to know when it stopped.
  * @param {Shown} documents
@@ -56,8 +54,6 @@ function verdict(documents) {
         `the next block pays ${counted(job.outputs, 'address', 'addresses')}`;
     return { tone: 'ok', text: `Working: ${counted(miners, 'miner')} active; ${paid}.` };
 }
-
-// ---- The viewer's own miner
 
 /**
  * @param {Known} documents
@@ -103,8 +99,6 @@ function showOwn(parts, documents, now) {
     setText(parts.odds, oddsWords(miner, status));
     parts.link.setAttribute('href', minerLink(miner.address) ?? '#/miners');
 }
-
-// ---- At a glance
 
 /** @param {{ is_solo: boolean, outputs: number }} job */
 function payeesOf(job) {
@@ -162,8 +156,6 @@ function figures({ status, blocks }, now) {
         ...auxFigures(status, blocks, now),
     ];
 }
-
-// ---- Is it working?
 
 /** @type {Record<Daemon['state'], [Tone, string]>} */
 const DAEMON_WORDS = {
@@ -309,7 +301,7 @@ function healthRows(documents, now) {
             diskRow(status)];
 }
 
-// ---- The pool's hashrate; the page address stores the time span: "#/?span=week"
+// The pool's hashrate; the page address stores the time span: "#/?span=week".
 
 const SPANS = [['hour', 'Hour'], ['day', 'Day'], ['week', 'Week'], ['window', 'Payout window']];
 
@@ -335,8 +327,6 @@ function showHashrate({ chart, spans }, { hashrates }, places, now) {
     fillChart(chart, points, points.length === 0 ? null :
         { first: points[0].at, last: Math.max(end, Math.floor(now / step) * step) });
 }
-
-// ---- Payouts
 
 /**
  * @param {Money} money - Of the coin.
@@ -430,8 +420,6 @@ function showPayouts({ card, place }, payouts, money, documents) {
         key: (row) => row.script, shownMax: PAYEES_SHOWN, empty: 'No work recorded yet.', total,
     });
 }
-
-// ---- The page
 
 /** @param {HTMLElement} root */
 function makeParts(root) {

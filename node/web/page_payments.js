@@ -37,8 +37,6 @@ function twoDigits(number) {
     return String(number).padStart(2, '0');
 }
 
-// ---- What the browser knows of the country
-
 const FORMATS = [['comma', '0.5, separated by commas'],
                  ['decimal-comma', '0,5, separated by semicolons'],
                  ['semicolon', '0.5, separated by semicolons']];
@@ -52,8 +50,6 @@ function usualFormat() {
     return decimal === ',' ? 'decimal-comma' :
         SEMICOLON_REGIONS.includes(region ?? '') ? 'semicolon' : 'comma';
 }
-
-// ---- Requests by forms
 
 /**
  * @param {string} path - Of a document.
@@ -122,8 +118,6 @@ function makeQuery(fields, deeds) {
     return form;
 }
 
-// ---- Payments
-
 /** @type {Column<Api['Payments']['sums'][number] & Paid>[]} */
 const sumColumns = [
     { label: 'Period', kind: 'text', cell: ({ period }) => ({ main: period }) },
@@ -163,8 +157,6 @@ function makeFileCard(context) {
     }));
     return card;
 }
-
-// ---- Statements
 
 /** @type {Record<string, string>} */
 const METHODS = {
@@ -240,8 +232,6 @@ function makeStatementCard(context) {
     card.body.append(form, explanation, result, rest);
     return card;
 }
-
-// ---- The page
 
 /** @param {string} address @param {URLSearchParams} places @param {string} by */
 function hrefOf(address, places, by) {

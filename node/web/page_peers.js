@@ -11,8 +11,6 @@ const ROWS_SHOWN = 50;
 
 /** @typedef {Api['Peers']['peers'][number]} Peer */
 
-// ---- Peers
-
 /** @param {Peer} peer @returns {Cell} */
 function peerCell(peer) {
     const note = `${peer.way}${peer.place && peer.place !== peer.way ? `, ${peer.place}` : ''}`;
@@ -58,8 +56,6 @@ function figures(peers, dht) {
     ];
 }
 
-// ---- DHT and share-chain
-
 /** @param {Api['Dht']} dht @returns {Fact[]} */
 function dhtRows(dht) {
     const { own, requests } = dht;
@@ -96,8 +92,6 @@ function chainRows(chain) {
               `${counted(chain.shares, 'share')}, ${count(chain.waiting)} incomplete` },
     ];
 }
-
-// ---- The page
 
 /** @type {Page} */
 export const peers = {

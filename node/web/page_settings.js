@@ -15,8 +15,6 @@ const HOUR_S = 3600;
 const CODE = { name: 'code', label: 'Authenticator code, if turned on', optional: true,
                autocomplete: 'one-time-code' };
 
-// ---- Signing in and out
-
 /** @param {Context} context */
 function makeLogin(context) {
     return makeForm({
@@ -97,8 +95,6 @@ function* sessionChildren(context, { role, name }) {
     yield* makeSecondFactor(context, name);
 }
 
-// ---- Node control
-
 /**
  * The answer of config/reload.
  * @typedef {{ changed: { name: string, needs_restart: boolean, problem: string | null }[],
@@ -142,8 +138,6 @@ function* deeds(context) {
                               { name: 'reason', label: 'Reason', optional: true }],
                      done: 'Banned. The page “Peers” lists all bans.' });
 }
-
-// ---- The page
 
 /** @type {Page} */
 export const settings = {

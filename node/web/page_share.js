@@ -12,8 +12,6 @@ function pathOf(id) {
     return `shares/${encodeURIComponent(id)}`;
 }
 
-// ---- Kind and credit
-
 const KINDS = {
     block: ['Block', 'This share is a block of the coin. It paid the miners of the pool.'],
     link: ['Link', 'This share extended the share-chain. It includes all grains found since the ' +
@@ -67,8 +65,6 @@ function rowsOf(share, now) {
     ];
 }
 
-// ---- Blocks that paid for it
-
 /** @type {Column<Api['Share']['counted_in'][number] & Now>[]} */
 const blockColumns = [
     { label: 'Block', kind: 'number', cell: (block) => ({
@@ -79,8 +75,6 @@ const blockColumns = [
     { label: 'Paid to the miner', kind: 'number', cell: (block) => ({
         main: block.amount_sats === '0' ? 'nothing' : amount(block.amount_sats) }) },
 ];
-
-// ---- Raw data: [name, value, href]
 
 /** @param {Api['Share']} share @returns {[string, string | number, string?][]} */
 function rawOf(share) {
@@ -108,8 +102,6 @@ function* rawChildren(rows) {
         yield make('dd', {}, href === undefined ? text : make('a', { href }, text));
     }
 }
-
-// ---- The page
 
 /** @type {Page} */
 export const share = {

@@ -14,7 +14,7 @@ const MILESTONES = 'milestones?limit=10';
 
 /** @typedef {Api['Standings']['standings'][number] & { kind: string, period: string }} Leader */
 
-// ---- The selected list, stored in the page address: "hashrate/day" or "hashrate/day/team"
+// The selected list, stored in the page address: "hashrate/day" or "hashrate/day/team".
 
 /** @param {string} parameter */
 function chosenOf(parameter) {
@@ -34,8 +34,6 @@ function pathOf(parameter) {
 function teamsPathOf(parameter) {
     return `teams?limit=10&period=${chosenOf(parameter).period}`;
 }
-
-// ---- Tables
 
 /** @param {Leader} row @returns {Cell} */
 function valueCell(row) {
@@ -77,8 +75,6 @@ const milestoneColumns = [
     { label: 'Reached', kind: 'text', cell: (milestone) => ({
         main: ago(milestone.at, milestone.now), time: milestone.at }) },
 ];
-
-// ---- The page
 
 /** @type {Page} */
 export const standings = {

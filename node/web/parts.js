@@ -5,8 +5,6 @@ import { ago, count, counted, duration, hashrate, OWN_MONEY } from './units.js';
 
 const NAMES_SHOWN = 3;
 
-// ---- Cards
-
 /**
  * A section of a page with its own heading.
  * @param {string} id - Of the body.
@@ -66,8 +64,6 @@ export function showProblem({ card }, problem) {
     }
 }
 
-// ---- The state of a page in a sentence
-
 /**
  * The worst alarm as the beginning of a page's status sentence, so that no page shows "Working"
  * below an alarm.
@@ -81,8 +77,6 @@ export function troubleOf({ status, daemons }) {
     const title = alarm.title.charAt(0).toLowerCase() + alarm.title.slice(1);
     return { tone: alarm.tone ?? 'bad', text: `Problem: ${title.replace(/\.$/, '')}.` };
 }
-
-// ---- Figures: { label, value, note }
 
 /** @param {string} label @param {string} [kind] - "of-three": rows of three on wide screens. */
 export function makeFigures(label, kind = '') {
@@ -115,7 +109,7 @@ export function fillFigures(list, figures) {
     });
 }
 
-// ---- Facts: a list of { label, words, href (of the words), time (exact), note, tone, problem }
+// Facts: a list of { label, words, href (of the words), time (exact), note, tone, problem }.
 
 /** @param {Fact} row */
 function* factChildren(row) {
@@ -145,7 +139,7 @@ export function fillFacts(list, rows) {
     });
 }
 
-// ---- Names: the workers that mine or found a block here for an address
+// Names: the workers that mine or found a block here for an address.
 
 /**
  * A miner or a block with its finder.
@@ -226,7 +220,7 @@ export function hashrateCell({ hashrate_10m: now, hashrate_24h: day }, isConnect
     return { main: hashrate(isConnected ? now : 0), note: `24 h: ${hashrate(day)}` };
 }
 
-// ---- Shares, links and blocks share one id; blocks show its bytes in reverse order
+// Shares, links and blocks share one id; blocks show its bytes in reverse order.
 
 /** @param {string} id */
 export function shareLink(id) {
@@ -247,8 +241,6 @@ export function blockLink(id) {
 export function reversedId(id) {
     return (id.match(/../g) ?? []).reverse().join('');
 }
-
-// ---- Blocks
 
 /** @typedef {Api['FoundBlock']} FoundBlock */
 /**
@@ -303,8 +295,6 @@ export function blockColumnsOf(money) {
 
 export const blockColumns = blockColumnsOf(OWN_MONEY);
 
-// ---- A choice stored in the page address: one link per option
-
 /** @param {string} label @param {string[][]} choices - Name and words of each. */
 export function makeChoice(label, choices) {
     const links = choices.map(([name, words]) => make('a', { 'data-name': name }, words));
@@ -325,8 +315,6 @@ export function markChoice(choice, chosen, href) {
             link.removeAttribute('aria-current');
     }
 }
-
-// ---- Address field that opens the miner's page
 
 /** @returns {string} The last address entered; "" if there is none. */
 export function keptAddress() {

@@ -28,8 +28,6 @@ function makeList(id, title, lead, columns) {
     return { ...card, outcome, place: makeTablePlace(list, title, columns) };
 }
 
-// ---- Tokens
-
 /** @param {Token} token @returns {Action} */
 function tokenAction({ id, label }) {
     return { action: 'revoke', label: 'Revoke', about: label, data: id };
@@ -74,8 +72,6 @@ export function makeTokens(context) {
                      key: (token) => token.id, shownMax: ROWS_SHOWN, empty: 'No tokens.' }) };
 }
 
-// ---- Accounts
-
 /** @type {Column<Api['Accounts']['accounts'][number] & Now>[]} */
 const accountColumns = [
     { label: 'Account', kind: 'text', cell: (account) => ({
@@ -110,8 +106,6 @@ export function makeAccounts(context) {
             key: (account) => account.name, shownMax: ROWS_SHOWN, empty: 'No accounts.' }) };
 }
 
-// ---- Configuration
-
 /** @type {Column<Api['Config']['values'][number]>[]} */
 const configColumns = [
     { label: 'Key', kind: 'text', cell: (row) => ({ main: row.name, note: row.meaning }) },
@@ -129,8 +123,6 @@ export function makeConfiguration() {
         fillPlace(list.place, values, {
             key: (row) => row.key, shownMax: KEYS_SHOWN, empty: 'No values.' }) };
 }
-
-// ---- Audit log
 
 /** @type {Column<Api['Audit']['entries'][number] & Now>[]} */
 const auditColumns = [

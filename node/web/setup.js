@@ -39,8 +39,6 @@ let code = '';
 /** @type {Daemon[]} */
 let found = [];
 
-// ---- Requests
-
 /**
  * @param {string} task - find, test or finish.
  * @param {object} body
@@ -65,8 +63,6 @@ function showOutcome(root, text, tone = 'bad') {
     setTone(outcome, tone);
     setText(outcome, text === '' ? '' : sentence(text));
 }
-
-// ---- Coin daemon
 
 /** @param {Daemon} daemon */
 function describe({ program, chain, height, is_syncing: isSyncing, problem }) {
@@ -119,8 +115,6 @@ function fillDaemon(state) {
     showDaemonFields();
 }
 
-// ---- Pool
-
 /** @param {State} state */
 function fillPool({ pool, has_peers: hasPeers }) {
     if (pool === undefined)
@@ -150,8 +144,6 @@ async function poolFile() {
         new Uint8Array(await file.arrayBuffer());
     return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 }
-
-// ---- The answers
 
 function daemonAnswers() {
     const { url, user, password, ...others } = Object.fromEntries(new FormData(answers));
@@ -204,8 +196,6 @@ async function finish(event) {
     else
         showRunning({ name: String(wish.account), password: String(wish.account_password) });
 }
-
-// ---- The running node
 
 /** @param {string} path @param {RequestInit} [options] @returns {Promise<any>} Null: no answer. */
 async function read(path, options) {
@@ -267,8 +257,6 @@ async function showRunning(account) {
         shares = status.stratum.shares.accepted;
     }
 }
-
-// ---- The code
 
 async function begin() {
     const form = byId('code-form');

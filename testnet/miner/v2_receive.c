@@ -25,8 +25,6 @@ void v2_channel_clear(struct v2_device_channel *channel)
     *channel = (struct v2_device_channel){.is_open = false};
 }
 
-// ---- The connection
-
 static bool on_set_up(struct client *client, const struct v2_message *message)
 {
     uint32_t flags = message->setup_connection_success.flags;
@@ -92,8 +90,6 @@ static bool on_group(struct client *client, const struct v2_message *message)
     }
     return true;
 }
-
-// ---- Jobs
 
 // Adds a job that waits for its block, or starts one for the current block.
 static bool add_job(struct client *client, size_t at, struct device_job *job,
@@ -166,8 +162,6 @@ static bool on_prev(struct client *client, size_t at, const struct v2_message *m
     return true;
 }
 
-// ---- Other messages for channels
-
 static bool on_target(struct client *client, size_t at, const struct v2_message *message)
 {
     client->channels[at].target_next = message->set_target.maximum_target;
@@ -214,8 +208,6 @@ static bool on_close(struct client *client, size_t at, const struct v2_message *
     return client_fail(client, "pool closed a channel: %s",
                        text(&message->channel_reason.reason_code, code));
 }
-
-// ---- All messages
 
 // Passes a message to its channel, or to each channel of its group.
 static bool handle_for_channels(struct client *client, const struct v2_message *message)

@@ -110,8 +110,6 @@ void flood_v2(uint16_t port)
     flood(port, true);
 }
 
-// ---- Lines
-
 // Reads answers and sends lines until the server resets the connection.
 static void pour(int fd, const char *lines, size_t size)
 {

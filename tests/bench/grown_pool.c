@@ -69,8 +69,6 @@ static uint32_t random_below(struct growth *growth, uint32_t limit)
     return number % limit;
 }
 
-// ---- Coin and pool
-
 static void make_coin(struct growth *growth)
 {
     const struct chain_params *params = growth->pool.chain;
@@ -159,8 +157,6 @@ void grown_pool_read(const char *folder, struct pool *pool)
     if (!pool_parse(text, size, pool, &error))
         process_fail("%s: %s", path, error.text);
 }
-
-// ---- Shares
 
 static void job_init(struct growth *growth, struct job *job)
 {
@@ -269,8 +265,6 @@ static void mine(struct growth *growth, struct job *job)
     }
     add_share(growth, job, &link, &link_pow);
 }
-
-// ---- The chain
 
 static void settle(const struct growth *growth)
 {

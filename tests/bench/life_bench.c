@@ -95,8 +95,6 @@ static void find_pool(const struct life *life, const char *name, const struct gr
         process_fail("cannot rename %s", growing);
 }
 
-// ---- Growth
-
 static bool count_record(void *context, const void *key, size_t key_size, const void *value,
                          size_t value_size)
 {
@@ -138,8 +136,6 @@ static void growth_rows(struct life *life, const struct life_scene *scene)
         WRITTEN_BAR_MB);
     printf("records: %.0f MB, and %.0f KB more a day\n", now_mb, daily_mb * 1e3);
 }
-
-// ---- The parts
 
 static void measure_mining(struct life *life, struct life_scene *scene)
 {

@@ -94,8 +94,6 @@ void nodes_stop(struct node_set *set)
     process_stop(set->daemon_pid);
 }
 
-// ---- What they say of themselves
-
 bool nodes_ask(const struct node_process *node, const char *document, struct node_answer *answer)
 {
     char program[PROCESS_PATH_SIZE];

@@ -36,8 +36,6 @@
 #define OTHER_FIRST  3
 #define OTHERS       2
 
-// ---- The scene
-
 static void make_pool(struct node_set *set)
 {
     char program[PROCESS_PATH_SIZE], file[PROCESS_PATH_SIZE], *text = memory_new(TEXT_SIZE, 1);
@@ -73,8 +71,6 @@ static void open_scene(struct node_set *set)
         nodes_add(set, true);
 }
 
-// ---- Percentiles
-
 static int compare(const void *a, const void *b)
 {
     double left = *(const double *)a, right = *(const double *)b;
@@ -108,8 +104,6 @@ static void take_delays(const struct watch *watch, size_t first, size_t nodes, d
         ms[i] = (last - watch->shares[i].sent_ns) / 1e6;
     }
 }
-
-// ---- Turns
 
 #define MEASURED_MAX (SHARES_FIRST + WAYS * TURNS * SHARES_A_TURN)
 

@@ -24,7 +24,7 @@
 #define SYNC_BAR_S    60
 #define MEMORY_BAR_MB 250
 
-// ---- The baseline: the same bytes through a connection, and a double hash over each share's worth
+// The baseline: the same bytes through a connection, and a double hash over each share's worth.
 
 _Noreturn static void send_bytes(int fd, uint64_t bytes)
 {
@@ -84,8 +84,6 @@ static double copy_s(uint64_t bytes)
                      (unsigned long long)bytes);
     return passed;
 }
-
-// ---- The sync
 
 static void measure(struct bench *bench, const char *folder, const struct grown_spec *spec)
 {

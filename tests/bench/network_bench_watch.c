@@ -26,8 +26,6 @@
 #define PREPARE_MS   12 // before it is due
 #define POLLS        (NODES_MAX + 2)
 
-// ---- Reading
-
 static void take_share(struct watch *watch, size_t node, const char *text)
 {
     struct hash256 id;
@@ -107,8 +105,6 @@ void watch_idle(struct watch *watch, int ms)
 {
     idle_until(watch, bench_now_ns() + ms * 1e6);
 }
-
-// ---- Shares
 
 static struct work_band band_of(bool is_link)
 {
@@ -231,8 +227,6 @@ void watch_await_all(struct watch *watch, size_t first, size_t nodes)
         poll_all(watch, 10);
     }
 }
-
-// ---- A life
 
 void watch_open(struct watch *watch, struct node_set *set, size_t shares_max)
 {

@@ -46,8 +46,6 @@
 #define MEMORY_BAR_BYTES 8192
 #define SUBMIT_BAR_US    12
 
-// ---- Start
-
 static void measure_start(struct bench *bench, struct scene *scene)
 {
     double times[STARTS];
@@ -64,8 +62,6 @@ static void measure_start(struct bench *bench, struct scene *scene)
                             .most = START_BAR_MS};
     bench_row_print(bench, &row);
 }
-
-// ---- Memory
 
 struct memory {
     pid_t pid;
@@ -133,8 +129,6 @@ static void measure_memory(struct bench *bench, struct scene *scene)
     print_memory(bench, "node: memory of an idle connection, next 3000", ours.more, baseline.more);
     print_memory(bench, "node: the same after minutes, with eight jobs", ours.jobs, baseline.more);
 }
-
-// ---- A new block
 
 // Times from a trigger until the first and the last connection were told, in milliseconds.
 struct told {
@@ -232,8 +226,6 @@ static void measure_full_block(struct bench *bench, struct scene *scene)
     bench_row_print(bench, &row);
 }
 
-// ---- Return after an outage
-
 static void measure_return(struct bench *bench, struct scene *scene)
 {
     double node[RETURNS], echo[RETURNS];
@@ -252,8 +244,6 @@ static void measure_return(struct bench *bench, struct scene *scene)
                             .most = RETURN_BAR_S};
     bench_row_print(bench, &row);
 }
-
-// ---- Submits
 
 struct submits {
     const char *what;
@@ -370,8 +360,6 @@ static void measure_all_submits(struct bench *bench, struct scene *scene)
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
         measure_submits(bench, scene, &all[i]);
 }
-
-// ---- The whole
 
 static int measure_all(struct bench *bench, const char *folder)
 {

@@ -62,8 +62,6 @@ void load_mark(struct load *load)
         load->connections[i].is_told = false;
 }
 
-// ---- What the server says
-
 static bool contains(const char *text, size_t size, const char *word)
 {
     return memmem(text, size, word, strlen(word)) != NULL;
@@ -232,8 +230,6 @@ bool load_poll(struct load *load, int ms)
     return count > 0;
 }
 
-// ---- Login
-
 // Of a script that nobody can spend: the number, as a hash of a public key.
 static void name_user(struct load *load, struct load_connection *connection)
 {
@@ -359,8 +355,6 @@ double load_return(struct load *load, size_t count, int wait_ms)
     }
     return (bench_now_ns() - begin) / 1e9;
 }
-
-// ---- Turns
 
 void load_idle(struct load *load, int ms)
 {

@@ -30,8 +30,6 @@ void scene_path(const struct scene *scene, const char *name, char out[PROCESS_PA
     snprintf(out, PROCESS_PATH_SIZE, "%s/%s", scene->folder, name);
 }
 
-// ---- Targets
-
 static void fill_bands(struct scene *scene)
 {
     bool overflowed = false;
@@ -50,8 +48,6 @@ static void fill_bands(struct scene *scene)
     scene->link_band = (struct work_band){.above = block, .most = link_most};
     scene->block_band = (struct work_band){.above = u256_from_u64(0), .most = block};
 }
-
-// ---- Processes
 
 static void start_daemon(struct scene *scene, char anchor[TEXT_SIZE])
 {
@@ -161,8 +157,6 @@ void scene_stop_node(struct scene *scene)
     scene->node_pid = 0;
 }
 
-// ---- Shares
-
 static struct work_search search_of(const struct scene *scene, size_t i,
                                     const struct device_job *job)
 {
@@ -266,8 +260,6 @@ void scene_fill_template(struct scene *scene)
     }
     process_fail("no template has %d branches", BRANCHES);
 }
-
-// ---- What the node says of itself
 
 static struct json *ask_status(const struct scene *scene)
 {

@@ -92,7 +92,7 @@ class Scene {
     }
 }
 
-// ---- Outages: each returns when all processes were started again
+// Outages: each returns when all processes were started again.
 
 /** @typedef {(scene: Scene) => Promise<void>} Outage */
 
@@ -138,8 +138,6 @@ function killDaemonBeside(other) {
         await waitFor('the return of the miner', 60, () => other.connections.size === 0);
     };
 }
-
-// ---- Cost
 
 /** @typedef {{ seconds: number, lost: number, unanswered: number, accepted: number }} Cost */
 

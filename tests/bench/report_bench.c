@@ -55,8 +55,6 @@ static void fail(const char *what)
     exit(2);
 }
 
-// ---- The chain
-
 static void add_share(struct scene *scene, struct mint *mint, const struct maker_spec *spec,
                       struct made_share *made)
 {
@@ -142,8 +140,6 @@ static void mint_work(struct scene *scene)
         fail("no work could be made");
     node->work.prev = best->id;
 }
-
-// ---- The node around it
 
 static void open_daemons(struct scene *scene)
 {
@@ -231,8 +227,6 @@ static void scene_close(struct scene *scene)
     idle_node_close(&scene->node);
     buffer_clear(&scene->out);
 }
-
-// ---- The documents
 
 struct question {
     const char *document;

@@ -115,8 +115,6 @@ static void farm_free(struct farm *farm)
     free(farm);
 }
 
-// ---- Measurements; each returns nanoseconds
-
 static double share_ns(struct farm *farm)
 {
     double begin = bench_cpu_ns();
@@ -218,8 +216,6 @@ static double save_ns(struct farm *farm)
     miner_book_tick(farm->node.miner_book, now);
     return bench_cpu_ns() - begin;
 }
-
-// ---- The rows
 
 struct measure {
     const char *what;

@@ -95,8 +95,6 @@ static void grow_chain(struct fixture *fixture, uint32_t links, uint32_t grains_
     }
 }
 
-// ---- Checking one share
-
 // The hashing that no implementation can leave out: id and proof of work are one hash, the
 // coinbase's tail, 12 merkle steps and share_info.
 static double hashing_us(const struct pool *pool, const struct made_share *made)
@@ -217,8 +215,6 @@ static void bench_merged(struct bench *bench, bool is_early)
     fixture_close(&old);
     fixture_close(&new);
 }
-
-// ---- Reopening
 
 static long resident_kb(void)
 {

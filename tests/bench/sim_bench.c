@@ -49,8 +49,6 @@ static struct mono_time next_deadline(const void *context)
     return MONO_NEVER;
 }
 
-// ---- Hosts that pass datagrams on
-
 static void pass_on(void *context, const struct endpoint *from, const uint8_t *data, size_t size,
                     struct now now)
 {
@@ -74,8 +72,6 @@ static struct world *make_world(void)
         host_send(world->hosts[i % HOSTS], somebody(world->hosts[i % HOSTS]), data, sizeof data);
     return world;
 }
-
-// ---- Hosts that talk
 
 static const struct pair_key key = {{1}}; // of all pairs: finding theirs is no part of this
 
@@ -154,8 +150,6 @@ static struct talker *make_talkers(struct world *world)
         ask(&talkers[i % HOSTS]);
     return talkers;
 }
-
-// ---- What is measured
 
 static bool run_world(struct world *world)
 {

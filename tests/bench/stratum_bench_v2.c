@@ -27,8 +27,6 @@ struct v2_miner {
     size_t rolled; // bytes of extranonce
 };
 
-// ---- A miner
-
 void v2_miner_receive(struct v2_miner *miner, uint64_t session, const void *bytes, size_t size)
 {
     struct reader input = reader_init(bytes, size);
@@ -133,8 +131,6 @@ static void write_share(struct world *world, struct v2_miner *miner)
     write_message(miner, &share);
 }
 
-// ---- Shares
-
 static double submit_v1_ns(struct world *world)
 {
     double passed = 0;
@@ -189,8 +185,6 @@ static void run_submits(struct bench *bench, struct world *world, const char *wh
     stratum_disconnected(world->stratum, world->session, world->now);
 }
 
-// ---- New blocks
-
 static double new_block_ms(struct world *world)
 {
     double begin = bench_cpu_ns();
@@ -226,8 +220,6 @@ static double v1_blocks_ms(const struct bench *bench, struct world *world)
         stratum_disconnected(world->stratum, world->sessions[i], world->now);
     return ms;
 }
-
-// ---- Memory
 
 static double heap_used(void)
 {

@@ -31,8 +31,6 @@
 #define SLOWER_MAX       2.0
 #define FLOOD_BAR_MS     1
 
-// ---- Submits
-
 struct kind {
     const char *what;
     const char *options[2]; // of the miner
@@ -102,8 +100,6 @@ static void measure_submits(struct bench *bench, const struct scene *scene)
         bench_row_print(bench, &row);
     }
 }
-
-// ---- Others
 
 struct others {
     const char *what;             // the wait of a submit meanwhile

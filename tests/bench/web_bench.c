@@ -20,8 +20,6 @@
 #define OVERVIEW_MS    100
 #define OVERVIEW_BYTES 300000
 
-// ---- Submits
-
 static void take_loaded(struct scene *scene, struct submit_waits *out, size_t round)
 {
     pid_t load = process_fork(web_load_run, scene->http_port);
@@ -63,8 +61,6 @@ static void measure_submits(struct bench *bench, struct scene *scene)
     bench_row_print(bench, &row);
 }
 
-// ---- The overview
-
 static void measure_overview(struct bench *bench, const struct scene *scene)
 {
     double times[OVERVIEWS];
@@ -85,8 +81,6 @@ static void measure_overview(struct bench *bench, const struct scene *scene)
     bench_row_print(bench, &row);
     printf("the overview is %zu answers\n", overview.answers);
 }
-
-// ---- The whole
 
 static int measure_all(struct bench *bench, const char *folder)
 {

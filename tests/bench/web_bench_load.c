@@ -50,8 +50,6 @@ static void send_request(int fd, const char *path)
     send_text(fd, text);
 }
 
-// ---- Answers
-
 struct answer {
     char *text;
     size_t size;
@@ -116,8 +114,6 @@ double web_load_metric(uint16_t port, const char *name)
     return value;
 }
 
-// ---- The overview
-
 static void load_one(int fd, const char *path, struct web_overview *overview)
 {
     struct answer answer;
@@ -150,8 +146,6 @@ void web_load_overview(uint16_t port, struct web_overview *overview)
     close(fd);
     overview->ms = (bench_now_ns() - begin) / 1e6;
 }
-
-// ---- The load
 
 struct requester {
     int fd;

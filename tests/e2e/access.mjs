@@ -54,8 +54,6 @@ class World {
     }
 }
 
-// ---- Before the node starts
-
 function makeAccounts(world) {
     const data = ['--data', world.data];
     for (const [name, role] of [['ada', 'admin'], ['olga', 'operator'], ['vic', 'viewer']]) {
@@ -74,8 +72,6 @@ function makeAccounts(world) {
     file.tokens[0].expires_at = Math.floor(Date.now() / 1000) - 1;
     writeFileSync(path, JSON.stringify(file));
 }
-
-// ---- Signing in
 
 async function judgeSession(world) {
     world.admin = world.client();
@@ -200,8 +196,6 @@ async function judgeAccounts(world) {
     checkEqual('the last admin stays', (await admin.send('DELETE', 'accounts/ada')).status, 409);
 }
 
-// ---- Tokens
-
 async function judgeTokens(world) {
     const { admin } = world;
     const made = await admin.post('tokens', { label: '<i>Grafana</i>', role: 'viewer' });
@@ -238,8 +232,6 @@ async function judgeTokens(world) {
     check('tokens are listed without their secrets', document.tokens.length === 2 &&
           !JSON.stringify(document).includes(operator.document.token.split('_')[2]));
 }
-
-// ---- Actions
 
 async function judgeReload(world) {
     const { admin, node } = world;

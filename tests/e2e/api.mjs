@@ -46,8 +46,6 @@ class World {
     }
 }
 
-// ---- Requests
-
 function judgeProblem(name, answer, status, pattern = /./) {
     let problem = {};
     try {
@@ -156,8 +154,6 @@ async function judgeCaching({ place }) {
           document.status === 200 && [200, 304].includes(known.status));
 }
 
-// ---- Bytes
-
 async function judgeBodies({ place }) {
     const post = (size) => ask(place, { method: 'POST', path: '/api/v1/links',
         headers: { 'Content-Type': 'application/json', 'Content-Length': String(size) },
@@ -250,8 +246,6 @@ async function judgeFlood(world) {
     for (const raw of raws)
         raw.close();
 }
-
-// ---- Streams
 
 // In a pool without blocks, because the job after a block waits for the daemon.
 async function judgeEventOrder() {
@@ -393,8 +387,6 @@ async function judgeManyReaders({ place }) {
     for (const socket of sockets)
         socket.close();
 }
-
-// ---- TLS
 
 async function servedName(place) {
     const raw = await RawConnection.open(place);

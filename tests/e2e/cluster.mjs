@@ -28,8 +28,6 @@ function poolOn(daemon, name) {
     return newPool(name, { chain: daemon.chain, daemon: daemon.url, ...POOL });
 }
 
-// ---- Paying
-
 const isInChain = ({ place }) => place === 'in_chain' || place === 'mature';
 
 // For each node, its blocks in the coin's chain that pay the miners of all nodes.
@@ -52,8 +50,6 @@ async function blockReport(node, id) {
     const asked = await shoal('block', id, '--data', node.data, '--json');
     return asked.code === 0 ? JSON.parse(asked.out) : {};
 }
-
-// ---- Agreement
 
 // Without the time and fees of the node's own template.
 const withoutTemplate = ({ now, next_block: next, ...rest }) =>
@@ -113,8 +109,6 @@ async function judgeBlocks(cluster, chain) {
           'the exported credits', outputs > 0 && wrong.length === 0, wrong.slice(0, 2).join('; '));
 }
 
-// ---- Measurement
-
 // Share id -> the time at which each node logged it, in ms.
 function timesOfShares(cluster) {
     const times = new Map();
@@ -160,8 +154,6 @@ async function judgeReach(cluster, begin, end) {
     say(`        from the miner's node to all: p50 ${p50} ms, p99 ${p99} ms, most ${most} ms`);
 }
 
-// ---- Joining and restarting
-
 async function joinLate(cluster) {
     const late = await cluster.add();
     const before = (await cluster.nodes[0].report('status')).tip.height;
@@ -204,8 +196,6 @@ async function judgeTold(cluster, chain, told, noted) {
     check(`all ${grains.length} grains that the killed node had answered are known to the others`,
           grains.length > 0 && lost.length === 0, lost.join(' '));
 }
-
-// ---- The parts
 
 async function fiveNodes() {
     const daemon = await Devchain.make('cluster-daemon', ['--hashrate', '500k', '--spacing', '2.5',

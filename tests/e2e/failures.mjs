@@ -43,8 +43,6 @@ async function isRefused(node) {
     return !answered;
 }
 
-// ---- Daemons
-
 const FAULTS = [
     { fault: 'hang', says: 'no answer from' },
     { fault: 'garbage', says: 'is not JSON-RPC' },
@@ -169,8 +167,6 @@ async function failOver() {
         Promise.all([first, second].map(({ rpc }) => rpc.call('getblockhash', 1))));
     checkEqual('fail-over: a block goes to both daemons', tips[0], tips[1]);
 }
-
-// ---- Disk and restart
 
 async function fullDisk() {
     const disk = SmallDisk.make('full', 12);
@@ -321,8 +317,6 @@ async function keptBlock() {
         (await node.report('blocks')).blocks.some(({ fate, place }) =>
             fate === 'accepted' && place === 'in_chain'));
 }
-
-// ---- Clients that do not speak Stratum
 
 const SUBSCRIBE = '{"id":1,"method":"mining.subscribe","params":["x/1"]}\n';
 const AUTHORIZE = `{"id":2,"method":"mining.authorize","params":["${ADDRESS}","x"]}\n`;

@@ -64,8 +64,6 @@ async function judgeLook(watched, what) {
                                         fullPage: true });
 }
 
-// ---- The first node
-
 function statusFor(localAddress, url) {
     return new Promise((done, fail) => {
         get(url, { localAddress }, (answer) => done(answer.resume().statusCode)).on('error', fail);
@@ -139,8 +137,6 @@ async function judgeRestart(browser, node) {
           out.includes(`# from ${node.data}/setup.conf\npool = ${node.data}/pool\n`), out);
     check('and a flag overrides them', out.includes('\ndaemon = http://127.0.0.1:1\n'));
 }
-
-// ---- The second node
 
 // The pool file comes as UTF-16, as Windows saves it, and the seed as part of a command.
 async function judgeJoining(browser, first) {

@@ -17,8 +17,6 @@ const HASHRATE = 500000;
 const BLOCKS = 3;
 const METRIC = /\b(?:shoal|process)_\w+(?:\{[^}]*\})?/g; // with its label filter
 
-// ---- Rules and dashboard
-
 function readText(name) {
     return readFileSync(join(MONITORING, name), 'utf8');
 }
@@ -51,8 +49,6 @@ async function judgeFiles() {
     check(`each of ${names.length} alerts has a test`, names.length > 0 && untested.length === 0,
           untested.join());
 }
-
-// ---- A monitored pool
 
 class Watched {
     async begin() {
@@ -122,8 +118,6 @@ async function submitNonsense({ node, pool }) {
     connection.close();
     return answer;
 }
-
-// ---- The parts
 
 async function judgeText(watched) {
     const { status, type, body } = await httpText(watched.ports[0], '/metrics');

@@ -14,8 +14,6 @@ const PREFIX = '/api/v1/';
 const EVENTS_SECONDS = 60;
 const PASSWORD = 'correct horse battery';
 
-// ---- Routes reported by the node
-
 function sortedNames(list) {
     return list.map(({ name }) => name).sort().join(' ');
 }
@@ -69,8 +67,6 @@ function judgeRoutes(description, routes) {
     check('every path that is described is there', more.length === 0, more.join(', '));
 }
 
-// ---- Schemas
-
 class Schemas {
     constructor(description) {
         this.ajv = new Ajv({ strict: true, strictTypes: false, allowUnionTypes: true,
@@ -117,8 +113,6 @@ function looseObjects(schema, place, found = []) {
         looseObjects(value, `${place}.${name}`, found);
     return found;
 }
-
-// ---- Answers
 
 async function get(port, path) {
     const answer = await httpAnswer(port, PREFIX + path);
@@ -179,8 +173,6 @@ async function judgeAuxEvents(schemas, port) {
         !ids[event.event].some(({ id }) => id === event.id));
     checkEqual('each kind has the blocks of its coin', JSON.stringify(wrong), '[]');
 }
-
-// ---- Files for spreadsheets
 
 // Reads a CSV file as Python does: a list of objects with the headings as names.
 async function readCsv(text, delimiter = ',') {
@@ -283,8 +275,6 @@ async function judgeProblems(schemas, port) {
     check(`${wrong.length} wrong questions get a problem that names what is wrong`,
           odd.length === 0, odd.join('\n'));
 }
-
-// ---- Accounts and actions
 
 // A request with more headers; { status, headers, document }.
 function send(port, headers, [method, path, body]) {
@@ -412,8 +402,6 @@ async function judgePages(port) {
     check(`pages of blocks hold all ${seen.length} of them, newest first`,
           isEach && seen.at(-1) === 1, seen.join(' '));
 }
-
-// ---- Events
 
 // Reads events until `isEnough` or the time limit, and returns them.
 function readEvents(port, secondsMax, isEnough, whenOpen) {

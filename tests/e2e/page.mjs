@@ -89,8 +89,6 @@ async function judgeDocuments({ port, node }) {
     }
 }
 
-// ---- Overview
-
 async function judgeBeginning(watched) {
     await watched.waitForText('#notices', 'Shared payouts');
     check('the page says when shared payouts start', true);
@@ -137,8 +135,6 @@ async function judgeChart(watched) {
     check('pointing into the chart tells of a moment',
           /: .*H\/s/.test(await watched.text('#hashrate .readout')));
 }
-
-// ---- Other pages
 
 async function judgeNewMiner(dashboard, watched) {
     await watched.page.evaluate(() => { globalThis.isSamePage = true; });
@@ -209,8 +205,6 @@ async function judgePeers({ daemon, node, pool }, watched) {
     check('and goes from the page when it is gone', true);
 }
 
-// ---- Navigation and keyboard
-
 async function judgeNavigation(watched) {
     const { page } = watched;
     for (const name of PAGES) {
@@ -257,8 +251,6 @@ async function judgeKeyboard(dashboard, watched) {
     checkEqual('an address that is typed in leads to its page', await watched.text('.whole-id'),
                dashboard.address('p2pkh'));
 }
-
-// ---- A miner's own page
 
 // One of two workers of an address disconnects.
 async function judgeAway(dashboard, watched) {
@@ -342,8 +334,6 @@ async function judgeTheme(watched) {
     await page.locator('#theme').click();
     checkEqual('and given back to the system', await ground(), light);
 }
-
-// ---- Names that the node would filter
 
 const NAMES = ['name', 'worker', 'user', 'address', 'explanation', 'url', 'user_agent', 'device',
                'peer', 'reason', 'version', 'chain', 'team', 'text', 'advice'];

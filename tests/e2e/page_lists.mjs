@@ -32,8 +32,6 @@ function place(watched) {
     return watched.page.evaluate(() => location.hash);
 }
 
-// ---- Lists in pages
-
 async function judgeBlocks(watched) {
     const { page, url } = watched;
     await watched.goTo('blocks');
@@ -105,8 +103,6 @@ async function judgeConnections(watched) {
     check('connections come in pages as well', true);
 }
 
-// ---- A share
-
 async function judgeShare(dashboard, watched) {
     const { page } = watched;
     const address = dashboard.address('p2wpkh');
@@ -157,8 +153,6 @@ async function judgeGrains(watched) {
     check('and the console knows of nothing else', others.length === 0, others.join('; '));
     watched.problems.length = 0;
 }
-
-// ---- The pool's hashrate
 
 async function judgeSpans(dashboard, watched) {
     const { page } = watched;

@@ -37,8 +37,6 @@ function figure(watched, label) {
         .innerText();
 }
 
-// ---- A new pool
-
 async function judgeNewPool(browser) {
     const dashboard = new Dashboard();
     await dashboard.begin('page-owner-new', {}, SLOW_SPACING_S);
@@ -69,8 +67,6 @@ async function judgeNewPool(browser) {
         `stratum2+tcp://127.0.0.1:${stratum.ports[0]}/${stratum.authority_key}`), settings);
     await watched.context.close();
 }
-
-// ---- A miner that is gone, and what it was paid
 
 function payment(place, height) {
     return { height, id: String(height).padStart(64, '0'), amount_sats: String(263.47098755 * COIN),
@@ -125,8 +121,6 @@ async function judgeGone(browser, dashboard) {
     await close(watched);
 }
 
-// ---- A farm, larger than a page of a list
-
 function asFarm(address) {
     return {
         miners: (document) => {
@@ -152,8 +146,6 @@ async function judgeFarm(browser, dashboard) {
     check('and so are those away', /Away\s*31\s+workers/.test(await watched.text('#health')));
     await close(watched);
 }
-
-// ---- 500 workers on a phone
 
 const PHONE = { width: 360, height: 740 };
 const BROKEN = 4;
@@ -203,8 +195,6 @@ async function judgePhone(browser, dashboard) {
     watched.judgeQuiet('500 workers');
     await watched.context.close();
 }
-
-// ---- Words and rows that are whole
 
 const REASON = 'the coinbase has 412 bytes now, but this device takes at most 255 and would ' +
     'ignore its jobs. Use other firmware, or a pool with fewer outputs';

@@ -61,8 +61,6 @@ async function judgeSlowSignIn(watched) {
     await watched.page.unroute(pattern);
 }
 
-// ---- Views by role
-
 async function judgeStranger(watched) {
     await watched.goTo('settings');
     await heading(watched, 'session').waitFor();
@@ -91,8 +89,6 @@ async function judgeViewer(watched) {
     await watched.page.locator('#session [name="password"]').waitFor();
     check('and signs out', true);
 }
-
-// ---- Actions
 
 async function judgeOperator(watched) {
     await press(watched, '#deeds', 'Reload configuration');

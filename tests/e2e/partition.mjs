@@ -39,8 +39,6 @@ const DAEMON = ['--hashrate', '250k', '--spacing', '12', '--transactions', '8'];
 const POOL = { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '1e200000',
                outputs: 8, 'window-multiple': 3000 };
 
-// ---- The nodes
-
 function listenOf(number) {
     const ipv4 = `${ipv4Of(number)}:${PEER_PORT}`;
     const ipv6 = `[${ipv6Of(number)}]:${PEER_PORT}`;
@@ -127,8 +125,6 @@ class Lab {
 const isEqual = (values) => values.every((value) => value === values[0]);
 const sideOf = (values, side) => values.filter((_, i) => SIDES[i] === side);
 
-// ---- Before
-
 // True if all nodes are connected to each other, except 4 and 5, which share no address family.
 function isWhole(links) {
     return links.every((each, i) => {
@@ -151,8 +147,6 @@ async function meet(lab) {
     await waitFor('fifteen links', 120, async () => Math.min(...await lab.heights()) >= 15);
     await checkReached('they agree', 10, async () => isEqual(await lab.tips()));
 }
-
-// ---- The partition
 
 // Cuts the network for BROKEN_S seconds. Returns the exported shares of both sides.
 async function breakInTwo(lab, network) {
@@ -195,8 +189,6 @@ async function heal(lab, network) {
     await checkReached('and are connected as before the partition', 120,
                        async () => isWhole(await lab.links()));
 }
-
-// ---- Credits after the partition
 
 // Height of the last link that two chains have in common.
 function forkOf(links, others) {
@@ -284,8 +276,6 @@ async function judgeCredits(lab, sides, broken) {
               missingOf(late).length === late.length, late.find((id) => credited.has(id)));
     }
 }
-
-// ---- After
 
 async function killAndReturn(lab) {
     const node = lab.nodes[KILLED - 1];

@@ -17,7 +17,7 @@ function listHash(outputs) {
         .toString('hex');
 }
 
-// ---- Generated weights, as the README of the vectors defines them
+// Generated weights, as the README of the vectors defines them.
 
 const RECIPES = {
     equal: (i, base) => base,
@@ -41,7 +41,7 @@ function payeesOf({ weights, recipe }) {
     }));
 }
 
-// ---- One function for each file: true if the referee agrees with a case
+// One function for each file: true if the referee agrees with a case.
 
 function payout(one) {
     const outputs = split(payeesOf(one), {
@@ -80,8 +80,6 @@ function compactForm(one) {
     return hex64(target) === one.expect.target && compact(target) === one.expect.compact &&
            work(target).toString() === one.expect.work;
 }
-
-// ---- Whole chains: epoch, window and payouts of every link
 
 function readShare(hex) {
     const reader = new Reader(Buffer.from(hex, 'hex'));

@@ -197,8 +197,6 @@ async function wrongArguments(pool, good) {
                   [/data/, literal(locked), /Permission denied/, /sudo/], { through });
 }
 
-// ---- Pool files
-
 async function poolFiles() {
     const daemon = await Devchain.make('refusals-daemon', ['--bits', '207fffff']);
     await daemon.start();

@@ -55,8 +55,6 @@ function judge(name, first, last) {
           last.threads <= first.threads + FILES_MAX);
 }
 
-// ---- Load: each ends within a round
-
 /** Miners that connect, mine for some seconds and leave.
  *  @param {SoakedNode} node
  *  @param {string} address */
@@ -104,8 +102,6 @@ async function passPeer(peer, isKilled) {
         (await peer.report('status')).job !== null);
     await (isKilled ? peer.process.kill() : peer.process.stop());
 }
-
-// ---- The run
 
 /** @param {Cluster} cluster
  *  @returns {Promise<SoakedNode>} */

@@ -30,8 +30,6 @@ const KINDS = ['standard', 'extended'];
 const STANDARD = { kind: 'standard' };
 const hex = (text) => Buffer.from(text, 'hex');
 
-// ---- The client against bytes of the reference implementation
-
 function shakeHands(authority, now) {
     const pair = { secret: hex(HANDSHAKE.secret), key: hex(HANDSHAKE.request) };
     return new Handshake(authority, pair).finish(hex(HANDSHAKE.answer), now);
@@ -92,8 +90,6 @@ function knowsShares() {
         checkEqual('client: it hashes a share', sha256d(header).toString('hex'), SHARE_HASH);
     }
 }
-
-// ---- A node with miners of both versions on one port
 
 const userOf = (name) => `${addressOf('devchain', 'p2wpkh', name).address}.${name}`;
 
@@ -246,8 +242,6 @@ async function changeWork(scene, miner) {
     connection.close();
     await next('after a loss', () => miner.connection !== connection);
 }
-
-// ---- Devices
 
 const PROXIED = ['rig1', 'rig2', 'rig3'];
 const DEVICES = [['Bitaxe', Bitaxe, {}], ['Bitaxe with a standard channel', Bitaxe, STANDARD],

@@ -170,8 +170,6 @@ async function judgeTop(cluster) {
           lost.code === 3 && /~\/\.shoal does not exist/.test(lost.error), JSON.stringify(lost));
 }
 
-// ---- Tables
-
 async function judgeHostile(cluster) {
     const [node] = cluster.nodes;
     const { address } = cluster.users[0];

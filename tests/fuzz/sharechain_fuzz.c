@@ -49,8 +49,6 @@ static struct world *the_world(size_t i)
     return &worlds[i % 2];
 }
 
-// ---- The small pool
-
 static void make_block(struct world *world, struct sharechain *chain, const struct header_node *on,
                        uint32_t time)
 {
@@ -151,8 +149,6 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     world_init(the_world(1), 3);
     return 0;
 }
-
-// ---- What is done to an engine
 
 static uint8_t next_byte(const uint8_t **data, size_t *size)
 {
@@ -311,8 +307,6 @@ static void perform(struct trial *trial, const struct world *world, uint8_t oper
         return;
     }
 }
-
-// ---- What must hold afterwards
 
 struct tally {
     const struct sharechain *chain;

@@ -52,8 +52,6 @@ static void try_line(const char *text, size_t size)
         try_value(text, size, &line.params[i], 0);
 }
 
-// ---- The engine with a miner already at work behind the bytes.
-
 static void no_random(void *context, void *out, size_t size)
 {
     (void)context;

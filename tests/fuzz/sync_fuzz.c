@@ -74,8 +74,6 @@ static struct now now_of(const struct trial *trial)
     return now;
 }
 
-// ---- The node's events
-
 static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
                     enum peer_message_type type, struct shared_bytes *bytes)
 {
@@ -104,8 +102,6 @@ static void on_phase(void *context, enum sync_phase phase, struct now now)
     (void)now;
     assert(phase == sync_phase(trial->sync));
 }
-
-// ---- What peers do
 
 static void receive(struct trial *trial, uint32_t peer, const struct peer_message *message)
 {
@@ -243,8 +239,6 @@ static void perform(struct trial *trial, uint8_t operation, uint8_t value)
         return;
     }
 }
-
-// ---- The end: one honest peer
 
 static void expect_convergence(struct trial *trial)
 {

@@ -64,8 +64,6 @@ static struct v2_client *find_client(struct world *world, uint64_t session)
     return NULL;
 }
 
-// ---- Events
-
 static size_t on_send(void *context, uint64_t session, const void *bytes, size_t size)
 {
     struct world *world = context;
@@ -182,8 +180,6 @@ static struct stratum *make_engine(struct world *world, uint8_t options)
     return stratum_new(&world->env, &events, &config);
 }
 
-// ---- The daemon, the disk, the clock and the operator
-
 static void set_work(struct world *world)
 {
     static const size_t sizes[] = {150, 150, 900, 2500, 66000, PREFIX_MAX};
@@ -255,8 +251,6 @@ static void operate(struct world *world)
         stratum_disconnect(world->stratum, choice.session, world->now);
     }
 }
-
-// ---- The miners
 
 static void connect_client(struct world *world, size_t i)
 {
@@ -427,8 +421,6 @@ static void shake_hands(struct world *world, size_t i)
     stratum_handshaken(world->stratum, world->hellos[i], answer, &v2_client_keys, world->now);
     world->hellos[i] = 0;
 }
-
-// ---- All steps
 
 static void count_session(void *context, const struct stratum_session_view *session)
 {

@@ -45,8 +45,6 @@ def language_of(path: str, text: str) -> str | None:
     return LANGUAGES.get(shebang.group(1) if shebang else path.rpartition(".")[2])
 
 
-# ---- The linters
-
 Commands = Iterator[tuple[list[str], str]]  # with their working folders
 
 
@@ -93,9 +91,6 @@ LINTERS = {  # by the name of the program
     "pyflakes3": Linter("py", "'os' imported but unused", pyflakes),
     "mypy": Linter("py", "Incompatible return value type", mypy),
 }
-
-
-# ---- Running them
 
 
 def findings(output: str, folder: str) -> Iterator[str]:

@@ -15,6 +15,7 @@ DATA = ("tests/vectors/cases/", "tests/fuzz/corpus/")
 REMARKS = [
     (re.compile(r"\b(TODO|FIXME|XXX|HACK)\b"), "do it, or write down an issue"),
     (re.compile(r"(?<![\w.])/(work|root|Users)/"), "a path of one machine"),
+    (re.compile(r"^ *(//|#) *[-=*]{3,}", re.M), "a banner: split the file, or write a sentence"),
     (re.compile(r"/tmp/b-\w"), "a path of one machine"),
     (re.compile(r"\b(the|this|your|my) (brief|prompt|assistant)\b", re.I), "talk about the work"),
     (re.compile(r"\bas (asked|requested|instructed)\b", re.I), "talk about the work"),
@@ -149,6 +150,7 @@ RULES = [
         check_remarks,
         refused=[
             {"node/a.c": "// TODO: later\n"},
+            {"node/a.c": "int a;\n// ---- Helpers\n"},
             {"docs/a.md": "see /Users/me/notes\n"},
             {"tests/run": "cd /root/src\n"},
             {"docs/a.md": "done as requested\n"},

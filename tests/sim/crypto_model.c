@@ -25,8 +25,6 @@ bool crypto_model_use(bool is_used)
     return was_used;
 }
 
-// ---- Hash
-
 // For keys only. Node ids depend on it: a different function gives another network for the same
 // seed.
 static uint64_t absorb_key(uint64_t hash, const uint8_t key[32])
@@ -49,8 +47,6 @@ static void squeeze(uint64_t hash, uint8_t *out, size_t size)
         memcpy(out + i, &word, size - i < 8 ? size - i : 8);
     }
 }
-
-// ---- X25519
 
 int __real_crypto_scalarmult_base(uint8_t *public_key, const uint8_t *secret);
 int __wrap_crypto_scalarmult_base(uint8_t *public_key, const uint8_t *secret);
@@ -75,8 +71,6 @@ int __wrap_crypto_scalarmult(uint8_t *shared, const uint8_t *secret, const uint8
     squeeze(absorb_key(hash, is_lower ? peer : own), shared, 32);
     return 0;
 }
-
-// ---- Ed25519: a secret key is the seed, then the public key
 
 int __real_crypto_sign_seed_keypair(uint8_t *public_key, uint8_t *secret, const uint8_t *seed);
 int __wrap_crypto_sign_seed_keypair(uint8_t *public_key, uint8_t *secret, const uint8_t *seed);
@@ -124,8 +118,6 @@ int __wrap_crypto_sign_verify_detached(const uint8_t *signature, const uint8_t *
     make_signature(public_key, message, (size_t)size, right);
     return memcmp(right, signature, sizeof right) == 0 ? 0 : -1;
 }
-
-// ---- Sealing: the plain bytes, then a tag
 
 static void make_tag(uint64_t hash, const uint8_t *data, size_t size, uint8_t tag[TAG_SIZE])
 {

@@ -52,8 +52,6 @@ struct dht_node *dht_net_add(struct dht_net *net, const struct host_options *opt
     return node;
 }
 
-// ---- Events of the engine
-
 static void send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
 {
     const struct dht_node *node = context;
@@ -118,8 +116,6 @@ static void note_dialled(void *context, bool is_reachable, struct now now)
     (void)is_reachable;
     (void)now;
 }
-
-// ---- Events of the world
 
 static void take_datagram(void *context, const struct endpoint *from, const uint8_t *data,
                           size_t size, struct now now)
@@ -207,8 +203,6 @@ void dht_node_lie(struct dht_node *node)
     dht_free(node->dht);
     node->dht = NULL;
 }
-
-// ---- The whole network
 
 static bool is_filling(void *context)
 {

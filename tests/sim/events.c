@@ -16,8 +16,6 @@ static void reserve(struct event_list *list)
         abort();
 }
 
-// ---- Heaps
-
 static bool is_before(const struct event *a, const struct event *b)
 {
     return a->at_us < b->at_us || (a->at_us == b->at_us && a->number < b->number);
@@ -57,8 +55,6 @@ static struct event heap_pop(struct event_list *heap)
         heap->events[at] = last;
     return first;
 }
-
-// ---- Slots
 
 static int64_t slot_of(const struct event *event)
 {
@@ -114,8 +110,6 @@ static void advance(struct events *events)
         heap_push(&events->present, &event);
     }
 }
-
-// ---- Public functions
 
 void events_push(struct events *events, struct event event)
 {

@@ -18,8 +18,6 @@ static void *or_abort(void *memory)
     return memory;
 }
 
-// ---- The daemons
-
 static void follow_daemon(void *context)
 {
     struct full_node *node = context;
@@ -44,8 +42,6 @@ static void spread_block(void *context)
         world_at(world, world->now_us + wait_us, follow_daemon, net->nodes[i]);
     }
 }
-
-// ---- The net
 
 static void tick_port(struct swarm_node *swarm_node, struct now now)
 {
@@ -142,8 +138,6 @@ void full_net_free(struct full_net *net, const struct scenario_run *run)
     free(net);
 }
 
-// ---- Events of the share-chain
-
 static void on_share(void *context, const struct new_share *news)
 {
     struct full_node *node = context;
@@ -166,8 +160,6 @@ struct full_node *full_node_of_port(void *port)
 {
     return ((const struct chain_port *)port)->chain->events.context;
 }
-
-// ---- Nodes
 
 struct full_node *full_net_add(struct full_net *net, const struct host_options *options)
 {
@@ -230,8 +222,6 @@ void full_net_fill(struct full_net *net, size_t count)
     }
 }
 
-// ---- Skipping
-
 void full_node_tidy(struct full_node *node)
 {
     while (node->chain != NULL && !sharechain_is_tidy(node->chain))
@@ -272,8 +262,6 @@ void full_net_skip_blocks(struct full_net *net, size_t blocks)
 {
     skip(net, 0, blocks);
 }
-
-// ---- Status
 
 bool full_node_is_synced(const struct full_node *node)
 {

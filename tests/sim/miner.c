@@ -108,8 +108,6 @@ bool miner_find(struct full_node *node, enum maker_want want)
     return is_found;
 }
 
-// ---- Mining by hashrate
-
 static void work(void *context);
 
 static void schedule(struct full_node *node, int64_t wait_us)
@@ -184,8 +182,6 @@ void miner_set_hashrate(struct full_node *node, double hashrate)
     node->miner.hashrate = hashrate;
     miner_renew(node);
 }
-
-// ---- All miners
 
 static bool can_mine(const struct full_node *node)
 {

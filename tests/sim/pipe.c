@@ -108,8 +108,6 @@ static void push(struct pipe *pipe, enum event_kind kind, unsigned side, int64_t
                                                      .side = (uint8_t)side});
 }
 
-// ---- Opening and closing
-
 static struct host_stream *find(const struct host *host, uint32_t number)
 {
     for (size_t i = 0; i < host->streams_count; i++) {
@@ -146,8 +144,6 @@ static void close_end(struct pipe *pipe, unsigned side)
     pipe->is_open[side] = false;
     release(pipe);
 }
-
-// ---- Sending
 
 static void drop_acks(struct way *way, int64_t now_us)
 {
@@ -300,8 +296,6 @@ void pipes_stop(struct host *host, bool is_silent)
         release(pipe);
     }
 }
-
-// ---- Arrival
 
 static void arrive_syn(struct pipe *pipe)
 {

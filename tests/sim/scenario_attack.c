@@ -17,8 +17,6 @@ static const struct unit number = {"", 0};
 static const struct unit times = {"", 2};
 static const struct unit percent = {"%", 3};
 
-// ---- flood
-
 static void flood(void *context)
 {
     struct mesh_node *node = context;
@@ -74,8 +72,6 @@ void scenario_flood(const struct scenario_run *run)
     report_at_most(report, "honest nodes banned by honest ones", (double)honest_banned, number, 0);
     mesh_free(mesh, run);
 }
-
-// ---- eclipse
 
 static bool is_operator(const struct mesh *mesh, const struct endpoint *endpoint)
 {

@@ -76,8 +76,6 @@ static double finish(struct catching *catching, struct outcome *outcome)
     return took_s;
 }
 
-// ---- A late answer
-
 static double proof_bytes(const struct full_node *node)
 {
     return (double)full_node_stats(node).traffic[PEER_LINKS - PEER_HELLO].bytes_received;
@@ -116,8 +114,6 @@ static bool delay_proof(struct full_node *node)
     return is_reached;
 }
 
-// ---- Forged shares
-
 // Sends links and grains with enough work whose merkle root fits no coinbase. Returns the number of
 // links that the node has fetched a minute later, although no miner found one.
 static double forge(struct full_node *node)
@@ -143,8 +139,6 @@ static double forge(struct full_node *node)
     double lost = (double)height - sharechain_tip_height(node->chain);
     return (double)(full_node_stats(node).sync.links_fetched - fetched) + (lost > 0 ? lost : 0);
 }
-
-// ---- Altered grains
 
 struct altering {
     uint32_t from, to; // link heights
@@ -188,8 +182,6 @@ static void turn_hostile(struct full_node *node, struct altering *altering)
     node->swarm_node->is_hostile = true;
     twist_alters(node, &node->table);
 }
-
-// ---- The scenario
 
 // Node 0 mines all the time. Node 1 misses the last links, node 2 three weeks.
 static void make_history(struct full_net *net, const struct scenario_run *run)

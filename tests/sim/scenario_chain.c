@@ -58,8 +58,6 @@ void scenario_partition(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-// ---- orders
-
 // All objects made in a world, as bytes.
 struct delivery {
     struct buffer share;

@@ -23,8 +23,6 @@ static bool is_searching(void *context)
     return !node->outcome.is_done;
 }
 
-// ---- look-up
-
 struct asked {
     struct dht_node *node;
     struct hash256 key;
@@ -110,8 +108,6 @@ void scenario_look_up(const struct scenario_run *run)
     dht_net_clear(&net);
 }
 
-// ---- join
-
 static bool is_joining(void *context)
 {
     const struct dht_node *node = context;
@@ -185,8 +181,6 @@ void scenario_join(const struct scenario_run *run)
     scenario_world_done(run, world);
     dht_net_clear(&net);
 }
-
-// ---- record-get
 
 void scenario_record_get(const struct scenario_run *run)
 {

@@ -27,8 +27,6 @@ static void report_banned(const struct full_net *net, struct report *report)
                    (double)full_net_honest_banned(net), each, 0);
 }
 
-// ---- genesis
-
 void scenario_genesis(const struct scenario_run *run)
 {
     const uint32_t spacing_s = chain_params_by_code(CHAIN_BITCOIN)->spacing;
@@ -60,8 +58,6 @@ void scenario_genesis(const struct scenario_run *run)
     report_banned(net, report);
     full_net_free(net, run);
 }
-
-// ---- departure
 
 struct easing {
     struct hash256 anchor;
@@ -139,8 +135,6 @@ void scenario_departure(const struct scenario_run *run)
     report_banned(net, report);
     full_net_free(net, run);
 }
-
-// ---- pause
 
 // The percentage of the next block's reward that goes to the miners from before the pause.
 static double paid_to_old(struct full_node *node)

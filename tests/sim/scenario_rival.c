@@ -99,8 +99,6 @@ static double converge_minutes(struct full_net *net, struct full_node *with, siz
     return chain_converge_ms(net, with, wanted, HOUR_MS) / MINUTE_MS;
 }
 
-// ---- private-chain
-
 // The last node mines a short, heavy chain from link 0, apart from the others.
 static struct full_node *mine_privately(struct full_net *net, size_t honest)
 {
@@ -132,8 +130,6 @@ void scenario_private_chain(const struct scenario_run *run)
     report_banned(net, report);
     full_net_free(net, run);
 }
-
-// ---- reunion
 
 // Nodes 0 and 2 form one group, nodes 1 and 3 the other, which has this part of their hashrate.
 static struct full_net *part(const struct scenario_run *run, double hashrate_part)
@@ -195,8 +191,6 @@ void scenario_reunion_equal(const struct scenario_run *run)
     reunite(net, run->report, 2);
     full_net_free(net, run);
 }
-
-// ---- withheld
 
 static bool withhold(void *context, const struct hash256 *id, struct buffer *out)
 {
@@ -284,8 +278,6 @@ void scenario_withheld(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-// ---- foreign-pool
-
 static void twist_nothing(struct full_node *node, struct network_chain *table)
 {
     (void)node;
@@ -328,8 +320,6 @@ void scenario_foreign_pool(const struct scenario_run *run)
     report_banned(net, report);
     full_net_free(net, run);
 }
-
-// ---- old-anchors
 
 // The sender serves the shares of its accomplice, which has missed the newest links.
 static bool serve_share(void *context, const struct hash256 *id, struct buffer *out)

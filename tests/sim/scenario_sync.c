@@ -18,8 +18,6 @@ static const struct unit each = {"", 0};
 static const struct unit kilobytes = {"KB", 0};
 static const struct unit percent = {"%", 2};
 
-// ---- False data
-
 static void claim_tip(void *context, struct chain_tip *tip)
 {
     struct full_node *node = full_node_of_port(context);
@@ -70,8 +68,6 @@ static void twist_withholds(struct full_node *node, struct network_chain *table)
     table->share_bytes = withhold;
 }
 
-// ---- Results at the honest nodes
-
 static size_t count_bans(const struct full_net *net)
 {
     size_t bans = 0;
@@ -87,8 +83,6 @@ static void report_bans(const struct full_net *net, struct report *report)
     report_at_most(report, "honest nodes banned by honest ones",
                    (double)full_net_honest_banned(net), each, 0);
 }
-
-// ---- lying-sync
 
 static void add_liars(struct full_net *net, size_t count)
 {
@@ -131,8 +125,6 @@ void scenario_lying_sync(const struct scenario_run *run)
                     (double)chain_count_agreeing(net, net->nodes[0]), each, (double)honest);
     full_net_free(net, run);
 }
-
-// ---- low-work
 
 struct fetched {
     uint64_t bytes;   // including skeletons

@@ -56,8 +56,6 @@ static double difficulty_at(const struct coin_model *coin, size_t count)
     return 1 / u256_to_double(&target);
 }
 
-// ---- retarget
-
 void scenario_retarget(const struct scenario_run *run)
 {
     struct report *report = run->report;
@@ -89,8 +87,6 @@ void scenario_retarget(const struct scenario_run *run)
                    (double)full_net_honest_banned(net), each, 0);
     full_net_free(net, run);
 }
-
-// ---- decade
 
 // Memory of a node that has only the coin's headers, its store included. As in a node with a pruned
 // chain, old headers are only in the store.

@@ -54,8 +54,6 @@ struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *opt
     return node;
 }
 
-// ---- Events of the engine
-
 static void send_datagram(void *context, const struct endpoint *to, const uint8_t *data,
                           size_t size)
 {
@@ -165,8 +163,6 @@ static void note_block(void *context, const struct hash256 *id, const struct cha
     (void)block;
     node->block_us = node->swarm->world->now_us;
 }
-
-// ---- Events of the world
 
 static void take_datagram(void *context, const struct endpoint *from, const uint8_t *data,
                           size_t size, struct now now)

@@ -77,8 +77,6 @@ void toy_chain_add_own(struct toy_chain *chain, size_t share)
     chain->became_valid(chain->context, share, true);
 }
 
-// ---- The table
-
 static void get_tip(void *context, struct chain_tip *tip)
 {
     const struct toy_chain *chain = context;

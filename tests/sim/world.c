@@ -85,8 +85,6 @@ void world_free(struct world *world)
     free(world);
 }
 
-// ---- Hosts
-
 static size_t slot_of(const struct world *world, const struct endpoint *endpoint)
 {
     uint64_t value = endpoint->port;
@@ -239,8 +237,6 @@ int64_t host_work(struct host *host, int64_t us)
     return host->busy_us;
 }
 
-// ---- Time
-
 void world_at(struct world *world, int64_t at_us, void (*run)(void *context), void *context)
 {
     struct timer *timer = or_abort(malloc(sizeof *timer));
@@ -357,8 +353,6 @@ bool world_run_while(struct world *world, int64_t ms, bool (*is_waiting)(void *c
     return true;
 }
 
-// ---- Paths
-
 int64_t uplink_send(struct host *host, size_t size, int64_t queue_us)
 {
     struct world *world = host->world;
@@ -374,8 +368,6 @@ int64_t path_us(struct world *world, const struct host *from, const struct host 
     int64_t us = geography_delay_us(&from->place, &to->place);
     return us + (int64_t)random_below(&world->random, (uint64_t)(us / JITTER_PARTS) + 1);
 }
-
-// ---- Trace
 
 void world_trace(struct world *world, const struct event *event, const uint8_t *data, size_t size)
 {

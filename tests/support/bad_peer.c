@@ -125,8 +125,6 @@ static const struct option_set option_set = {
     .count = sizeof options / sizeof options[0],
 };
 
-// ---- Sockets
-
 bool bad_peer_goes_on(const struct bad_peer *peer)
 {
     return clock_mono_ns() < peer->end_ns;
@@ -196,8 +194,6 @@ void bad_peer_wait(int fd, bool wants_to_write, int ms)
     struct pollfd poll_fd = {.fd = fd, .events = events};
     poll(&poll_fd, fd < 0 ? 0 : 1, ms);
 }
-
-// ---- Options
 
 _Noreturn static void fail(const char *what, const char *value)
 {
@@ -269,8 +265,6 @@ static struct typed read_options(int argc, char **argv)
     fprintf(stderr, "bad_peer: %s\n", error);
     exit(STATUS_USAGE);
 }
-
-// ---- Main program
 
 static void run(struct bad_peer *peer)
 {

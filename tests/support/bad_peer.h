@@ -60,10 +60,10 @@ long bad_peer_receive(struct bad_peer *peer, int fd, void *data, size_t size);
 // Waits until fd is readable, or writable if requested, for at most this time.
 void bad_peer_wait(int fd, bool wants_to_write, int ms);
 
-// ---- bad_peer_stranger.c: BAD_GARBAGE and BAD_DRIP
+// bad_peer_stranger.c: BAD_GARBAGE and BAD_DRIP.
 void bad_peer_garbage(struct bad_peer *peer);
 void bad_peer_drip(struct bad_peer *peer);
-// ---- bad_peer_member.c: the other ways, with a new connection after each that ended
+// bad_peer_member.c: the other ways, with a new connection after each that ended.
 void bad_peer_member(struct bad_peer *peer);
 
 #endif

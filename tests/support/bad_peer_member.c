@@ -34,8 +34,6 @@ struct member {
     uint64_t turns; // selects the next kind
 };
 
-// ---- Output
-
 static bool tell(struct member *member, uint8_t type, const void *data, size_t size)
 {
     if (!transport_send(member->transport, TRANSPORT_LANE_URGENT, type, data, size))
@@ -126,8 +124,6 @@ static void misbehave(struct member *member)
     }
 }
 
-// ---- Input
-
 // The same share with another nonce, and therefore without work.
 static void forge(struct member *member, const struct peer_message *heard)
 {
@@ -192,8 +188,6 @@ static void on_closed(void *context, enum transport_close reason, struct now now
 }
 
 static const struct transport_events events = {on_opened, on_received, on_admits, on_closed};
-
-// ---- Connection
 
 static void make_transport(struct member *member, struct now now)
 {

@@ -10,8 +10,6 @@
 #define TURN_MS 20
 #define DRIP_NS INT64_C(1000000000)
 
-// ---- Garbage
-
 static void write_garbage(struct bad_peer *peer, int fd, const uint8_t *garbage)
 {
     uint64_t received = peer->tally.bytes_received;
@@ -41,8 +39,6 @@ void bad_peer_garbage(struct bad_peer *peer)
     }
     free(garbage);
 }
-
-// ---- One byte per second
 
 struct drip {
     int fd; // -1: not connected

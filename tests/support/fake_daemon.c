@@ -45,8 +45,6 @@ struct fake_daemon {
     char *submitted;
 };
 
-// ---- Chain
-
 static const struct fake_block *block_at(const struct fake_daemon *daemon, int64_t height)
 {
     assert(height >= 0 && height <= daemon->height);
@@ -502,8 +500,6 @@ static void on_vanished(void *context, struct fake_http_exchange *exchange)
         }
     }
 }
-
-// ---- Control
 
 struct fake_daemon *fake_daemon_new(struct net_loop *loop, uint16_t port)
 {

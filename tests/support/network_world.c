@@ -85,8 +85,6 @@ static size_t index_of(const struct net_world *world, const struct endpoint *end
     return NET_NODES_MAX;
 }
 
-// ---- Data in flight
-
 // The same in both directions.
 static int64_t latency(size_t a, size_t b)
 {
@@ -108,8 +106,6 @@ static void fly(struct net_world *world, const struct net_flight *head, const vo
                      size);
     flights_add(&world->flights, world->now.mono.ms + latency(head->from, head->to), flight);
 }
-
-// ---- Output of the nodes
 
 static size_t new_pipe(struct net_world *world, size_t from, uint32_t stream, size_t to)
 {
@@ -320,8 +316,6 @@ static void on_moved(void *context)
         network_chain_moved(node->network);
 }
 
-// ---- Nodes
-
 static void fill_config(struct net_node *node)
 {
     node->config = (struct network_config){
@@ -418,8 +412,6 @@ void net_stop(struct net_node *node)
     network_stop(node->network, net_now(node));
     net_kill(node);
 }
-
-// ---- Time
 
 static void trace(struct net_world *world, const struct net_flight *flight)
 {

@@ -73,8 +73,6 @@ struct crowd {
     uint64_t turn, opened, ended;
 };
 
-// ---- Interfaces
-
 // Adds connections that send `first`, then `request` `count` times.
 static void add_channel(struct crowd *crowd, const char *first, const char *request, size_t count)
 {
@@ -123,8 +121,6 @@ static void add_channels(struct crowd *crowd, const struct typed *typed)
     add_channel(crowd, "", "{\"command\":\"status\"}\n", 150);
     set_path(crowd, typed->control);
 }
-
-// ---- Clients
 
 static void open_client(struct crowd *crowd, size_t i)
 {

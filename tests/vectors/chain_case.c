@@ -162,8 +162,6 @@ static void check_objects(const struct chain_run *run, struct json_value order,
         vector_malformed(run->c, "expect.objects", "not one for each object");
 }
 
-// ---- Links
-
 struct credit_lines {
     char *lines[OBJECTS_MAX];
     size_t count;
@@ -308,8 +306,6 @@ static void check_links(const struct chain_run *run, struct json_value expect)
     }
     vector_where(run->c, "%s", "");
 }
-
-// ---- One order
 
 static void check_state(const struct chain_run *run, struct json_value expect)
 {

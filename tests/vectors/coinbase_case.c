@@ -252,8 +252,6 @@ enum case_outcome vector_parent_case(const struct vector_case *c)
     return vector_outcome(c);
 }
 
-// ---- Auxiliary blocks
-
 bool vector_read_aux_work(const struct vector_case *c, struct json_value value,
                           struct aux_work *aux)
 {

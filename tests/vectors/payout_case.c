@@ -223,8 +223,6 @@ enum case_outcome vector_payout_case(const struct vector_case *c)
     return vector_outcome(c);
 }
 
-// ---- The auxiliary chain
-
 // Sums the credits of each script and drops those without a script.
 static void merge_credits(struct window *window)
 {

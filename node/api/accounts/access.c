@@ -19,8 +19,6 @@
 #define QUEUE_SIZE_MAX (4 * LOCKOUT_SAVED_MAX)
 #define LAST_WAIT_MS   3000
 
-// ---- Open and close
-
 int access_lock(const struct access *access)
 {
     return access->lock;
@@ -126,8 +124,6 @@ struct api_identity access_local(void)
         .role = API_ADMIN, .name = ACCESS_LOCAL_NAME, .address = "this machine"};
 }
 
-// ---- Search
-
 struct access_account *access_account_find(struct access_book *book, const char *name)
 {
     for (size_t i = 0; i < book->accounts_count; i++) {
@@ -150,8 +146,6 @@ void access_hash(const char *text, uint8_t hash[ACCESS_HASH_SIZE])
 {
     crypto_generichash(hash, ACCESS_HASH_SIZE, (const uint8_t *)text, strlen(text), NULL, 0);
 }
-
-// ---- Sessions
 
 static bool session_is_over(const struct web_session *session, struct now now)
 {
@@ -238,8 +232,6 @@ static enum access_result check_cookie(struct access *access,
     snprintf(identity->name, sizeof(identity->name), "%s", account->name);
     return ACCESS_GRANTED;
 }
-
-// ---- Tokens
 
 // shoal_<16 hex digits>_<64 hex digits>
 static bool token_split(const char *text, char id[ACCESS_TOKEN_ID_SIZE], const char **secret)

@@ -52,8 +52,6 @@ struct audit *access_audit(struct access *access);
 // The identity of clients of the control socket: an admin.
 struct api_identity access_local(void);
 
-// ---- Requests
-
 // The credentials of a request; "" for missing ones.
 struct access_credentials {
     const char *authorization; // header: "Bearer shoal_..."
@@ -99,8 +97,6 @@ struct access_change {
 bool access_change_plan(struct access_change *change, struct access_book *book, const char *action,
                         const char *what);
 
-// ---- Signing in: begin, run the job on a worker thread, end
-
 struct access_login {
     struct password_job job;
     char name[ACCESS_NAME_SIZE];
@@ -142,7 +138,7 @@ void access_session_begin(struct access *access, const struct access_login *logi
 // "" if the session has ended.
 const char *access_session_csrf(const struct access *access, uint64_t session);
 
-// ---- Changes
+// Changes.
 //
 // Each function checks the rights of the caller and plans what to save: a line of the audit log and
 // the new accounts.json. The change takes effect when both are on disk; the task that it belongs to
@@ -188,8 +184,6 @@ bool access_token_create(struct access *access, struct access_change *change,
                          const struct access_token_wish *wish, char text[ACCESS_TOKEN_TEXT]);
 // One's own token, or any as admin.
 bool access_token_revoke(struct access *access, struct access_change *change, const char *id);
-
-// ---- Documents (docs/api.md): the array `accounts` or `tokens`
 
 void access_write_accounts(const struct access *access, struct json_writer *writer);
 void access_write_tokens(const struct access *access, struct now now, struct json_writer *writer);

@@ -23,8 +23,6 @@ static struct access_account *account_get(struct access_book *book, const char *
     return account;
 }
 
-// ---- Add and remove
-
 static bool check_new(const struct access *access, const char *name, enum api_role role,
                       const char *hash, struct api_problem *problem)
 {
@@ -107,8 +105,6 @@ bool access_account_remove(struct access *access, struct access_change *change, 
     return access_change_plan(change, book, "accounts/remove", what);
 }
 
-// ---- Passwords
-
 bool access_password_begin(struct access *access, struct access_change *change,
                            const struct access_password_wish *wish, struct password_job *job)
 {
@@ -169,8 +165,6 @@ bool access_password_end(struct access *access, struct access_change *change, co
     snprintf(change->ended, sizeof(change->ended), "%s", name);
     return access_change_plan(change, book, "accounts/password", what);
 }
-
-// ---- The second factor
 
 static struct totp_begun *begun_find(struct access *access, const char *name)
 {

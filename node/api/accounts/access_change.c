@@ -36,8 +36,6 @@ bool access_change_plan(struct access_change *change, struct access_book *book, 
     return true;
 }
 
-// ---- Save
-
 static bool write_line(const struct access *access, struct access_change *change,
                        const char *result, struct api_problem *problem)
 {
@@ -74,8 +72,6 @@ bool access_change_save(const struct access *access, struct access_change *chang
     return take_back(access, change,
                      "failed: accounts.json could not be replaced; nothing was changed");
 }
-
-// ---- Take effect
 
 void access_change_apply(struct access *access, struct access_change *change)
 {

@@ -35,8 +35,6 @@ void access_book_free(struct access_book *book)
     free(book);
 }
 
-// ---- Read
-
 struct file_position {
     const char *path;
     char *error;
@@ -204,8 +202,6 @@ struct access_book *access_book_read(const char *path, char error[API_PROBLEM_SI
     access_book_free(book);
     return NULL;
 }
-
-// ---- Write
 
 static void write_account(const struct access_account *account, struct json_writer *writer)
 {

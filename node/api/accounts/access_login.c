@@ -18,8 +18,6 @@ bool access_refuse_locked(struct api_problem *problem, int64_t wait_s)
     return false;
 }
 
-// ---- Begin
-
 bool access_login_begin(struct access *access, const struct access_attempt *attempt, struct now now,
                         struct access_login *login, struct api_problem *problem)
 {
@@ -46,8 +44,6 @@ bool access_login_begin(struct access *access, const struct access_attempt *atte
              account != NULL ? account->password : password_hash_unused());
     return true;
 }
-
-// ---- End
 
 // Do not log an unknown name: it may be a password typed into the wrong field.
 struct api_identity access_login_identity(const struct access_login *login)
@@ -124,8 +120,6 @@ bool access_login_end(struct access *access, struct access_change *change,
     return (step < 0 || take_code(access, change, login->name, step)) &&
            access_change_plan(change, change->book, "session", "");
 }
-
-// ---- Sessions
 
 static int64_t last_use(const struct web_session *session)
 {

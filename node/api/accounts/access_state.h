@@ -87,7 +87,7 @@ struct access {
     struct access_tasks tasks;
 };
 
-// ---- access_file.c
+// access_file.c.
 
 // Loads the book; an empty one without a file. NULL with a sentence.
 struct access_book *access_book_read(const char *path, char error[API_PROBLEM_SIZE]);
@@ -105,7 +105,7 @@ bool access_book_commit(const char *path, struct api_problem *problem);
 bool access_name_is_right(const char *name);
 bool access_label_is_right(const char *label);
 
-// ---- access.c
+// access.c.
 
 struct access_account *access_account_find(struct access_book *book, const char *name);
 struct access_token *access_token_find(struct access_book *book, const char *id);
@@ -115,7 +115,7 @@ struct web_session *access_session_find(struct access *access, uint64_t number);
 // Ends the sessions of the account except the one with this number.
 void access_sessions_end(struct access *access, const char *name, uint64_t but);
 
-// ---- access_locks.c
+// access_locks.c.
 
 void access_read_locks(struct access *access);
 // Wrong attempts to sign in, including saved lock-outs.
@@ -124,16 +124,16 @@ struct lockout *access_logins(struct access *access, struct now now);
 // ends.
 void access_keep_locks(struct access *access, struct now now);
 
-// ---- access_login.c
+// access_login.c.
 
 // Sets a problem 429 and returns false.
 bool access_refuse_locked(struct api_problem *problem, int64_t wait_s);
 
-// ---- access_token.c
+// access_token.c.
 
 bool access_token_is_expired(const struct access_token *token, struct now now);
 
-// ---- access_change.c
+// access_change.c.
 
 // 403 unless the caller has signed in (or is local) and has the role, or `own` is its name.
 bool access_may_change(struct access_change *change, enum api_role role, const char *own);
@@ -147,7 +147,7 @@ bool access_change_save(const struct access *access, struct access_change *chang
 void access_change_apply(struct access *access, struct access_change *change);
 void access_change_clear(struct access_change *change);
 
-// ---- access_task.c
+// access_task.c.
 
 // Ends all tasks: waits for the running one, and refuses the others. False if a thread is blocked
 // and still uses `access`.

@@ -30,8 +30,6 @@ void access_task_free(struct access_task *task)
     free(task);
 }
 
-// ---- Steps of the running task
-
 static void refuse_blocked(struct access_task *task)
 {
     api_problem_set(&task->change.problem, 503, NULL,
@@ -69,8 +67,6 @@ static bool run_aside(struct access_task *task, struct net_blocking *blocking,
     job->wait_ms = task->until.ms - net_loop_now(task->access->tasks.loop).mono.ms;
     return net_blocking_start(blocking, job);
 }
-
-// ---- Save
 
 // Owned by the thread during the save.
 struct access_save {
@@ -125,8 +121,6 @@ static void save(struct access_task *task)
     on_saved(task->access, NULL);
 }
 
-// ---- Read and check
-
 static void check(struct access_task *task)
 {
     const struct access_tasks *tasks = &task->access->tasks;
@@ -163,8 +157,6 @@ static void read_files(struct access_task *task)
     task->free_files(files);
     on_read(task->access, NULL);
 }
-
-// ---- Order
 
 static bool may_begin(struct access_task *task)
 {
@@ -234,8 +226,6 @@ void access_task_run(struct access *access, struct access_task *task)
     tasks->waiting_count++;
     start_next(tasks);
 }
-
-// ---- Open and close
 
 bool access_serve(struct access *access, struct net_loop *loop)
 {

@@ -5,8 +5,6 @@
 #include "node/api/accounts/access_state.h"
 #include "node/base/hex.h"
 
-// ---- Create
-
 static bool check_wish(const struct api_identity *who, const struct access_token_wish *wish,
                        struct api_problem *problem)
 {
@@ -95,8 +93,6 @@ bool access_token_create(struct access *access, struct access_change *change,
     return access_change_plan(change, book, "tokens/create", what);
 }
 
-// ---- Revoke
-
 bool access_token_revoke(struct access *access, struct access_change *change, const char *id)
 {
     const struct access_token *token = access_token_find(access->book, id);
@@ -117,8 +113,6 @@ bool access_token_revoke(struct access *access, struct access_change *change, co
     book->tokens_count--;
     return access_change_plan(change, book, "tokens/revoke", what);
 }
-
-// ---- Documents
 
 static uint64_t sessions_count(const struct access *access, const char *name)
 {

@@ -33,8 +33,6 @@ static bool fail(struct api_problem *problem, const struct audit *audit, int err
                            audit->path, strerror(error));
 }
 
-// ---- Existing lines
-
 // The newest lines of a file, at most `size_max` bytes.
 static void read_tail(const char *path, uint64_t size_max, struct buffer *out)
 {
@@ -106,8 +104,6 @@ static uint64_t last_number(const char *path, uint64_t size_max)
     return number;
 }
 
-// ---- Open
-
 // Ends a line that a crash cut off, so that the next one starts on its own line.
 static bool end_last_line(int file)
 {
@@ -166,8 +162,6 @@ void audit_close(struct audit *audit)
     pthread_mutex_destroy(&audit->mutex);
     free(audit);
 }
-
-// ---- Write
 
 // The line without its number, which depends on the lines written before.
 static void write_line(const struct audit_entry *entry, struct now now, struct buffer *out)
@@ -280,8 +274,6 @@ bool audit_write(struct audit *audit, const struct audit_entry *entry, struct no
     pthread_mutex_unlock(&audit->mutex);
     return error == 0 || fail(problem, audit, error);
 }
-
-// ---- Read
 
 struct page {
     uint64_t from, limit;

@@ -175,8 +175,6 @@ void lockout_right(struct lockout *lockout, const char *name, const char *addres
     lockout->known_next = (lockout->known_next + 1) % KNOWN_MAX;
 }
 
-// ---- Across restarts: monotonic times are saved as wall times
-
 static void write_time(struct buffer *out, struct mono_time time, struct now now)
 {
     write_u64(out, (uint64_t)(now.wall.ms + (time.ms - now.mono.ms)));

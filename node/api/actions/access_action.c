@@ -37,8 +37,6 @@ static enum api_role role_of(const struct api_value *value)
     return role;
 }
 
-// ---- Accounts
-
 static bool list_accounts(struct access_call *call, struct json_writer *answer)
 {
     access_write_accounts(call->task.access, answer);
@@ -99,8 +97,6 @@ static bool set_totp(struct access_call *call, struct json_writer *answer)
     return true;
 }
 
-// ---- Tokens
-
 static bool list_tokens(struct access_call *call, struct json_writer *answer)
 {
     access_write_tokens(call->task.access, call->task.change.now, answer);
@@ -136,8 +132,6 @@ static bool create_token(struct access_call *call, struct json_writer *answer)
 static const struct api_member id_members[] = {
     {{"id", API_NAME, 16, 16, 0, NULL, "Id of the token: 16 hex digits."}, true},
 };
-
-// ---- The audit log
 
 static const struct api_member audit_members[] = {
     {{"limit", API_NUMBER, 1, PAGE_MAX, PAGE, NULL, "Maximum number of entries."}, false},
@@ -196,8 +190,6 @@ static void list_audit(struct access *access, struct access_call *call)
     task->check = take_page;
 }
 
-// ---- The table
-
 static const struct access_action actions[] = {
     {.name = "accounts", .path = "accounts", .role = API_ADMIN, .run = list_accounts},
     {.name = "accounts/add", MEMBERS(add_members), .run = add_account},
@@ -246,8 +238,6 @@ const struct access_action *access_action_get(size_t i)
 {
     return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i] : NULL;
 }
-
-// ---- Calls
 
 static bool write_answer(struct access_task *task)
 {

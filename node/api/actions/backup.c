@@ -24,8 +24,6 @@ struct backup_part {
     struct json_writer writer; // into the document
 };
 
-// ---- On another thread
-
 // Writes the last member directly: it is large, and has nothing to escape.
 static void end_document(struct backup_part *part)
 {
@@ -61,8 +59,6 @@ static void free_part(void *files)
     buffer_clear(&part->entries);
     free(part);
 }
-
-// ---- On the event loop
 
 static bool check(struct access_task *task)
 {

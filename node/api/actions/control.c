@@ -65,8 +65,6 @@ static void client_drop(struct control_client *client)
     net_connection_reset(client->connection);
 }
 
-// ---- Limits
-
 // For clients that do not read their answers. The newest answer is always allowed.
 static void drop_unread(struct control *control)
 {
@@ -81,8 +79,6 @@ static void drop_unread(struct control *control)
     if (unread > UNREAD_MAX)
         client_drop(quietest);
 }
-
-// ---- Requests
 
 static void write_answer(struct control_client *client, struct buffer *out)
 {

@@ -8,8 +8,6 @@
 #define LINE_TOKENS 64
 #define WHAT_SIZE   1024
 
-// ---- Execution
-
 // The given members for the log: "address=192.0.2.1 seconds=3600".
 static void write_what(const struct operation *operation, char what[WHAT_SIZE])
 {
@@ -93,8 +91,6 @@ void operation_run(struct operation *operation)
         action->prepare(operation);
     access_task_run(operation->operate->access, &operation->task);
 }
-
-// ---- The control socket
 
 static bool answer_operation(struct node_operate *operate, const char *name, struct json_value line,
                              const struct access_caller *caller)

@@ -25,8 +25,6 @@ enum { BAN_ADDRESS, BAN_SECONDS, BAN_REASON };
 enum { RECEIVER_URL, RECEIVER_AUDIENCE };
 enum { WORKER_ADDRESS, WORKER_NAME };
 
-// ---- Bans of peers and miners
-
 static bool read_address(struct operation *operation, struct address *address)
 {
     const char *text = operation->values[BAN_ADDRESS].text;
@@ -119,8 +117,6 @@ static void unban(struct operation *operation, struct json_writer *answer)
                         : peers_unban(network_peers(network_of(operation)), &address));
 }
 
-// ---- Miners
-
 struct session_search {
     uint64_t session;
     bool is_found;
@@ -151,8 +147,6 @@ static void disconnect_miner(struct operation *operation, struct json_writer *an
     json_write_bool(answer, "was_connected",
                     stratum_disconnect(operate->stratum, session, net_loop_now(operate->loop)));
 }
-
-// ---- Workers
 
 static bool read_payout(struct operation *operation, struct script *payout)
 {
@@ -223,8 +217,6 @@ static void remove_worker(struct operation *operation, struct json_writer *answe
                    miner_book_remove(operate->miner_book, &payout, worker_name(operation),
                                      net_loop_now(operate->loop)));
 }
-
-// ---- The node
 
 static void set_log_level(struct operation *operation, struct json_writer *answer)
 {
@@ -308,7 +300,7 @@ static void begin_upgrade(struct operation *operation, struct json_writer *answe
     upgrade_report(operation->operate->upgrade, answer);
 }
 
-// ---- Receivers of notifications. Only operators reach them: a receiver makes the node send
+// Receivers of notifications. Only operators reach them: a receiver makes the node send
 // requests to any address.
 
 // "URL", or "AUDIENCE URL" as in the configuration.
@@ -376,8 +368,6 @@ static void test_receiver(struct operation *operation, struct json_writer *answe
     json_write_i64(answer, "answers",
                    notify_test(operation->operate->notify, operation->values[0].text));
 }
-
-// ---- The table
 
 static const struct api_member ban_members[] = {
     [BAN_ADDRESS] = {{"address", API_NAME, 1, 63, 0, NULL,

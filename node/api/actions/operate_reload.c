@@ -16,8 +16,6 @@
 #include "node/mining/upgrade/upgrade.h"
 #include "node/mining/upstream/feeds.h"
 
-// ---- Files, read on another thread
-
 struct reload_files {
     int argc;
     const char *const *argv;

@@ -10,8 +10,6 @@
 // "payouts" walks the whole window, so long windows are cached longer.
 #define LIFE_PER_WINDOW_LINK_MS 1
 
-// ---- Calls
-
 void report_call_init(struct report_call *call, const struct report_document *document,
                       enum api_role role)
 {
@@ -94,8 +92,6 @@ bool report_is_private(const struct report_call *call)
     return call->role >= API_VIEWER;
 }
 
-// ---- Documents
-
 const struct report_document *report_find(const char *name)
 {
     const struct report_document *document;
@@ -169,8 +165,6 @@ bool report_write(const struct report_sources *sources, struct report_call *call
     return call->status == 200;
 }
 
-// ---- The control socket
-
 // Sets a parameter from a member of the request.
 static bool set_member(struct report_call *call, struct json_value member)
 {
@@ -238,8 +232,6 @@ void report_answer(const struct report_sources *sources, const void *request, si
     answer_root(sources, json_root(json), out);
     json_free(json);
 }
-
-// ---- Shared by the documents
 
 void report_write_block_id(struct json_writer *writer, const char *name, const struct hash256 *id)
 {

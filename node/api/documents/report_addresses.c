@@ -8,8 +8,6 @@
 
 #define STRETCH_MIN_S 60 // in shorter periods one lucky share would dominate the chart
 
-// ---- Figures
-
 void report_write_figures(struct json_writer *writer, const struct miner_figures *figures)
 {
     json_write_estimate(writer, "hashrate_1m", figures->hashrates[RATE_1M]);
@@ -23,8 +21,6 @@ void report_write_figures(struct json_writer *writer, const struct miner_figures
     report_write_nonzero(writer, "best_at", (uint64_t)wall_seconds(figures->best_at));
     report_write_nonzero(writer, "last_share_at", (uint64_t)wall_seconds(figures->share_at));
 }
-
-// ---- addresses
 
 struct miner_list {
     struct miner_view *items;
@@ -91,8 +87,6 @@ void report_addresses(const struct report_sources *sources, struct report_call *
     free(list.items);
 }
 
-// ---- address: workers and history
-
 static void write_stretch(void *context, const struct miner_stretch *stretch)
 {
     struct json_writer *writer = context;
@@ -120,8 +114,6 @@ void report_write_history(const struct report_sources *sources, const struct scr
     json_end_array(writer);
     json_end_object(writer);
 }
-
-// ---- address: expected payouts
 
 // How the next block pays the address: exactly, or by lot (docs/protocol.md, section 8).
 struct outlook {
@@ -225,8 +217,6 @@ static void write_owed(const struct report_sources *sources, const struct script
     write_outlook(sources, script, part, writer);
     report_write_earnings(sources, view, part, writer);
 }
-
-// ---- address: past payouts
 
 static void write_payment(const struct report_sources *sources, const struct paid_block *paid,
                           uint64_t amount, struct json_writer *writer)

@@ -5,8 +5,6 @@
 #include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
 
-// ---- Addresses beside each other
-
 static const struct script *own_side(const struct report_beside *beside,
                                      const struct aux_pair *pair)
 {
@@ -137,8 +135,6 @@ void report_write_beside(struct json_writer *writer, const struct report_sources
     json_end_array(writer);
 }
 
-// ---- One payout address
-
 // What the next block of the auxiliary chain pays.
 struct aux_outlook {
     struct report_payees payees;
@@ -219,8 +215,6 @@ static void advise(const struct report_sources *sources, const struct script *sc
         snprintf(out, size, "To be paid on %s as well, put doge=ADDRESS into the password of %s.",
                  chain, miners.paid > 0 ? "all your miners" : "your miner");
 }
-
-// ---- Blocks of any node
 
 static void write_place(const struct report_sources *sources, const struct aux_paid_block *block,
                         struct json_writer *writer)

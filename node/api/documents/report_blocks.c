@@ -141,8 +141,6 @@ static void write_block(const struct report_sources *sources, const struct found
     json_end_object(writer);
 }
 
-// ---- A block of the pool, from any node
-
 const char *report_paid_place(const struct report_sources *sources, const struct paid_block *paid,
                               int64_t *confirmations)
 {
@@ -285,7 +283,7 @@ void report_blocks(const struct report_sources *sources, struct report_call *cal
     json_end_object(writer);
 }
 
-// ---- Solo blocks: the share-chain does not know them, so payments take them from those found here
+// Solo blocks: the share-chain does not know them, so payments take them from those found here.
 
 const char *report_block_place(const struct report_sources *sources,
                                const struct found_block *block)
@@ -330,8 +328,6 @@ void report_write_solo_paid(struct report_solo_paid *paid, int64_t above,
     }
 }
 
-// ---- Payouts of past blocks
-
 void report_payouts_history(const struct report_sources *sources, struct report_call *call,
                             struct json_writer *writer)
 {
@@ -357,8 +353,6 @@ void report_payouts_history(const struct report_sources *sources, struct report_
     json_end_array(writer);
     report_write_next(writer, i > 0, i > 0 ? (uint64_t)payout_book_get(book, i - 1)->height : 0);
 }
-
-// ---- Luck
 
 struct luck_span {
     const char *name;

@@ -11,8 +11,6 @@
 #define PAGE_CREDITS_MAX 5000
 #define LOOSE_SHOWN_MAX  50000
 
-// ---- The weights of a window
-
 static void add_payee(void *context, const struct script *script, const struct u256 *weight)
 {
     struct report_payees *payees = context;
@@ -101,8 +99,6 @@ static void write_window(const struct report_sources *sources, const struct hash
     json_end_object(writer);
     free(payees.items);
 }
-
-// ---- Payouts
 
 // Explains which payouts are exact and which are drawn by lot.
 static const char *explain_branch(const struct next_block *block)
@@ -217,8 +213,6 @@ void report_payouts(const struct report_sources *sources, struct report_call *ca
     write_payouts(sources, COIN_AUX, writer);
     json_end_object(writer);
 }
-
-// ---- Credits
 
 static void write_pool_keys(const struct report_sources *sources, struct json_writer *writer)
 {
@@ -336,8 +330,6 @@ void report_credits(const struct report_sources *sources, struct report_call *ca
     json_end_array(writer);
     report_write_next(writer, height <= tip.height, height);
 }
-
-// ---- Loose grains
 
 struct loose_list {
     struct json_writer *writer;

@@ -8,8 +8,6 @@
 #define DAY_S  86400.0
 #define YEAR_S (365.25 * DAY_S)
 
-// ---- The next block
-
 // The average number of hashes for the block of a coin; 0 if there is no work for it.
 static double block_work(const struct report_sources *sources, enum coin coin)
 {
@@ -47,8 +45,6 @@ double report_hashrate_part(const struct report_sources *sources, const struct s
                  (1 - miner_book_solo_part(sources->miner_book, script, now));
     return own > 0 ? own / fmax(own, report_forecast_hashrate(sources)) : 0;
 }
-
-// ---- Income of a hashrate
 
 double report_sats_per_day(const struct report_sources *sources, enum coin coin, double hashrate)
 {
@@ -91,8 +87,6 @@ void report_write_income(const struct report_sources *sources, struct json_write
     json_write_estimate(writer, "first_payment_s", pool_s > 0 ? counting_s(sources) + pool_s : NAN);
     json_end_object(writer);
 }
-
-// ---- The next payment of an address
 
 // The part of a block that a payout drawn by lot receives (docs/protocol.md, section 8). Every
 // block pays addresses with a larger part of the work.

@@ -38,8 +38,6 @@ void report_links(const struct report_sources *sources, struct report_call *call
     report_write_next(writer, height > 0 && height >= low, height);
 }
 
-// ---- One link
-
 static void write_credit(void *context, const struct script *script, const struct u256 *weight)
 {
     const struct report_context *link = context;

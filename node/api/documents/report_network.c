@@ -6,8 +6,6 @@
 #include "node/mining/swarm/swarm.h"
 #include "node/base/text/units.h"
 
-// ---- Shared by the documents
-
 // address: NULL if unknown or private.
 static void write_endpoint(struct json_writer *writer, const char *name,
                            const struct endpoint *endpoint)
@@ -89,8 +87,6 @@ void report_write_network(const struct report_sources *sources, struct json_writ
     json_write_text(writer, "problem", problem.text);
     json_end_object(writer);
 }
-
-// ---- peers
 
 static void write_traffic(const struct network_peer_view *peer, struct json_writer *writer)
 {
@@ -186,8 +182,6 @@ void report_peers(const struct report_sources *sources, struct report_call *call
     json_end_array(writer);
 }
 
-// ---- dht
-
 static void write_own(const struct report_sources *sources, const struct swarm_view *view,
                       const struct network_stats *stats, struct json_writer *writer)
 {
@@ -249,8 +243,6 @@ void report_dht(const struct report_sources *sources, struct report_call *call,
     write_own(sources, &view, &stats, writer);
     write_requests(&stats, &view, writer);
 }
-
-// ---- chain
 
 static void write_sync(const struct swarm_view *view, const struct network_stats *stats,
                        struct json_writer *writer)

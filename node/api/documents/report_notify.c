@@ -24,8 +24,6 @@ static bool is_serving(void *context)
            operate_refuses_work(sources->operate) == NULL;
 }
 
-// ---- Workers
-
 struct worker_visit {
     const struct report_sources *sources;
     notify_worker_seen *seen;
@@ -88,8 +86,6 @@ static void each_worker(void *context, notify_worker_seen *seen, void *visitor)
                     &visit);
 }
 
-// ---- Addresses
-
 struct miner_visit {
     const struct report_sources *sources;
     notify_miner_seen *seen;
@@ -136,8 +132,6 @@ static bool read_address(void *context, const char *address, struct script *out)
     return address_decode(sources->pool->chain, typed.text, typed.size, out) == ADDRESS_OK;
 }
 
-// ---- Problems
-
 struct problem_visit {
     notify_problem_seen *seen;
     void *visitor;
@@ -156,8 +150,6 @@ static void each_problem(void *context, notify_problem_seen *seen, void *visitor
     struct problem_visit visit = {seen, visitor};
     report_each_problem(context, see_problem, &visit);
 }
-
-// ---- Payments and blocks
 
 // Coins of test chains have no name.
 static const char *coin_name(const struct report_sources *sources, enum coin coin)
@@ -340,8 +332,6 @@ struct notify_source report_notify_source(struct report_sources *sources)
         .script = read_address,
     };
 }
-
-// ---- The document
 
 void report_notifications(const struct report_sources *sources, struct report_call *call,
                           struct json_writer *writer)

@@ -8,8 +8,6 @@
 #include "node/base/text/calendar.h"
 #include "node/base/text/payment_csv.h"
 
-// ---- The request
-
 struct payments_call {
     enum coin coin;
     struct script script;
@@ -110,8 +108,6 @@ static bool read_call(const struct report_sources *sources, struct report_call *
     return true;
 }
 
-// ---- payments
-
 static void write_sum(struct json_writer *writer, int64_t day, enum calendar_unit unit,
                       const struct payment_list *part)
 {
@@ -206,8 +202,6 @@ void report_payments(const struct report_sources *sources, struct report_call *c
     }
     free(payments.list.items);
 }
-
-// ---- payments_csv
 
 void report_payments_csv(const struct report_sources *sources, struct report_call *call,
                          struct buffer *out)

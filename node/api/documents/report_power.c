@@ -34,8 +34,6 @@ bool report_worker_power(const struct report_sources *sources, const struct scri
     return true;
 }
 
-// ---- The document
-
 struct power_list {
     const struct report_sources *sources;
     const struct script *payout;

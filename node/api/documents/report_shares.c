@@ -29,8 +29,6 @@ bool report_script(const struct report_sources *sources, struct report_call *cal
     return false;
 }
 
-// ---- shares
-
 static void write_share_row(void *context, const struct share_view *view)
 {
     const struct report_context *shares = context;
@@ -75,8 +73,6 @@ void report_shares(const struct report_sources *sources, struct report_call *cal
     json_end_array(writer);
     report_write_next(writer, next != 0, next);
 }
-
-// ---- share
 
 static void write_bits(struct json_writer *writer, const char *name, uint32_t bits)
 {
@@ -160,8 +156,6 @@ static void write_stored(const struct report_sources *sources, const struct shar
     report_write_sats(writer, "value_sats", share->coinbase_value);
     json_write_hex(writer, "extranonce", share->extranonce, sizeof(share->extranonce));
 }
-
-// ---- Blocks that paid for a share
 
 static bool holds(const struct report_sources *sources, const struct window_view *window,
                   uint32_t height)

@@ -10,8 +10,6 @@
 
 #define TEXT_SIZE 96
 
-// ---- Shared by the documents
-
 static enum standings_period requested_period(const struct report_call *call)
 {
     const char *word = report_value(call, "period")->text;
@@ -164,8 +162,6 @@ static struct listing listing_of(const struct report_sources *sources,
     };
 }
 
-// ---- Standings and teams
-
 void report_standings(const struct report_sources *sources, struct report_call *call,
                       struct json_writer *writer)
 {
@@ -215,8 +211,6 @@ void report_team(const struct report_sources *sources, struct report_call *call,
     write_numbers(&listing, &team);
     write_list(&listing, call, &query, "members");
 }
-
-// ---- Milestones
 
 static void milestone_text(const struct report_sources *sources, const struct milestone *milestone,
                            char out[TEXT_SIZE])

@@ -27,8 +27,6 @@ struct statement {
     size_t count, capacity;
 };
 
-// ---- The request
-
 // A decimal number in units of 10^-decimals. False if the call has failed.
 static bool read_units(struct report_call *call, const char *name, int decimals, int64_t *units)
 {
@@ -97,8 +95,6 @@ static bool read_days(const struct report_sources *sources, struct report_call *
         statement->first_day = today - WORK_DAYS_KEPT;
     return true;
 }
-
-// ---- The work
 
 // Adds the workers of the day that have no row yet.
 static void insert(struct statement *statement, const struct work_list *day, size_t missing,
@@ -203,8 +199,6 @@ static bool make_statement(const struct report_sources *sources, struct report_c
     divide(statement);
     return true;
 }
-
-// ---- The answer
 
 #define AMOUNT_SIZE 32
 

@@ -290,8 +290,6 @@ static void write_stratum(const struct report_sources *sources, struct json_writ
     json_end_object(writer);
 }
 
-// ---- The most important problem
-
 // Where the problems go.
 struct problem_list {
     report_problem_seen *seen;

@@ -3,8 +3,6 @@
 #include "node/config/config_table.h"
 #include "node/api/documents/report_parts.h"
 
-// ---- template
-
 #define DEVICES_MAX 64
 
 struct device_limit {
@@ -103,8 +101,6 @@ void report_template(const struct report_sources *sources, struct report_call *c
     write_coinbase(sources, writer);
     json_end_object(writer);
 }
-
-// ---- config
 
 void report_config(const struct report_sources *sources, struct report_call *call,
                    struct json_writer *writer)

@@ -28,8 +28,6 @@ static void write_worker(struct json_writer *writer, const struct worker_view *w
     report_write_figures(writer, &worker->figures);
 }
 
-// ---- The list
-
 struct row_list {
     const struct report_sources *sources;
     struct now now;
@@ -49,8 +47,6 @@ static void collect(struct row_list *list, const struct script *payout, const ch
             list->lines[list->count++] = list->lines[i];
     }
 }
-
-// ---- Groups
 
 // The part of all names that cannot tell groups apart.
 static size_t common_size(const struct row_list *list)
@@ -106,8 +102,6 @@ static void write_groups(const struct row_list *list, struct json_writer *writer
     json_end_array(writer);
 }
 
-// ---- Filters
-
 // Sets the states named in a list such as "away,low"; all for an empty one.
 static bool read_states(struct report_call *call, bool wanted[WORKER_STATES_COUNT])
 {
@@ -132,8 +126,6 @@ static bool read_states(struct report_call *call, bool wanted[WORKER_STATES_COUN
     }
     return true;
 }
-
-// ---- Order
 
 // A chosen worker. Equal keys: by name.
 struct pick {
@@ -199,8 +191,6 @@ static size_t pick(const struct row_list *list, const struct worker_choice *choi
     return count;
 }
 
-// ---- workers
-
 static void write_page(const struct row_list *list, const struct pick *picks, size_t count,
                        const struct report_call *call, struct json_writer *writer)
 {
@@ -265,8 +255,6 @@ void report_write_own_workers(const struct report_sources *sources, const struct
     free(picks);
     free(list.lines);
 }
-
-// ---- worker
 
 void report_worker(const struct report_sources *sources, struct report_call *call,
                    struct json_writer *writer)

@@ -36,8 +36,6 @@ static void observe(struct meter *meter, enum meter_stage stage, uint64_t since_
     observe_ns(meter, stage, meter->clock() - since_ns);
 }
 
-// ---- Submits
-
 // All bytes read in one turn count as received at its start, so processing time is included.
 void meter_received(struct meter *meter)
 {
@@ -80,8 +78,6 @@ void meter_sent(struct meter *meter)
     observe(meter, STAGE_FIRST_NOTIFIED, meter->sent_ns);
 }
 
-// ---- New blocks
-
 void meter_tip_seen(struct meter *meter)
 {
     if (meter != NULL)
@@ -122,8 +118,6 @@ void meter_work_sent(struct meter *meter)
         observe(meter, STAGE_LAST_NOTIFIED, meter->sent_ns);
     meter->sent_ns = 0;
 }
-
-// ---- Shares to peers
 
 // An own share goes to all peers ahead of other queued data, so the next write to a stream contains
 // it.
@@ -166,8 +160,6 @@ void meter_stream_gone(struct meter *meter, uint32_t *owed)
     if (meter != NULL)
         settle_stream(meter, owed, false);
 }
-
-// ---- Other stages
 
 void meter_block_checked(struct meter *meter, const struct found_block *block, enum block_fate fate)
 {

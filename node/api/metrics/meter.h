@@ -34,7 +34,7 @@ void meter_write(const struct meter *meter, struct buffer *out);
 // METER_WORKERS_SIZE_MAX).
 void meter_write_workers(const struct report_sources *sources, struct buffer *out);
 
-// ---- Hooks. They accept NULL, for nodes without a meter in tests.
+// Hooks. They accept NULL, for nodes without a meter in tests.
 
 // Call before reading bytes of a miner: the time when its submits were received.
 void meter_received(struct meter *meter);

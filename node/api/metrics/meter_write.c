@@ -12,8 +12,6 @@
 #include "node/api/metrics/meter_state.h"
 #include "node/io/net/log_output.h"
 
-// ---- The Stratum engine
-
 static void write_connections(struct metrics_text *text, const struct stratum_totals *totals)
 {
     // STRATUM_CONNECTED is not a refusal.
@@ -110,8 +108,6 @@ static void write_miners(const struct report_sources *sources, struct metrics_te
     metrics_write(text, "shoal_junk_lines_total", "Received lines that are not Stratum.",
                   (double)totals.lines_junk);
 }
-
-// ---- Templates, daemons and found blocks
 
 static double seconds_or_nan(int64_t ms)
 {
@@ -285,8 +281,6 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
     write_blocks(sources->aux_blocks, metrics, text);
 }
 
-// ---- The share-chain and its store
-
 static void write_chain(const struct meter *meter, struct metrics_text *text)
 {
     static const char *const healths[] = {[STORE_HEALTHY] = "healthy",
@@ -344,8 +338,6 @@ static void write_chain(const struct meter *meter, struct metrics_text *text)
                   (double)meter->committed_bytes);
 }
 
-// ---- The HTTP server, which also serves /metrics itself
-
 static void write_web(const struct node_dashboard *dashboard, struct metrics_text *text)
 {
     struct http_server_counts counts = {.connections = 0};
@@ -363,7 +355,7 @@ static void write_web(const struct node_dashboard *dashboard, struct metrics_tex
                   "Event streams closed because the client was too slow.", (double)counts.dropped);
 }
 
-// ---- The process, with the standard names of Prometheus client libraries
+// The process, with the standard names of Prometheus client libraries.
 
 // Newer kernels report the number of files as the size of the directory. On older ones count the
 // entries, without ".", ".." and the descriptor that reads them.
@@ -418,8 +410,6 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
                   "Log lines dropped because the output was not read.",
                   meter->log_output == NULL ? 0 : (double)log_output_dropped(meter->log_output));
 }
-
-// ---- All of them
 
 static void write_stages(const struct meter *meter, struct metrics_text *text)
 {

@@ -45,8 +45,6 @@ static void write_member(struct json_writer *writer, const char *name, const str
     json_write_text_sized(writer, name, (const char *)text->data, text->size);
 }
 
-// ---- Webhook
-
 static void write_webhook(const struct format_options *options,
                           const struct notify_message *message, struct json_writer *writer)
 {
@@ -75,8 +73,6 @@ static void write_webhook(const struct format_options *options,
     else
         json_write_i64(writer, "height", message->height);
 }
-
-// ---- ntfy, Telegram, Discord
 
 static void write_ntfy(const struct format_options *options, const struct notify_message *message,
                        struct json_writer *writer)
@@ -151,8 +147,6 @@ static void write_discord(const struct format_options *options,
     buffer_clear(&text);
     buffer_clear(&escaped);
 }
-
-// ---- E-mail
 
 static void write_base64(const void *data, size_t size, struct buffer *out)
 {

@@ -20,8 +20,6 @@ struct draft {
     struct notify_message *message;
 };
 
-// ---- Pieces
-
 __attribute__((format(printf, 2, 3))) static void set_title(const struct draft *draft,
                                                             const char *format, ...)
 {
@@ -132,8 +130,6 @@ static void duration_of(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE
     units_duration((fact->until.ms - fact->since.ms) / 1000, out);
 }
 
-// ---- Workers
-
 static void write_away(const struct draft *draft)
 {
     char duration[UNITS_TEXT_SIZE];
@@ -228,8 +224,6 @@ static void write_unprofitable(const struct draft *draft)
              cost, income);
 }
 
-// ---- Problems of the node
-
 // Size of the first sentence without its full stop; a point inside a number ends none.
 static size_t first_sentence(const char *text)
 {
@@ -257,8 +251,6 @@ static void write_solved(const struct draft *draft)
     set_title(draft, "Solved: %.*s", (int)first_sentence(event->text), event->text);
     add_text(draft, "The problem lasted %s.", duration);
 }
-
-// ---- Blocks, payments, records
 
 static uint64_t sum_sats(const struct draft *draft)
 {
@@ -397,8 +389,6 @@ static void write_deep_fork(const struct draft *draft)
              "these links credit is not paid. Check the node's connection to its peers.",
              draft->facts[0]->links_left);
 }
-
-// ---- The message
 
 static void write_test(const struct draft *draft)
 {

@@ -63,8 +63,6 @@ static bool is_for_owners(const struct to *to)
     return strcmp(to->receiver.audience, RECEIVER_OWNERS) == 0;
 }
 
-// ---- Owners' topics
-
 static void open_secret(struct notify *notify)
 {
     struct buffer saved;
@@ -106,8 +104,6 @@ bool notify_owner_url(const struct notify *notify, const struct script *payout, 
     return false;
 }
 
-// ---- Sending
-
 static void on_answered(void *context, const struct outbox_answer *answer, int64_t wait_ms)
 {
     struct to *to = context;
@@ -148,8 +144,6 @@ static void send(struct to *to, struct now now)
     on_answered(to, &answer, 0);
 }
 
-// ---- Events
-
 static void add_for_owner(void *context, const struct script *payout,
                           const struct notify_message *message)
 {
@@ -183,8 +177,6 @@ void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t
     if (notify->to_count > 0)
         on_event(notify, &event);
 }
-
-// ---- State over a restart
 
 static void save_state(struct notify *notify)
 {
@@ -241,8 +233,6 @@ static void set_idle(struct notify *notify, bool is_idle)
         begin_watches(notify);
 }
 
-// ---- The clock
-
 static int64_t zone_seconds(struct now now)
 {
     time_t seconds = (time_t)wall_seconds(now.wall);
@@ -273,8 +263,6 @@ static void on_timer(void *context, struct now now)
     int64_t look_ms = notify->away_ms / LOOKS_PER_AWAY;
     net_timer_start(notify->timer, mono_after(now.mono, look_ms < TICK_MS ? look_ms : TICK_MS));
 }
-
-// ---- Receivers
 
 static struct receiver_id id_of(const char *text)
 {
@@ -460,8 +448,6 @@ void notify_configure(struct notify *notify, const struct config *config)
     net_timer_start(notify->timer, now_of(notify).mono);
 }
 
-// ---- The document
-
 static void write_answer(const struct outbox_answer *answer, struct json_writer *writer)
 {
     static const char *const results[] = {
@@ -497,8 +483,6 @@ void notify_write(const struct notify *notify, struct json_writer *writer)
         json_end_object(writer);
     }
 }
-
-// ---- Life
 
 static bool load_receiver(void *context, const void *key, size_t key_size, const void *value,
                           size_t value_size)

@@ -28,8 +28,6 @@ static bool is_same(const struct receiver_id *a, const struct receiver_id *b)
     return memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
 }
 
-// ---- Store
-
 static void make_key(uint64_t number, uint8_t key[KEY_SIZE])
 {
     struct buffer buffer;
@@ -84,8 +82,6 @@ static bool read_message(struct reader *reader, struct waiting_message *waiting)
     message->height = (int64_t)read_u64(reader);
     return is_known && kind < NOTIFY_KINDS_COUNT && reader_is_done(reader);
 }
-
-// ---- The list
 
 static void append(struct outbox *outbox, struct waiting_message *waiting)
 {
@@ -192,8 +188,6 @@ void outbox_add(struct outbox *outbox, struct outbox_lane *lane, const char *top
     lane->waiting++;
     keep(outbox, waiting);
 }
-
-// ---- Sending
 
 const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_lane *lane,
                                           struct now now)

@@ -74,8 +74,6 @@ static void report(struct sender *sender, const struct outbox_answer *answer, in
         sender->answered(sender->context, answer, wait_ms);
 }
 
-// ---- HTTP
-
 // Seconds until the next request is allowed: Discord and Telegram name them in the body, too.
 static double retry_after(struct json_value root)
 {
@@ -154,8 +152,6 @@ static bool start_http(struct sender *sender)
     sender->exchange = http_client_start(sender->client, &request);
     return sender->exchange != NULL;
 }
-
-// ---- Mail
 
 static void free_job(void *data)
 {

@@ -112,8 +112,6 @@ static void notify(struct money_check *look, enum notify_kind kind)
     look->facts = (struct facts){.items = NULL};
 }
 
-// ---- Blocks and payments
-
 static void see_payment(void *visitor, const struct notify_payment *payment)
 {
     struct money_check *look = visitor;
@@ -166,8 +164,6 @@ static void look_for_blocks(struct money_check *look, const struct notify_source
         place->blocks_from = mono_after(look->now.mono, PAUSE_MS);
     notify(look, NOTIFY_BLOCK);
 }
-
-// ---- Best shares and the summary
 
 static void see_best(void *visitor, const struct notify_miner *miner)
 {
@@ -260,8 +256,6 @@ void watch_money_look(struct watch_money *watch, const struct notify_source *sou
             free(map_remove(watch->payees, &payee->key));
     }
 }
-
-// ---- Over a restart
 
 bool watch_money_has_changed(struct watch_money *watch)
 {

@@ -114,8 +114,6 @@ void watch_node_look(struct watch_node *watch, const struct notify_source *sourc
     watch->count = kept;
 }
 
-// ---- Over a restart
-
 bool watch_node_has_changed(struct watch_node *watch)
 {
     bool has_changed = watch->has_changed;

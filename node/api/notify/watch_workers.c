@@ -85,8 +85,6 @@ static struct watched *add(struct watch_workers *watch, const struct script *pay
     return watched;
 }
 
-// ---- One worker
-
 struct condition {
     bool is_bad, is_good; // neither: unknown for now
 };
@@ -171,8 +169,6 @@ static void see(void *visitor, const struct notify_worker *worker)
     for (int i = 0; i < TROUBLES_COUNT; i++)
         advance(watched, (enum trouble)i, conditions[i], look->now);
 }
-
-// ---- Groups
 
 static struct notify_fact fact_of(const struct watched *watched, enum trouble trouble)
 {
@@ -291,8 +287,6 @@ void watch_workers_look(struct watch_workers *watch, const struct notify_source 
     }
     drop_quiet(watch);
 }
-
-// ---- Over a restart
 
 bool watch_workers_has_changed(struct watch_workers *watch)
 {

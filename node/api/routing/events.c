@@ -65,8 +65,6 @@ struct api_events *api_events_new(size_t history_max, size_t bytes_max, api_even
     return events;
 }
 
-// ---- The history
-
 static struct kept_event *kept(const struct api_events *events, size_t i)
 {
     return &events->history[(events->first + i) % events->history_max];
@@ -103,8 +101,6 @@ bool api_events_replay(const struct api_events *events, uint64_t number, api_eve
     }
     return number + 1 >= oldest && number < events->next_number;
 }
-
-// ---- New events
 
 bool api_events_wanted(struct api_events *events, enum api_event_kind kind, struct now now)
 {

@@ -129,8 +129,6 @@ bool api_parameter_read(const struct api_parameter *parameter, const char *text,
     return true;
 }
 
-// ---- Problems
-
 bool api_problem_set(struct api_problem *problem, int status, const char *parameter,
                      const char *format, ...)
 {
@@ -153,8 +151,6 @@ void api_problem_write(const char *sentence, struct buffer *out)
     json_write_text(&writer, "error", sentence);
     json_end_object(&writer);
 }
-
-// ---- Members of a JSON object
 
 static const struct api_member *find_member(const struct api_body *body, const char *name,
                                             size_t size)

@@ -17,8 +17,6 @@ struct api_router {
     size_t count;
 };
 
-// ---- Roles
-
 const char *api_role_text(enum api_role role)
 {
     switch (role) {
@@ -45,8 +43,6 @@ bool api_role_from_text(const char *text, enum api_role *role)
     }
     return false;
 }
-
-// ---- The table
 
 struct api_router *api_router_new(const char *prefix)
 {
@@ -84,8 +80,6 @@ const struct api_route *api_router_get(const struct api_router *router, size_t i
 {
     return i < router->count ? router->routes[i] : NULL;
 }
-
-// ---- Finding a route
 
 // Whether the path matches the pattern; copies the part for {name} to *name.
 static bool path_matches(const char *form, const char *path, const char **name, size_t *name_size)
@@ -167,8 +161,6 @@ bool api_call_permitted(const struct api_call *call, enum api_role role_min,
     return http_reply_fail(reply, has_no_account ? 401 : 403, NULL, detail);
 }
 
-// ---- Parameters
-
 static bool percent_decode(const char *text, size_t size, bool is_query, char out[API_TEXT_SIZE])
 {
     size_t count = 0;
@@ -229,8 +221,6 @@ static bool fail_unknown(const struct api_route *route, const char *name, struct
     return http_reply_fail(reply, 400, name, detail);
 }
 
-// ---- Path and query
-
 static bool read_path(struct api_call *call, struct http_reply *reply)
 {
     char text[API_TEXT_SIZE];
@@ -278,8 +268,6 @@ static bool read_query(const char *query, struct api_call *call, struct http_rep
     }
     return true;
 }
-
-// ---- Body
 
 static bool is_json(const char *content_type)
 {

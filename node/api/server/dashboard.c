@@ -16,8 +16,6 @@ struct dashboard_renewal {
     struct net_timer *timer;
 };
 
-// ---- Certificate and key
-
 void dashboard_files_read(struct dashboard_files *files, const struct config *config)
 {
     char reason[TLS_ERROR_SIZE];
@@ -41,8 +39,6 @@ static void set_identity(struct node_dashboard *dashboard, struct tls_identity *
     dashboard->identity = identity == NULL ? NULL : tls_identity_ref(identity);
     tls_identity_unref(old);
 }
-
-// ---- Open and close
 
 static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE])
 {

@@ -41,8 +41,6 @@ static void write_problem(struct http_reply *reply, const struct api_problem *pr
     reply->retry_after_s = problem->retry_after_s;
 }
 
-// ---- Answers
-
 static void fill(void *context, struct http_reply *reply)
 {
     const struct access_task *task = context;
@@ -95,8 +93,6 @@ static void answer_operation(void *context, const struct api_call *call, struct 
     if (begin_task(row, call, &operation->task, operation->values, reply))
         operation_run(operation);
 }
-
-// ---- Routes
 
 // Changes take the members outside the path from the body; GET takes them from the query. A path
 // has at most one parameter, which is the first member.
@@ -152,7 +148,7 @@ static void add_operations(struct web_access *access)
     }
 }
 
-// ---- Routes that check or hash a password, and those of the current session
+// Routes that check or hash a password, and those of the current session.
 
 // A request that waits for its password job and then runs as a task.
 struct waiting_login {
@@ -194,8 +190,6 @@ static void set_cookie(struct http_reply *reply, const char *id, int64_t age_s, 
              ACCESS_COOKIE "=%s; Path=/; HttpOnly; SameSite=Strict; Max-Age=%lld%s", id,
              (long long)age_s, is_secure ? "; Secure" : "");
 }
-
-// ---- Holding a request
 
 static void fill_login(void *context, struct http_reply *reply)
 {
@@ -278,8 +272,6 @@ static void hold(const struct web_access *access, struct waiting_login *held,
         refuse(held, &full, reply);
 }
 
-// ---- Sessions
-
 static void answer_who(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct web_access *access = context;
@@ -350,8 +342,6 @@ static void answer_leave(void *context, const struct api_call *call, struct http
         write_problem(reply, &change.problem);
     set_cookie(reply, "", 0, is_by_tls(call->request));
 }
-
-// ---- Accounts
 
 static const struct api_member add_members[] = {
     NAME_MEMBER,
@@ -430,8 +420,6 @@ static void answer_password(void *context, const struct api_call *call, struct h
         refuse(held, &change->problem, reply);
     sodium_memzero(values, sizeof(values));
 }
-
-// ---- Set-up
 
 struct web_access *web_access_new(struct node_dashboard *dashboard, struct web_server *web)
 {

@@ -39,8 +39,6 @@ struct web_document {
     const struct report_document *document;
 };
 
-// ---- Cache
-
 static void forget(struct web_documents *documents, size_t i)
 {
     struct http_body *body = documents->cache[i].body;
@@ -95,8 +93,6 @@ static void keep(struct web_documents *documents, const struct cached_document *
     documents->cache_bytes += made->body->size;
 }
 
-// ---- Answering
-
 static struct http_body *make(struct web_documents *documents, const struct api_call *call,
                               const struct report_document *document, struct http_reply *reply)
 {
@@ -139,8 +135,6 @@ static void answer_document(void *context, const struct api_call *call, struct h
     if (call->identity.role == API_PUBLIC)
         reply->good_ms = found->good_until.ms - call->now.mono.ms;
 }
-
-// ---- Routes
 
 struct web_documents *web_documents_new(const struct report_sources *sources)
 {
@@ -188,7 +182,7 @@ const struct api_route *web_documents_routes(const struct web_documents *documen
     return documents->routes;
 }
 
-// ---- Their description. The document "routes" lets tests compare openapi.json with the program.
+// Their description. The document "routes" lets tests compare openapi.json with the program.
 
 static const char *kind_text(enum api_kind kind)
 {

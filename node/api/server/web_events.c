@@ -82,8 +82,6 @@ static void write_address(const struct web_events *events, const struct script *
     json_write_text(writer, "address", has_address ? address : NULL);
 }
 
-// ---- Events of the node
-
 void web_events_share(struct web_events *events, const struct stratum_checked_share *checked)
 {
     struct json_writer *writer = begin(events, API_EVENT_SHARE);
@@ -231,8 +229,6 @@ void web_events_peer(struct web_events *events, const struct hash256 *id, bool i
     api_event_end(events->events);
 }
 
-// ---- Polled: status and daemons
-
 static void send_daemons(struct web_events *events, const struct backend_view *view)
 {
     for (size_t i = 0; i < view->daemons_count; i++) {
@@ -289,8 +285,6 @@ static void on_timer(void *context, struct now now)
     send_status(events, &view);
     net_timer_start(events->timer, mono_after(now.mono, STATUS_MS));
 }
-
-// ---- Streams
 
 static void on_sent(void *context, enum api_event_kind kind, struct http_message *message)
 {
@@ -434,8 +428,6 @@ static void answer_events(void *context, const struct api_call *call, struct htt
     reply->is_stream = true;
     reply->stream_kinds = wish->kinds;
 }
-
-// ---- Set-up
 
 struct web_events *web_events_new(struct node_dashboard *dashboard)
 {

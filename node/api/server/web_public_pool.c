@@ -32,8 +32,6 @@ static void write_date(struct json_writer *writer, const char *name, struct wall
     json_write_text(writer, name, date);
 }
 
-// ---- client/{address}
-
 struct worker_writer {
     struct json_writer *writer;
     size_t count;
@@ -88,8 +86,6 @@ static void answer_client(void *context, const struct api_call *call, struct htt
     json_end_object(&writer);
 }
 
-// ---- pool
-
 // The node does not know the workers of other nodes.
 static void write_blocks(struct json_writer *writer, const struct report_sources *sources)
 {
@@ -130,8 +126,6 @@ static void answer_pool(void *context, const struct api_call *call, struct http_
     json_end_object(&writer);
 }
 
-// ---- network: getmininginfo of the daemon
-
 static void answer_network(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct report_sources *sources = context;
@@ -154,8 +148,6 @@ static void answer_network(void *context, const struct api_call *call, struct ht
     json_write_text(&writer, "chain", chain->rpc_chain_names[0]);
     json_end_object(&writer);
 }
-
-// ---- Routes
 
 static const struct api_parameter client_parameters[] = {
     {"address", API_NAME, 1, 160, 0, NULL, "Payout address on the chain of the pool."},

@@ -52,8 +52,6 @@ void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
     buffer_clear(&text);
 }
 
-// ---- Authentication
-
 static bool check_credentials(struct web_server *web, struct api_call *call,
                               struct http_reply *reply)
 {
@@ -94,8 +92,6 @@ static enum api_role role_min(const struct web_server *web)
     return web->dashboard->config->http_public ? API_PUBLIC : API_VIEWER;
 }
 
-// ---- The API
-
 static bool begins_with(const char *path, const char *prefix)
 {
     return strncmp(path, prefix, strlen(prefix)) == 0;
@@ -115,8 +111,6 @@ static void answer_api(struct web_server *web, const struct http_request *reques
         call.route->answer(call.route->context, &call, reply);
     api_call_clear(&call);
 }
-
-// ---- Health
 
 // Why miners are not served; NULL while they are.
 static const char *not_ready(const struct node_dashboard *dashboard, struct stratum_totals *totals)
@@ -194,8 +188,6 @@ static void answer_metrics(struct web_server *web, const struct http_request *re
         http_reply_fail(reply, 503, NULL, "The metrics of workers are larger than 32 MB.");
 }
 
-// ---- Requests
-
 static void answer_page(struct web_server *web, const struct http_request *request,
                         struct http_reply *reply)
 {
@@ -250,8 +242,6 @@ static void on_stream_closed(void *context, uint64_t ticket)
     struct web_server *web = context;
     web_events_stream_closed(web->events, ticket);
 }
-
-// ---- Set-up
 
 // The style sheet belongs to the page that reports an unknown host name.
 static const char *const open_paths[] = {"/livez", "/readyz", "/healthz", "/style.css"};

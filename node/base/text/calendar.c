@@ -55,8 +55,6 @@ void calendar_write_time(int64_t seconds, int32_t offset_s, char out[CALENDAR_TE
              left % 60);
 }
 
-// ---- Reading
-
 // Reads exactly `digits` digits and moves *text behind them. False if there are others.
 static bool read_digits(const char **text, size_t digits, int64_t *value)
 {

@@ -133,8 +133,6 @@ void text_write_column_middle(struct buffer *out, const char *text, size_t colum
     text_write_column(out, text + end_begins_at(text, left), left);
 }
 
-// ---- Paragraphs
-
 // Wraps one line of the text.
 static void wrap_line(struct buffer *out, const char *text, size_t size, size_t indent,
                       size_t width)
@@ -177,8 +175,6 @@ void text_wrap(struct buffer *out, const char *text, size_t indent, size_t width
         text += size + (text[size] == '\n' ? 1 : 0);
     }
 }
-
-// ---- Similar names
 
 static size_t min_of(size_t a, size_t b)
 {

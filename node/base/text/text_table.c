@@ -128,8 +128,6 @@ size_t text_table_rows(const struct text_table *table)
     return table->cells_count / table->columns_count;
 }
 
-// ---- Sorting
-
 // True if the row of cell a sorts after that of b.
 static bool is_behind(const struct text_table *table, const struct cell *a, const struct cell *b,
                       bool is_reversed)
@@ -178,8 +176,6 @@ void text_table_sort(struct text_table *table, size_t column, bool is_reversed)
     if (text_width(sorted->heading) > sorted->width)
         sorted->width = text_width(sorted->heading);
 }
-
-// ---- Writing
 
 struct layout {
     size_t widths[TEXT_TABLE_COLUMNS_MAX];

@@ -30,8 +30,6 @@ struct payout_group *miner_book_miner(const struct miner_book *book, const struc
     return map_find(book->by_payout, &key);
 }
 
-// ---- Histories
-
 void histories_init(struct history histories[2])
 {
     histories[MINER_DAY] = (struct history){.count = 144, .length_s = 600};
@@ -95,8 +93,6 @@ static void histories_add(struct history histories[2], double hashes, struct now
         history->latest.rejected += hashes > 0 ? 0 : 1;
     }
 }
-
-// ---- Addresses and workers
 
 static void miner_free(struct payout_group *miner)
 {
@@ -173,8 +169,6 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
     }
     return removed;
 }
-
-// ---- Events
 
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now)
@@ -326,8 +320,6 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     histories_add(miner->histories, is_good ? hashes : 0, now);
     miner->is_changed = true;
 }
-
-// ---- The book
 
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now)
 {

@@ -57,8 +57,6 @@ bool miner_book_is_full(const struct miner_book *book, struct now now);
 // Saves all changes at once.
 void miner_book_save(struct miner_book *book, struct now now);
 
-// ---- Reading
-
 struct miner_figures {
     double hashrates[RATE_SPANS];
     uint64_t shares[STRATUM_VERDICTS_COUNT];

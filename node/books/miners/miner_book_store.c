@@ -26,8 +26,6 @@ static size_t make_key(const struct script *payout, uint8_t key[KEY_SIZE_MAX])
     return 1 + (size_t)payout->size;
 }
 
-// ---- Writing
-
 static void write_name(struct buffer *out, const char *text)
 {
     size_t size = strlen(text);
@@ -99,8 +97,6 @@ void miner_book_drop(const struct miner_book *book, const struct payout_group *m
     if (book->options.store != NULL)
         store_remove(book->options.store, STORE_WORKERS, key, make_key(&miner->payout, key));
 }
-
-// ---- Workers
 
 static size_t make_worker_key(enum worker_record record, const struct worker *worker,
                               uint8_t key[WORKER_KEY_SIZE_MAX])
@@ -182,8 +178,6 @@ void miner_book_keep_history(const struct miner_book *book, struct worker *worke
     worker->has_new_history = false;
     worker->history_hour = wall_seconds(now.wall) / 3600;
 }
-
-// ---- Reading
 
 static void read_name(struct reader *reader, char *out, size_t capacity)
 {
@@ -316,8 +310,6 @@ static bool load_miner(void *context, const void *key, size_t key_size, const vo
     read_workers(&reader, load, miner);
     return true;
 }
-
-// ---- Reading workers
 
 // Reads the key of a worker's record. False if it is another one.
 static bool read_key(enum worker_record record, const uint8_t *key, size_t size,

@@ -47,8 +47,6 @@ bool miner_book_find(const struct miner_book *book, const struct script *payout,
     return miner != NULL;
 }
 
-// ---- The states of workers
-
 // A proxy does not report workers that left, so long silence counts as disconnected.
 uint32_t worker_connections(const struct miner_book *book, const struct worker *worker,
                             struct now now)
@@ -185,8 +183,6 @@ struct worker_counts miner_book_count_workers(const struct miner_book *book,
     }
     return counts;
 }
-
-// ---- Histories
 
 // The time before the first share does not count as idle. After a jump of the clock the whole
 // period counts.

@@ -8,8 +8,6 @@
 #include "node/coin/script.h"
 #include "node/books/miners/miner_book_parts.h"
 
-// ---- Order by name
-
 // Numbers in names are compared as numbers: "s19-9" comes before "s19-10".
 static int compare_workers(const struct worker *a, const struct worker *b)
 {
@@ -50,8 +48,6 @@ static void order_remove(struct worker_order *order, const struct worker *worker
     order->count--;
     memmove(at, at + 1, (order->count - place) * sizeof(struct worker *));
 }
-
-// ---- Lists
 
 static void idle_add(struct worker *worker)
 {
@@ -94,8 +90,6 @@ static void neighbor_remove(const struct worker *worker)
     *(links->after == NULL ? &list->last : &links->after->neighbor.before) = links->before;
 }
 
-// ---- Hosts
-
 // The IP address of a connection, without its port. Miners of this machine have none, because many
 // can share it.
 static struct worker_host *get_host(struct miner_book *book, const struct worker *worker,
@@ -123,8 +117,6 @@ static void release_host(struct miner_book *book, struct worker_host *host)
     map_remove(book->hosts, &host->key);
     free(host);
 }
-
-// ---- Workers
 
 struct worker *miner_worker(const struct miner_book *book, const struct script *payout,
                             const char *name)
@@ -200,8 +192,6 @@ struct worker *miner_add_worker(struct miner_book *book, struct payout_group *mi
     return has_room ? miner_load_worker(book, miner, name, now) : NULL;
 }
 
-// ---- Forgetting
-
 // The first of the list, if it is the only one, or the only one since then.
 static struct worker *only_one(const struct worker_list *list, struct wall_time since)
 {
@@ -235,8 +225,6 @@ void miner_book_forget_inactive(struct miner_book *book, struct now now)
         }
     }
 }
-
-// ---- Connections
 
 void worker_arrive(struct miner_book *book, struct worker *worker, const char *address,
                    struct now now)
@@ -279,8 +267,6 @@ void worker_touch(struct worker *worker, struct now now)
     idle_remove(worker);
     idle_add(worker);
 }
-
-// ---- All
 
 static int compare_seen(const void *a, const void *b)
 {

@@ -50,8 +50,6 @@ struct work_days {
     struct mono_time reads_at;
 };
 
-// ---- Lists of workers
-
 static void list_reserve(struct work_list *list, size_t count)
 {
     if (count <= list->capacity)
@@ -96,8 +94,6 @@ static void add_unsaved(struct work_list *list, struct work_day *day)
     list->count = end - begin;
     memmove(items, items + begin, list->count * sizeof(*items));
 }
-
-// ---- Records
 
 struct work_day_key {
     uint8_t bytes[KEY_SIZE_MAX];
@@ -180,8 +176,6 @@ static bool save(struct work_days *days, struct work_day *day)
     work_list_clear(&whole);
     return true;
 }
-
-// ---- The days
 
 struct work_days *work_days_new(const struct env *env, struct store *store)
 {
@@ -274,8 +268,6 @@ void work_days_add(struct work_days *days, const struct stratum_checked_share *s
     }
     worker->work.shares += share->difficulty;
 }
-
-// ---- Old days
 
 struct old_keys {
     struct work_day_key keys[REMOVED_AT_ONCE];

@@ -45,8 +45,6 @@ struct aux_book {
     bool has_more;
 };
 
-// ---- Pairs
-
 static void pair_key(const struct script *payout, const struct script *aux, struct hash256 *key)
 {
     struct sha256 sha;
@@ -83,8 +81,6 @@ static void pair_take(struct aux_book *book, const struct aux_part *part)
     map_remove(book->pairs, &key);
     free(pair);
 }
-
-// ---- Links
 
 struct link_read {
     struct aux_book *book;
@@ -156,8 +152,6 @@ static void link_remove(struct aux_book *book, struct aux_link *link)
     *(link->newer == NULL ? &book->newest : &link->newer->older) = link->older;
     link_free(book, link);
 }
-
-// ---- The book
 
 struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain,
                               struct aux_paid *paid)

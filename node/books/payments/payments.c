@@ -61,8 +61,6 @@ void payments_set(struct store *store, const struct paying_block *block, bool is
     }
 }
 
-// ---- Reading
-
 struct payments_read {
     struct payment_list *list;
     const struct buffer *prefix;

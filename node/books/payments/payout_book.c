@@ -34,8 +34,6 @@ struct payout_book {
     size_t unrecorded;           // blocks below this index are not checked with this tip yet
 };
 
-// ---- In the store
-
 static void make_key(const struct paid_block *block, uint8_t key[KEY_SIZE])
 {
     struct buffer buffer;
@@ -100,8 +98,6 @@ static void read_outputs(struct reader *reader, struct paid_block *block)
         block->outputs_count++;
     }
 }
-
-// ---- The list
 
 static void block_free(struct paid_block *block)
 {
@@ -219,8 +215,6 @@ const struct paid_block *payout_book_find(const struct payout_book *book, const 
     }
     return NULL;
 }
-
-// ---- Following
 
 // The work credited by the pool since its previous block on this branch; below 0 if unknown.
 static double work_since_last(const struct payout_book *book, const struct header_node *best,
@@ -384,8 +378,6 @@ int64_t payout_book_height(const struct payout_book *book)
     return book->walked_height < book->link_tip_height ? book->walked_height
                                                        : book->link_tip_height;
 }
-
-// ---- Recording payments
 
 // Returns whether the records have changed.
 static bool record(const struct payout_book *book, const struct header_node *tip,

@@ -22,8 +22,6 @@ const char *statement_explain(enum statement_method method)
     return texts[method];
 }
 
-// ---- Groups
-
 // The beginning that all names have in common cannot tell groups apart.
 static size_t common_size(const struct statement_row *rows, size_t count)
 {
@@ -62,8 +60,6 @@ size_t statement_group(struct statement_row *rows, size_t count)
     }
     return groups;
 }
-
-// ---- Amounts
 
 struct remainder {
     size_t row;

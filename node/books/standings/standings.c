@@ -47,8 +47,6 @@ const char *milestone_kind_text(enum milestone_kind kind)
     return texts[kind];
 }
 
-// ---- Links
-
 static void counted_link_free(struct counted_link *link)
 {
     if (link != NULL)
@@ -94,8 +92,6 @@ static const struct counted_link *link_read(struct standings *standings, uint32_
     *place = link;
     return link;
 }
-
-// ---- A new place on the chain
 
 // Counting starts after this link; false while it is missing.
 static bool begin(struct standings *standings, uint32_t height)
@@ -176,8 +172,6 @@ static bool rebuild(struct standings *standings, const struct link_view *tip)
               LOG_BOOL("was_kept", standings->settled.rows_count > 0));
     return true;
 }
-
-// ---- Following the chain
 
 // False if the step ends below this height: its effort is spent, or the store failed.
 static bool count_to(struct standings *standings, struct standings_state *state, uint32_t height)
@@ -260,8 +254,6 @@ bool standings_follow(struct standings *standings, bool is_catching_up)
     return saved->is_saving;
 }
 
-// ---- Creation
-
 struct standings *standings_new(const struct env *env, struct sharechain *chain,
                                 struct store *store)
 {
@@ -285,8 +277,6 @@ void standings_free(struct standings *standings)
     state_clear(&standings->current);
     free(standings);
 }
-
-// ---- Reading
 
 void standings_view(const struct standings *standings, struct standings_view *view)
 {

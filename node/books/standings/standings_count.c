@@ -104,8 +104,6 @@ bool state_can_continue(const struct standings_state *state, const struct sharec
            hash_equal(&link.id, &state->at.id);
 }
 
-// ---- Bounds
-
 // Sorts the rows to keep first.
 static int compare_to_keep(const void *a, const void *b)
 {
@@ -143,8 +141,6 @@ static void state_trim(struct standings_state *state)
             trim_subject(state, (enum standings_subject)i);
     }
 }
-
-// ---- Tallies
 
 static struct credited_work *tally_at(struct credited_work *ring, size_t count, uint32_t number)
 {
@@ -199,8 +195,6 @@ static void row_add(struct standings_row *row, uint32_t time, const struct u256 
     streak_add(row, time / DAY_S);
 }
 
-// ---- Milestones
-
 void state_add_milestone(struct standings_state *state, const struct milestone *milestone)
 {
     state->milestones = memory_grow(state->milestones, state->milestones_count,
@@ -237,8 +231,6 @@ static void add_milestone(struct standings_state *state, const struct counted_li
     };
     state_add_milestone(state, &milestone);
 }
-
-// ---- A link
 
 // Counts the share for its team and member, if it has a team.
 static void team_add(struct standings_state *state, uint32_t time, const struct u256 *work,

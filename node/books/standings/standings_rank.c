@@ -4,8 +4,6 @@
 #include "node/base/memory.h"
 #include "node/books/standings/standings_state.h"
 
-// ---- Periods
-
 static uint32_t back(uint32_t number, uint32_t steps)
 {
     return number > steps ? number - steps : 0;
@@ -58,8 +56,6 @@ static struct credited_work row_tally(const struct standings_state *state,
            : period == STANDINGS_WEEK ? sum(row->days, DAYS_COUNT, first_day(state))
                                       : row->all;
 }
-
-// ---- Entries
 
 static void fill_entry(const struct standings *standings, const struct standings_row *row,
                        enum standings_period period, struct standings_entry *entry)
@@ -139,8 +135,6 @@ struct u256 standings_work(const struct standings *standings, enum standings_per
     }
     return work;
 }
-
-// ---- Lists
 
 // What the list is ordered by, the largest first; 0: the entry is not in it.
 static struct u256 rank_of(const struct standings_entry *entry, const struct standings_query *query)

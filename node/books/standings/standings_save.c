@@ -8,8 +8,6 @@
 // Upper bound of an encoded state (twice the rows, each with all tallies).
 #define ROWS_READ_MAX (4 * (2 * STANDINGS_ADDRESSES_MAX + STANDINGS_TEAMS_MAX))
 
-// ---- Encode
-
 static void write_script(struct buffer *out, const struct script *script)
 {
     write_u8(out, script->size);
@@ -113,8 +111,6 @@ bool state_encode_next(const struct standings_state *state, struct state_encoder
     sha256_update(&encoder->sum, out->data + before, out->size - before);
     return true;
 }
-
-// ---- Decode
 
 static void read_script(struct reader *reader, struct script *script)
 {

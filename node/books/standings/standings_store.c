@@ -30,8 +30,6 @@ static size_t whole_key(unsigned number, char key[24])
     return (size_t)snprintf(key, 24, "standings%u", number);
 }
 
-// ---- Loading
-
 static bool read_pieces(struct store *store, unsigned slot, struct buffer *out)
 {
     uint8_t key[KEY_SIZE];
@@ -85,8 +83,6 @@ void saved_load(struct saved_states *saved, const struct sharechain *chain,
         state_clear(&found);
     }
 }
-
-// ---- Saving
 
 void saved_begin(struct saved_states *saved, const struct standings_state *state)
 {

@@ -39,8 +39,6 @@ static bool fail(const char *what, const char *path, char error[BACKUP_ERROR_SIZ
     return false;
 }
 
-// ---- One file
-
 bool backup_read(const char *folder, const char *name, struct buffer *out,
                  char error[BACKUP_ERROR_SIZE])
 {
@@ -73,8 +71,6 @@ bool backup_write(const char *folder, const char *name, const struct buffer *tex
         snprintf(error, BACKUP_ERROR_SIZE, "%s; free some space there, or use another disk", wrong);
     return is_written;
 }
-
-// ---- All files
 
 static bool ends_with(const char *name, const char *end)
 {

@@ -16,8 +16,6 @@
 #define LINE_SIZE 1024
 #define NAME_SIZE 64
 
-// ---- Request and answer
-
 // Sends the request. NULL after an error, which has been reported.
 static struct json *get_answer(struct access_client *client)
 {
@@ -52,8 +50,6 @@ static int64_t time_of(struct json_value object, const char *name)
     return at;
 }
 
-// ---- Passwords
-
 // Reads a new password and hashes it. False after an error, which has been reported.
 static bool read_new_password(char hash[PASSWORD_HASH_SIZE])
 {
@@ -78,8 +74,6 @@ static bool read_new_password(char hash[PASSWORD_HASH_SIZE])
     snprintf(hash, PASSWORD_HASH_SIZE, "%s", job.hash);
     return wrong == NULL;
 }
-
-// ---- Accounts
 
 static int account_add(const struct command_line *line, struct access_client *client)
 {
@@ -199,8 +193,6 @@ int command_account(struct command_line *line)
     return run_verb(verbs, line);
 }
 
-// ---- Tokens
-
 static int token_create(const struct command_line *line, struct access_client *client)
 {
     char token[LINE_SIZE];
@@ -279,8 +271,6 @@ int command_token(struct command_line *line)
         {"create", token_create}, {"list", token_list}, {"revoke", token_revoke}};
     return run_verb(verbs, line);
 }
-
-// ---- The audit log
 
 static int audit_show(const struct command_line *line, struct access_client *client)
 {

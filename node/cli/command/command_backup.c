@@ -48,8 +48,6 @@ struct backup {
     char error[BACKUP_ERROR_SIZE];
 };
 
-// ---- The source: a running node
-
 // Appends a string without escapes.
 static bool read_base64(struct json_value value, struct buffer *out)
 {
@@ -101,8 +99,6 @@ static bool read_node(struct backup_source *source, const char *command,
                  "first, or restart the node");
     return is_good && schema <= STORE_SCHEMA;
 }
-
-// ---- The source: files
 
 static bool read_pool(struct backup_source *source, const char *path, char error[BACKUP_ERROR_SIZE])
 {
@@ -184,8 +180,6 @@ static void source_close(struct backup_source *source)
     buffer_clear(&source->part);
 }
 
-// ---- The folder
-
 static bool make_folder(struct backup *backup, const char *path, bool *is_new)
 {
     *is_new = mkdir(path, 0700) == 0;
@@ -206,8 +200,6 @@ static bool make_folder(struct backup *backup, const char *path, bool *is_new)
              path, strerror(errno));
     return false;
 }
-
-// ---- The store
 
 static bool is_stuck(struct backup *backup, enum store_health health, unsigned waits)
 {
@@ -269,8 +261,6 @@ static bool copy_store(struct backup *backup)
     return is_copied;
 }
 
-// ---- The document
-
 static uint64_t store_size(const char *folder)
 {
     char path[BACKUP_PATH_SIZE];
@@ -303,8 +293,6 @@ static bool write_document(struct backup *backup, struct buffer *out)
     write_text(out, "\n");
     return true;
 }
-
-// ---- The command
 
 // The store comes last but one: it is the only file that changes all the time.
 static bool write_backup(struct backup *backup, const struct config *config,

@@ -69,8 +69,6 @@ static void write_choices(struct buffer *out, const char *value)
     }
 }
 
-// ---- bash
-
 static void bash_flag(struct buffer *out, const struct completion_flag *flag)
 {
     write_format(out, " --%s", flag->name);
@@ -186,8 +184,6 @@ static void write_bash(struct buffer *out)
         bash_command(out, command);
     write_text(out, bash_end);
 }
-
-// ---- zsh and fish: text between single quotes
 
 static void write_quoted(struct buffer *out, const char *text, const char *escaped)
 {

@@ -48,8 +48,6 @@ void command_write_list(struct buffer *out, size_t width)
     text_wrap(out, exit_text, 0, width);
 }
 
-// ---- One command
-
 void command_sentence(const char *text, char out[COMMAND_SENTENCE_SIZE])
 {
     snprintf(out, COMMAND_SENTENCE_SIZE, "%s.", text);
@@ -175,8 +173,6 @@ void command_write_help(const struct command *command, struct buffer *out, size_
     write_all_flags(command, out, width);
 }
 
-// ---- The terminal
-
 size_t console_width(void)
 {
     struct winsize size;
@@ -193,8 +189,6 @@ bool console_has_colours(void)
     return isatty(STDOUT_FILENO) && (none == NULL || none[0] == '\0') && terminal != NULL &&
            strcmp(terminal, "dumb") != 0;
 }
-
-// ---- The commands
 
 static size_t help_width(void)
 {

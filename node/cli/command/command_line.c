@@ -104,8 +104,6 @@ static const char *keep(struct command_line *line, const char *word)
     return text;
 }
 
-// ---- Options
-
 static bool add_option(struct command_line *line, const struct command_option *option,
                        const char *value)
 {
@@ -239,8 +237,6 @@ static bool add_flag(struct gathering *gathering, const char *text)
         return refuse_flag(line, name);
     return add_key(gathering, row, is_off);
 }
-
-// ---- Arguments
 
 static const char *synopsis(const struct command_line *line)
 {

@@ -101,8 +101,6 @@ static void write_options(struct buffer *out, const struct command_option *optio
     }
 }
 
-// ---- shoal(1)
-
 static void write_command_usage(struct buffer *out, const struct command *command,
                                 const struct command_verb *verb)
 {
@@ -197,8 +195,6 @@ static void write_shoal_page(struct buffer *out)
     }
     write_text(out, shoal_end);
 }
-
-// ---- shoal.conf(5)
 
 static void write_key(struct buffer *out, const struct config_row *row)
 {

@@ -73,8 +73,6 @@ static void log_start(struct program *program)
                            "the node"));
 }
 
-// ---- Signals
-
 static void on_signal(void *context, enum net_signal which)
 {
     struct program *program = context;
@@ -89,8 +87,6 @@ static void on_signal(void *context, enum net_signal which)
         return;
     }
 }
-
-// ---- Running
 
 // The next version has sockets and store: closing them here would end its connections.
 static void on_replaced(void *context)

@@ -41,8 +41,6 @@ static const struct operator_command *find_row(const struct command_line *line)
     return NULL;
 }
 
-// ---- The answer
-
 static uint64_t get_count(struct json_value answer, const char *name)
 {
     uint64_t count = 0;

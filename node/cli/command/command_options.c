@@ -56,8 +56,6 @@ const struct command_verb command_pool_verbs[] = {
     {0},
 };
 
-// ---- Accounts and tokens
-
 static const struct command_option account_add_options[] = {
     {"role", "viewer|operator|admin", "permissions of the account", true},
     {0},
@@ -91,8 +89,6 @@ const struct command_verb command_token_verbs[] = {
     {"revoke", "ID", "revoke a token", NULL, false},
     {0},
 };
-
-// ---- Records of payments and work
 
 #define DATE_OPTIONS                                                                               \
     {"from", "DATE", "first day: 2026-12-31, 2026-12 or 2026", false},                             \

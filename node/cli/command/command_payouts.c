@@ -41,8 +41,6 @@ struct payouts {
     char error[CLIENT_ERROR_SIZE];
 };
 
-// ---- Requests
-
 // One page of the payments to an address. from: as in the document. NULL with an error.
 static struct json *get_payments(struct payouts *payouts, const char *address, bool is_aux,
                                  uint64_t from)
@@ -113,8 +111,6 @@ static bool add_payments(struct payouts *payouts, const char *address, bool is_a
     return true;
 }
 
-// ---- All addresses that mine here
-
 // The addresses of the auxiliary chain that the miner of this address uses now.
 static bool add_aux_payments(struct payouts *payouts, const char *address)
 {
@@ -161,8 +157,6 @@ static bool add_all(struct payouts *payouts)
     }
     return true;
 }
-
-// ---- The file
 
 static bool read_prices(const char *given, struct prices *prices, char error[PRICES_ERROR_SIZE])
 {

@@ -37,8 +37,6 @@ __attribute__((format(printf, 1, 2))) static void advise(const char *format, ...
     fputc('\n', stderr);
 }
 
-// ---- show and check
-
 static const char *gains_since_1(const struct pool *pool)
 {
     return pool->chain->pow == POW_SCRYPT
@@ -85,8 +83,6 @@ static int check_command(const struct command_line *line)
     return EXIT_OK;
 }
 
-// ---- secret
-
 static int secret_command(const struct command_line *line)
 {
     (void)line;
@@ -101,8 +97,6 @@ static int secret_command(const struct command_line *line)
     sodium_memzero(text, sizeof(text));
     return EXIT_OK;
 }
-
-// ---- new
 
 static bool set_keys(const struct command_line *line, struct pool *pool)
 {
@@ -284,8 +278,6 @@ static int new_command(const struct command_line *line)
     advise_on_aux_chain(&pool);
     return EXIT_OK;
 }
-
-// ---- upgrade
 
 // Work recorded in the old pool is paid by later blocks of that pool only, within its window.
 static void advise_on_move(const struct pool *old, const char *old_path, const char *new_path)

@@ -20,8 +20,6 @@ static int fail(const char *error)
     return command_fail(EXIT_FAILED, "%s", error);
 }
 
-// ---- Documents in pages
-
 struct pages {
     struct node_client *client;
     const char *command;
@@ -119,8 +117,6 @@ static int print_pages(const char *name, struct node_client *client, const char 
     return fail(error);
 }
 
-// ---- Workers
-
 // The selected states as in "away,low"; "" without options.
 static void write_states(const struct command_line *line, char out[32])
 {
@@ -157,8 +153,6 @@ static int print_workers(const struct command_line *line, struct node_client *cl
     buffer_clear(&pages.whole);
     return status == EXIT_OK && states[0] != '\0' && has_some ? EXIT_FAILED : status;
 }
-
-// ---- Documents in one piece
 
 // Reads the pool's coins from the status, as the units for amounts.
 static struct show_coins read_coins(struct node_client *client)

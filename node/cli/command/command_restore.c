@@ -27,8 +27,6 @@ struct restore {
     char error[BACKUP_ERROR_SIZE];
 };
 
-// ---- Checks
-
 static bool check_backup(struct restore *restore)
 {
     uint64_t schema = 0;
@@ -84,8 +82,6 @@ static bool open_data(struct restore *restore, bool may_replace)
     return false;
 }
 
-// ---- Files
-
 // First, because it fails if a node runs on the data directory.
 static bool restore_store(struct restore *restore)
 {
@@ -137,8 +133,6 @@ static bool restore_all(struct restore *restore)
            backup_copy_files(restore->from, restore->data, restore->error) &&
            restore_file(restore, BACKUP_POOL, &pool) && restore_config(restore);
 }
-
-// ---- The result
 
 // Warns of a value of the backup that file, environment or flags of this machine override.
 static void warn_of_key(void *context, const char *key)

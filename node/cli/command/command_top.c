@@ -33,8 +33,6 @@ static void draw(struct watching *watching)
         net_loop_stop(watching->loop);
 }
 
-// ---- The node
-
 static void request(struct watching *watching, size_t i)
 {
     watching->wanted_index = i;
@@ -79,8 +77,6 @@ static void on_tick(void *context, struct now now)
         request_all(watching);
 }
 
-// ---- The terminal
-
 static void on_resized(void *context)
 {
     struct watching *watching = context;
@@ -123,8 +119,6 @@ static void on_signal(void *context, enum net_signal which)
     (void)which;
     net_loop_stop(watching->loop);
 }
-
-// ---- Running
 
 static int watch(struct watching *watching)
 {

@@ -47,8 +47,6 @@ static void finish(struct node_client *client, struct json *json, const char *er
     client->answered(client->context, json, error);
 }
 
-// ---- The answer
-
 struct json *node_client_parse(const struct buffer *answer, char error[CLIENT_ERROR_SIZE])
 {
     struct json *json = json_parse((const char *)answer->data, answer->size, ANSWER_TOKENS_MAX);
@@ -139,8 +137,6 @@ static void on_timeout(void *context, struct now now)
     net_connection_reset(client->connection);
 }
 
-// ---- On a loop
-
 struct node_client *node_client_new(struct net_loop *loop, const char *data,
                                     node_client_answered *answered, void *context)
 {
@@ -188,8 +184,6 @@ bool node_client_send(struct node_client *client)
         begin_connect(client);
     return true;
 }
-
-// ---- Waiting
 
 static void on_answered(void *context, struct json *answer, const char *error)
 {

@@ -239,8 +239,6 @@ static bool read_anchor(struct rpc_client *client, struct pool *pool)
     return true;
 }
 
-// ---- Both questions
-
 static bool client_open(struct rpc_client *client, const struct pool_daemon *daemon,
                         const struct chain_params *chain)
 {

@@ -43,8 +43,6 @@ bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *
     return false;
 }
 
-// ---- Daemons on this machine
-
 // Below the data directory of bitcoind and those that descend from it.
 static const char *folder_of(const struct chain_params *chain)
 {

@@ -27,8 +27,6 @@ static bool fail(struct setup_job *job, const char *about, const char *text)
     return false;
 }
 
-// ---- Daemons
-
 // The daemon of the wish; without one the first configured.
 static struct pool_daemon daemon_of(const struct setup_job *job)
 {
@@ -74,8 +72,6 @@ static bool run_test(struct setup_job *job)
     json_end_object(&writer);
     return true;
 }
-
-// ---- What there is
 
 static void write_pool(struct json_writer *writer, const struct pool *pool)
 {
@@ -133,8 +129,6 @@ static bool run_find(struct setup_job *job)
     json_end_object(&writer);
     return true;
 }
-
-// ---- The pool
 
 static bool read_uploaded(struct setup_job *job, struct pool *pool)
 {
@@ -215,8 +209,6 @@ static bool check_ports(struct setup_job *job)
     return is_free || fail(job, "", error);
 }
 
-// ---- Files
-
 // False with the problem.
 static bool write_file(struct setup_job *job, const char *name, struct buffer *text)
 {
@@ -291,8 +283,6 @@ static bool write_config(struct setup_job *job, bool is_new)
         write_text(&text, "\n[http]\nlisten = " SETUP_LISTEN "\n");
     return write_file(job, CONFIG_SETUP_FILE, &text);
 }
-
-// ---- The end
 
 // The page asks for an account unless there was one when it was opened. An account that exists
 // although the page sends a password is from an earlier attempt, which failed after creating it.

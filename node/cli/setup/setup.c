@@ -51,8 +51,6 @@ bool setup_is_needed(const struct config *config)
     return config->setup && !config_is_complete(config);
 }
 
-// ---- Jobs
-
 static void held_free(struct waiting_request *held)
 {
     setup_wish_clear(&held->job.wish);
@@ -108,8 +106,6 @@ static void answer_task(struct setup *setup, enum setup_task task,
     held_free(held);
 }
 
-// ---- Requests
-
 static bool has_code(const struct setup *setup, const struct http_request *request)
 {
     static const char scheme[] = "Bearer ";
@@ -164,8 +160,6 @@ static bool is_in_time(void *context, const char *address, struct mono_time now)
 {
     return api_rate_take(context, address, now);
 }
-
-// ---- Start and end
 
 static void on_leave(void *context, struct now now)
 {

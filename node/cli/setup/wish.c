@@ -21,8 +21,6 @@ static bool fail(struct setup_problem *problem, const char *about, const char *t
     return false;
 }
 
-// ---- Single answers
-
 size_t setup_code_normalise(const char *text, char out[SETUP_CODE_SIZE])
 {
     size_t size = 0;
@@ -115,8 +113,6 @@ static bool normalise_seed(struct setup_wish *wish, struct setup_problem *proble
              wrong);
     return false;
 }
-
-// ---- The request
 
 // Copies a text without the blanks and quotes around it. False if it is too long.
 static bool read_text(struct json_value body, const char *name, char *out, size_t size)

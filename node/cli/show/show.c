@@ -6,8 +6,6 @@
 #include "node/base/text/text_table.h"
 #include "node/base/text/units.h"
 
-// ---- miners
-
 static int64_t count_rejected(struct json_value shares)
 {
     int64_t rejected = 0;
@@ -110,8 +108,6 @@ static void show_miners(struct json_value document, struct show_out *out)
     show_bans(document, out);
 }
 
-// ---- blocks
-
 static struct show_text block_state(struct json_value block)
 {
     struct show_text fate = show_get_text(block, "fate"), place = show_get_text(block, "place"),
@@ -174,8 +170,6 @@ static void show_blocks(struct json_value document, struct show_out *out)
                   "%s found by %s: the auxiliary daemon of this node has not received them",
                   show_get_count(v, "blocks", "block").value, show_get_payee(v).value);
 }
-
-// ---- block and payouts
 
 // The addresses of the other chain beside that of a payee.
 static void add_beside(struct text_table *table, struct json_value beside)
@@ -278,8 +272,6 @@ static void show_block(struct json_value document, struct show_out *out)
     else
         write_text(out->text, "This node stores no share with this hash.\n");
 }
-
-// ---- daemons
 
 static void add_daemons(struct text_table *table, struct json_value daemons, const char *note)
 {

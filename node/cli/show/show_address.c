@@ -7,8 +7,6 @@
 #include "node/cli/show/show_parts.h"
 #include "node/base/text/units.h"
 
-// ---- workers
-
 // Workers of several addresses have one more column.
 #define WORKER_COLUMNS                                                                             \
     "+=worker|state|~>began|>10 min|~>24 h|~>accepted|~>best|>last share|~device|~team"
@@ -59,8 +57,6 @@ void show_workers(struct json_value document, struct show_out *out)
     show_table(out, show_workers_table(document), "No worker.\n");
 }
 
-// ---- addresses
-
 void show_addresses(struct json_value document, struct show_out *out)
 {
     struct text_table *table = text_table_new(
@@ -84,8 +80,6 @@ void show_addresses(struct json_value document, struct show_out *out)
     show_table(out, table, "No address has mined here yet.\n");
     show_more(out, document, "addresses", "smaller");
 }
-
-// ---- address
 
 static void show_owed(struct json_value document, struct show_out *out)
 {
@@ -187,8 +181,6 @@ void show_address(struct json_value document, struct show_out *out)
         show_paid(aux_paid, now, &aux_out);
 }
 
-// ---- payments and statement
-
 void show_payments(struct json_value document, struct show_out *out)
 {
     struct text_table *table = text_table_new("month|>payments|>amount");
@@ -227,8 +219,6 @@ void show_statement(struct json_value document, struct show_out *out)
     write_text(out->text, "\n");
     show_table(out, table, "No worker of this address has mined here in this time.\n");
 }
-
-// ---- luck, template, standings
 
 void show_luck(struct json_value document, struct show_out *out)
 {

@@ -8,8 +8,6 @@
 
 #define ID_SHOWN 12 // hex digits of a node id
 
-// ---- peers
-
 static struct show_text get_bytes(struct json_value object, const char *name)
 {
     struct show_text text;
@@ -87,8 +85,6 @@ void show_peers(struct json_value document, struct show_out *out)
     show_bans(document, out);
 }
 
-// ---- dht
-
 static void show_own(struct json_value document, struct show_out *out)
 {
     struct json_value own = json_get(document, "own");
@@ -146,8 +142,6 @@ void show_dht(struct json_value document, struct show_out *out)
               show_get_number(datagrams, "received"), show_get_number(datagrams, "sent"),
               show_get_number(datagrams, "failures"));
 }
-
-// ---- chain
 
 static void show_sync(struct json_value document, struct show_out *out)
 {

@@ -136,8 +136,6 @@ struct show_text show_get_payee(struct json_value object)
     return text.value[0] != '\0' ? text : show_get_text(object, "script");
 }
 
-// ---- Cells
-
 void show_add_number(struct text_table *table, int64_t number)
 {
     text_table_add_format(table, "%" PRId64, number);
@@ -198,8 +196,6 @@ void show_add_current_hashrate(struct text_table *table, struct json_value objec
     text_table_add(table, "-");
     text_table_set_key(table, 0);
 }
-
-// ---- Lines and tables
 
 // Writes the label and the text, wrapped to the width of the terminal.
 static void write_labelled(struct show_out *out, const char *label, const char *colour,

@@ -23,8 +23,6 @@ static void show_banner(struct json_value document, struct show_out *out)
     show_problem_of(out, "", "", banner, "advice");
 }
 
-// ---- Miners and earnings
-
 static void show_miners(struct json_value document, struct show_out *out)
 {
     struct json_value stratum = json_get(document, "stratum");
@@ -109,8 +107,6 @@ static void show_blocks(struct json_value document, struct show_out *out)
                   show_get_count(found, "solo_blocks", "block").value);
 }
 
-// ---- The node
-
 static void show_daemons(struct json_value daemons, struct show_out *out)
 {
     struct show_text active = show_get_text(daemons, "active");
@@ -163,8 +159,6 @@ void show_overview(struct json_value document, struct show_out *out)
     show_nodes(document, out);
     show_pool(document, out);
 }
-
-// ---- Details
 
 // What the settings of a miner need.
 static void show_urls(struct json_value stratum, struct show_out *out)

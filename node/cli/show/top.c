@@ -64,8 +64,6 @@ void top_resize(struct top *top, size_t columns, size_t rows)
     top->is_blank = true;
 }
 
-// ---- Documents
-
 const char *top_wants(const struct top *top, size_t i)
 {
     const struct view_row *view = &top_views[top->view];
@@ -112,8 +110,6 @@ void top_set_problem(struct top *top, const char *problem)
     snprintf(top->problem, sizeof(top->problem), "%s", problem);
 }
 
-// ---- Lists
-
 // Blocks and payouts have a second list, that of the auxiliary chain.
 static bool has_aux_list(const struct top *top)
 {
@@ -148,8 +144,6 @@ struct text_table *top_table(const struct top *top, bool is_aux)
     }
     abort();
 }
-
-// ---- Drawing
 
 struct drawing {
     struct top *top;

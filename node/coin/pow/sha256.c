@@ -4,8 +4,6 @@
 #include <string.h>
 #include "node/coin/pow/cpu.h"
 
-// ---- The portable engine
-
 const uint32_t sha256_initial[8] = {0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a,
                                     0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19};
 
@@ -128,8 +126,6 @@ const struct sha256_engine sha256_engine_portable = {
     .hash_digest = portable_hash_digest,
 };
 
-// ---- Choice of an engine
-
 // In order of preference; the last one runs on every processor.
 static const struct sha256_engine *const engines[] = {
 #ifdef __x86_64__
@@ -160,8 +156,6 @@ static const struct sha256_engine *engine_in_use(void)
     atomic_store_explicit(&chosen, engines[i], memory_order_relaxed);
     return engines[i];
 }
-
-// ---- Hashing
 
 void sha256_init(struct sha256 *sha)
 {

@@ -60,8 +60,6 @@ void backend_wake(struct backend *backend)
     net_timer_start(backend->timer, net_loop_now(backend->loop).mono);
 }
 
-// ---- Calls
-
 void call_slot_init(struct call_slot *slot)
 {
     buffer_init(&slot->body, CALL_BODY_MAX);
@@ -92,8 +90,6 @@ void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t 
     if (!daemon_call_start(&slot->call, &daemon->link, &spec, error))
         coin_daemon_fail(daemon, DAEMON_DOWN, error, is_template_fault);
 }
-
-// ---- Choice of the active daemon
 
 struct coin_daemon *backend_active(struct backend *backend)
 {
@@ -216,8 +212,6 @@ static void backend_tick(void *context, struct now now)
     if (!backend->is_woken)
         net_timer_start(backend->timer, next_deadline(backend, now));
 }
-
-// ---- Creation
 
 static void fill_default(int64_t *value, int64_t normal)
 {
@@ -394,8 +388,6 @@ void backend_set_watch(struct backend *backend, int64_t poll_ms, int64_t unsafe_
     if (templates->poll_at.ms != MONO_NEVER.ms)
         templates->poll_at = now;
 }
-
-// ---- Views
 
 static int64_t age_ms(struct mono_time since, struct now now)
 {

@@ -164,8 +164,6 @@ static bool describe_refusal(const struct daemon_link *link, const struct http_a
     return false;
 }
 
-// ---- Calls
-
 static void report(struct daemon_call *call, const struct http_answer *answer)
 {
     char error[DAEMON_ERROR_SIZE] = "";
@@ -209,8 +207,6 @@ static bool send_call(struct daemon_call *call)
     call->exchange = http_client_start(link->http, &request);
     return call->exchange != NULL;
 }
-
-// ---- The cookie file, and calls that wait for it
 
 #define FILE_SIZE_MAX 384
 
@@ -371,8 +367,6 @@ static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SI
     call->is_waiting = true;
     return true;
 }
-
-// ---- Start and end
 
 // After status 401, reads the cookie file again, unless another call has already done so.
 static void on_answer(void *context, const struct http_answer *answer)

@@ -79,8 +79,6 @@ static struct hash256 parent_of(const uint8_t *bytes)
     return header.prev;
 }
 
-// ---- Calls of each phase
-
 static int64_t asked_height(const struct headers_state *headers, size_t i)
 {
     if (headers->phase == HEADERS_SEARCH) {
@@ -187,8 +185,6 @@ static void request(struct backend *backend, enum headers_phase phase, size_t co
     if (!many_start(&headers->many, &spec, error))
         retry_later(backend, error);
 }
-
-// ---- Results of each phase
 
 static void after_back(struct backend *backend)
 {

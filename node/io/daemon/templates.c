@@ -70,8 +70,6 @@ void templates_end_session(struct backend *backend)
     templates->get_job = NULL; // a job that still runs belongs to an old session
 }
 
-// ---- Templates
-
 static void log_no_longpoll(const struct coin_daemon *daemon, const char *why)
 {
     log_event(daemon->backend->env->log, LOG_WARN, "backend",
@@ -375,8 +373,6 @@ static void request_template(struct backend *backend, struct call_slot *slot)
                    is_longpoll ? config->longpoll_timeout_ms : config->template_timeout_ms,
                    is_longpoll ? on_longpoll : on_template, true);
 }
-
-// ---- Watchdog
 
 static struct mono_time unsafe_at(const struct backend *backend)
 {

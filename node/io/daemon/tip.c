@@ -27,8 +27,6 @@ static void report_tip(struct backend *backend, const struct hash256 *tip)
     backend->events.tip_changed(backend->events.context, tip);
 }
 
-// ---- Waiting for the next height
-
 bool tip_can_wait(struct backend *backend)
 {
     // Blocks of testnet4 differ in work, so a new tip can have the height of the one it replaces.
@@ -101,8 +99,6 @@ void tip_wait(struct backend *backend)
     call_slot_send(&templates->longpoll, backend_active(backend),
                    backend->config.longpoll_timeout_ms, on_waited, false);
 }
-
-// ---- Polling
 
 static void check_mismatch(struct backend *backend, struct mono_time now)
 {

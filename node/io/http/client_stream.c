@@ -33,8 +33,6 @@ struct client_stream {
     uint8_t unsent[CLIENT_STREAM_UNSENT_MAX];
 };
 
-// ---- Connecting
-
 static void free_dial(void *data)
 {
     struct stream_dial *dial = data;
@@ -89,8 +87,6 @@ static const char *error_text(const struct stream_dial *dial, CURLcode code)
 {
     return dial->detail[0] != '\0' ? dial->detail : curl_easy_strerror(code);
 }
-
-// ---- Sending and receiving
 
 static void watch(struct client_stream *stream);
 
@@ -163,8 +159,6 @@ void client_stream_write(struct client_stream *stream, const void *data, size_t 
     flush(stream);
     watch(stream);
 }
-
-// ---- Opening and closing
 
 static void done(void *context, void *data)
 {

@@ -13,8 +13,6 @@
 // Limit of unsent bytes in the kernel for a client that does not read; the default is megabytes.
 #define UNREAD_MAX 131072
 
-// ---- TLS handshakes
-
 // libmicrohttpd 0.9.75 polls a pending handshake in a busy loop, so the connection stays suspended
 // and is resumed once whenever there is data to read.
 struct http_handshake {
@@ -74,8 +72,6 @@ static bool begin_handshake(struct http_connection *connection)
     http_connection_suspend(connection);
     return uv_poll_start(&handshake->poll, UV_READABLE, on_poll) == 0;
 }
-
-// ---- Connections
 
 static bool is_from(const struct http_connection *connection, const uint8_t *ip)
 {

@@ -39,8 +39,6 @@ void http_connection_resume(struct http_connection *connection)
     net_timer_start(core->turn, net_loop_now(core->loop).mono);
 }
 
-// ---- Start and end
-
 static void forget_request(struct http_connection *connection)
 {
     free(connection->target);
@@ -100,8 +98,6 @@ void http_connection_completed(struct http_connection *connection)
     if (connection->state != HTTP_ENDED)
         http_connection_wait(connection, HTTP_READING, IDLE_MS);
 }
-
-// ---- Cache
 
 // True if the reply may be shared: the request only reads and has no credentials.
 static bool is_for_all(const struct http_request *request)
@@ -173,8 +169,6 @@ static void cache_add(struct http_core *core, const struct http_request *request
     http_body_ref(cached->reply.body);
     cached->good_until = mono_after(net_loop_now(core->loop).mono, reply->good_ms);
 }
-
-// ---- Requests
 
 static bool read_head(struct http_connection *connection, const struct http_request_line *line)
 {

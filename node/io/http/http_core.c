@@ -17,8 +17,6 @@
 #define TAKEN_S          20    // time limit for reading part of an answer, and for the next request
 #define MEMORY_SIZE      32768 // of the library for each connection: head and output
 
-// ---- Timers
-
 static void sweep_later(struct http_core *core)
 {
     struct now now = net_loop_now(core->loop);
@@ -33,8 +31,6 @@ static void on_sweep(void *context, struct now now)
         http_connection_sweep(at, now);
     sweep_later(core);
 }
-
-// ---- Turns of the library
 
 void http_core_turn(struct http_core *core)
 {
@@ -70,8 +66,6 @@ static void on_poll_closed(uv_handle_t *poll)
 {
     free(poll);
 }
-
-// ---- Streams
 
 static void on_flush(void *context, struct now now)
 {
@@ -136,8 +130,6 @@ void http_core_counts(const struct http_core *core, struct http_server_counts *c
         counts->answering += at->state == HTTP_SENDING;
 }
 
-// ---- Callbacks of the library
-
 static struct http_connection *own_side(struct MHD_Connection *library)
 {
     return MHD_get_connection_info(library, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
@@ -193,8 +185,6 @@ static void on_message(void *context, const char *format, va_list arguments)
     (void)format;
     (void)arguments;
 }
-
-// ---- Opening and closing
 
 // Versions after Debian 12's delay their work if several threads may use them, and redirect a
 // request for "/a b" unless strictness is set.

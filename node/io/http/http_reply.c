@@ -15,8 +15,6 @@
 
 #define POLICY_SIZE (512 + HTTP_NAMES_MAX * HTTP_ORIGIN_SIZE)
 
-// ---- Body
-
 struct http_body *http_body_new(const void *data, size_t size)
 {
     struct http_body *body = memory_resize(NULL, 1, sizeof(*body) + size);
@@ -81,8 +79,6 @@ void http_reply_finish(struct http_reply *reply)
     if (reply->text->capacity > HTTP_PIECE_SIZE)
         buffer_clear(reply->text);
 }
-
-// ---- Problems
 
 struct status_name {
     int status;
@@ -164,8 +160,6 @@ static void write_problem_page(struct http_reply *reply, const char *detail)
                  title, title, detail);
 }
 
-// ---- Header fields
-
 static void add(struct MHD_Response *response, const char *name, const char *value)
 {
     if (value != NULL && value[0] != '\0')
@@ -232,8 +226,6 @@ static void add_fields(const struct http_connection *connection, const struct ht
     add(response, "cross-origin-resource-policy", "same-origin");
     http_add_origin(connection, response);
 }
-
-// ---- Sending
 
 static void forget_body(void *context)
 {

@@ -185,8 +185,6 @@ bool http_list_has(const char *list, const char *word)
     return false;
 }
 
-// ---- Checks of host and origin
-
 static bool is_configured(const struct http_server_options *options, const char *name)
 {
     for (size_t i = 0; i < options->names_count; i++) {

@@ -67,8 +67,6 @@ struct http_server {
     size_t answers; // sent to the core but not included in `counts` yet
 };
 
-// ---- Queues
-
 static struct http_entry *queue_take(struct http_queue *queue)
 {
     struct http_entry *entry = STAILQ_FIRST(queue);
@@ -96,8 +94,6 @@ static void send_to_core(struct http_server *server, struct http_entry *entry)
     if (is_first)
         net_wake_send(server->core_wake);
 }
-
-// ---- On the core's thread
 
 static void refresh_counts(struct http_server *server, size_t answers_done)
 {
@@ -233,8 +229,6 @@ static void *run_core(void *context)
     return NULL;
 }
 
-// ---- On the owner's loop
-
 static void handle(struct http_server *server, struct http_entry *entry)
 {
     const struct http_request *request = &entry->what.request;
@@ -339,8 +333,6 @@ void http_server_renew(struct http_server *server, struct tls_identity *identity
     entry->what.identity = tls_identity_ref(identity);
     send_to_core(server, entry);
 }
-
-// ---- Opening and closing
 
 // Copies texts that the options borrow, because the core reads them later.
 static void copy_texts(const char **texts, size_t count, char **copies)

@@ -22,8 +22,6 @@
 #define RECEIVED_BYTES_MAX  65536 // limit of received bytes between two messages sent
 #define QUEUED_MAX          (4 * HTTP_PIECE_SIZE)
 
-// ---- Messages
-
 struct http_message {
     atomic_size_t references;
     uint64_t number;
@@ -89,8 +87,6 @@ void http_message_write_socket(const struct http_message *message, struct buffer
     web_socket_write(WEB_SOCKET_TEXT, message->data + message->json_at, message->json_size, out);
 }
 
-// ---- Queue of a stream
-
 static void drop_slow(struct http_connection *connection)
 {
     connection->core->counts.dropped++;
@@ -132,8 +128,6 @@ static struct http_message *take_message(struct http_stream *stream)
     stream->count--;
     return message;
 }
-
-// ---- Server-sent events
 
 // Callback of the library for the next bytes. The connection is suspended if there are none.
 static ssize_t give_events(void *context, uint64_t position, char *out, size_t size)
@@ -179,8 +173,6 @@ static struct MHD_Response *make_events(struct http_connection *connection)
     write_text(&connection->stream->rest, "retry: 2000\n\n");
     return response;
 }
-
-// ---- WebSockets
 
 // The library passes on the socket after its answer; with TLS this is one end of a socket pair
 // whose other end the library keeps.
@@ -330,8 +322,6 @@ void http_sockets_close(struct http_core *core)
     while (!LIST_EMPTY(&core->sockets))
         give_back(LIST_FIRST(&core->sockets));
 }
-
-// ---- Start and end
 
 static bool is_one_too_many(const struct http_connection *connection)
 {

@@ -51,8 +51,6 @@ static unsigned write_close(unsigned code, struct buffer *out)
     return code;
 }
 
-// ---- Reading
-
 // Size of the frame's head according to its first two bytes; 2 before they are read.
 static size_t head_size_wanted(const struct web_socket_reader *reader)
 {

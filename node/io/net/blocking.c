@@ -31,8 +31,6 @@ static void free_call(struct net_blocking_call *call)
     free(call);
 }
 
-// ---- The thread
-
 static void *run(void *context)
 {
     struct net_blocking_call *call = context;
@@ -59,8 +57,6 @@ bool net_blocking_commit(struct net_blocking_call *call)
     pthread_mutex_unlock(&call->mutex);
     return is_committed;
 }
-
-// ---- The loop
 
 // Frees the call if its thread has ended. Returns whether it has.
 static bool reap(struct net_blocking_call *call)

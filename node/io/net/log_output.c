@@ -23,8 +23,6 @@ struct log_output {
     bool is_torn; // the file ends in the middle of a line
 };
 
-// ---- On the writer's thread
-
 static bool write_bytes_out(int file, const char *bytes, size_t size, bool *is_torn)
 {
     while (size > 0) {
@@ -70,8 +68,6 @@ static bool report_dropped(void *context, uint64_t count)
     return output->is_reported;
 }
 
-// ---- Crash handler
-
 // The writer's thread continues during the wait. The signal then has its default effect.
 static void on_crash(int number)
 {
@@ -79,8 +75,6 @@ static void on_crash(int number)
     nanosleep(&wait, NULL);
     raise(number);
 }
-
-// ---- On other threads
 
 static void put_line(void *context, enum log_level level, const char *line, size_t size)
 {

@@ -134,8 +134,6 @@ size_t net_open_files_max(void)
     return (size_t)limit.rlim_cur;
 }
 
-// ---- Timers
-
 struct net_timer *net_timer_new(struct net_loop *loop, net_timer_fired *fired, void *context)
 {
     struct net_timer *timer = memory_new(1, sizeof(*timer));
@@ -222,8 +220,6 @@ void net_timer_free(struct net_timer *timer)
     }
 }
 
-// ---- Signals
-
 static void on_signal(uv_signal_t *handle, int number)
 {
     struct net_loop *loop = handle->data;
@@ -250,8 +246,6 @@ bool net_loop_catch_signals(struct net_loop *loop, net_signal_caught *caught, vo
     }
     return is_ok;
 }
-
-// ---- Wake-ups
 
 static void on_wake(uv_async_t *handle)
 {
@@ -282,8 +276,6 @@ void net_wake_free(struct net_wake *wake)
     if (wake != NULL)
         uv_close((uv_handle_t *)&wake->handle, net_handle_free);
 }
-
-// ---- Environment
 
 static void system_random(void *context, void *out, size_t size)
 {

@@ -36,7 +36,7 @@ const char *proxy_header_result_text(enum proxy_header_result result)
     return "";
 }
 
-// ---- Version 1: "PROXY TCP4 192.0.2.1 198.51.100.1 40312 3333\r\n"
+// Version 1: "PROXY TCP4 192.0.2.1 198.51.100.1 40312 3333\r\n".
 
 // Returns the text up to the next space or the end; it may be empty.
 static char *read_word(char **at)
@@ -95,7 +95,7 @@ static enum proxy_header_result read_text(const uint8_t *bytes, size_t size,
     return read_words(line + strlen(text_begin), source) ? PROXY_HEADER_OK : PROXY_HEADER_BAD_LINE;
 }
 
-// ---- Version 2: signature, u8 version and command, u8 family, u16 size of the rest: addresses,
+// Version 2: signature, u8 version and command, u8 family, u16 size of the rest: addresses,
 // ports, and extensions, which are ignored
 
 static void read_binary_source(uint8_t family, const uint8_t *body, struct net_address *source)

@@ -95,8 +95,6 @@ int64_t net_service_watchdog_ms(void)
     return wait_us / 1000;
 }
 
-// ---- A running service
-
 struct net_service {
     struct net_timer *alive; // NULL: no watchdog
 };

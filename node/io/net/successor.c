@@ -23,8 +23,6 @@
 #define SEND_S 10
 #define END_MS 1000
 
-// ---- Messages
-
 // Room for the descriptors, aligned for its header.
 union descriptors_room {
     struct cmsghdr header;
@@ -126,8 +124,6 @@ bool net_memory_read(int file, struct buffer *out)
     close(file);
     return is_read;
 }
-
-// ---- The running process
 
 struct start_command {
     char bytes[COMMAND_MAX];
@@ -236,8 +232,6 @@ void net_successor_end(struct net_successor *successor, struct buffer *errors)
         close(successor->socket);
     *successor = (struct net_successor){.socket = -1, .errors = -1};
 }
-
-// ---- The new process
 
 bool net_predecessor_find(struct net_predecessor *predecessor)
 {

@@ -15,8 +15,6 @@
 #define NET_TEXT_MAX  1024 // bytes of a message
 #define NET_FILES_MAX 200  // descriptors of a message; the kernel allows 253 (unix(7), SCM_RIGHTS)
 
-// ---- Messages
-
 struct net_message {
     char text[NET_TEXT_MAX]; // ends with a zero
     int files[NET_FILES_MAX];
@@ -39,8 +37,6 @@ int net_memory_file(const void *data, size_t size);
 // Appends the content of a file and closes it. Returns false on failure.
 bool net_memory_read(int file, struct buffer *out);
 
-// ---- The running process
-
 struct net_successor {
     int pid;
     int socket;
@@ -52,8 +48,6 @@ bool net_successor_start(struct net_successor *successor, int store_lock, int ac
 // Ends the program if it still runs. Appends what it wrote to standard error: at most the buffer's
 // size.
 void net_successor_end(struct net_successor *successor, struct buffer *errors);
-
-// ---- The new process
 
 struct net_predecessor {
     int socket;

@@ -66,8 +66,6 @@ void net_connection_fail(struct net_connection *connection, const char *reason)
     end_connection(connection, reason, false);
 }
 
-// ---- Closing
-
 static void on_linger_over(void *context, struct now now)
 {
     (void)now;
@@ -100,8 +98,6 @@ static void close_slowly(struct net_connection *connection, const char *reason)
     connection->state = CONNECTION_CLOSING;
     net_timer_start(connection->linger, mono_after(net_loop_now(connection->loop).mono, LINGER_MS));
 }
-
-// ---- Reading
 
 // libuv reads right after this call and then calls on_read, so all connections share one buffer. If
 // there is none, it reports UV_ENOBUFS and tries again in the next turn.
@@ -268,8 +264,6 @@ void net_connection_pause(struct net_connection *connection, bool is_paused)
     else
         net_connection_read(connection);
 }
-
-// ---- Writing
 
 static void on_written(uv_write_t *request, int status)
 {

@@ -29,8 +29,6 @@ struct net_terminal {
     bool is_gone;
 };
 
-// ---- Modes
-
 static bool enter(struct net_terminal *terminal)
 {
     struct termios raw = terminal->before;
@@ -50,8 +48,6 @@ static void leave(struct net_terminal *terminal)
     tcsetattr(STDIN_FILENO, TCSADRAIN, &terminal->before);
     terminal->is_entered = false;
 }
-
-// ---- Events
 
 static void on_input(uv_poll_t *handle, int status, int happened)
 {
@@ -112,8 +108,6 @@ static bool watch(struct net_terminal *terminal, struct net_loop *loop)
     return uv_poll_start(&terminal->input, UV_READABLE | UV_DISCONNECT, on_input) == 0 &&
            uv_signal_start(&terminal->resize, on_resize, SIGWINCH) == 0;
 }
-
-// ---- Calls of the program
 
 struct net_terminal *net_terminal_open(struct net_loop *loop,
                                        const struct net_terminal_events *events, void *context)

@@ -46,8 +46,6 @@ struct tls_server {
     uint8_t plain[NET_READ_SIZE + RECORD_SIZE_MAX];
 };
 
-// ---- Memory
-
 static void free_server_if_unused(struct tls_server *server)
 {
     if (!server->is_freed || server->streams_count > 0)
@@ -104,8 +102,6 @@ void tls_server_free(struct tls_server *server)
     free_server_if_unused(server);
 }
 
-// ---- Bytes between GnuTLS and the connection
-
 static ssize_t pull(gnutls_transport_ptr_t pointer, void *out, size_t size)
 {
     struct tls_stream *stream = pointer;
@@ -155,8 +151,6 @@ static void read_records(struct tls_stream *stream)
     if (result != GNUTLS_E_AGAIN)
         tls_stream_close(connection);
 }
-
-// ---- Handshake
 
 // The client's reason for ending the handshake; -1 if it gave none. With TLS 1.3, OpenSSL refuses a
 // certificate without encryption, where GnuTLS expects it.
@@ -262,8 +256,6 @@ static void add_step(struct tls_stream *stream, const uint8_t *data, size_t size
     start_steps(server);
 }
 
-// ---- Events of the connection
-
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
                         size_t size)
 {
@@ -295,8 +287,6 @@ static void on_closed(void *context, struct net_connection *connection, const ch
 
 static const struct net_connection_events stream_events = {
     .received = on_received, .drained = on_drained, .closed = on_closed};
-
-// ---- Interface
 
 static bool open_session(struct tls_stream *stream)
 {

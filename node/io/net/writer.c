@@ -52,8 +52,6 @@ static void free_writer(struct net_writer *writer)
     free(writer);
 }
 
-// ---- The thread
-
 static void report(struct net_writer *writer)
 {
     const struct net_writer_options *options = &writer->options;
@@ -110,8 +108,6 @@ static void *run(void *context)
         free_writer(writer);
     return NULL;
 }
-
-// ---- Other threads
 
 struct net_writer *net_writer_new(const struct net_writer_options *options)
 {

@@ -15,8 +15,6 @@
 // Sync and tidying wait while this much is not on disk.
 #define PENDING_BYTES_MAX (8u << 20)
 
-// ---- Creation
-
 // The easiest grain target that the pool file allows (docs/protocol.md, section 4). The current
 // target is not enough: during a network split, the smaller side's targets become easier than any
 // that this node has seen.
@@ -74,8 +72,6 @@ void chain_port_free(struct chain_port *port)
     port_free(port);
 }
 
-// ---- The daemon
-
 // The daemon may report a block before its header is here.
 static void follow_daemon(struct chain_port *port)
 {
@@ -104,8 +100,6 @@ void chain_port_stats(const struct chain_port *port, struct chain_port_stats *st
         .deep_forks_refused = port->deep_forks_refused,
     };
 }
-
-// ---- Queries
 
 void port_tip(void *context, struct chain_tip *tip)
 {
@@ -179,8 +173,6 @@ static bool port_proves_work(void *context, const struct hash256 *id, const uint
            sharechain_share_tag(port->chain, id, tag) && memcmp(tag, node_tag, sizeof(tag)) == 0;
 }
 
-// ---- Plausible ids
-
 static bool port_is_plausible(void *context, const struct hash256 *id)
 {
     struct chain_port *port = context;
@@ -189,8 +181,6 @@ static bool port_is_plausible(void *context, const struct hash256 *id)
     struct u256 value = u256_from_bytes_le(id->bytes);
     return u256_compare(&value, &port->easiest_id) <= 0;
 }
-
-// ---- Shares
 
 // Shares too far below or above the tip are ignored: neither kept nor relayed (docs/protocol.md,
 // section 9).
@@ -351,8 +341,6 @@ static enum verdict port_add_share(void *context, const struct share_arrival *ar
     return add_new(port, &decoded, now);
 }
 
-// ---- Headers
-
 // Headers from peers must connect. The few places for unconnected headers are for our own daemons.
 static enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers,
                                      size_t count)
@@ -375,8 +363,6 @@ static enum verdict port_add_headers(void *context, uint32_t source, const uint8
     }
     return verdict;
 }
-
-// ---- Data for other nodes
 
 static size_t port_header_locator(void *context, struct hash256 *ids)
 {
@@ -493,8 +479,6 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .reads_refused = port_reads_refused,
     };
 }
-
-// ---- Time
 
 void chain_port_tick(struct chain_port *port, struct now now)
 {

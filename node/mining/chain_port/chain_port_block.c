@@ -144,8 +144,6 @@ static bool is_own_block(const struct chain_port *port, const struct block_share
     return is_block;
 }
 
-// ---- Blocks of the auxiliary chain
-
 void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits)
 {
     port->aux_tips[port->aux_tip_next] = (struct aux_tip){*id, bits};
@@ -189,8 +187,6 @@ static bool is_aux_block(const struct share *share, const struct chain_block *bl
     free(txids);
     return is_good;
 }
-
-// ---- Both
 
 bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin)
 {

@@ -22,8 +22,6 @@ static uint32_t last_here(const struct chain_proof *proof, const struct sharecha
     return height;
 }
 
-// ---- Deep forks
-
 // A deep fork is followed only if its tip builds on the local daemon's best chain.
 static bool daemon_agrees(const struct chain_proof *proof)
 {
@@ -74,8 +72,6 @@ static void log_deep_fork(struct chain_port *port)
               LOG_TEXT("what_to_do", "none needed; credits since the fork are those of the new "
                                      "chain. If this repeats, look for a network split"));
 }
-
-// ---- Start
 
 static void plan_beside(struct chain_proof *proof, uint32_t here, struct chain_plan *plan)
 {
@@ -156,8 +152,6 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
     *plan = (struct chain_plan){.height = here + 1};
     return is_allowed(proof, &id);
 }
-
-// ---- End
 
 static enum chain_fetch fail(struct chain_port *port, const char *reason)
 {

@@ -11,8 +11,6 @@
 #define LINKS_FREE       100000
 #define LINKS_PER_WINDOW 12000
 
-// ---- Where a proof may begin
-
 // The lowest link from which a peer with this oldest link serves all that later links need.
 static uint32_t served_from(const struct chain_port *port, uint32_t oldest)
 {
@@ -127,8 +125,6 @@ int64_t proofs_lowest_header(const struct chain_port *port)
     return lowest;
 }
 
-// ---- Skeletons, kept for a start at the base
-
 bool proof_move_to_store(struct chain_proof *proof)
 {
     struct sharechain *chain = proof->port->chain;
@@ -160,8 +156,6 @@ static void keep(struct chain_proof *proof, const uint8_t *bytes, size_t size)
     write_u16(&proof->skeletons, (uint16_t)size);
     write_bytes(&proof->skeletons, bytes, size);
 }
-
-// ---- Where a new node starts
 
 // Versions 1 and 2: the height after which that many quarters of a window of work remain up to the
 // epoch of a share on this link. Doubles after each start that was too late. 0: the whole proof is
@@ -216,8 +210,6 @@ static void trim(struct chain_proof *proof)
     if (kept > proof->trail.first)
         trail_trim(&proof->trail, (uint32_t)kept);
 }
-
-// ---- Verification
 
 // Checks the result in advance, before a header is requested: a skeleton that does not follow the
 // last link needs none.

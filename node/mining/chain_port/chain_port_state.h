@@ -79,10 +79,10 @@ struct chain_port {
     uint64_t deep_forks_refused, deep_forks_logged;
 };
 
-// ---- chain_port.c
+// chain_port.c.
 void port_tip(void *context, struct chain_tip *tip);
 
-// ---- chain_port_held.c
+// chain_port_held.c.
 // Holds a link, whose share and pow are set, until the clock is CHAIN_PORT_AHEAD_S before its time.
 void port_hold(struct chain_port *port, const struct share_arrival *arrival, struct now now);
 void port_drop_held(struct chain_port *port);
@@ -91,18 +91,18 @@ void port_drop_held_of(struct chain_port *port, uint32_t source);
 void port_release_held(struct chain_port *port, struct now now);
 struct mono_time port_held_deadline(const struct chain_port *port);
 
-// ---- chain_port_hash.c
+// chain_port_hash.c.
 void port_hashes_clear(struct port_hashes *hashes);
 uint64_t port_hash_ahead(void *context, const uint8_t *header);
 // The proof of work of a header, if it was computed ahead; else NULL.
 const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header);
 void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *pow);
 
-// ---- chain_port_block.c
+// chain_port_block.c.
 bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);
 bool port_is_block(void *context, const struct hash256 *share_id, const struct chain_block *block);
 
-// ---- chain_port_proof.c
+// chain_port_proof.c.
 struct chain_proof *port_proof_new(void *context, const struct hash256 *from);
 enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t *skeleton,
                                         size_t size, struct chain_proof_state *state);
@@ -117,7 +117,7 @@ bool proof_move_to_store(struct chain_proof *proof);
 // The lowest header that an open proof needs; INT64_MAX if there is none.
 int64_t proofs_lowest_header(const struct chain_port *port);
 
-// ---- chain_port_follow.c
+// chain_port_follow.c.
 bool port_proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
                        struct now now);
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now);

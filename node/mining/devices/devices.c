@@ -68,8 +68,6 @@ bool devices_may_request(const struct devices_options *options,
            (!home_network_is_loopback(ip) || options->has_loopback);
 }
 
-// ---- Answers
-
 // Ends an attempt. text: NULL without an answer.
 static void finish(struct device *device, const void *text, size_t size)
 {
@@ -137,8 +135,6 @@ static const struct net_connection_events call_events = {
     .closed = on_closed,
 };
 
-// ---- Questions
-
 static void address_text(const struct net_address *address, bool is_url, char out[64])
 {
     char text[INET6_ADDRSTRLEN];
@@ -201,8 +197,6 @@ static void free_device(struct device *device)
         device->devices->asked--;
     free(device);
 }
-
-// ---- Connections
 
 // The connections that may be asked, with the keys of their workers.
 struct device_candidate {
@@ -307,8 +301,6 @@ static void on_timer(void *context, struct now now)
     }
     net_timer_start(devices->timer, mono_after(now.mono, devices->options.interval_ms / LOOK_PART));
 }
-
-// ---- The whole
 
 struct devices *devices_new(const struct devices_options *options)
 {

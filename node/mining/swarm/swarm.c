@@ -17,8 +17,6 @@
 
 static const char saved_key[] = "network";
 
-// ---- Events of the network engine
-
 static void on_save(void *context, const uint8_t *data, size_t size)
 {
     struct swarm *swarm = context;
@@ -198,8 +196,6 @@ static void on_block_arrived(void *context, const struct hash256 *id,
         daemons_submit_block(swarm->parts->daemons, id, block->data, block->size);
 }
 
-// ---- Start
-
 static void log_begin(struct swarm *swarm)
 {
     char text[SWARM_SEED_TEXT_SIZE];
@@ -296,8 +292,6 @@ static void on_seeds_timer(void *context, struct now now)
     swarm_begin_if_ready(swarm);
 }
 
-// ---- Port mapping
-
 static void on_mapped(void *context, const struct net_address *outside)
 {
     struct swarm *swarm = context;
@@ -342,8 +336,6 @@ static bool wants_mapping(const struct swarm *swarm)
     }
     return config->upnp && is_open && swarm->public_ipv4.address.family == ADDRESS_NONE;
 }
-
-// ---- Life cycle
 
 static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
@@ -476,8 +468,6 @@ void swarm_turn_ended(struct swarm *swarm, struct now now)
     net_timer_start(swarm->timer, mono_min(network_next_deadline(swarm->network),
                                            chain_port_next_deadline(swarm->port)));
 }
-
-// ---- Status
 
 void swarm_view(struct swarm *swarm, struct swarm_view *view)
 {

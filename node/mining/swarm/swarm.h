@@ -87,7 +87,7 @@ struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
 // there is none.
 bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port);
 
-// ---- Events of the share-chain. `swarm` may be NULL, for a node without peers.
+// Events of the share-chain. `swarm` may be NULL, for a node without peers.
 
 void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share);
 // Whether the next share should prove that this node mines: one with the whole node_tag and without
@@ -100,8 +100,6 @@ void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
 // A miner of this node found a block. Its share is valid and already added.
 void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
                        const struct chain_block *block);
-
-// ---- Status
 
 struct swarm_view {
     struct network *network;         // NULL until it has started

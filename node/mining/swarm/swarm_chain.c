@@ -11,8 +11,6 @@
 // Interval between jobs whose shares can serve as proof.
 #define PROOF_EVERY_MS (3 * 3600 * 1000)
 
-// ---- To the network engine
-
 void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share)
 {
     if (swarm == NULL)
@@ -68,8 +66,6 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
     network_block_found(swarm->network, &found, block, net_loop_now(swarm->parts->loop));
 }
 
-// ---- Slow proofs of work of fetched shares
-
 static void hash_for_port(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
 {
     hasher_add(context, token, header);
@@ -89,8 +85,6 @@ void swarm_hasher_open(struct swarm *swarm)
     swarm->hasher = hasher_new(swarm->parts->loop, pow, on_hashed, swarm->port);
     chain_port_set_hasher(swarm->port, &(struct chain_port_hasher){swarm->hasher, hash_for_port});
 }
-
-// ---- At the end of a turn of the loop
 
 // The latest header at a height divisible by TOPIC_BLOCKS that is NETWORK_BLOCK_DEPTH deep; in a
 // short chain the pool's anchor header.

@@ -34,7 +34,7 @@ static void maker_run(void *request)
     maker->is_found = identity_search(&maker->identity, maker->puzzle_bits, TRIES_PER_SLICE);
 }
 
-// ---- The file of a new identity, written while miners may already be served
+// The file of a new identity, written while miners may already be served.
 
 struct identity_save {
     char data[CONFIG_TEXT_SIZE];
@@ -95,8 +95,6 @@ static void save_identity(struct swarm *swarm)
     log_not_saved(swarm, "the system provides no thread");
     saving_free(saving);
 }
-
-// ---- The search
 
 static void maker_done(void *request, bool was_run)
 {

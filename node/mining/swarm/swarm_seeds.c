@@ -92,8 +92,6 @@ void swarm_seeds_clear(struct swarm *swarm)
     }
 }
 
-// ---- Seed address of this node
-
 static bool has_host(const struct endpoint *endpoint)
 {
     return endpoint->address.family != ADDRESS_NONE;

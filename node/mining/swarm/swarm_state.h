@@ -99,7 +99,7 @@ struct swarm {
     char other_pool_advice[400], no_peer_advice[560];
 };
 
-// ---- swarm_streams.c
+// swarm_streams.c.
 bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_close_listeners(struct swarm *swarm);
 void swarm_close_sockets(struct swarm *swarm);
@@ -109,27 +109,27 @@ struct endpoint swarm_endpoint(const struct net_address *address);
 // Parses "IP" or "IP:PORT". False if malformed. default_port is used if there is no port.
 bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoint *endpoint);
 
-// ---- swarm_seeds.c
+// swarm_seeds.c.
 bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
 
-// ---- swarm_identity.c
+// swarm_identity.c.
 bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_identity_close(struct swarm *swarm);
 
-// ---- swarm_problem.c
+// swarm_problem.c.
 void swarm_problem_init(struct swarm *swarm);
 // True for a while after an upgrade (node_upgrade.synced_until).
 bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);
 
-// ---- swarm_chain.c
+// swarm_chain.c.
 void swarm_hasher_open(struct swarm *swarm);
 void swarm_chain_turn(struct swarm *swarm, struct now now);
 
-// ---- swarm.c: starts the engine as soon as identity and seeds are ready
+// swarm.c: starts the engine as soon as identity and seeds are ready.
 void swarm_begin_if_ready(struct swarm *swarm);
 
 #endif

@@ -17,8 +17,6 @@
 // Accepted connections without a finished handshake. The engine has stricter limits.
 #define HALF_OPEN_MAX 256
 
-// ---- Addresses
-
 struct endpoint swarm_endpoint(const struct net_address *address)
 {
     return (struct endpoint){.address = address_ipv6(address->ip), .port = address->port};
@@ -46,8 +44,6 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
     endpoint->port = (uint16_t)port;
     return true;
 }
-
-// ---- Streams
 
 static struct hash256 stream_key(uint32_t number)
 {
@@ -182,8 +178,6 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
     return true;
 }
 
-// ---- Requests of the engine
-
 static void on_connect(void *context, uint32_t number, const struct endpoint *to)
 {
     struct swarm *swarm = context;
@@ -242,8 +236,6 @@ void swarm_fill_io(struct swarm *swarm, struct network_events *events)
     events->write = on_write;
     events->close = on_close;
 }
-
-// ---- Listeners
 
 static void on_datagram(void *context, const struct net_address *from, const uint8_t *data,
                         size_t size)

@@ -90,8 +90,6 @@ void takeover_fail(struct takeover *takeover, const char *error)
     _exit(EXIT_FAILURE);
 }
 
-// ---- State
-
 static bool receive_files(struct takeover *takeover, size_t count)
 {
     struct net_message message;
@@ -126,8 +124,6 @@ static bool receive_state(struct takeover *takeover)
     return receive_files(takeover, connections);
 }
 
-// ---- The share-chain
-
 bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
                    char error[NODE_ERROR_SIZE])
 {
@@ -154,8 +150,6 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
     return hash_equal(&tip.id, &takeover->facts.tip) &&
            sharechain_root_height(upgrade->sharechain) == takeover->facts.root;
 }
-
-// ---- Miners
 
 // Restores the owner of a work of the Stratum engine. The first one is the current work of the
 // node, too. NULL if the share-chain lacks its anchor.

@@ -38,8 +38,6 @@ struct attempt {
     struct mono_time until; // limit of the step
 };
 
-// ---- Failure
-
 static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
 {
     struct attempt *attempt = upgrade->attempt;
@@ -98,8 +96,6 @@ void upgrade_close(struct node_upgrade *upgrade)
     end_attempt(upgrade, &errors);
     buffer_clear(&errors);
 }
-
-// ---- Passing the state
 
 struct passing {
     struct node_upgrade *upgrade;
@@ -206,7 +202,7 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     return is_sent;
 }
 
-// ---- The switch. Nothing else happens in this process meanwhile.
+// The switch. Nothing else happens in this process meanwhile.
 
 static void save_books(struct node_upgrade *upgrade)
 {
@@ -250,8 +246,6 @@ static void switch_over(struct node_upgrade *upgrade)
     net_service_pass_on(successor->pid);
     upgrade->replaced(upgrade->replaced_context); // does not return
 }
-
-// ---- Steps
 
 static void look_again(struct attempt *attempt, int64_t ms)
 {
@@ -365,8 +359,6 @@ void upgrade_begin(struct node_upgrade *upgrade)
     sharechain_keep_root(upgrade->sharechain, true);
     begin_step(attempt, STEP_HOLD, LOAD_MS);
 }
-
-// ---- Report
 
 void upgrade_report(const struct node_upgrade *upgrade, struct json_writer *writer)
 {

@@ -67,8 +67,6 @@ void choice_failed(struct pool_choice *choice, size_t pool, struct now now)
         change(choice, best, now);
 }
 
-// ---- The way back
-
 static struct mono_time return_at(const struct pool_choice *choice, size_t pool)
 {
     const struct choice_pool *state = &choice->pools[pool];
@@ -110,8 +108,6 @@ size_t choice_probe(struct pool_choice *choice, struct now now)
     }
     return CHOICE_NONE;
 }
-
-// ---- Use
 
 size_t choice_pool_for(const struct pool_choice *choice, uint32_t refusing, struct now now)
 {

@@ -25,8 +25,6 @@ void connections_wake(struct upstreams *upstreams)
     net_timer_start(upstreams->timer, now_of(upstreams).mono);
 }
 
-// ---- State for people
-
 static void update_state(struct upstreams *upstreams)
 {
     enum upstreams_state state = UPSTREAMS_OFF;
@@ -56,8 +54,6 @@ static void set_connections(struct upstreams *upstreams, struct pool_state *pool
     pool->connections = count;
     update_state(upstreams);
 }
-
-// ---- One connection
 
 static void close_connection(struct pool_connection *connection)
 {
@@ -248,8 +244,6 @@ static struct pool_connection *open_connection(struct upstreams *upstreams, size
     return NULL;
 }
 
-// ---- All feeds
-
 // Connects the feed to the pool that it should use. Returns false if there is none for now.
 static bool connect_feed(struct upstreams *upstreams, struct pool_feed *feed, struct now now)
 {
@@ -312,8 +306,6 @@ static struct mono_time feed_deadline(const struct upstreams *upstreams,
     }
     return next;
 }
-
-// ---- The way back to a better pool
 
 static void test_pool(struct upstreams *upstreams, size_t pool)
 {

@@ -71,8 +71,6 @@ static void wake(struct feeds *feeds)
     net_timer_start(feeds->timer, now_of(feeds).mono);
 }
 
-// ---- Events of the pools
-
 static void set_working(struct feeds *feeds, struct feed_connection *link, bool has_work)
 {
     if (link->has_work == has_work)
@@ -148,8 +146,6 @@ static void on_answered(void *context, uint64_t token, enum upstream_verdict ver
               LOG_U64("shares", feeds->rejected), LOG_TEXT("reason", reason));
     feeds->rejected = 0;
 }
-
-// ---- Miners and their links
 
 static struct feed_connection *open_link(struct feeds *feeds, uint64_t id)
 {
@@ -319,8 +315,6 @@ static void give_up_idle(struct feeds *feeds)
     free(group.items);
 }
 
-// ---- Decisions
-
 static void on_timer(void *context, struct now now)
 {
     struct feeds *feeds = context;
@@ -417,8 +411,6 @@ void feeds_miner_gone(struct feeds *feeds, uint64_t session)
         leave(feeds, member);
 }
 
-// ---- Opening and closing
-
 static void set_times(struct feeds *feeds, const struct config *config)
 {
     feeds->fallback.after_ms = INT64_C(1000) * config->upstream_after_s;
@@ -484,8 +476,6 @@ void feeds_configure(struct feeds *feeds, const struct config *config)
         feeds_work_stopped(feeds, feeds->reason);
     wake(feeds);
 }
-
-// ---- Reports
 
 bool feeds_find(const struct feeds *feeds, uint64_t session, struct upstreams_feed_view *view)
 {

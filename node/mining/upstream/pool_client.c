@@ -62,8 +62,6 @@ static void leave(struct pool_client *client)
     }
 }
 
-// ---- Events of the engine
-
 static void on_send(void *context, const void *bytes, size_t size)
 {
     struct pool_client *client = context;
@@ -102,8 +100,6 @@ static const struct upstream_events engine_events = {.send = on_send,
                                                      .answered = on_answered,
                                                      .message = on_message,
                                                      .ended = on_ended};
-
-// ---- Events of socket and timer
 
 static void on_connected(void *context)
 {
@@ -152,8 +148,6 @@ static void on_timer(void *context, struct now now)
         upstream_tick(client->upstream, now);
     leave(client);
 }
-
-// ---- Interface
 
 struct pool_client *pool_client_open(const struct pool_client_options *options,
                                      const struct pool_client_events *events, void *context)

@@ -15,8 +15,6 @@ static struct pool_feed *find_feed(const struct upstreams *upstreams, uint64_t i
     return feed != NULL && feed->id == id ? feed : NULL;
 }
 
-// ---- User names
-
 // Appends a value in place of its name. Without a value, a separator before it is removed, too:
 // "{address}.{worker}" becomes "bc1q...".
 static void write_value(struct buffer *out, const char *value)
@@ -64,8 +62,6 @@ static void write_password(const struct upstreams *upstreams, const struct upstr
         write_format(&out, ",solo=%u", miner->solo_percent);
     password[out.size] = '\0';
 }
-
-// ---- Configuration
 
 static void read_config(struct upstreams *upstreams)
 {
@@ -125,8 +121,6 @@ bool upstreams_is_configured(const struct upstreams *upstreams)
 {
     return upstreams->pools_count > 0;
 }
-
-// ---- Feeds
 
 // How many miners can share the feed. Half of the values stay free, because a miner whose value is
 // taken connects again to get another one.
@@ -241,8 +235,6 @@ bool upstreams_submit(struct upstreams *upstreams, uint64_t id, const struct ups
     return true;
 }
 
-// ---- Views
-
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view)
 {
     *view = (struct upstreams_view){.state = upstreams->state,
@@ -276,8 +268,6 @@ bool upstreams_feed_view(const struct upstreams *upstreams, uint64_t id,
         .is_paid_directly = feed->is_paid_directly};
     return true;
 }
-
-// ---- Opening and closing
 
 struct upstreams *upstreams_new(const struct upstreams_options *options)
 {

@@ -25,8 +25,6 @@ export function launchBrowser(flags = []) {
     return chromium.launch({ executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS, ...flags] });
 }
 
-// ---- The pool
-
 export class Dashboard {
     // options: flags of the node. spacing: seconds between blocks at 1 MH/s.
     async begin(name, options = {}, spacing = 1) {
@@ -98,8 +96,6 @@ export class MergedDashboard extends Dashboard {
         this.startMiner('cleo', 'p2pkh', 'none');
     }
 }
-
-// ---- The page
 
 export class WatchedPage {
     // options: of the browser's context, and route: [pattern, handler]

@@ -65,8 +65,6 @@ class Disk:
         self.nodes[self.find(folder, name)].links = 0
         del self.nodes[folder].names[name]
 
-    # ---- Requests; each returns the answer
-
     def lookup(self, number: int, body: bytes) -> bytes:
         return self.entry(self.find(number, name_of(body)))
 

@@ -7,8 +7,6 @@ const DIFFICULTY_1 = 0xffffn << 208n;
 const HOUR = 3600;
 const DAY = 86400;
 
-// ---- Reading
-
 // Section 11: 4 bytes, 7e, the name, zeros.
 export function teamOfTag(tag) {
     const match = /^([a-z0-9-]{1,11})\0*$/.exec(tag.subarray(5).toString('latin1'));
@@ -57,8 +55,6 @@ export async function chainOf(asker, pool) {
     return { links, credits: await readCredits(asker, pool, links), time: links.at(-1).time,
              sinceTime: Number(pool.genesis_time) };
 }
-
-// ---- Counting
 
 function beginOf({ time, sinceTime }, period) {
     const starts = { day: (Math.floor(time / HOUR) - 23) * HOUR,

@@ -164,8 +164,6 @@ static void pruning_keeps_an_earlier_base_and_the_store_does_not_grow(void **sta
     pair_close(&pair);
 }
 
-// ---- Recent work
-
 static void add_blocks(struct pair *pair, struct port_node *node, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {

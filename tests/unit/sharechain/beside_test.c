@@ -201,8 +201,6 @@ static void unfinished_chain_is_removed_after_a_restart_or_ten_minutes(void **st
     pair_close(&pair);
 }
 
-// ---- Dishonest peers
-
 // Changes a share to pay another miner.
 static void steal(const struct pool *pool, uint8_t *bytes, size_t size)
 {
@@ -412,8 +410,6 @@ static void altered_copies_spoil_no_id_while_much_is_taken_on_trust(void **state
     port_assert_equal(&pair.a, &pair.b);
     pair_close(&pair);
 }
-
-// ---- Proofs and the store
 
 static void prove_most(struct pair *pair)
 {

@@ -12,7 +12,7 @@ static uint64_t progress_of(const struct port_node *node)
     return store_durable(node->store);
 }
 
-// ---- Hashes
+// Hashes.
 //
 // For b the coin uses scrypt, but its hasher answers with the SHA-256d hash, which a has mined. A
 // header that b hashed itself would therefore lack its work.
@@ -110,8 +110,6 @@ static void jobs_in_progress_are_bounded_and_results_stay_apart(void **state)
     pair_close(&pair);
     free(hasher);
 }
-
-// ---- The disk
 
 static uint64_t much_pending(const struct store *store)
 {

@@ -152,8 +152,6 @@ static void chain_is_not_replaced_while_another_process_reads_the_store(void **s
     pair_close(&pair);
 }
 
-// ---- Kills
-
 // Sequence numbers of the store.
 struct course {
     uint64_t begun, replaced, ended;

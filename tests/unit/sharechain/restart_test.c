@@ -91,8 +91,6 @@ static size_t made_here(const struct world *world)
     return world->made_count < MADE_MAX ? world->made_count : MADE_MAX;
 }
 
-// ---- Events
-
 static void give(struct world *world, size_t i, const struct made *made)
 {
     maker_add(world->nodes[i].chain, &made->share, SOURCE);
@@ -191,8 +189,6 @@ static void begin_anew(struct world *world)
     give_due(world, 1, true);
     world->has_begun_anew = true;
 }
-
-// ---- Comparing
 
 static struct hash256 next_body(struct world *world, size_t i)
 {

@@ -128,8 +128,6 @@ static bool crashes_at(const struct sample *sample, long nth)
     return WEXITSTATUS(status) == CRASHED;
 }
 
-// ---- Migration
-
 static void store_of_schema_1_that_is_only_read_stays_as_it_is(void **state)
 {
     struct sample *sample = *state;
@@ -205,8 +203,6 @@ static void first_commit_raises_the_schema_for_older_programs(void **state)
     sample_open(sample);
     assert_int_equal(schema_of(sample->store), STORE_SCHEMA);
 }
-
-// ---- Compaction
 
 static void make_mostly_free(struct sample *sample)
 {
@@ -300,8 +296,6 @@ static void compaction_survives_a_crash_at_every_sync(void **state)
     assert_in_range(size_of(sample, "store.mdb"), 1, before / 8);
     assert_true(nth > 5);
 }
-
-// ---- Rescue
 
 static void rescue_survives_a_crash_and_names_the_space_that_it_needs(void **state)
 {

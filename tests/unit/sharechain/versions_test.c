@@ -85,8 +85,6 @@ static void add_blocks(struct node *node, unsigned count)
     }
 }
 
-// ---- Easing
-
 // Makes the link target a 64th of the easiest one, then adds five blocks.
 static void open_before_a_pause(struct node *node, uint8_t version)
 {
@@ -166,8 +164,6 @@ static void easing_by_any_number_of_blocks_equals_repeated_doubling(void **state
     }
 }
 
-// ---- The commitment
-
 static void work_passed_to_a_new_process_still_commits_to_the_pool(void **state)
 {
     (void)state;
@@ -185,8 +181,6 @@ static void work_passed_to_a_new_process_still_commits_to_the_pool(void **state)
     buffer_clear(&saved);
     node_close(&node);
 }
-
-// ---- Side branches
 
 static void set_body(struct mint *mint, const struct hash256 *grain)
 {

@@ -69,8 +69,6 @@ static void session_taken_up_again_keeps_the_size_of_its_extranonce(void **state
     rig_free(rig);
 }
 
-// ---- The place of the extranonce
-
 #define PAYEES 48
 #define VALUE  6500000
 
@@ -198,8 +196,6 @@ static void unknown_device_gets_the_extranonce_in_the_last_output(void **state)
     assert_int_equal(miner.job.coinbase2_size, 4);
     rig_free(rig);
 }
-
-// ---- Difficulty
 
 // The minimum grain difficulty requested for a miner of this kind with this password.
 static double minimum_asked(const char *chain, const char *user_agent, const char *password)

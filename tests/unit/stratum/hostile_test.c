@@ -8,8 +8,6 @@
 #include <cmocka.h>
 #include "tests/unit/stratum/rig.h"
 
-// ---- Devices
-
 static struct rig *large_pool(void)
 {
     struct rig *rig = rig_new("regtest");
@@ -233,8 +231,6 @@ static void near_misses_are_no_garbage(void **state)
     rig_free(rig);
 }
 
-// ---- Invalid shares
-
 static void low_share(struct rig_miner *miner)
 {
     struct rig_solution solution = {.time = miner->job.time, .nonce = (uint32_t)miner->next_id};
@@ -352,8 +348,6 @@ static void flood_of_grains_is_welcome(void **state)
     rig_assert_open(rig, miner.session);
     rig_free(rig);
 }
-
-// ---- Hostile bytes
 
 static void assert_junk(const void *bytes, size_t size)
 {

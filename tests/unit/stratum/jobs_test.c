@@ -8,8 +8,6 @@
 #include <cmocka.h>
 #include "tests/unit/stratum/rig.h"
 
-// ---- Jobs and difficulty
-
 static void job_is_refreshed_after_forty_seconds(void **state)
 {
     (void)state;
@@ -366,8 +364,6 @@ static void fixed_difficulty_gives_way_before_it_becomes_a_flood(void **state)
     rig_free(rig);
 }
 
-// ---- Headers
-
 static uint32_t draw(struct rig *rig, uint32_t below)
 {
     uint32_t number;
@@ -416,8 +412,6 @@ static void engine_and_miner_build_the_same_header(void **state)
         check_random_header(rig, i % 2 == 1, (uint8_t)i);
     rig_free(rig);
 }
-
-// ---- Slow clients
 
 static void slow_reader_gets_only_the_newest_job(void **state)
 {

@@ -10,8 +10,6 @@
 
 #define DOGECOIN "DH5yaieqoZN36fDVciNyRueRGvGLR3mr7L"
 
-// ---- Blocks of the auxiliary chain
-
 static void new_aux_block_replaces_jobs_and_keeps_their_shares_valid(void **state)
 {
     (void)state;
@@ -86,8 +84,6 @@ static void aux_block_is_reported_like_a_block(void **state)
     expect_aux_block(rig, &miner, &stale, RIG_STALE, STRATUM_STALE);
     rig_free(rig);
 }
-
-// ---- Addresses
 
 static const uint8_t hash[20] = {1, 2, 3}, other_hash[20] = {4, 5, 6};
 

@@ -13,8 +13,6 @@
 #define WRONG_ADDRESS "bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt08q"
 #define SUBSCRIBE     "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"cgminer/4.11.1\"]}"
 
-// ---- The log, from level info up
-
 #define LOG_SIZE (1u << 16)
 
 static void add_line(void *context, enum log_level level, const char *line, size_t size)
@@ -45,8 +43,6 @@ static struct rig *rig_with_log(char logged[LOG_SIZE])
     return rig;
 }
 
-// ---- The list
-
 struct list {
     size_t count;
     struct stratum_refused_device newest;
@@ -66,8 +62,6 @@ static struct list list_of(const struct rig *rig)
     stratum_each_refused(rig->stratum, add_device, &list);
     return list;
 }
-
-// ---- User names
 
 static bool is_let_in(struct rig *rig, const char *address, size_t worker)
 {
@@ -147,8 +141,6 @@ static void shares_for_a_second_address_are_refused_and_ban_nobody(void **state)
     assert_int_equal(rig_totals(rig).bans, 0);
     rig_free(rig);
 }
-
-// ---- Other protocols
 
 struct hello {
     const char *bytes;

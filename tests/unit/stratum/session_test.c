@@ -8,8 +8,6 @@
 #include <cmocka.h>
 #include "tests/unit/stratum/rig.h"
 
-// ---- Accepting connections
-
 static void nobody_is_let_in_before_there_is_work(void **state)
 {
     (void)state;
@@ -144,8 +142,6 @@ static void extranonces_of_living_sessions_differ(void **state)
     rig_free(rig);
 }
 
-// ---- Time limits
-
 static void silent_connection_is_closed_after_ten_seconds(void **state)
 {
     (void)state;
@@ -210,8 +206,6 @@ static void line_that_never_ends_is_closed(void **state)
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_IDLE);
     rig_free(rig);
 }
-
-// ---- User names
 
 #define REFUSED_NAME(why)                                                                          \
     "{\"id\":1,\"result\":false,\"error\":[24,\"Invalid user name: " why                           \
@@ -295,8 +289,6 @@ static void user_name_is_address_and_worker(void **state)
     assert_worker(rig, "\"" RIG_OTHER_ADDRESS "\"", "");
     rig_free(rig);
 }
-
-// ---- Resuming
 
 static void lost_session_is_taken_up_with_its_jobs(void **state)
 {
@@ -395,8 +387,6 @@ static void many_lost_sessions_are_bounded(void **state)
     rig_free(rig);
 }
 
-// ---- Pausing, draining, releasing works
-
 static void pause_closes_everybody(void **state)
 {
     (void)state;
@@ -491,8 +481,6 @@ static void largest_miner_gets_new_work_first(void **state)
     assert_true(strcmp(medium.job.id, small.job.id) < 0);
     rig_free(rig);
 }
-
-// ---- Limits of the whole node
 
 static void node_wide_cap_asks_the_largest_first_for_fewer_shares(void **state)
 {

@@ -280,8 +280,6 @@ static void shares_beyond_a_full_job_are_refused(void **state)
     rig_free(rig);
 }
 
-// ---- Marks
-
 static void mark_of_a_held_answer_comes_back_when_it_goes_out(void **state)
 {
     (void)state;
@@ -334,8 +332,6 @@ static void held_answers_of_a_miner_that_left_give_no_mark_back(void **state)
     assert_int_equal(rig->submits_answered, 0);
     rig_free(rig);
 }
-
-// ---- Slow algorithms: the rig chooses the scrypt hashes.
 
 static struct rig *slow_rig_of(uint32_t hashes_pending_max)
 {

@@ -27,8 +27,6 @@ static const char *log_in(struct rig *rig, uint64_t session, const char *user, c
     return rig_take(rig, session);
 }
 
-// ---- The option
-
 static void assert_part(const char *user, const char *password, unsigned percent)
 {
     struct rig *rig = rig_calm();
@@ -95,8 +93,6 @@ static void mistake_in_the_solo_part_is_refused_with_its_cause(void **state)
     }
 }
 
-// ---- Slices
-
 static void slices_have_their_part_and_last_a_minute(void **state)
 {
     (void)state;
@@ -137,8 +133,6 @@ static void miner_has_its_solo_part_of_an_hour_however_jobs_change(void **state)
         rig_free(rig);
     }
 }
-
-// ---- Jobs
 
 // Also the job of the other slice, which a device may still work on.
 static void shares_of_both_slices_count(void **state)
@@ -227,8 +221,6 @@ static void device_refused_for_the_coinbase_can_mine_solo(void **state)
     assert_non_null(strstr(rig_take(rig, session), "or mine solo: add solo to the password"));
     rig_free(rig);
 }
-
-// ---- Stratum V2
 
 static void solo_channel_has_jobs_of_its_own(void **state)
 {

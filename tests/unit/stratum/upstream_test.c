@@ -165,8 +165,6 @@ static void assert_sent(const struct rig *rig, const char *part)
         fail_msg("\"%s\" is not in \"%s\"", part, rig->sent);
 }
 
-// ---- Login
-
 static void login_names_device_and_user(void **state)
 {
     struct rig *rig = *state;
@@ -221,8 +219,6 @@ static void extranonce_without_room_is_refused(void **state)
     assert_int_equal(upstream_shared_size(7), 1);
     assert_int_equal(upstream_shared_size(8), 2);
 }
-
-// ---- Jobs
 
 static void job_has_all_that_a_server_needs(void **state)
 {
@@ -346,8 +342,6 @@ static void pool_without_new_jobs_is_given_up(void **state)
     assert_null(upstream_job(rig->upstream));
     assert_false(submit(rig, 1));
 }
-
-// ---- Shares
 
 static void share_is_submitted_and_answered(void **state)
 {
@@ -473,8 +467,6 @@ static void shares_without_answer_are_limited(void **state)
     receive(rig, "{\"id\":100,\"result\":true,\"error\":null}");
     assert_true(submit(rig, sent));
 }
-
-// ---- Requests of the pool
 
 static void pool_cannot_send_the_miners_elsewhere(void **state)
 {

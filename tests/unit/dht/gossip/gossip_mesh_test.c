@@ -63,8 +63,6 @@ struct mesh {
     uint64_t trace; // hash of everything sent
 };
 
-// ---- Events
-
 static bool is_earlier(const struct event *a, const struct event *b)
 {
     return a->ms != b->ms ? a->ms < b->ms : a->sequence < b->sequence;
@@ -100,8 +98,6 @@ static struct event take_event(struct mesh *mesh)
         i = least;
     }
 }
-
-// ---- Nodes
 
 static bool withholds(const struct node *node, enum peer_message_type type)
 {
@@ -266,8 +262,6 @@ static void join_as_peers_do(struct mesh *mesh)
     }
 }
 
-// ---- Simulation
-
 // A LIAR at once repeats what honest nodes announce to it.
 static void lie(struct node *node, uint32_t from, const struct event *event)
 {
@@ -352,8 +346,6 @@ static void mine_many(struct mesh *mesh, size_t count)
     }
     run_until(mesh, mesh->ms + 20000);
 }
-
-// ---- Results
 
 struct figures {
     double coverage; // over honest nodes and shares

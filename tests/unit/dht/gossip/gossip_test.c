@@ -1,8 +1,6 @@
 // What gossip relays and to which peers, choking, and its limits.
 #include "tests/unit/dht/gossip/gossip_bench.h"
 
-// ---- Relaying
-
 static void own_share_goes_to_all_even_if_they_choke_us(void **state)
 {
     (void)state;
@@ -265,8 +263,6 @@ static void full_connection_gets_an_announcement_or_nothing(void **state)
     bench_free(bench);
 }
 
-// ---- Blocks
-
 static void valid_block_is_relayed_once_and_a_wrong_one_is_a_fault(void **state)
 {
     (void)state;
@@ -322,8 +318,6 @@ static void own_block_goes_to_all_behind_its_share(void **state)
     assert_int_equal(bench->sent[bench->sent_count - 1].type, PEER_BLOCK);
     bench_free(bench);
 }
-
-// ---- Choking
 
 static void fastest_deliverers_and_one_more_stay_unchoked(void **state)
 {
@@ -408,8 +402,6 @@ static void place_of_an_unchoked_peer_that_leaves_is_given_away(void **state)
     assert_int_equal(count_unchoked(bench, 3, 4) + count_unchoked(bench, 1, 1), 3);
     bench_free(bench);
 }
-
-// ---- Limits
 
 static void peers_and_slots_are_bounded_and_used_again(void **state)
 {
@@ -533,8 +525,6 @@ static void seen_ids_are_forgotten_but_the_chain_is_asked(void **state)
     assert_int_equal(count_sent(bench, 2, PEER_WANT), 0);
     bench_free(bench);
 }
-
-// ---- Quiet
 
 static void quiet_node_hears_nothing_and_blames_nobody(void **state)
 {

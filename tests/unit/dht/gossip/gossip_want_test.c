@@ -1,8 +1,6 @@
 // What gossip requests, and how it handles the answers.
 #include "tests/unit/dht/gossip/gossip_bench.h"
 
-// ---- Requests
-
 static void one_want_is_in_flight_and_is_hedged(void **state)
 {
     (void)state;
@@ -192,8 +190,6 @@ static void want_goes_on_when_the_asked_peer_leaves_or_its_link_is_full(void **s
     assert_int_equal(view.wants_broken, 0); // it was never asked
     bench_free(bench);
 }
-
-// ---- Verdicts
 
 static void invalid_copy_is_a_fault_and_keeps_no_valid_one_out(void **state)
 {

@@ -62,8 +62,6 @@ static void expect_synced(struct world *world, enum peer_fault fault, unsigned f
         assert_int_equal(node->faults_of[i], 0);
 }
 
-// ---- Claims and proofs
-
 static void liar_with_a_high_claim_is_found_out(void **state)
 {
     (void)state;
@@ -256,8 +254,6 @@ static void peer_whose_chain_moves_while_it_is_followed_is_not_at_fault(void **s
     world_free(world);
 }
 
-// ---- Fetching
-
 static void peer_that_stalls_in_the_middle_is_replaced(void **state)
 {
     (void)state;
@@ -434,8 +430,6 @@ static void answers_without_a_question_are_a_fault(void **state)
     assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
     world_free(world);
 }
-
-// ---- Invalid chains
 
 static bool no_body(void *context, const struct hash256 *id, struct buffer *out)
 {

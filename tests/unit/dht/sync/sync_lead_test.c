@@ -81,8 +81,6 @@ static void stop_lasts_while_no_peer_has_the_own_link(void **state)
     world_free(world);
 }
 
-// ---- Long proofs
-
 #define LONG_LINKS   10240
 #define LONG_ANSWERS (LONG_LINKS / CHAIN_SKELETONS_MAX)
 

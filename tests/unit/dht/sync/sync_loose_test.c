@@ -10,7 +10,7 @@
 
 static const struct toy_growth plain = {.links = 30, .grains = 2, .work = 1000};
 
-// ---- A toy chain with uncredited shares, which counts those that would be relayed
+// A toy chain with uncredited shares, which counts those that would be relayed.
 
 static bool is_loose(const struct toy_chain *toy, const struct toy_share *share)
 {

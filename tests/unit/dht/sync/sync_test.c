@@ -368,8 +368,6 @@ static void what_is_downloaded_ahead_is_bounded(void **state)
     world_free(world);
 }
 
-// ---- Missing objects
-
 struct lacking_share {
     uint8_t bytes[TOY_SHARE_SIZE];
     struct hash256 anchor;

@@ -84,8 +84,6 @@ struct hash256 toy_anchor_header(void)
     return toy_make_header(&zero, 7, bytes);
 }
 
-// ---- Queries
-
 struct toy_share *toy_find_share(const struct toy_chain *toy, const struct hash256 *id)
 {
     struct toy_share *share = map_find(toy->shares, id);
@@ -180,8 +178,6 @@ void toy_link_became_valid(struct toy_chain *toy, struct toy_share *share)
     if (share->total > total_of(toy))
         best_set(toy, share);
 }
-
-// ---- Validation
 
 static enum verdict judge(struct toy_chain *toy, struct toy_share *share)
 {
@@ -366,8 +362,6 @@ enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *head
     settle(toy);
     return VERDICT_VALID;
 }
-
-// ---- Waiting objects
 
 bool toy_is_in(const struct hash256 *ids, size_t count, const struct hash256 *id)
 {

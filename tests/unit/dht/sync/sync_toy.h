@@ -69,8 +69,6 @@ void toy_clear(struct toy_chain *toy);
 // The table of a chain. Tests replace functions to make it hostile.
 struct network_chain toy_table(struct toy_chain *toy);
 
-// ---- Creation
-
 struct toy_spec {
     struct hash256 anchor;
     struct hash256 coin;
@@ -107,8 +105,6 @@ struct chain_tip toy_tip(const struct toy_chain *toy);
 const struct toy_share *toy_link_at(const struct toy_chain *toy, uint32_t height);
 // Whether all shares of the best chain from this height on are present, including grains.
 bool toy_is_whole(const struct toy_chain *toy, uint32_t from_height);
-
-// ---- Shared by the files of the toy chain
 
 struct toy_share *toy_find_share(const struct toy_chain *toy, const struct hash256 *id);
 bool toy_is_link(const struct toy_chain *toy, const struct hash256 *id);

@@ -70,8 +70,6 @@ const struct toy_share *toy_link_at(const struct toy_chain *toy, uint32_t height
     return height == 0 || height > toy->best_count ? NULL : toy->best[height - 1];
 }
 
-// ---- Extension
-
 static void add(struct toy_chain *toy, const struct toy_spec *spec, struct hash256 *id)
 {
     static const uint8_t none[1] = {0};
@@ -174,8 +172,6 @@ void toy_grow(struct toy_chain *toy, const struct toy_growth *growth)
     }
     free(body);
 }
-
-// ---- Copies
 
 static void copy_headers(struct toy_chain *to, const struct toy_header *header)
 {

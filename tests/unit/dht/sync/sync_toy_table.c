@@ -144,8 +144,6 @@ static size_t toy_links_after(void *context, const struct locator *locator, size
     return count;
 }
 
-// ---- Proofs
-
 static struct chain_proof *toy_proof_new(void *context, const struct hash256 *from)
 {
     struct toy_chain *toy = context;

@@ -45,8 +45,6 @@ void world_free(struct world *world)
     free(world);
 }
 
-// ---- Messages
-
 static void post(struct world *world, size_t from, size_t to, uint8_t type,
                  const struct buffer *bytes)
 {
@@ -183,8 +181,6 @@ void world_tell(struct world *world, size_t number)
     world->nodes[number].claim = toy_tip(&world->nodes[number].toy);
     world_hello(world, number);
 }
-
-// ---- Time
 
 static void answer(struct world *world, struct world_node *node, size_t asker,
                    const struct peer_message *request)

@@ -15,8 +15,6 @@
 
 #define KEY "0123456789abcdef0123456789abcdef0123456789ABCDEF0123456789ABCDEF"
 
-// ---- Layers
-
 static void defaults_hold_where_nothing_is_said(void **state)
 {
     struct fixture *fixture = *state;
@@ -220,8 +218,6 @@ static void every_key_can_be_set_in_every_layer(void **state)
     free(before);
 }
 
-// ---- Refusals
-
 static void required_keys_are_asked_for(void **state)
 {
     struct fixture *fixture = *state;
@@ -413,8 +409,6 @@ static void home_stands_for_itself_in_paths(void **state)
     assert_true(READ(fixture, REQUIRED, "--data", "/d"));
     setenv("HOME", "/home/somebody", 1);
 }
-
-// ---- Writing
 
 static void values_written_are_read_back_the_same(void **state)
 {

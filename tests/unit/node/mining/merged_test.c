@@ -49,8 +49,6 @@ static int set_up(void **state)
     return 0;
 }
 
-// ---- Work
-
 static void every_job_has_the_newest_auxiliary_template(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -89,8 +87,6 @@ static void new_auxiliary_tip_is_new_once(void **state)
     merged_serve(&node->merged, node->merged.block_template, &work);
     assert_true(work.is_new_aux_block);
 }
-
-// ---- Miners
 
 static const struct payee payee_of_both = {
     .payout = {.size = 22, .bytes = {0x00, 0x14, 1}},
@@ -148,8 +144,6 @@ static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(v
     assert_int_equal(info.aux_script.size, 0);
 }
 
-// ---- Settings
-
 static void daemon_without_an_auxiliary_chain_is_refused(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -175,8 +169,6 @@ static void pool_mines_without_an_auxiliary_daemon(void **state)
     assert_true(gets_job(node, &payee_of_both, &info));
     assert_int_equal(info.aux_script.size, 0);
 }
-
-// ---- Blocks
 
 // Searches the nonce; the first links of a pool are as easy as the blocks of both chains.
 static void mine_header(const struct node *node, const struct hash256 *merkle_root,
@@ -321,8 +313,6 @@ static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
     assert_null(blocks_find(&node->blocks, &found.id));
     assert_int_equal(submissions(node), 2); // no daemon has accepted it yet
 }
-
-// ---- Blocks of other nodes
 
 static bool is_awaited(const struct network_chain *table, const struct hash256 *share)
 {

@@ -162,8 +162,6 @@ static void one_bad_miner_behind_a_load_balancer_is_banned_alone(void **state)
     assert_true(test->heard.size > 0);
 }
 
-// ---- A crowd
-
 struct crowd {
     struct node *node;
     int clients[CROWD];

@@ -36,8 +36,6 @@ static void assert_problem(const struct access_fixture *fixture, bool done, int 
         fail_msg("%d: %s", fixture->change.problem.status, fixture->change.problem.detail);
 }
 
-// ---- Accounts
-
 static void only_admins_add_and_remove_accounts(void **state)
 {
     struct access_fixture *fixture = *state;
@@ -207,8 +205,6 @@ static void two_processes_do_not_have_the_accounts(void **state)
     assert_non_null(strstr(fixture->error, "accounts.lock"));
 }
 
-// ---- Passwords
-
 static void new_password_of_oneself_needs_the_old_one(void **state)
 {
     struct access_fixture *fixture = *state;
@@ -302,8 +298,6 @@ static void password_of_others_is_for_admins(void **state)
         access_password_end(fixture->access, access_fixture_as(fixture, &admin), "eve", &done),
         404);
 }
-
-// ---- Tokens
 
 static bool create_as(struct access_fixture *fixture, const struct api_identity *who,
                       const struct access_token_wish *wish, char token[ACCESS_TOKEN_TEXT])
@@ -400,8 +394,6 @@ static void tokens_are_bounded_and_expired_ones_make_room(void **state)
     assert_true(create_as(fixture, &fixture->local, &wish, token));
     assert_problem(fixture, create_as(fixture, &fixture->local, &wish, token), 409);
 }
-
-// ---- The file
 
 static void assert_damaged(struct access_fixture *fixture, const char *text, const char *why)
 {

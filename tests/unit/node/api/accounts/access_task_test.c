@@ -178,8 +178,6 @@ static void task_whose_files_are_blocked_delays_no_other_for_long(void **state)
     assert_true(has_account(test, "eve"));
 }
 
-// ---- A change that the disk accepts too late
-
 struct late {
     struct test *test;
     struct access_change change;
@@ -232,8 +230,6 @@ static void change_that_is_saved_too_late_is_taken_back(void **state)
     access_fixture_reopen(fixture);
     assert_false(has_account(test, "bob"));
 }
-
-// ---- The end of the process
 
 static void task_that_is_being_saved_ends_with_the_process_and_no_other_begins(void **state)
 {

@@ -44,8 +44,6 @@ static void assert_token_wrong(struct access_fixture *fixture, const char *token
     assert_string_equal(who.name, "");
 }
 
-// ---- Passwords
-
 static void password_opens_a_session_with_the_role_of_the_account(void **state)
 {
     struct access_fixture *fixture = *state;
@@ -220,8 +218,6 @@ static void texts_that_are_too_long_are_refused_before_any_cost(void **state)
     }
 }
 
-// ---- Second factor
-
 static void begin_totp(struct access_fixture *fixture, uint8_t secret[TOTP_SECRET_SIZE])
 {
     char code[TOTP_CODE_SIZE];
@@ -298,8 +294,6 @@ static void second_factor_can_be_taken_away(void **state)
         access_totp_remove(fixture->access, access_fixture_as(fixture, &fixture->local), "alice")));
     assert_int_equal(fixture->change.problem.status, 404);
 }
-
-// ---- Sessions
 
 static void forged_cookie_is_nobody(void **state)
 {
@@ -449,8 +443,6 @@ static void sessions_do_not_outlive_the_process_nor_the_account(void **state)
                                        "alice")));
     assert_nobody(fixture, session.id);
 }
-
-// ---- Tokens
 
 static void token_has_its_role_and_needs_no_csrf(void **state)
 {

@@ -18,8 +18,6 @@
 
 #define SHARES_MAX 4000
 
-// ---- Shares
-
 struct ids {
     struct hash256 items[SHARES_MAX];
     uint32_t heights[SHARES_MAX];
@@ -265,8 +263,6 @@ static void address_of_another_coin_is_refused_with_a_reason(void **state)
     }
 }
 
-// ---- What a miner is owed
-
 static void ask_address(struct node_fixture *fixture, uint32_t script, struct answer *answer)
 {
     char address[ADDRESS_SIZE_MAX], request[160];
@@ -403,8 +399,6 @@ static void stranger_has_a_page_of_zeros(void **state)
     assert_text_has(answer.root, "explanation", "No work of this address counts");
     answer_clear(&answer);
 }
-
-// ---- What he was paid
 
 // A disk that hangs meanwhile must not make a difference.
 static void follow_all(struct node_fixture *fixture)

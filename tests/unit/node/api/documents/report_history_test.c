@@ -13,8 +13,6 @@
 
 #define BLOCKS 6
 
-// ---- Blocks that a share counted in
-
 static void ask_share(struct node_fixture *fixture, const struct hash256 *id, struct answer *answer)
 {
     char hex[65], request[128];
@@ -101,8 +99,6 @@ static void share_counts_next_if_the_next_block_pays_for_its_link(void **state)
     }
     assert_true(paid > 0);
 }
-
-// ---- The hashrate of the pool
 
 // Credits second by second, from a link's parent up to the link.
 static double work_between(const struct sharechain *chain, int64_t begin, int64_t end)

@@ -14,8 +14,6 @@
 
 #define DOGE_BLOCK UINT64_C(1000000000000)
 
-// ---- Payouts
-
 static void assert_outputs_are_of(struct json_value outputs, const struct mint *mint,
                                   enum coin coin)
 {
@@ -119,8 +117,6 @@ static void status_names_the_auxiliary_chain_and_its_next_block(void **state)
     assert_true(expected_s > 0);
     answer_clear(&answer);
 }
-
-// ---- Addresses beside each other
 
 static void follow(struct aux_book *book)
 {

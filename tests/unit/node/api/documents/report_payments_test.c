@@ -276,8 +276,6 @@ static void payments_of_the_auxiliary_chain_follow_its_daemon(void **state)
     assert_int_equal(count_aux_payments(fixture), 0);
 }
 
-// ---- Periods and pages, with payments of chosen times
-
 // One payment of 1000 + i sats per day, at 23:30 UTC.
 static void pay_daily(struct node_fixture *fixture, const char *first_date, size_t days)
 {

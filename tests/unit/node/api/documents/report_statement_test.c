@@ -16,8 +16,6 @@
 #define DAY_S  86400
 #define DAY_MS ((int64_t)1000 * DAY_S)
 
-// ---- Work per day
-
 static struct now time_of(int64_t day, int64_t seconds)
 {
     int64_t ms = day * DAY_MS + seconds * 1000;
@@ -122,8 +120,6 @@ static void days_older_than_three_years_are_removed(void **state)
     work_days_free(days);
 }
 
-// ---- Dividing
-
 static void parts_add_up_to_the_sum(void **state)
 {
     (void)state;
@@ -185,8 +181,6 @@ static void names_that_begin_alike_are_a_group(void **state)
         assert_shares(shares, 10);
     }
 }
-
-// ---- The document
 
 // ana: 100 shares a day for four days; ben: 100 on the last two.
 static void mine_four_days(struct node_fixture *fixture, int64_t today)

@@ -118,8 +118,6 @@ static void banner_says_how_far_the_sync_is(void **state)
     assert_int_equal(swarm_progress_of(&sync).done_percent, 99);
 }
 
-// ---- Income
-
 static double get_double(struct json_value object, const char *name)
 {
     double value = 0;

@@ -14,8 +14,6 @@
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
 
-// ---- Requests
-
 static void every_document_is_an_object_that_names_itself(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -84,8 +82,6 @@ static void document_beyond_the_cap_is_an_error(void **state)
     assert_memory_equal(out.data, "{\"error\":", 9);
     buffer_clear(&out);
 }
-
-// ---- Credits
 
 struct sum {
     struct u256 total;
@@ -191,8 +187,6 @@ static void credits_carry_the_whole_pool_file(void **state)
     assert_true(hash_equal(&again.id, &fixture->pool.id));
     answer_clear(&answer);
 }
-
-// ---- Payouts
 
 // Parts and weights of a window, added up anew.
 static void assert_window_adds_up(struct json_value window, size_t payees)
@@ -333,8 +327,6 @@ static void status_says_how_long_blocks_pay_their_finder_alone(void **state)
     answer_clear(&answer);
 }
 
-// ---- Blocks
-
 static void block_tells_whom_it_paid_and_how_deep_it_lies(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -387,8 +379,6 @@ static void block_beside_the_best_chain_has_no_confirmations(void **state)
     assert_true(json_text_equals(json_get(block, "place"), "orphaned"));
     answer_clear(&answer);
 }
-
-// ---- The ledger behind them
 
 static size_t kept_bytes(struct node *node, uint8_t number, uint8_t first)
 {

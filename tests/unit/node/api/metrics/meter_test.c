@@ -101,8 +101,6 @@ static void assert_value(struct test *test, const char *series, double wanted)
         fail_msg("%s is %.12g, not %.12g", series, is, wanted);
 }
 
-// ---- What others count
-
 static void what_engines_count_is_read_when_asked(void **state)
 {
     struct test *test = *state;
@@ -171,8 +169,6 @@ static void tip_changes_that_leave_links_are_reorganisations(void **state)
     assert_value(test, "shoal_chain_links_left_total", 4);
 }
 
-// ---- Submits
-
 static void answer_is_measured_from_the_first_read_of_its_turn_to_the_write(void **state)
 {
     struct test *test = *state;
@@ -233,8 +229,6 @@ static void more_answers_in_one_write_than_are_kept_are_counted_all(void **state
     assert_value(test, "shoal_submit_answer_seconds_count", 1000);
 }
 
-// ---- New blocks
-
 #define NEW_BLOCK(stage) "shoal_new_block_seconds_" stage
 
 static void new_block_is_measured_from_its_report_to_the_last_miner(void **state)
@@ -288,8 +282,6 @@ static void new_block_without_miners_has_no_miner_notified(void **state)
     assert_value(test, NEW_BLOCK("count{stage=\"first_notified\"}"), 0);
     assert_value(test, NEW_BLOCK("count{stage=\"last_notified\"}"), 0);
 }
-
-// ---- Shares to peers
 
 #define PEERS 3
 
@@ -381,8 +373,6 @@ static void share_without_peers_is_not_measured(void **state)
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 0);
 }
 
-// ---- Everything else
-
 static void block_is_measured_to_the_first_answer(void **state)
 {
     struct test *test = *state;
@@ -466,8 +456,6 @@ static void each_daemon_has_its_series_and_no_other(void **state)
     assert_null(strstr(write_all(test), "daemon=\"3\""));
 }
 
-// ---- The auxiliary chain
-
 static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
 {
     struct test *test = *state;
@@ -482,8 +470,6 @@ static void pool_without_auxiliary_chain_has_no_metrics_of_one(void **state)
 {
     assert_null(strstr(write_all(*state), "shoal_aux_"));
 }
-
-// ---- The table of the documentation
 
 // Up to the next newline, or the given character; *at is behind it.
 static size_t take_until(const char **at, char end)

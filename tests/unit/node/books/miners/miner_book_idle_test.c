@@ -135,8 +135,6 @@ static void proxy_is_not_silent_while_it_brings_shares_of_others(void **state)
     assert_int_equal(worker.connections, 0);
 }
 
-// ---- Old workers
-
 static bool has_worker(struct fixture *fixture, const char *name)
 {
     struct worker_view worker;

@@ -6,8 +6,6 @@
 #include <cmocka.h>
 #include "node/coin/pow/target.h"
 
-// ---- Reading
-
 static struct naive_credit *append(struct naive *naive)
 {
     if (naive->count == naive->capacity) {
@@ -111,8 +109,6 @@ void naive_clear(struct naive *naive)
     naive->credits = NULL;
 }
 
-// ---- One who stands somewhere
-
 static bool is_of(const struct naive_credit *credit, const struct standings_entry *entry)
 {
     bool is_script = script_equal(&credit->script, &entry->script);
@@ -191,8 +187,6 @@ static void fill(const struct naive *naive, enum standings_period period,
         u256_to_double(&entry->work) / (naive->time > begun ? naive->time - begun : 1);
     fill_streaks(naive, entry);
 }
-
-// ---- Lists
 
 static uint64_t score(const struct standings_entry *entry, const struct standings_query *query)
 {
@@ -274,8 +268,6 @@ struct standings_entry *naive_rank(const struct naive *naive, const struct stand
     }
     return list;
 }
-
-// ---- Milestones
 
 static void note(struct milestone *list, size_t *count, enum milestone_kind kind, uint64_t value,
                  const struct naive_credit *credit)

@@ -115,8 +115,6 @@ static void grow(struct world *world, struct follower *follower, uint32_t links,
     follow(follower->standings);
 }
 
-// ---- Comparing
-
 static void assert_entry(const struct standings_entry *told, const struct standings_entry *known)
 {
     assert_true(script_equal(&told->script, &known->script));
@@ -200,8 +198,6 @@ static void assert_as_of_chain(const struct follower *follower, const struct fol
     assert_milestones(follower, &naive);
     naive_clear(&naive);
 }
-
-// ---- Chains by chance
 
 // Both mine at once for a while, then the one with less work follows the other.
 static void race(struct world *world)
@@ -371,8 +367,6 @@ static void long_chain_is_counted_in_steps_and_saved_once_in_small_records(void 
     store_close(store);
 }
 
-// ---- Other chains
-
 static struct u256 credits_after(const struct follower *follower, uint32_t time)
 {
     struct u256 sum = u256_from_u64(0);
@@ -436,8 +430,6 @@ static void chain_without_a_common_link_keeps_the_counts(void **state)
     world_close(&world);
 }
 
-// ---- Old links that are gone
-
 static void pruned_links_stay_counted(void **state)
 {
     (void)state;
@@ -499,8 +491,6 @@ static void pruned_start_counts_from_where_credits_are_known(void **state)
     assert_as_of_chain(&world.b, &world.a);
     world_close(&world);
 }
-
-// ---- The small print
 
 static void nothing_is_known_of_an_empty_chain(void **state)
 {

@@ -165,8 +165,6 @@ static void long_poll_that_waits_from_the_next_block_on_is_used(void **state)
     world_clear(&world);
 }
 
-// ---- Waiting for the next height instead
-
 static bool has_wait(struct world *world)
 {
     return fake_daemon_has_wait(world->daemons[0]);
@@ -302,8 +300,6 @@ static void testnet4_daemon_gets_long_polls(void **state)
     fake_daemon_settings(world.daemons[0])->chain = "testnet4";
     assert_gets_longpolls(&world);
 }
-
-// ---- Blocks that a program reports
 
 // While its long-poll hangs, as behind a proxy.
 static struct hash256 mine_silently(struct world *world)

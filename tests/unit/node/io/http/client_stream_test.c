@@ -56,8 +56,6 @@ CURLcode curl_easy_perform(CURL *curl)
     return real.call(curl);
 }
 
-// ---- Server
-
 static void on_server_received(void *context, struct net_connection *connection,
                                const uint8_t *data, size_t size)
 {
@@ -118,8 +116,6 @@ static void add_tls(struct world *world)
     world->tls = tls_server_new(world->loop, on_refused, world);
     assert_non_null(world->tls);
 }
-
-// ---- Client
 
 static void on_connected(void *context)
 {
@@ -201,8 +197,6 @@ static int tear_down(void **state)
     free(world);
     return 0;
 }
-
-// ---- Tests
 
 static void bytes_go_both_ways(void **state)
 {

@@ -225,8 +225,6 @@ static void lack_of_descriptors_refuses_newcomers_and_keeps_the_rest(void **stat
     world_clear(&world);
 }
 
-// ---- Load balancers
-
 static struct net_listener *listen_proxied(struct world *world)
 {
     char error[NET_ERROR_SIZE] = "";

@@ -118,8 +118,6 @@ static void timer_may_be_freed_by_its_own_callback(void **state)
     net_loop_free(trace.loop);
 }
 
-// ---- Work split into pieces
-
 struct pieces {
     struct trace trace;
     struct net_wake *wake;

@@ -47,8 +47,6 @@ struct world {
     char reason[256];
 };
 
-// ---- Router
-
 static const char description[] =
     "<?xml version=\"1.0\"?><root xmlns=\"urn:schemas-upnp-org:device-1-0\"><device>"
     "<deviceType>urn:schemas-upnp-org:device:InternetGatewayDevice:1</deviceType><deviceList>"
@@ -167,8 +165,6 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
     else
         refuse(exchange, 401);
 }
-
-// ---- Port map
 
 static void on_mapped(void *context, const struct net_address *outside)
 {

@@ -116,8 +116,6 @@ static void sockets_that_are_not_wanted_any_more_are_closed(void **state)
     log_free(log);
 }
 
-// ---- This program as its own successor
-
 #define LIBRARY_FILE "SUCCESSOR_TEST_FILE" // the descriptor of a library in the old process
 
 // Tells whether the file is open, and then receives nothing.

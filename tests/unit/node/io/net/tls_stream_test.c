@@ -45,8 +45,6 @@ struct tls_world {
     int refused_count;
 };
 
-// ---- Client
-
 static int descriptor_of(gnutls_transport_ptr_t pointer)
 {
     return (int)(intptr_t)pointer;
@@ -110,8 +108,6 @@ static void *run_client(void *context)
     close(descriptor);
     return NULL;
 }
-
-// ---- Server
 
 static void on_refused(void *context, const struct net_connection *connection,
                        enum tls_refusal refusal, const char *reason)
@@ -215,8 +211,6 @@ static void client_free(struct client *client)
     gnutls_free(client->ticket.data);
     free(client);
 }
-
-// ---- Tests
 
 static void both_versions_work_with_and_without_server_name(void **state)
 {

@@ -45,8 +45,6 @@ void port_pool_version(struct pool *pool, uint8_t version)
     assert_true(pool_finish(pool, &error));
 }
 
-// ---- Events
-
 static void on_share(void *context, const struct new_share *news)
 {
     struct port_node *node = context;
@@ -153,8 +151,6 @@ struct now port_now(int64_t seconds)
     return (struct now){.mono = {seconds * 1000 - 1600000000000}, .wall = {seconds * 1000}};
 }
 
-// ---- Mining
-
 static void mine_block(struct port_node *node, int64_t clock_s)
 {
     uint8_t header[HEADER_SIZE];
@@ -235,8 +231,6 @@ void port_node_give_daemon(struct port_node *node, const struct port_node *from)
     port_node_give_headers(node, from);
     chain_port_set_daemon_tip(node->port, &header_chain_best(sharechain_headers(from->chain))->id);
 }
-
-// ---- Comparison
 
 #define WEIGHTS_MAX 256
 

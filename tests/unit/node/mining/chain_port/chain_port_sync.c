@@ -32,7 +32,7 @@ struct port_sync_state {
     unsigned faults;
 };
 
-// ---- The node that catches up. The context of its table is the port.
+// The node that catches up. The context of its table is the port.
 
 static struct port_node *owner_of(void *context)
 {
@@ -132,8 +132,6 @@ bool port_sync_end(struct port_sync *sync)
     sync->to->sync = NULL;
     return is_followed;
 }
-
-// ---- Its peers
 
 static void meddle(const struct port_sync *sync, const struct peer_message *answer,
                    struct buffer *bytes)

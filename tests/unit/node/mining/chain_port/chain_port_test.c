@@ -161,8 +161,6 @@ static void deep_fork_is_followed_only_with_the_daemon(void **state)
     pair_close(&pair);
 }
 
-// ---- Single shares
-
 static struct made_share make(struct port_node *node, enum maker_want want, int64_t clock_s)
 {
     struct made_share made;

@@ -276,8 +276,6 @@ static void public_address_needs_a_port(void **state)
     assert_non_null(strstr(test->error, "peer-public: \"203.0.113.5\" has no port"));
 }
 
-// ---- Bans by the operator
-
 static bool is_banned(struct test *test, const struct address *address)
 {
     struct swarm_view view;
@@ -337,8 +335,6 @@ static void neighbours_in_ipv6_are_banned_and_forgotten_one_by_one(void **state)
     assert_true(is_banned(test, &first));
     assert_false(is_banned(test, &second));
 }
-
-// ---- Shares that prove this node's work
 
 // Adds a grain with this node_tag to the chain; returns its bytes.
 static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_NODE_TAG_SIZE],

@@ -49,8 +49,6 @@ struct world {
     unsigned nodes_away;      // so many nodes are found before it, on the port of the first mock
 };
 
-// ---- Pools
-
 static void reply(struct mock *mock, struct net_connection *connection, const char *text)
 {
     (void)mock;
@@ -140,8 +138,6 @@ static void close_mock(struct mock *mock)
     }
 }
 
-// ---- Events
-
 static void on_job(void *context, uint64_t feed, const struct upstream_job *job)
 {
     struct world *world = context;
@@ -180,8 +176,6 @@ static bool find_node(void *context, char *host, uint16_t *port)
     *port = world->mocks[is_away ? 0 : 2].port;
     return world->has_node;
 }
-
-// ---- The world
 
 static void on_guard(void *context, struct now now)
 {
@@ -288,8 +282,6 @@ static bool has_answer(const struct world *world)
 {
     return world->answers >= 1;
 }
-
-// ---- Tests
 
 static void share_reaches_the_pool_and_its_answer_comes_back(void **state)
 {
