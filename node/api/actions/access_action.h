@@ -1,6 +1,6 @@
 // Actions on accounts, tokens and the audit log: one table for the API, the control socket and,
 // while no node runs, the commands themselves. These actions take finished password hashes. For the
-// API, node/api/server/web_access.c checks and hashes passwords first.
+// API, node/api/server/web_login.c checks and hashes passwords first.
 #ifndef SHOAL_NODE_API_ACTIONS_ACCESS_ACTION_H
 #define SHOAL_NODE_API_ACTIONS_ACCESS_ACTION_H
 

@@ -142,6 +142,12 @@ bool api_problem_set(struct api_problem *problem, int status, const char *parame
     return false;
 }
 
+void api_problem_reply(const struct api_problem *problem, struct http_reply *reply)
+{
+    http_reply_fail(reply, problem->status, problem->parameter, problem->detail);
+    reply->retry_after_s = problem->retry_after_s;
+}
+
 void api_problem_write(const char *sentence, struct buffer *out)
 {
     struct json_writer writer;

@@ -31,6 +31,8 @@ struct api_problem {
 // Fills the problem and returns false.
 bool api_problem_set(struct api_problem *problem, int status, const char *parameter,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
+// For the API: makes the problem the answer.
+void api_problem_reply(const struct api_problem *problem, struct http_reply *reply);
 // For the control socket: replaces the content of `out` by {"error": "a sentence"}.
 void api_problem_write(const char *sentence, struct buffer *out);
 

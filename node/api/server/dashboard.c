@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/api/server/web_actions.h"
+#include "node/api/server/web_login.h"
 #include "node/api/server/web_server.h"
 #include "node/io/net/tcp.h"
 #include "node/io/net/tls.h"
@@ -47,7 +49,8 @@ static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_
     dashboard->server = web_server_new(dashboard, error);
     if (dashboard->server == NULL)
         return false;
-    dashboard->routes = web_access_new(dashboard, dashboard->server);
+    dashboard->login = web_login_new(dashboard, dashboard->server);
+    dashboard->actions = web_actions_new(dashboard, dashboard->server);
     return true;
 }
 
@@ -66,9 +69,11 @@ bool dashboard_open(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE
 static void close_server(struct node_dashboard *dashboard)
 {
     web_server_free(dashboard->server);
-    web_access_free(dashboard->routes);
+    web_login_free(dashboard->login);
+    web_actions_free(dashboard->actions);
     dashboard->server = NULL;
-    dashboard->routes = NULL;
+    dashboard->login = NULL;
+    dashboard->actions = NULL;
 }
 
 static void forget_renewal(struct node_dashboard *dashboard)

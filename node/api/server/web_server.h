@@ -14,7 +14,6 @@
 #include "node/io/http/http_server.h"
 
 struct node_dashboard;
-struct web_access;
 struct web_server;
 
 // NULL with a sentence (at most NODE_ERROR_SIZE characters).
@@ -38,10 +37,5 @@ void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
 const struct api_route *web_server_route(const struct web_server *web, size_t i);
 
 void web_server_counts(const struct web_server *web, struct http_server_counts *counts);
-
-// web_access.c: adds the routes that change something to the server.
-struct web_access *web_access_new(struct node_dashboard *dashboard, struct web_server *web);
-// Call it after freeing the server, which borrows the routes.
-void web_access_free(struct web_access *access); // NULL is allowed
 
 #endif

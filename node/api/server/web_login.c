@@ -1,154 +1,22 @@
-// The API routes that change something: sessions, accounts, tokens and the audit log
-// (access_action.h), and the operator's actions (operate.h).
+#include "node/api/server/web_login.h"
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_task.h"
 #include "node/api/routing/parameter.h"
-#include "node/base/memory.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_passwords.h"
 #include "node/api/server/web_server.h"
-#include "node/api/actions/access_action.h"
-#include "node/api/actions/operate.h"
+#include "node/base/memory.h"
 
-#define ROUTES_MAX     48
-#define PARAMETERS_MAX 64
+#define ROUTES_COUNT 5
 
-// A route for a row of one of the two tables; the other pointer is NULL.
-struct web_row {
-    struct web_access *access;
-    const struct access_action *action;
-    const struct operate_action *operation;
-    const struct api_member *members;
-    size_t members_count;
-};
-
-struct web_access {
+struct web_login {
     struct node_dashboard *dashboard;
     struct web_passwords *passwords;
-    struct api_route routes[ROUTES_MAX];
-    struct web_row rows[ROUTES_MAX];
-    size_t routes_count;
-    struct api_parameter parameters[PARAMETERS_MAX];
-    size_t parameters_count;
+    struct api_route routes[ROUTES_COUNT];
 };
-
-static void write_problem(struct http_reply *reply, const struct api_problem *problem)
-{
-    http_reply_fail(reply, problem->status, problem->parameter, problem->detail);
-    reply->retry_after_s = problem->retry_after_s;
-}
-
-static void fill(void *context, struct http_reply *reply)
-{
-    const struct access_task *task = context;
-    http_reply_keep_back(reply);
-    if (task->change.problem.status != 0)
-        write_problem(reply, &task->change.problem);
-    else
-        write_bytes(reply->text, task->document.data, task->document.size);
-}
-
-static void on_answer(struct access_task *task)
-{
-    web_server_answer(task->caller.context, task->caller.ticket, fill, task);
-}
-
-// Copies the values of path, query and body into the order of the members, for a task that is about
-// to run. False with the reply, and frees the task.
-static bool begin_task(const struct web_row *row, const struct api_call *call,
-                       struct access_task *task, struct api_value *values, struct http_reply *reply)
-{
-    struct api_problem problem;
-    size_t ready = call->route->parameters_count;
-    for (size_t i = 0; i < ready; i++)
-        values[i] = call->values[i];
-    struct api_body body = {row->members + ready, row->members_count - ready, NULL};
-    if (!api_body_read(&body, call->body, values + ready, &problem)) {
-        write_problem(reply, &problem);
-        access_task_free(task);
-        return false;
-    }
-    reply->is_held = true;
-    task->caller = (struct access_caller){
-        .answer = on_answer, .context = row->access->dashboard, .ticket = call->request->ticket};
-    return true;
-}
-
-static void answer_action(void *context, const struct api_call *call, struct http_reply *reply)
-{
-    const struct web_row *row = context;
-    struct access_call *asked = access_call_new(row->action, &call->identity, call->now);
-    if (begin_task(row, call, &asked->task, asked->values, reply))
-        access_call_run(row->access->dashboard->access, asked);
-}
-
-static void answer_operation(void *context, const struct api_call *call, struct http_reply *reply)
-{
-    const struct web_row *row = context;
-    struct operation *operation =
-        operation_new(row->access->dashboard->operate, row->operation, &call->identity);
-    if (begin_task(row, call, &operation->task, operation->values, reply))
-        operation_run(operation);
-}
-
-// Changes take the members outside the path from the body; GET takes them from the query. A path
-// has at most one parameter, which is the first member.
-static void add_route(struct web_access *access, const struct web_row *row,
-                      const struct api_route *like)
-{
-    struct api_route *route = &access->routes[access->routes_count];
-    struct web_row *own = &access->rows[access->routes_count];
-    size_t in_path = strchr(like->path, '{') != NULL ? 1 : 0;
-    size_t count = like->method == HTTP_GET ? row->members_count : in_path;
-    if (access->routes_count == ROUTES_MAX || access->parameters_count + count > PARAMETERS_MAX)
-        abort(); // enlarge the arrays with the tables
-    *own = *row;
-    *route = *like;
-    own->access = access;
-    route->context = own;
-    route->parameters = &access->parameters[access->parameters_count];
-    route->parameters_count = count;
-    route->has_body = row->members_count > count;
-    for (size_t i = 0; i < count; i++)
-        access->parameters[access->parameters_count + i] = row->members[i].row;
-    access->parameters_count += count;
-    access->routes_count++;
-}
-
-static void add_actions(struct web_access *access)
-{
-    const struct access_action *action;
-    for (size_t i = 0; (action = access_action_get(i)) != NULL; i++) {
-        struct web_row row = {
-            .action = action, .members = action->members, .members_count = action->members_count};
-        struct api_route route = {.method = action->method,
-                                  .path = action->path,
-                                  .role = action->role,
-                                  .answer = answer_action};
-        if (action->path != NULL)
-            add_route(access, &row, &route);
-    }
-}
-
-static void add_operations(struct web_access *access)
-{
-    const struct operate_action *operation;
-    for (size_t i = 0; (operation = operate_get(i)) != NULL; i++) {
-        struct web_row row = {.operation = operation,
-                              .members = operation->members,
-                              .members_count = operation->members_count};
-        struct api_route route = {.method = HTTP_POST,
-                                  .path = operation->path,
-                                  .role = operation->is_notice ? API_VIEWER : API_OPERATOR,
-                                  .answer = answer_operation};
-        add_route(access, &row, &route);
-    }
-}
-
-// Routes that check or hash a password, and those of the current session.
 
 // A request that waits for its password job and then runs as a task.
 struct waiting_login {
@@ -197,7 +65,7 @@ static void fill_login(void *context, struct http_reply *reply)
     struct now now = net_loop_now(held->dashboard->loop);
     struct json_writer writer;
     if (held->task.change.problem.status != 0) {
-        write_problem(reply, &held->task.change.problem);
+        api_problem_reply(&held->task.change.problem, reply);
     } else if (held->document == NULL) {
         set_cookie(reply, held->session.id, ACCESS_SESSION_MAX_S, held->is_secure);
         write_session(&held->session.identity, held->session.csrf, now, reply);
@@ -243,12 +111,12 @@ static bool is_by_tls(const struct http_request *request)
     return request->is_secure || strncmp(request->fields[HTTP_ORIGIN], "https://", 8) == 0;
 }
 
-static struct waiting_login *held_new(const struct web_access *access, const struct api_call *call)
+static struct waiting_login *held_new(const struct web_login *login, const struct api_call *call)
 {
     struct waiting_login *held = access_task_new(sizeof(*held), &call->identity, call->now);
     held->task.caller = (struct access_caller){
-        .answer = on_login_answer, .context = access->dashboard, .ticket = call->request->ticket};
-    held->dashboard = access->dashboard;
+        .answer = on_login_answer, .context = login->dashboard, .ticket = call->request->ticket};
+    held->dashboard = login->dashboard;
     held->is_secure = is_by_tls(call->request);
     return held;
 }
@@ -256,27 +124,27 @@ static struct waiting_login *held_new(const struct web_access *access, const str
 static void refuse(struct waiting_login *held, const struct api_problem *problem,
                    struct http_reply *reply)
 {
-    write_problem(reply, problem);
+    api_problem_reply(problem, reply);
     access_task_free(&held->task);
 }
 
 // Takes ownership of `held`.
-static void hold(const struct web_access *access, struct waiting_login *held,
+static void hold(const struct web_login *login, struct waiting_login *held,
                  struct http_reply *reply)
 {
     struct api_problem full = {.status = 429, .retry_after_s = 1};
     snprintf(full.detail, sizeof(full.detail),
              "The node is busy checking passwords. Try again in a second.");
-    reply->is_held = web_passwords_add(access->passwords, &held->attempt.job, on_password, held);
+    reply->is_held = web_passwords_add(login->passwords, &held->attempt.job, on_password, held);
     if (!reply->is_held)
         refuse(held, &full, reply);
 }
 
 static void answer_who(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct web_access *access = context;
+    const struct web_login *login = context;
     write_session(&call->identity,
-                  access_session_csrf(access->dashboard->access, call->identity.session), call->now,
+                  access_session_csrf(login->dashboard->access, call->identity.session), call->now,
                   reply);
 }
 
@@ -311,20 +179,20 @@ static void begin_session(struct access_task *task)
 
 static void answer_enter(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct web_access *access = context;
+    const struct web_login *login = context;
     struct api_value values[3];
     struct api_problem problem;
     struct api_body body = {enter_members, 3, NULL};
-    struct waiting_login *held = held_new(access, call);
+    struct waiting_login *held = held_new(login, call);
     held->task.check = check_enter;
     held->task.saved = begin_session;
     bool is_read = api_body_read(&body, call->body, values, &problem);
     struct access_attempt attempt = {values[0].text, values[1].text, values[2].text,
                                      call->identity.address};
-    if (is_read && access_login_begin(access->dashboard->access, &attempt, call->now,
-                                      &held->attempt, &problem)) {
+    if (is_read && access_login_begin(login->dashboard->access, &attempt, call->now, &held->attempt,
+                                      &problem)) {
         held->task.who = access_login_identity(&held->attempt);
-        hold(access, held, reply);
+        hold(login, held, reply);
     } else {
         refuse(held, &problem, reply);
     }
@@ -333,13 +201,13 @@ static void answer_enter(void *context, const struct api_call *call, struct http
 
 static void answer_leave(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    struct web_access *access = context;
+    struct web_login *login = context;
     struct access_change change = {.who = &call->identity, .now = call->now};
     struct api_identity nobody = {.role = API_PUBLIC};
-    if (access_session_end(access->dashboard->access, &change))
+    if (access_session_end(login->dashboard->access, &change))
         write_session(&nobody, "", call->now, reply);
     else
-        write_problem(reply, &change.problem);
+        api_problem_reply(&change.problem, reply);
     set_cookie(reply, "", 0, is_by_tls(call->request));
 }
 
@@ -403,10 +271,10 @@ static bool check_password(struct access_task *task)
 
 static void answer_password(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct web_access *access = context;
+    const struct web_login *login = context;
     struct api_value values[2];
     struct api_body body = {password_members, 2, NULL};
-    struct waiting_login *held = held_new(access, call);
+    struct waiting_login *held = held_new(login, call);
     struct access_change *change = &held->task.change;
     held->task.check = check_password;
     held->document = "accounts/password";
@@ -414,16 +282,16 @@ static void answer_password(void *context, const struct api_call *call, struct h
     bool is_read = api_body_read(&body, call->body, values, &change->problem);
     struct access_password_wish wish = {held->name, values[1].text, values[0].text};
     if (is_read &&
-        access_password_begin(access->dashboard->access, change, &wish, &held->attempt.job))
-        hold(access, held, reply);
+        access_password_begin(login->dashboard->access, change, &wish, &held->attempt.job))
+        hold(login, held, reply);
     else
         refuse(held, &change->problem, reply);
     sodium_memzero(values, sizeof(values));
 }
 
-struct web_access *web_access_new(struct node_dashboard *dashboard, struct web_server *web)
+struct web_login *web_login_new(struct node_dashboard *dashboard, struct web_server *web)
 {
-    static const struct api_route login_routes[] = {
+    static const struct api_route routes[] = {
         {.method = HTTP_GET, .path = "session", .answer = answer_who, .is_open = true},
         {.method = HTTP_POST,
          .path = "session",
@@ -444,24 +312,22 @@ struct web_access *web_access_new(struct node_dashboard *dashboard, struct web_s
          .parameters_count = 1,
          .answer = answer_password},
     };
-    struct web_access *access = memory_new(1, sizeof(*access));
-    access->dashboard = dashboard;
-    access->passwords = web_passwords_new(dashboard->loop);
-    for (size_t i = 0; i < sizeof(login_routes) / sizeof(login_routes[0]); i++) {
-        access->routes[i] = login_routes[i];
-        access->routes[i].context = access;
-        access->routes_count++;
+    struct web_login *login = memory_new(1, sizeof(*login));
+    login->dashboard = dashboard;
+    login->passwords = web_passwords_new(dashboard->loop);
+    _Static_assert(sizeof(routes) == sizeof(login->routes), "ROUTES_COUNT");
+    for (size_t i = 0; i < ROUTES_COUNT; i++) {
+        login->routes[i] = routes[i];
+        login->routes[i].context = login;
     }
-    add_actions(access);
-    add_operations(access);
-    web_server_add(web, access->routes, access->routes_count);
-    return access;
+    web_server_add(web, login->routes, ROUTES_COUNT);
+    return login;
 }
 
-void web_access_free(struct web_access *access)
+void web_login_free(struct web_login *login)
 {
-    if (access == NULL)
+    if (login == NULL)
         return;
-    web_passwords_free(access->passwords);
-    free(access);
+    web_passwords_free(login->passwords);
+    free(login);
 }

@@ -1,0 +1,16 @@
+// The routes of the current session, and those that check or hash a password: signing in and out,
+// adding an account, changing a password. A request waits for its password job (web_passwords.h)
+// and then runs as a task. Made by dashboard.c.
+#ifndef SHOAL_NODE_API_SERVER_WEB_LOGIN_H
+#define SHOAL_NODE_API_SERVER_WEB_LOGIN_H
+
+struct node_dashboard;
+struct web_login;
+struct web_server;
+
+// Adds the routes to the server.
+struct web_login *web_login_new(struct node_dashboard *dashboard, struct web_server *web);
+// Call it after freeing the server, which borrows the routes. NULL is allowed.
+void web_login_free(struct web_login *login);
+
+#endif
