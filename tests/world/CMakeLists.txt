@@ -1,0 +1,19 @@
+# One program, world_test, with all scenes. Each scenes/NAME_test.c is the test world_NAME.
+file(GLOB sources CONFIGURE_DEPENDS *.c io/*.c)
+file(GLOB scenes CONFIGURE_DEPENDS scenes/*_test.c)
+file(GLOB scene_sources CONFIGURE_DEPENDS scenes/*.c)
+
+# The linker takes a file from a library only for a symbol that is still missing. So the files of
+# io/ replace those of node/io, and a function that they lack shows as a duplicate symbol.
+add_executable(world_test ${sources} ${scene_sources})
+target_link_libraries(world_test PRIVATE shoal_cli devchain_core PkgConfig::CMOCKA)
+target_link_options(world_test PRIVATE -Wl,--wrap=store_lmdb_open)
+set_target_properties(world_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
+add_dependencies(unit_tests world_test)
+
+foreach(scene IN LISTS scenes)
+  get_filename_component(name ${scene} NAME)
+  string(REPLACE _test.c "" name ${name})
+  add_test(NAME world_${name} COMMAND world_test ${name})
+  set_tests_properties(world_${name} PROPERTIES TIMEOUT 600 LABELS unit)
+endforeach()

@@ -1,0 +1,55 @@
+// A whole node in a world: what its operator can do to it and see of it.
+#ifndef SHOAL_TESTS_WORLD_SHOAL_H
+#define SHOAL_TESTS_WORLD_SHOAL_H
+
+#include "node/base/json.h"
+#include "sharechain/pool.h"
+#include "tests/world/world.h"
+
+#define SHOAL_STRATUM_PORT 3333
+#define SHOAL_HTTP_PORT    8080
+#define SHOAL_PEER_PORT    8400
+
+struct shoal;
+
+// A node that is not started yet, on the host of this name, with a data directory, a configuration
+// file and a pool file of its own. It listens on the three ports above, on all addresses.
+struct shoal *shoal_new(struct world *world, const char *name, const struct pool *pool);
+// Changes the configuration file by lines of "key = value", with the keys of the flags:
+// "upstream-after = 60\nhttp-public = true". They replace earlier lines of the same key; a list has
+// one line for each item, and "key =" removes the key.
+__attribute__((format(printf, 2, 3))) void shoal_configure(struct shoal *shoal, const char *format,
+                                                           ...);
+// Makes the running node `seed` the seed of this one. A node without a seed is a first node.
+void shoal_seed(struct shoal *shoal, struct shoal *seed);
+
+// False if the node refuses to start; its log says why.
+bool shoal_try_start(struct shoal *shoal);
+void shoal_start(struct shoal *shoal);
+void shoal_stop(struct shoal *shoal);   // SIGTERM; advances until the node has ended
+void shoal_kill(struct shoal *shoal);   // SIGKILL: what was not committed is lost
+void shoal_reload(struct shoal *shoal); // SIGHUP
+// Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
+bool shoal_upgrade(struct shoal *shoal);
+bool shoal_is_running(const struct shoal *shoal);
+
+// While held, the store commits nothing and refuses reads of the disk.
+void shoal_hold_disk(struct shoal *shoal, bool is_held);
+// While held, no background task of the node (hashes, files, mail) runs.
+void shoal_hold_tasks(struct shoal *shoal, bool is_held);
+
+struct world *shoal_world(const struct shoal *shoal);
+struct host *shoal_host(const struct shoal *shoal);
+const char *shoal_data(const struct shoal *shoal); // the data directory
+
+// The log of all its processes so far, as text.
+const char *shoal_log(const struct shoal *shoal);
+// The number of lines that contain the text.
+size_t shoal_logged(const struct shoal *shoal, const char *text);
+
+// Sends a line to the control socket, such as "status", and advances until the answer is there. It
+// lasts as long as the world.
+__attribute__((format(printf, 2, 3))) struct json_value shoal_ask(struct shoal *shoal,
+                                                                  const char *format, ...);
+
+#endif

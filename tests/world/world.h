@@ -1,0 +1,81 @@
+// A world of machines, a network and a virtual clock inside the test's process. Whole nodes run in
+// it, and the actors around them. Nothing happens between two calls that advance the time, and a
+// run depends on its seed only. How to write and debug a test: docs/contributing.md, World tests.
+//
+// The world implements the headers of node/io that do I/O (loop.h, tcp.h, udp.h, resolve.h,
+// http_client.h, http_server.h, ...). An actor uses them like the product does, on a loop of its
+// own from host_loop. Functions that cannot do what they are asked fail the test.
+#ifndef SHOAL_TESTS_WORLD_WORLD_H
+#define SHOAL_TESTS_WORLD_WORLD_H
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "node/base/env.h"
+#include "node/io/net/loop.h"
+
+#define SECOND INT64_C(1000)
+#define MINUTE (60 * SECOND)
+#define HOUR   (60 * MINUTE)
+#define DAY    (24 * HOUR)
+
+#define WORLD_START_S 1798761600 // 2027-01-01 00:00 UTC
+#define WORLD_DELAY   10         // milliseconds from one host to another; none within a host
+
+struct world;
+struct host; // a machine: a name, a public IPv4 address, and clocks
+
+// Defines a test, which gets an empty `world`:  WORLD_TEST(a_node_starts) { ... }
+#define WORLD_TEST(name)                                                                           \
+    static void name(struct world *world);                                                         \
+    __attribute__((constructor)) static void register_##name(void)                                 \
+    {                                                                                              \
+        world_register(__FILE__, #name, name);                                                     \
+    }                                                                                              \
+    static void name(struct world *world)
+void world_register(const char *file, const char *name, void (*test)(struct world *world));
+
+// Runs all that is due within this time. Its cost is that of the events, not of the time.
+void world_advance(struct world *world, int64_t ms);
+// Advances until the expression is true; the test fails if that takes longer than limit_ms. The
+// expression may itself advance the time. It is evaluated often at first, then every twentieth of
+// the time waited.
+#define world_until(world, expression, limit_ms)                                                   \
+    for (int64_t since_ = world_elapsed(world); !(expression);)                                    \
+    world_keep_waiting(world, since_, limit_ms, #expression, __FILE__, __LINE__)
+void world_keep_waiting(struct world *world, int64_t since, int64_t limit_ms, const char *what,
+                        const char *file, int line);
+// Milliseconds since the world began.
+int64_t world_elapsed(const struct world *world);
+
+// Seeded random numbers and a silent log.
+const struct env *world_env(struct world *world);
+// A temporary folder, removed with the world.
+const char *world_folder(const struct world *world);
+// Calls `end` after the test, newest first: when nodes have ended and loops still exist.
+void world_at_end(struct world *world, void (*end)(void *context), void *context);
+// Formats a text that lasts as long as the world.
+__attribute__((format(printf, 2, 3))) const char *world_text(struct world *world,
+                                                             const char *format, ...);
+
+// The host of this name; the first call creates it. Resolvers know the name. Each host has an
+// address in a network of its own, and reaches itself at 127.0.0.1 too.
+struct host *world_host(struct world *world, const char *name);
+const char *host_ip(const struct host *host);
+// A new loop on the host. The world runs it and frees it.
+struct net_loop *host_loop(struct host *host);
+// From now on, the host's wall clock is ahead of the true time by this much.
+void host_set_clock(struct host *host, int64_t ahead_ms);
+// The host's monotonic clock jumps forward, as after a suspension.
+void host_skip_time(struct host *host, int64_t ms);
+
+// Nothing passes between the two hosts, or between `a` and all others if `b` is NULL. Datagrams are
+// lost. Streams stall, and break after a minute without an answer.
+void world_cut(struct world *world, struct host *a, struct host *b);
+// Undoes all cuts.
+void world_heal(struct world *world);
+
+#endif
