@@ -5,7 +5,7 @@
 #include <unistd.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/command/pool_file.h"
+#include "node/cli/pool/pool_file.h"
 #include "node/config/config.h"
 #include "node/cli/setup/setup.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/cli/command/command_line.h"
-#include "node/cli/command/pool_file.h"
+#include "node/cli/pool/pool_file.h"
 #include "node/io/net/log_output.h"
 #include "node/io/net/service.h"
 #include "node/io/net/tcp.h"
@@ -122,6 +122,7 @@ static int run_node(struct program *program)
         return EXIT_FAILED;
     }
     takeover_free(program->takeover);
+    program->takeover = NULL;
     log_plain(program->log, LOG_INFO, "node", "running");
     // Miners can connect.
     struct net_service *service = net_service_new(program->loop, program->log, "running");
@@ -174,5 +175,6 @@ int command_node(struct command_line *line)
     int status = run_program(&program);
     net_loop_free(program.loop);
     log_output_free(program.output);
+    takeover_free(program.takeover);
     return status;
 }

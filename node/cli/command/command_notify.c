@@ -4,7 +4,7 @@
 #include <time.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/command/node_client.h"
+#include "node/cli/client/node_client.h"
 
 #define RECEIVERS_MAX 100
 #define LOOKS_MAX     120

@@ -7,7 +7,7 @@
 #include "node/base/plain_text.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/command/node_client.h"
+#include "node/cli/client/node_client.h"
 #include "node/config/text_file.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/payment_csv.h"

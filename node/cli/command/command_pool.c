@@ -9,19 +9,15 @@
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/cli/command/command_line.h"
-#include "node/cli/command/command_pool.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/command/pool_file.h"
+#include "node/cli/pool/pool_choices.h"
+#include "node/cli/pool/pool_daemon.h"
 #include "node/config/config.h"
 #include "node/config/config_check.h"
-#include "node/coin/pow/target.h"
 #include "node/base/text/text.h"
 #include "node/base/text/text_table.h"
 #include "node/base/text/units.h"
 
-// The easiest link target fits a tenth of the expected hashrate: the pool may shrink, and the value
-// stays well within the factor of 100 that the protocol allows.
-#define EASIEST_PART 10.0
 // Hashrate of one processor core, the default for pools on test chains.
 #define CORE_SHA256D 1e6
 #define CORE_SCRYPT  2e3
@@ -133,21 +129,6 @@ static bool set_new_keys(const struct command_line *line, struct pool *pool)
     return is_set;
 }
 
-uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
-{
-    // Link times differ by at least one second. With a spacing of one second, links therefore never
-    // come too fast and the target cannot become harder: it must fit from the start.
-    double hashes = hashrate * link_spacing / (link_spacing == 1 ? 1 : EASIEST_PART);
-    // The protocol's easiest target is 2^255: two hashes.
-    struct u256 one = u256_from_u64(1), target = u256_shift_left(&one, 255);
-    if (hashes > 2) {
-        struct u256 divisor = u256_from_u64((uint64_t)(hashes < 1e19 ? hashes : 1e19));
-        struct u256 max = u256_max();
-        target = u256_divide(&max, &divisor, NULL);
-    }
-    return target_compact(&target);
-}
-
 // Settings without a flag come from the environment, as for "shoal node": flags are visible to all
 // users, so a password belongs there.
 static bool read_anchor(const struct command_line *line, struct pool *pool,
@@ -175,12 +156,6 @@ static bool read_anchor(const struct command_line *line, struct pool *pool,
     }
     free(config);
     return is_good;
-}
-
-// Litecoin's miners earn most of their income from Dogecoin, which needs no work of its own.
-const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain)
-{
-    return chain->code == CHAIN_LITECOIN ? aux_chain_by_name("dogecoin") : NULL;
 }
 
 static uint32_t current_time(void)

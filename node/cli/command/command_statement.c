@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/command/node_client.h"
+#include "node/cli/client/node_client.h"
 #include "node/base/text/statement_csv.h"
 
 #define TEXT_SIZE_MAX (1u << 28)

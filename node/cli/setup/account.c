@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include "node/api/accounts/password.h"
 #include "node/base/json.h"
-#include "node/cli/command/access_client.h"
+#include "node/cli/client/access_client.h"
 
 // Creates the data directory if it is missing. NULL with an error.
 static struct access_client *open_client(const char *data, char error[CLIENT_ERROR_SIZE])

@@ -3,7 +3,7 @@
 #define SHOAL_NODE_CLI_SETUP_ACCOUNT_H
 
 #include <stdbool.h>
-#include "node/cli/command/node_client.h"
+#include "node/cli/client/node_client.h"
 
 // Both create the data directory if it is missing. False with an error.
 // name: of the account; NULL: any.

@@ -2,7 +2,7 @@
 #ifndef SHOAL_NODE_CLI_SETUP_DAEMONS_H
 #define SHOAL_NODE_CLI_SETUP_DAEMONS_H
 
-#include "node/cli/command/command_pool.h"
+#include "node/cli/pool/pool_daemon.h"
 #include "node/config/config.h"
 
 struct setup_daemon {

@@ -8,6 +8,7 @@
 #include "node/base/json.h"
 #include "node/config/config_table.h"
 #include "node/io/net/tcp.h"
+#include "node/cli/pool/pool_choices.h"
 #include "node/cli/setup/account.h"
 #include "node/cli/setup/daemons.h"
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include "node/api/routing/rate.h"
 #include "node/base/memory.h"
-#include "node/cli/command/pool_file.h"
+#include "node/cli/pool/pool_file.h"
 #include "node/config/config_table.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_files.h"

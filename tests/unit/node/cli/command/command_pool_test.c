@@ -9,7 +9,8 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/base/u256.h"
-#include "node/cli/command/command_pool.h"
+#include "node/cli/pool/pool_choices.h"
+#include "node/cli/pool/pool_file.h"
 #include "node/coin/pow/target.h"
 #include "tests/unit/node/cli/command/command_run.h"
 

@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/cli/command/command_line.h"
-#include "node/cli/command/command_pool.h"
+#include "node/cli/pool/pool_daemon.h"
 #include "tests/support/fake_daemon.h"
 
 struct daemon_thread {

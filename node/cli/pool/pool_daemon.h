@@ -1,10 +1,11 @@
-// Values that `shoal pool new` calculates or reads from a coin daemon.
-#ifndef SHOAL_NODE_CLI_COMMAND_COMMAND_POOL_H
-#define SHOAL_NODE_CLI_COMMAND_COMMAND_POOL_H
+// Checks a coin daemon and reads the anchor of a new pool from it. Blocks; used by `shoal pool` and
+// by the first start.
+#ifndef SHOAL_NODE_CLI_POOL_POOL_DAEMON_H
+#define SHOAL_NODE_CLI_POOL_POOL_DAEMON_H
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/cli/command/pool_file.h"
+#include "node/cli/pool/pool_file.h"
 #include "node/io/net/loop.h"
 
 struct pool_daemon {
@@ -14,10 +15,6 @@ struct pool_daemon {
     const char *cookie_file;
 };
 
-// The aux_chain of new pools on this chain; NULL: none.
-const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain);
-// The easiest link target for a pool of this expected hashrate (hashes a second).
-uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing);
 // What a daemon reports about its chain.
 struct pool_daemon_state {
     bool is_reached;  // something listens there, even if the check failed

@@ -1,9 +1,9 @@
 // Manages accounts, tokens and the audit log: through the node that runs on the data directory, or
 // in its files, under the same lock, if none runs. Used by the commands and by the first start.
-#ifndef SHOAL_NODE_CLI_COMMAND_ACCESS_CLIENT_H
-#define SHOAL_NODE_CLI_COMMAND_ACCESS_CLIENT_H
+#ifndef SHOAL_NODE_CLI_CLIENT_ACCESS_CLIENT_H
+#define SHOAL_NODE_CLI_CLIENT_ACCESS_CLIENT_H
 
-#include "node/cli/command/node_client.h"
+#include "node/cli/client/node_client.h"
 
 struct access_client;
 

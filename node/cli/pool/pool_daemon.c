@@ -1,11 +1,10 @@
-// Reads the anchor of a new pool from a running daemon, with a few calls one after another.
+#include "node/cli/pool/pool_daemon.h"
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/io/daemon/daemon.h"
 #include "node/base/hex.h"
 #include "node/base/log.h"
-#include "node/cli/command/command_pool.h"
 #include "sharechain/header_chain.h"
 
 // Anchor heights are multiples of this (protocol section 1).

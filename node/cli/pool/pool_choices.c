@@ -1,0 +1,27 @@
+#include "node/cli/pool/pool_choices.h"
+#include "node/coin/pow/target.h"
+
+// The easiest link target fits a tenth of the expected hashrate: the pool may shrink, and the value
+// stays well within the factor of 100 that the protocol allows.
+#define EASIEST_PART 10.0
+
+// Litecoin's miners earn most of their income from Dogecoin, which needs no work of its own.
+const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain)
+{
+    return chain->code == CHAIN_LITECOIN ? aux_chain_by_name("dogecoin") : NULL;
+}
+
+uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
+{
+    // Link times differ by at least one second. With a spacing of one second, links therefore never
+    // come too fast and the target cannot become harder: it must fit from the start.
+    double hashes = hashrate * link_spacing / (link_spacing == 1 ? 1 : EASIEST_PART);
+    // The protocol's easiest target is 2^255: two hashes.
+    struct u256 one = u256_from_u64(1), target = u256_shift_left(&one, 255);
+    if (hashes > 2) {
+        struct u256 divisor = u256_from_u64((uint64_t)(hashes < 1e19 ? hashes : 1e19));
+        struct u256 max = u256_max();
+        target = u256_divide(&max, &divisor, NULL);
+    }
+    return target_compact(&target);
+}
