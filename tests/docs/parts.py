@@ -4,6 +4,7 @@ import re
 from collections.abc import Callable, Iterator
 
 import api_reference
+import metrics
 
 PART = re.compile(r"<!-- (?P<name>\w+): begin -->\n(?P<old>.*?)<!-- (?P=name): end -->", re.DOTALL)
 
@@ -21,7 +22,12 @@ def api(_help_of: Help) -> str:
     return api_reference.markdown()
 
 
-PARTS = {"configuration": configuration, "api": api}
+PARTS: dict[str, Callable[[Help], str]] = {
+    "configuration": configuration,
+    "api": api,
+    "metrics": lambda _help_of: metrics.of_node(),
+    "worker_metrics": lambda _help_of: metrics.of_workers(),
+}
 
 
 def generated(text: str, help_of: Help) -> Iterator[tuple[str, str, str]]:

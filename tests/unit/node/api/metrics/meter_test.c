@@ -11,11 +11,7 @@
 #include <cmocka.h>
 #include "tests/unit/node/node_fixture.h"
 
-#define MS       UINT64_C(1000000)
-#define DOC      SHOAL_SOURCE_DIR "/docs/monitoring/README.md"
-#define DOC_SIZE (64u << 10)
-#define BEGIN    "<!-- metrics: begin -->\n"
-#define END      "<!-- metrics: end -->\n"
+#define MS UINT64_C(1000000)
 
 static uint64_t *clock_ns(void)
 {
@@ -471,71 +467,6 @@ static void pool_without_auxiliary_chain_has_no_metrics_of_one(void **state)
     assert_null(strstr(write_all(*state), "shoal_aux_"));
 }
 
-// Up to the next newline, or the given character; *at is behind it.
-static size_t take_until(const char **at, char end)
-{
-    size_t size = strcspn(*at, (const char[]){end, '\n', '\0'});
-    *at += size + ((*at)[size] != '\0');
-    return size;
-}
-
-// Three lines: HELP with the meaning, TYPE with the kind, and the first sample with the label.
-static void write_row(const char **at, struct buffer *out)
-{
-    *at += strlen("# HELP ");
-    const char *name = *at;
-    size_t name_size = take_until(at, ' ');
-    const char *help = *at;
-    size_t help_size = take_until(at, '\n');
-    *at += strlen("# TYPE ") + name_size + 1;
-    const char *kind = *at;
-    size_t kind_size = take_until(at, '\n');
-    const char *label = *at + strcspn(*at, "{ ");
-    size_t label_size = *label == '{' ? strcspn(label + 1, "=") : 0;
-    bool has_label = label_size > 0 && strncmp(label + 1, "le=", 3) != 0;
-    write_format(out, "| `%.*s` | %.*s | %.*s | ", (int)name_size, name, (int)kind_size, kind,
-                 has_label ? (int)label_size : 0, label + 1);
-    write_bytes(out, help, help_size);
-    write_text(out, " |\n");
-}
-
-static void write_table(const char *text, struct buffer *out)
-{
-    write_text(out, "| name | kind | label | what |\n|---|---|---|---|\n");
-    for (const char *at = text; *at != '\0';) {
-        if (strncmp(at, "# HELP ", 7) == 0)
-            write_row(&at, out);
-        else
-            take_until(&at, '\n');
-    }
-    write_u8(out, 0);
-}
-
-static void documentation_lists_every_metric(void **state)
-{
-    struct test *test = *state;
-    struct buffer table;
-    buffer_init(&table, DOC_SIZE);
-    write_table(write_all(test), &table);
-    assert_false(table.failed);
-    char *doc = calloc(1, DOC_SIZE);
-    FILE *file = fopen(DOC, "r");
-    assert_non_null(doc);
-    assert_non_null(file);
-    assert_in_range(fread(doc, 1, DOC_SIZE - 1, file), 1, DOC_SIZE - 2);
-    fclose(file);
-    char *begin = strstr(doc, BEGIN);
-    char *end = strstr(doc, END);
-    assert_true(begin != NULL && end != NULL);
-    *end = '\0';
-    if (strcmp(begin + strlen(BEGIN), (const char *)table.data) != 0) {
-        fputs((const char *)table.data, stdout);
-        fail_msg("%s: the table between the marks is not this one", DOC);
-    }
-    free(doc);
-    buffer_clear(&table);
-}
-
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -564,7 +495,6 @@ int main(void)
         TEST(pool_without_auxiliary_chain_has_no_metrics_of_one),
         cmocka_unit_test_setup_teardown(blocks_of_the_auxiliary_chain_are_counted_apart,
                                         set_up_merged, tear_down),
-        cmocka_unit_test_setup_teardown(documentation_lists_every_metric, set_up_merged, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,77 @@
+"""The tables of metrics, from the texts that a node serves."""
+
+import functools
+import os
+import pathlib
+import re
+import socket
+import subprocess
+import tempfile
+import time
+import urllib.request
+
+SHOAL = pathlib.Path(__file__).resolve().parents[2] / "build/bin/shoal"
+START_S_MAX = 60
+# Any header with valid work will do: this is the first block of Bitcoin's regtest.
+ANCHOR = (
+    "0100000000000000000000000000000000000000000000000000000000000000000000003ba3edfd7a7b12b27ac7"
+    "2c3e67768f617fc81bc3888a51323a9fb8aa4b1e5e4adae5494dffff7f2002000000"
+)
+# With an auxiliary chain, so that the node has all metrics.
+POOL = ["--name=docs", "--chain=devchain-scrypt", "--aux-chain=devchain-aux", "--anchor-height=0",
+        f"--anchor-header={ANCHOR}"]
+METRIC = re.compile(
+    r"^# HELP (?P<name>\w+) (?P<help>.*)\n# TYPE \w+ (?P<kind>\w+)\n"
+    r"(?:\w+\{(?!le=)(?P<label>\w+)=)?",
+    re.MULTILINE,
+)
+
+
+def scrape(node: "subprocess.Popen[bytes]", url: str) -> str:
+    """Waits until the node listens."""
+    direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    deadline = time.monotonic() + START_S_MAX
+    while True:
+        try:
+            with direct.open(url, timeout=START_S_MAX) as answer:
+                return str(answer.read().decode())
+        except OSError:
+            if node.poll() is not None or time.monotonic() > deadline:
+                raise
+            time.sleep(0.02)
+
+
+@functools.cache
+def served() -> dict[str, str]:
+    """The texts by path, from a node on loopback that has no daemon and no peers."""
+    environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
+    with tempfile.TemporaryDirectory() as home, socket.socket() as no_daemon:
+        environment["HOME"] = home
+        no_daemon.bind(("127.0.0.1", 0))
+        with socket.socket() as free:
+            free.bind(("127.0.0.1", 0))
+            http = f"127.0.0.1:{free.getsockname()[1]}"
+        subprocess.run([SHOAL, "pool", "new", f"{home}/pool", *POOL], env=environment,
+                       capture_output=True, check=True)
+        flags = [f"--pool={home}/pool", f"--data={home}/data", f"--http-listen={http}",
+                 f"--daemon=http://127.0.0.1:{no_daemon.getsockname()[1]}", "--first-node=1",
+                 f"--stratum-listen=unix:{home}/stratum", "--peer-listen=", "--upnp=0"]
+        with subprocess.Popen([SHOAL, "node", *flags], env=environment,
+                              stderr=subprocess.DEVNULL) as node:
+            try:
+                return {path: scrape(node, f"http://{http}{path}")
+                        for path in ("/metrics", "/metrics/workers")}
+            finally:
+                node.kill()
+
+
+def of_node() -> str:
+    rows = [f"| `{m['name']}` | {m['kind']} | {m['label'] or ''} | {m['help']} |\n"
+            for m in METRIC.finditer(served()["/metrics"])]
+    return "| name | kind | label | what |\n|---|---|---|---|\n" + "".join(rows)
+
+
+def of_workers() -> str:
+    rows = [f"| `{m['name']}` | {m['help']} |\n"
+            for m in METRIC.finditer(served()["/metrics/workers"])]
+    return "| name | what |\n|---|---|\n" + "".join(rows)
