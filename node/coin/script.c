@@ -115,3 +115,11 @@ struct hash256 worker_key(const struct script *payout, const char *name)
     sha256_once(bytes, payout->size + size, &key);
     return key;
 }
+
+void codec_script(struct codec *codec, const char *name, struct script *script)
+{
+    size_t size = script->size;
+    codec_data(codec, name, script->bytes, &size, SCRIPT_SIZE_MAX);
+    script->size = (uint8_t)size;
+    codec_require(codec, size == 0 || script_kind(script->bytes, size) != SCRIPT_OTHER);
+}
