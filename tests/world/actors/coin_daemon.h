@@ -1,0 +1,55 @@
+// A coin daemon in a world: the code of testnet/devchain on a host of its own. It validates blocks
+// and answers long polls. Its chain grows only by submitted blocks and by the calls below.
+#ifndef SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
+#define SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
+
+#include "sharechain/pool.h"
+#include "testnet/devchain/fault.h"
+#include "tests/world/world.h"
+
+// Blocks are cheap, and still harder than the links of coin_daemon_pool.
+#define COIN_DAEMON_SHA256D_BITS 0x1f03ffffu // 16384 hashes
+#define COIN_DAEMON_SCRYPT_BITS  0x2000ffffu // 256
+#define COIN_DAEMON_AUX_BITS     0x2001ffffu // 128
+
+struct coin_daemon;
+
+// A running daemon with only block 0. `chain` is "devchain", "devchain-scrypt" or "devchain-aux".
+// All daemons of a chain have the same block 0.
+struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain);
+// From now on, the two exchange their blocks at once while both run.
+void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b);
+const char *coin_daemon_url(const struct coin_daemon *daemon);
+// A new pool on its chain: cheap links, and otherwise the values of `shoal pool new`. After a
+// change, call pool_finish.
+struct pool coin_daemon_pool(const struct coin_daemon *daemon);
+
+// Connections are refused while it is stopped. It keeps its chain.
+void coin_daemon_stop(struct coin_daemon *daemon);
+void coin_daemon_start(struct coin_daemon *daemon);
+// Restarts it. `login` is "user:password", or NULL to accept everyone as a new daemon does.
+void coin_daemon_require(struct coin_daemon *daemon, const char *login);
+// Replaces the fault, for one RPC or for all if `method` is NULL.
+void coin_daemon_fail(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
+
+// Adds blocks of other pools, at once: advance to let nodes notice them.
+void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);
+// Replaces the last `count` blocks by count + 1 others.
+void coin_daemon_reorganise(struct coin_daemon *daemon, unsigned count);
+
+// A block of the best chain. Texts last as long as the world.
+struct coin_block {
+    int64_t height;
+    const char *id;      // as the API shows it
+    size_t transactions; // with the coinbase
+    size_t payouts;      // outputs of the coinbase with an amount
+    int64_t value_sats;  // their sum
+};
+
+int64_t coin_daemon_height(const struct coin_daemon *daemon);
+struct coin_block coin_daemon_block(const struct coin_daemon *daemon, int64_t height);
+struct coin_block coin_daemon_tip(const struct coin_daemon *daemon);
+// What the coinbase of this block pays to the address, in satoshi.
+int64_t coin_daemon_paid(const struct coin_daemon *daemon, int64_t height, const char *address);
+
+#endif

@@ -1,0 +1,79 @@
+// A miner in a world: the Stratum V1 and V2 client of testnet/miner. It hashes only when a test
+// asks for a share, and then finds exactly one of the wanted kind. It never reconnects by itself.
+#ifndef SHOAL_TESTS_WORLD_ACTORS_RIG_H
+#define SHOAL_TESTS_WORLD_ACTORS_RIG_H
+
+#include "testnet/miner/channel.h"
+#include "tests/world/shoal.h"
+
+// Each kind is what its name says and nothing better.
+enum rig_share_kind {
+    SHARE_TOO_EASY, // misses the target of the job, so the node rejects it
+    SHARE_PLAIN,    // meets the target of the job, and is no grain
+    SHARE_GRAIN,
+    SHARE_LINK,
+    SHARE_AUX_BLOCK, // also a link
+    SHARE_BLOCK,     // also a link, and a block of the auxiliary chain if there is one
+    SHARE_FOREIGN,   // meets FOREIGN_POOL_DIFFICULTY, but not twice that
+};
+
+enum rig_protocol { RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED };
+
+// Only `name` is required. Texts are borrowed.
+struct rig_options {
+    // "ana" or "ana.worker". The part before the dot selects the addresses: see owner_address.
+    const char *name;
+    enum rig_protocol protocol;
+    const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
+    const char *agent;
+    const char *host; // NULL: "rigs"
+};
+
+struct rig;
+
+// The address of this name on a chain, such as "devchain". It is the same in every world.
+const char *owner_address(struct world *world, const char *chain, const char *name);
+
+// A miner of Stratum V1 that has a job of the node; the test fails if it gets none.
+struct rig *rig_start(struct shoal *node, const char *name);
+// A miner that is not connected yet.
+struct rig *rig_new(struct shoal *node, const struct rig_options *options);
+// Advances until the login has ended; true if it succeeded. The node may have no job yet.
+bool rig_connect(struct rig *rig);
+void rig_disconnect(struct rig *rig);
+// Disconnects, and uses this node from the next rig_connect on.
+void rig_move(struct rig *rig, struct shoal *node);
+bool rig_is_connected(const struct rig *rig);
+// Why the last connection ended, such as "pool asked to reconnect"; "" while connected.
+const char *rig_error(const struct rig *rig);
+
+const char *rig_address(const struct rig *rig);
+const char *rig_aux_address(const struct rig *rig); // only in a pool with an auxiliary chain
+const char *rig_user(const struct rig *rig);        // "ADDRESS.worker"
+
+bool rig_has_job(const struct rig *rig);
+// The current job; the test fails without one.
+const struct device_job *rig_job(const struct rig *rig);
+// True if it has a job that builds on the block with this id.
+bool rig_works_on(const struct rig *rig, const char *block_id);
+double rig_difficulty(const struct rig *rig);
+// Increases with each job that makes the miner abandon its work.
+uint64_t rig_interruptions(const struct rig *rig);
+
+// A share that was found. It can be sent later, when it is stale, or twice.
+struct rig_share {
+    struct client_task task;
+    struct scan_hit hit;
+    const char *id; // as the API shows it; lasts as long as the world
+};
+
+struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind);
+// A share of at least this difficulty and less than twice as much.
+struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
+// Advances until the share is answered and its effects have reached daemons and miners, a tenth of
+// a second at least. Returns "accepted", or the node's reason, such as "22 Duplicate share".
+const char *rig_send(struct rig *rig, const struct rig_share *share);
+// Finds and sends a share, and fails the test unless the node accepts it. Returns its id.
+const char *rig_submit(struct rig *rig, enum rig_share_kind kind);
+
+#endif

@@ -1,0 +1,43 @@
+// The usual scene of a world test: a coin daemon, a pool on its chain, a node and a miner.
+//
+//     struct scene scene = scene_begin(world);
+//     rig_submit(scene.rig, SHARE_BLOCK);
+//     assert_int_equal(coin_daemon_height(scene.daemon), 1);
+//
+// To configure the node first: scene_prepare, shoal_configure(scene.node, ...), scene_start.
+#ifndef SHOAL_TESTS_WORLD_ACTORS_SCENE_H
+#define SHOAL_TESTS_WORLD_ACTORS_SCENE_H
+
+#include "tests/world/actors/coin_daemon.h"
+#include "tests/world/actors/rig.h"
+#include "tests/world/document.h"
+#include "tests/world/shoal.h"
+
+struct scene {
+    struct world *world;
+    struct coin_daemon *daemon;     // on the host "daemon"
+    struct coin_daemon *aux_daemon; // on "aux-daemon"; NULL without merged mining
+    struct pool pool;
+    struct shoal *node; // on "node"
+    struct rig *rig;    // "ana.rig"; NULL before scene_start
+};
+
+// The daemon runs; the node is configured and not started.
+struct scene scene_prepare(struct world *world);
+// The same with scrypt and an auxiliary chain.
+struct scene scene_prepare_merged(struct world *world);
+// Starts the node and the miner, which then has a job.
+void scene_start(struct scene *scene);
+// scene_prepare and scene_start.
+struct scene scene_begin(struct world *world);
+
+// A further node of the scene's pool and daemons, not started. To join the others, it needs
+// shoal_seed.
+struct shoal *scene_add_node(const struct scene *scene, const char *name);
+// Advances until the node has work of its own for miners.
+void scene_await_work(struct shoal *node);
+// Mines blocks of other pools and links of the rig until the pool's blocks pay all miners with
+// credit. Before that, a block pays only the miner that finds it.
+void scene_share_payouts(const struct scene *scene);
+
+#endif
