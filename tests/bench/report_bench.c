@@ -270,8 +270,8 @@ static void choose_questions(const struct scene *scene, struct questions *questi
     struct script script = maker_script(1);
     struct link_view link;
     for (size_t i = 0; (document = report_get(i)) != NULL; i++) {
-        if (document->path == NULL || strchr(document->path, '{') == NULL)
-            add_question(questions, document->name);
+        if (document->route.path == NULL || strchr(document->route.path, '{') == NULL)
+            add_question(questions, document->route.name);
     }
     add_about(questions, "hashrate", "span", "window", "hashrate of the whole window");
     address_encode(scene->pool.chain, &script, usual);

@@ -18,9 +18,9 @@ void report_call_init(struct report_call *call, const struct report_document *do
     call->status = 200;
     call->parameter = NULL;
     call->detail[0] = '\0';
-    assert(document->parameters_count <= API_PARAMETERS_MAX);
-    for (size_t i = 0; i < document->parameters_count; i++)
-        api_parameter_default(&document->parameters[i], &call->values[i]);
+    assert(document->route.parameters_count <= API_PARAMETERS_MAX);
+    for (size_t i = 0; i < document->route.parameters_count; i++)
+        api_parameter_default(&document->route.parameters[i], &call->values[i]);
 }
 
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
@@ -39,9 +39,9 @@ static void list_parameters(const struct report_document *document, char *out, s
 {
     size_t used = 0;
     snprintf(out, capacity, "none");
-    for (size_t i = 0; i < document->parameters_count && used < capacity; i++) {
+    for (size_t i = 0; i < document->route.parameters_count && used < capacity; i++) {
         int added = snprintf(out + used, capacity - used, "%s%s", i == 0 ? "" : ", ",
-                             document->parameters[i].name);
+                             document->route.parameters[i].name);
         used += added > 0 ? (size_t)added : 0;
     }
 }
@@ -50,15 +50,15 @@ bool report_set(struct report_call *call, const char *name, const char *text, si
 {
     const struct report_document *document = call->document;
     const struct api_parameter *parameter =
-        api_parameter_find(document->parameters, document->parameters_count, name);
+        api_parameter_find(document->route.parameters, document->route.parameters_count, name);
     if (parameter == NULL) {
         char known[128];
         list_parameters(document, known, sizeof(known));
         report_fail(call, 400, NULL, "unknown parameter \"%.40s\": \"%s\" accepts %s", name,
-                    document->name, known);
+                    document->route.name, known);
         return false;
     }
-    size_t i = (size_t)(parameter - document->parameters);
+    size_t i = (size_t)(parameter - document->route.parameters);
     if (api_parameter_read(parameter, text, size, &call->values[i], call->detail))
         return true;
     call->status = 400;
@@ -70,9 +70,9 @@ const struct api_value *report_value(const struct report_call *call, const char 
 {
     const struct report_document *document = call->document;
     const struct api_parameter *parameter =
-        api_parameter_find(document->parameters, document->parameters_count, name);
+        api_parameter_find(document->route.parameters, document->route.parameters_count, name);
     assert(parameter != NULL);
-    return &call->values[parameter - document->parameters];
+    return &call->values[parameter - document->route.parameters];
 }
 
 uint64_t report_number(const struct report_call *call, const char *name)
@@ -96,7 +96,7 @@ const struct report_document *report_find(const char *name)
 {
     const struct report_document *document;
     for (size_t i = 0; (document = report_get(i)) != NULL; i++) {
-        if (strcmp(document->name, name) == 0)
+        if (strcmp(document->route.name, name) == 0)
             return document;
     }
     return NULL;
@@ -106,7 +106,7 @@ int64_t report_life_ms(const struct report_sources *sources, const struct report
 {
     struct link_view tip;
     struct window_view window;
-    if (document->write != report_payouts)
+    if (document != &report_payouts_document)
         return document->life_ms;
     sharechain_tip(sources->sharechain, &tip);
     bool has_window = sharechain_window(sources->sharechain, &tip.id, &window);
@@ -116,7 +116,7 @@ int64_t report_life_ms(const struct report_sources *sources, const struct report
 static bool is_in_path(const struct report_document *document, const char *name)
 {
     size_t size = strlen(name);
-    const char *at = document->path;
+    const char *at = document->route.path;
     while (at != NULL && (at = strchr(at, '{')) != NULL) {
         at++;
         if (strncmp(at, name, size) == 0 && at[size] == '}')
@@ -128,11 +128,11 @@ static bool is_in_path(const struct report_document *document, const char *name)
 static bool has_what_it_needs(struct report_call *call)
 {
     const struct report_document *document = call->document;
-    for (size_t i = 0; i < document->parameters_count; i++) {
-        const struct api_parameter *parameter = &document->parameters[i];
+    for (size_t i = 0; i < document->route.parameters_count; i++) {
+        const struct api_parameter *parameter = &document->route.parameters[i];
         if (call->values[i].is_given || !is_in_path(document, parameter->name))
             continue;
-        report_fail(call, 400, parameter->name, "\"%s\" needs \"%s\": %s", document->name,
+        report_fail(call, 400, parameter->name, "\"%s\" needs \"%s\": %s", document->route.name,
                     parameter->name, parameter->meaning);
         return false;
     }
@@ -151,9 +151,13 @@ bool report_write(const struct report_sources *sources, struct report_call *call
     } else {
         json_writer_init(&writer, out);
         json_begin_object(&writer, NULL);
-        json_write_text(&writer, "document", call->document->name);
+        json_write_text(&writer, "document", call->document->route.name);
         json_write_i64(&writer, "now", wall_seconds(net_loop_now(sources->loop).wall));
-        call->document->write(sources, call, &writer);
+        struct sink sink = sink_make(&sink_json, &writer, call->document->route.schema, sources);
+        if (call->document->put != NULL)
+            call->document->put(sources, call, &sink);
+        else
+            call->document->write(sources, call, &writer);
         json_end_object(&writer);
     }
     if (sharechain_reads_refused(sources->sharechain) != reads_refused)
@@ -190,7 +194,7 @@ static void write_unknown(struct buffer *out)
         if (document->write_csv != NULL)
             continue;
         int added = snprintf(known + used, sizeof(known) - used, "%s%s", i == 0 ? "" : ", ",
-                             document->name);
+                             document->route.name);
         used += added > 0 ? (size_t)added : 0;
     }
     char text[600];

@@ -11,7 +11,7 @@
 #include "node/api/routing/parameter.h"
 #include "node/base/bytes.h"
 #include "node/base/coin.h"
-#include "node/base/json.h"
+#include "node/base/sink.h"
 #include "node/base/time.h"
 
 // What the documents show. Borrowed, set by node_join.
@@ -78,15 +78,13 @@ typedef void report_csv_writer(const struct report_sources *sources, struct repo
                                struct buffer *out);
 
 struct report_document {
-    const char *name; // command of the control socket, and the member "document"
-    const char *path; // after API_PREFIX: "links/{id}"; NULL: control socket only
-    int64_t life_ms;  // how long an answer may be cached
-    const struct api_parameter *parameters; // required ones, which are part of the path, first
-    size_t parameters_count;
+    struct api_route route;
+    int64_t life_ms;       // how long an answer may be cached
+    bool has_private_part; // viewers and higher roles see more than the public
+    // Puts the row of the route's schema, or calls report_fail. The sink's context is `sources`.
+    void (*put)(const struct report_sources *sources, struct report_call *call, struct sink *sink);
     report_writer *write;
-    report_csv_writer *write_csv; // instead of `write`, for a CSV file; HTTP API only
-    bool has_private_part;        // viewers and higher roles see more than the public
-    enum api_role role;
+    report_csv_writer *write_csv; // instead of `put`, for a CSV file; HTTP API only
 };
 
 // The i-th document; NULL past the end.

@@ -60,8 +60,8 @@ void report_write_idle(const struct report_sources *sources, const struct script
     report_write_counts(writer, &counts);
 }
 
-void report_addresses(const struct report_sources *sources, struct report_call *call,
-                      struct json_writer *writer)
+static void report_addresses(const struct report_sources *sources, struct report_call *call,
+                             struct json_writer *writer)
 {
     struct now now = net_loop_now(sources->loop);
     struct miner_list list = {
@@ -86,6 +86,20 @@ void report_addresses(const struct report_sources *sources, struct report_call *
     report_write_next(writer, page.end < list.count, page.end);
     free(list.items);
 }
+
+static const struct api_parameter addresses_parameters[] = {{PARAMETER_LIMIT(500, 50)},
+                                                            {PARAMETER_SKIPPED}};
+
+const struct report_document report_addresses_document = {
+    .route = {.name = "addresses",
+              .path = "addresses",
+              .summary = "Miners of this node by payout address, the highest hashrate first.",
+              .doc = "The figures outlast connections and restarts. The node remembers 4096 "
+                     "addresses and 131072 workers; those idle for longest are forgotten first.",
+              API_PARAMETERS(addresses_parameters)},
+    .life_ms = 1000,
+    .write = report_addresses,
+};
 
 static void write_stretch(void *context, const struct miner_stretch *stretch)
 {
@@ -253,8 +267,8 @@ static void write_paid(const struct report_sources *sources, const struct script
     json_end_array(writer);
 }
 
-void report_address(const struct report_sources *sources, struct report_call *call,
-                    struct json_writer *writer)
+static void report_address(const struct report_sources *sources, struct report_call *call,
+                           struct json_writer *writer)
 {
     struct script script;
     struct miner_view view = {.workers_count = 0};
@@ -280,3 +294,18 @@ void report_address(const struct report_sources *sources, struct report_call *ca
     bool has_topic = sources->notify != NULL && notify_owner_url(sources->notify, &script, url);
     json_write_text(writer, "notifications_url", has_topic ? url : NULL);
 }
+
+static const struct api_parameter address_parameters[] = {
+    {PARAMETER_PAYEE},
+    {"limit", API_NUMBER, .min = 1, .max = 2000, .number = 2000,
+     .meaning = "Maximum number of workers."},
+};
+
+const struct report_document report_address_document = {
+    .route = {.name = "address",
+              .path = "addresses/{address}",
+              .summary = "One miner: its workers, pending work and payouts.",
+              API_PARAMETERS(address_parameters)},
+    .life_ms = 1000,
+    .write = report_address,
+};

@@ -218,8 +218,8 @@ static bool write_aux_block(const struct report_sources *sources, const struct h
     return true;
 }
 
-void report_block(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+static void report_block(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     struct hash256 id = {{0}};
     report_hash(call, "id", true, &id);
@@ -253,6 +253,20 @@ void report_block(const struct report_sources *sources, struct report_call *call
     write_paid_outputs(sources, paid, writer);
 }
 
+static const struct api_parameter block_parameters[] = {
+    {"id", API_HASH, .meaning = "Hash of the block, as explorers show it."},
+};
+
+const struct report_document report_block_document = {
+    .route = {.name = "block",
+              .path = "blocks/{id}",
+              .summary = "One block of the pool and its payouts.",
+              API_PARAMETERS(block_parameters),
+              .problems = {404}},
+    .life_ms = 1000,
+    .write = report_block,
+};
+
 // Members "total", "blocks" and "next" of one coin. from: number of the first block; 0: the newest.
 static void write_found(const struct report_sources *sources, enum coin coin, uint64_t from,
                         uint64_t limit, struct json_writer *writer)
@@ -270,8 +284,8 @@ static void write_found(const struct report_sources *sources, enum coin coin, ui
     report_write_next(writer, end > count, end > count ? blocks->items[end - count - 1].number : 0);
 }
 
-void report_blocks(const struct report_sources *sources, struct report_call *call,
-                   struct json_writer *writer)
+static void report_blocks(const struct report_sources *sources, struct report_call *call,
+                          struct json_writer *writer)
 {
     uint64_t limit = report_number(call, "limit");
     write_found(sources, COIN_OWN, report_number(call, "from"), limit, writer);
@@ -282,6 +296,21 @@ void report_blocks(const struct report_sources *sources, struct report_call *cal
     report_write_unseen(sources, writer);
     json_end_object(writer);
 }
+
+static const struct api_parameter blocks_parameters[] = {
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_FROM("Number of the first block on the page; 0: the newest.")},
+    {"aux_from", API_NUMBER, .max = API_NUMBER_MAX, .meaning = "The same for the auxiliary chain."},
+};
+
+const struct report_document report_blocks_document = {
+    .route = {.name = "blocks",
+              .path = "blocks",
+              .summary = "Blocks found by miners of this node, the newest first.",
+              API_PARAMETERS(blocks_parameters)},
+    .life_ms = 250,
+    .write = report_blocks,
+};
 
 // Solo blocks: the share-chain does not know them, so payments take them from those found here.
 
@@ -328,8 +357,8 @@ void report_write_solo_paid(struct report_solo_paid *paid, int64_t above,
     }
 }
 
-void report_payouts_history(const struct report_sources *sources, struct report_call *call,
-                            struct json_writer *writer)
+static void report_payouts_history(const struct report_sources *sources, struct report_call *call,
+                                   struct json_writer *writer)
 {
     const struct payout_book *book = sources->payout_book;
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
@@ -353,6 +382,23 @@ void report_payouts_history(const struct report_sources *sources, struct report_
     json_end_array(writer);
     report_write_next(writer, i > 0, i > 0 ? (uint64_t)payout_book_get(book, i - 1)->height : 0);
 }
+
+static const struct api_parameter history_parameters[] = {
+    {PARAMETER_LIMIT(100, 20)}, // each has all its outputs
+    {PARAMETER_FROM("Height of the first block on the page; 0: the newest.")},
+};
+
+const struct report_document report_payouts_history_document = {
+    .route = {.name = "payouts_history",
+              .path = "payouts/history",
+              .summary =
+                  "Payouts of past blocks of the pool, whichever node found them, the newest "
+                  "first.",
+              .doc = "Contains the newest 2000 blocks whose shares this node has received.",
+              API_PARAMETERS(history_parameters)},
+    .life_ms = 1000,
+    .write = report_payouts_history,
+};
 
 struct luck_span {
     const char *name;
@@ -418,8 +464,8 @@ static void add_found(const struct report_sources *sources, struct luck_span *sp
     }
 }
 
-void report_luck(const struct report_sources *sources, struct report_call *call,
-                 struct json_writer *writer)
+static void report_luck(const struct report_sources *sources, struct report_call *call,
+                        struct json_writer *writer)
 {
     (void)call;
     struct luck_span spans[] = {{.name = "day", .length_s = DAY_S},
@@ -452,3 +498,13 @@ void report_luck(const struct report_sources *sources, struct report_call *call,
     }
     json_end_array(writer);
 }
+
+const struct report_document report_luck_document = {
+    .route = {.name = "luck",
+              .path = "luck",
+              .summary =
+                  "Found blocks compared with those that the credited work finds on average.",
+              .doc = "Counted since the oldest link whose credits are known."},
+    .life_ms = 2000,
+    .write = report_luck,
+};

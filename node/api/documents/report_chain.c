@@ -202,8 +202,8 @@ static void write_payouts(const struct report_sources *sources, enum coin coin,
     write_window(sources, &tip.id, "upcoming", &block, writer);
 }
 
-void report_payouts(const struct report_sources *sources, struct report_call *call,
-                    struct json_writer *writer)
+static void report_payouts(const struct report_sources *sources, struct report_call *call,
+                           struct json_writer *writer)
 {
     (void)call;
     write_payouts(sources, COIN_OWN, writer);
@@ -213,6 +213,14 @@ void report_payouts(const struct report_sources *sources, struct report_call *ca
     write_payouts(sources, COIN_AUX, writer);
     json_end_object(writer);
 }
+
+const struct report_document report_payouts_document = {
+    .route = {.name = "payouts",
+              .path = "payouts",
+              .summary = "Payouts of the next block, and credits that later blocks pay."},
+    .life_ms = 250,
+    .write = report_payouts,
+};
 
 static void write_pool_keys(const struct report_sources *sources, struct json_writer *writer)
 {
@@ -297,8 +305,8 @@ static void write_link(const struct report_sources *sources, const struct link_v
     json_end_object(writer);
 }
 
-void report_credits(const struct report_sources *sources, struct report_call *call,
-                    struct json_writer *writer)
+static void report_credits(const struct report_sources *sources, struct report_call *call,
+                           struct json_writer *writer)
 {
     struct link_view tip, link;
     struct hash256 wanted;
@@ -331,6 +339,20 @@ void report_credits(const struct report_sources *sources, struct report_call *ca
     report_write_next(writer, height <= tip.height, height);
 }
 
+static const struct api_parameter credits_parameters[] = {
+    {PARAMETER_FROM("Height of the first link on the page.")},
+    {"tip", API_HASH, .meaning = "Id of the last link; it must be on the best chain."},
+};
+
+const struct report_document report_credits_document = {
+    .route = {.name = "credits",
+              .summary =
+                  "All links of the best chain with their credits, from which payouts can be "
+                  "recomputed.",
+              API_PARAMETERS(credits_parameters)},
+    .write = report_credits,
+};
+
 struct loose_list {
     struct json_writer *writer;
     size_t count;
@@ -344,8 +366,8 @@ static void write_loose(void *context, const struct share_view *share)
     list->count++;
 }
 
-void report_loose(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+static void report_loose(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     (void)call;
     struct loose_list list = {.writer = writer};
@@ -355,3 +377,8 @@ void report_loose(const struct report_sources *sources, struct report_call *call
     json_write_u64(writer, "count", list.count);
     json_write_bool(writer, "is_complete", list.count <= LOOSE_SHOWN_MAX);
 }
+
+const struct report_document report_loose_document = {
+    .route = {.name = "loose", .summary = "Shares that no link has credited yet."},
+    .write = report_loose,
+};

@@ -57,8 +57,8 @@ static void spread(struct hashrate_history *history, int64_t from, int64_t to, d
     }
 }
 
-void report_hashrate(const struct report_sources *sources, struct report_call *call,
-                     struct json_writer *writer)
+static void report_hashrate(const struct report_sources *sources, struct report_call *call,
+                            struct json_writer *writer)
 {
     const struct span *span = spans;
     while (strcmp(report_value(call, "span")->text, span->name) != 0)
@@ -93,3 +93,19 @@ void report_hashrate(const struct report_sources *sources, struct report_call *c
         json_write_estimate(writer, NULL, history.work[i - 1] / (double)history.step_s);
     json_end_array(writer);
 }
+
+static const struct api_parameter hashrate_parameters[] = {
+    {"span", API_WORD, .words = "hour day week window",
+     .meaning = "Time span, back from the newest link."},
+};
+
+const struct report_document report_hashrate_document = {
+    .route = {.name = "hashrate",
+              .path = "hashrate",
+              .summary = "Hashrate of the whole pool over time, from the credits of its links.",
+              .doc = "At most 120 steps, each of at least six links. The span window covers the "
+                     "payout window of the newest link.",
+              API_PARAMETERS(hashrate_parameters)},
+    .life_ms = 2000,
+    .write = report_hashrate,
+};

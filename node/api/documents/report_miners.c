@@ -145,8 +145,8 @@ static void write_ban(void *context, const struct stratum_peer *peer, struct wal
     report_write_ban(context, &address, until);
 }
 
-void report_miners(const struct report_sources *sources, struct report_call *call,
-                   struct json_writer *writer)
+static void report_miners(const struct report_sources *sources, struct report_call *call,
+                          struct json_writer *writer)
 {
     struct miners_context context = {sources, report_is_private(call), writer};
     if (!write_sessions(&context, call))
@@ -160,3 +160,23 @@ void report_miners(const struct report_sources *sources, struct report_call *cal
         stratum_each_ban(sources->stratum, net_loop_now(sources->loop), write_ban, writer);
     json_end_array(writer);
 }
+
+static const struct api_parameter miners_parameters[] = {
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_SKIPPED},
+    {PARAMETER_ADDRESS("Only connections of this address.")},
+    {"worker", API_NAME, .min = 1, .max = 63,
+     .meaning = "Only connections of the worker with this name."},
+};
+
+const struct report_document report_miners_document = {
+    .route = {.name = "miners",
+              .path = "miners",
+              .summary =
+                  "Connections of miners, the highest hashrate first, refused miners and bans.",
+              .doc = "Pages may overlap, because hashrates change.",
+              API_PARAMETERS(miners_parameters)},
+    .life_ms = 500,
+    .has_private_part = true,
+    .write = report_miners,
+};

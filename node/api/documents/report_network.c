@@ -141,8 +141,8 @@ void report_write_ban(struct json_writer *writer, const struct address *address,
     json_end_object(writer);
 }
 
-void report_peers(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+static void report_peers(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     struct swarm_view view;
     struct network_stats stats;
@@ -181,6 +181,13 @@ void report_peers(const struct report_sources *sources, struct report_call *call
         report_write_ban(writer, &banned, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
     json_end_array(writer);
 }
+
+const struct report_document report_peers_document = {
+    .route = {.name = "peers", .path = "peers", .summary = "Connected nodes and banned addresses."},
+    .life_ms = 500,
+    .has_private_part = true,
+    .write = report_peers,
+};
 
 static void write_own(const struct report_sources *sources, const struct swarm_view *view,
                       const struct network_stats *stats, struct json_writer *writer)
@@ -222,8 +229,8 @@ static void write_requests(const struct network_stats *stats, const struct swarm
     json_end_object(writer);
 }
 
-void report_dht(const struct report_sources *sources, struct report_call *call,
-                struct json_writer *writer)
+static void report_dht(const struct report_sources *sources, struct report_call *call,
+                       struct json_writer *writer)
 {
     (void)call;
     struct swarm_view view;
@@ -243,6 +250,14 @@ void report_dht(const struct report_sources *sources, struct report_call *call,
     write_own(sources, &view, &stats, writer);
     write_requests(&stats, &view, writer);
 }
+
+const struct report_document report_dht_document = {
+    .route = {.name = "dht",
+              .path = "dht",
+              .summary = "State of the DHT, through which nodes find each other."},
+    .life_ms = 500,
+    .write = report_dht,
+};
 
 static void write_sync(const struct swarm_view *view, const struct network_stats *stats,
                        struct json_writer *writer)
@@ -292,8 +307,8 @@ static void write_problem(const struct report_sources *sources, struct json_writ
     json_write_text(writer, "problem", problem.stops_work ? text : NULL);
 }
 
-void report_chain(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+static void report_chain(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     (void)call;
     struct swarm_view view;
@@ -334,3 +349,11 @@ void report_chain(const struct report_sources *sources, struct report_call *call
     write_sync(&view, &stats, writer);
     write_gossip(&view, &stats, writer);
 }
+
+const struct report_document report_chain_document = {
+    .route = {.name = "chain",
+              .path = "chain",
+              .summary = "State of the share-chain and of its synchronisation."},
+    .life_ms = 500,
+    .write = report_chain,
+};

@@ -333,8 +333,8 @@ struct notify_source report_notify_source(struct report_sources *sources)
     };
 }
 
-void report_notifications(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
+static void report_notifications(const struct report_sources *sources, struct report_call *call,
+                                 struct json_writer *writer)
 {
     (void)call;
     json_begin_array(writer, "receivers");
@@ -342,3 +342,11 @@ void report_notifications(const struct report_sources *sources, struct report_ca
         notify_write(sources->notify, writer);
     json_end_array(writer);
 }
+
+const struct report_document report_notifications_document = {
+    .route = {.name = "notifications",
+              .path = "notifications",
+              .role = API_OPERATOR,
+              .summary = "Receivers of notifications, without their secrets."},
+    .write = report_notifications,
+};

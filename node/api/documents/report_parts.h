@@ -4,7 +4,9 @@
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_PARTS_H
 
 #include "dht/transport/endpoint.h"
-#include "node/base/json.h"
+#include "node/base/sink.h"
+#include "node/base/team.h"
+#include "node/base/text/csv.h"
 #include "node/coin/address.h"
 #include "node/mining/blocks.h"
 #include "node/mining/clock.h"
@@ -20,15 +22,91 @@
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/work.h"
 
-// The writers of all documents. report_table.c lists them.
-report_writer report_status, report_miners, report_blocks, report_block, report_payouts,
-    report_credits, report_loose, report_daemons, report_links, report_shares, report_share,
-    report_link, report_addresses, report_address, report_workers, report_worker,
-    report_payouts_history, report_payments, report_statement, report_luck, report_hashrate,
-    report_template, report_routes, report_config, report_notifications, report_standings,
-    report_teams, report_team, report_milestones, report_peers, report_dht, report_chain,
-    report_power;
-report_csv_writer report_payments_csv, report_statement_csv;
+// All documents. report_table.c lists them.
+extern const struct report_document report_status_document, report_miners_document,
+    report_addresses_document, report_address_document, report_power_document,
+    report_workers_document, report_worker_document, report_payments_document,
+    report_payments_csv_document, report_statement_document, report_statement_csv_document,
+    report_shares_document, report_share_document, report_blocks_document, report_block_document,
+    report_payouts_document, report_payouts_history_document, report_luck_document,
+    report_hashrate_document, report_template_document, report_credits_document,
+    report_loose_document, report_daemons_document, report_links_document, report_link_document,
+    report_peers_document, report_dht_document, report_chain_document, report_standings_document,
+    report_teams_document, report_team_document, report_milestones_document, report_config_document,
+    report_notifications_document;
+
+// Parameters of several documents.
+// clang-format off
+#define PARAMETER_LIMIT(most, usual) \
+    "limit", API_NUMBER, .min = 1, .max = (most), .number = (usual), \
+    .meaning = "Maximum number of entries."
+#define PARAMETER_FROM(text)    "from", API_NUMBER, .max = API_NUMBER_MAX, .meaning = (text)
+#define PARAMETER_SKIPPED       PARAMETER_FROM("Number of entries to skip.")
+#define PARAMETER_ADDRESS(text) "address", API_NAME, .min = 1, .max = 90, .meaning = (text)
+#define PARAMETER_PAYEE         PARAMETER_ADDRESS("Payout address on the chain of the pool.")
+#define PARAMETER_SINCE \
+    "since", API_NAME, .min = 1, .max = 10, .meaning = "First day: 2026-12-31, 2026-12 or 2026."
+#define PARAMETER_UNTIL \
+    "until", API_NAME, .min = 1, .max = 10, .meaning = "Last day, in the same form."
+#define PARAMETER_FORMAT \
+    "format", API_WORD, .words = CSV_FORMS, \
+    .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers."
+
+// The column "next" of a page.
+#define COLUMN_NEXT(row, member) \
+    COLUMN("next", row, member, INTEGER, \
+           "Value of `from` for the next page; null: this is the last one.", \
+           .null = IF_ZERO, .ref = "Next")
+// The column "team" of a text that is empty without one.
+#define COLUMN_TEAM(row, member) \
+    COLUMN("team", row, member, TEXT, "Team that the miner named; null: none.", .null = IF_ZERO)
+// The column "place" of a block.
+#define COLUMN_BLOCK_STATE(row, member) \
+    COLUMN("place", row, member, TEXT, \
+           "State of a block; mature: its coins can be spent; null: not known yet.", \
+           .null = IF_UNSET, .words = "in_chain mature orphaned", .ref = "Place")
+// clang-format on
+
+// The columns "address" and "script" of a struct script, on the pool's chain or the auxiliary one.
+extern const struct schema report_payee_schema, report_aux_payee_schema;
+#define REPORT_FINDER_DOC "Payout address of the finder; null: its script has none."
+// The same where the chain varies.
+struct report_payee {
+    enum coin coin;
+    const struct script *script;
+};
+extern const struct schema report_coin_payee_schema;
+// The column "aux_address" of a struct script: null for an empty one, and absent in a pool without
+// an auxiliary chain.
+extern const struct schema report_aux_address_schema;
+
+// The columns "place", "confirmations" and "spendable_in_s" of a block.
+struct report_maturity {
+    const char *state; // "in_chain", "mature" or "orphaned"; NULL while unknown
+    int64_t confirmations;
+    int64_t spendable_in_s; // -1 unless the block is in the chain
+};
+extern const struct schema report_maturity_schema;
+struct report_maturity report_maturity(const struct report_sources *sources, enum coin coin,
+                                       const char *state, int64_t confirmations);
+
+// A payment of one block to one address.
+struct report_payment {
+    int64_t height;
+    struct hash256 id;
+    const struct script *aux_script; // only in report_aux_payment_schema
+    uint64_t amount_sats;
+    int64_t found_at;
+    bool is_solo;
+    struct report_maturity maturity;
+};
+extern const struct schema report_payment_schema, report_aux_payment_schema;
+
+// Parts of the document "address": its newest payments, and what it earns on the auxiliary chain
+// (no row in a pool without one).
+void report_put_paid(struct sink *sink, const struct script *payout);
+extern const struct schema report_aux_earnings_schema;
+void report_put_aux_earnings(struct sink *sink, const struct script *payout);
 
 // For visitors of the engines.
 struct report_context {
@@ -208,6 +286,8 @@ void report_write_counts(struct json_writer *writer, const struct worker_counts 
 // The same for an address, or with payout NULL for all.
 void report_write_idle(const struct report_sources *sources, const struct script *payout,
                        struct json_writer *writer);
+// The team in the node_tag of a stored share; its name is empty if there is none.
+struct team report_share_team(const struct report_sources *sources, const struct hash256 *id);
 // Member "team": the name in a share's node_tag, or null, also for the tag NULL.
 void report_write_team(struct json_writer *writer, const uint8_t tag[SHARE_NODE_TAG_SIZE]);
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.

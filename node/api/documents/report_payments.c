@@ -184,8 +184,8 @@ static enum calendar_unit read_unit(const struct report_call *call)
                                       : CALENDAR_YEAR;
 }
 
-void report_payments(const struct report_sources *sources, struct report_call *call,
-                     struct json_writer *writer)
+static void report_payments(const struct report_sources *sources, struct report_call *call,
+                            struct json_writer *writer)
 {
     struct payments_call payments;
     char zone[CALENDAR_TEXT_SIZE];
@@ -203,8 +203,41 @@ void report_payments(const struct report_sources *sources, struct report_call *c
     free(payments.list.items);
 }
 
-void report_payments_csv(const struct report_sources *sources, struct report_call *call,
-                         struct buffer *out)
+// clang-format off
+#define PARAMETER_PAYEE_OF_BOTH \
+    PARAMETER_ADDRESS("Payout address on the chain of the pool or on its auxiliary chain.")
+#define PARAMETER_ZONE \
+    "zone", API_NAME, .min = 1, .max = 9, \
+    .meaning = "Time zone of the days, such as +01:00. Default: UTC."
+#define PARAMETER_COIN \
+    "coin", API_WORD, .words = "own aux", \
+    .meaning = "Coin of an address that is valid on both chains, on test networks."
+// clang-format on
+
+static const struct api_parameter payments_parameters[] = {
+    {PARAMETER_PAYEE_OF_BOTH},
+    {PARAMETER_SINCE},
+    {PARAMETER_UNTIL},
+    {PARAMETER_ZONE},
+    {PARAMETER_COIN},
+    {"by", API_WORD, .words = "month day year", .meaning = "Length of the periods of the sums."},
+    {PARAMETER_LIMIT(2000, 50)},
+    {PARAMETER_FROM("Number of the first payment on the page; 0: the newest.")},
+};
+
+const struct report_document report_payments_document = {
+    .route = {.name = "payments",
+              .path = "addresses/{address}/payments",
+              .summary = "What blocks have paid to an address, with sums by day, month or year.",
+              .doc = "Of any age. Only blocks that the coin daemon has accepted count; orphaned "
+                     "ones are removed.",
+              API_PARAMETERS(payments_parameters)},
+    .life_ms = 1000,
+    .write = report_payments,
+};
+
+static void report_payments_csv(const struct report_sources *sources, struct report_call *call,
+                                struct buffer *out)
 {
     struct payments_call payments = {.offset_s = 0};
     struct payment_csv file = {.csv.form = csv_form(report_value(call, "format")->text)};
@@ -232,3 +265,28 @@ void report_payments_csv(const struct report_sources *sources, struct report_cal
     free(payments.list.items);
     prices_clear(&file.prices);
 }
+
+static const struct api_parameter payments_csv_parameters[] = {
+    {PARAMETER_PAYEE_OF_BOTH},
+    {PARAMETER_SINCE},
+    {PARAMETER_UNTIL},
+    {PARAMETER_ZONE},
+    {PARAMETER_COIN},
+    {PARAMETER_FORMAT},
+    {"price", API_NAME, .min = 1, .max = 255,
+     .meaning =
+         "Price of a coin, or several with the dates from which they apply: 2026-01 61000 2026-02 "
+         "58000.50. Adds the columns price and value."},
+};
+
+const struct report_document report_payments_csv_document = {
+    .route = {.name = "payments_csv",
+              .path = "addresses/{address}/payments.csv",
+              .summary = "The same payments as a CSV file, the oldest first.",
+              .doc = "Columns: date, coin, block, hash, amount, address and, with prices, price "
+                     "and value.",
+              API_PARAMETERS(payments_csv_parameters),
+              .media_type = "text/csv"},
+    .life_ms = 1000,
+    .write_csv = report_payments_csv,
+};

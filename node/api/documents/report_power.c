@@ -75,8 +75,8 @@ static bool may_see(const struct report_sources *sources, const struct report_ca
     return report_is_private(call) || sources->access == NULL || !access_has_admin(sources->access);
 }
 
-void report_power(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+static void report_power(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     struct script payout;
     struct power_list list = {.sources = sources, .payout = &payout, .writer = writer};
@@ -92,3 +92,18 @@ void report_power(const struct report_sources *sources, struct report_call *call
         list.sum.watts = list.sum.income = NAN;
     write_figures(writer, &list.sum);
 }
+
+static const struct api_parameter power_parameters[] = {{PARAMETER_PAYEE}};
+
+const struct report_document report_power_document = {
+    .route = {.name = "power",
+              .path = "addresses/{address}/power",
+              .summary = "Power, temperature and margin of the devices of an address.",
+              .doc = "Needs the configuration key `devices`. Income is the average at the current "
+                     "difficulty. On a node with an admin account, the public gets no figures: "
+                     "sign in, or send a token.",
+              API_PARAMETERS(power_parameters)},
+    .life_ms = 5000,
+    .has_private_part = true,
+    .write = report_power,
+};

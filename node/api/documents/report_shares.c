@@ -8,6 +8,14 @@
 
 #define COUNTED_SHOWN_MAX 50 // listed blocks that paid for a share
 
+struct team report_share_team(const struct report_sources *sources, const struct hash256 *id)
+{
+    uint8_t tag[SHARE_NODE_TAG_SIZE];
+    struct team team;
+    bool has_team = sharechain_share_tag(sources->sharechain, id, tag) && team_from_tag(tag, &team);
+    return has_team ? team : (struct team){.name = ""};
+}
+
 void report_write_team(struct json_writer *writer, const uint8_t tag[SHARE_NODE_TAG_SIZE])
 {
     struct team team;
@@ -50,8 +58,8 @@ static void write_share_row(void *context, const struct share_view *view)
     json_end_object(writer);
 }
 
-void report_shares(const struct report_sources *sources, struct report_call *call,
-                   struct json_writer *writer)
+static void report_shares(const struct report_sources *sources, struct report_call *call,
+                          struct json_writer *writer)
 {
     struct script script;
     struct share_browse browse = {
@@ -73,6 +81,22 @@ void report_shares(const struct report_sources *sources, struct report_call *cal
     json_end_array(writer);
     report_write_next(writer, next != 0, next);
 }
+
+static const struct api_parameter shares_parameters[] = {
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_FROM("The member next of the previous page; 0: the newest.")},
+    {PARAMETER_ADDRESS("Only shares that pay this address.")},
+};
+
+const struct report_document report_shares_document = {
+    .route = {.name = "shares",
+              .path = "shares",
+              .summary = "Shares of the share-chain, the newest first.",
+              .doc = "Pages may overlap, because the chain grows.",
+              API_PARAMETERS(shares_parameters)},
+    .life_ms = 500,
+    .write = report_shares,
+};
 
 static void write_bits(struct json_writer *writer, const char *name, uint32_t bits)
 {
@@ -219,8 +243,8 @@ static void write_counted_in(const struct report_sources *sources, const struct 
     json_write_u64(writer, "counted_in_total", total);
 }
 
-void report_share(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+static void report_share(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     struct hash256 id = {{0}}, pow;
     struct share_view view;
@@ -252,3 +276,18 @@ void report_share(const struct report_sources *sources, struct report_call *call
     else
         json_write_null(writer, "raw");
 }
+
+static const struct api_parameter share_parameters[] = {
+    {"id", API_HASH, .meaning = "Id of the share, as the document shares shows it."},
+};
+
+const struct report_document report_share_document = {
+    .route = {.name = "share",
+              .path = "shares/{id}",
+              .summary = "One share in full.",
+              .doc = "Shares older than two payout windows are not stored.",
+              API_PARAMETERS(share_parameters),
+              .problems = {404}},
+    .life_ms = 1000,
+    .write = report_share,
+};

@@ -162,8 +162,8 @@ static struct listing listing_of(const struct report_sources *sources,
     };
 }
 
-void report_standings(const struct report_sources *sources, struct report_call *call,
-                      struct json_writer *writer)
+static void report_standings(const struct report_sources *sources, struct report_call *call,
+                             struct json_writer *writer)
 {
     struct listing listing = listing_of(sources, call, writer);
     struct standings_query query = {
@@ -182,8 +182,31 @@ void report_standings(const struct report_sources *sources, struct report_call *
     write_list(&listing, call, &query, "standings");
 }
 
-void report_teams(const struct report_sources *sources, struct report_call *call,
-                  struct json_writer *writer)
+#define PARAMETER_PERIOD                                                                           \
+    "period", API_WORD, .words = "day week all", .meaning = "Time span, back from the newest link."
+
+static const struct api_parameter standings_parameters[] = {
+    {"kind", API_WORD, .words = "hashrate best_share streak blocks",
+     .meaning = "What the ranking is by."},
+    {PARAMETER_PERIOD},
+    {"team", API_NAME, .min = 1, .max = 64,
+     .meaning = "Only members of this team, ranked by their work for it."},
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_SKIPPED},
+};
+
+const struct report_document report_standings_document = {
+    .route = {.name = "standings",
+              .path = "standings",
+              .summary = "Ranking of addresses, computed from the share-chain alone.",
+              .doc = "docs/standings.md defines each number.",
+              API_PARAMETERS(standings_parameters)},
+    .life_ms = 1000,
+    .write = report_standings,
+};
+
+static void report_teams(const struct report_sources *sources, struct report_call *call,
+                         struct json_writer *writer)
 {
     struct listing listing = listing_of(sources, call, writer);
     struct standings_query query = {
@@ -192,8 +215,20 @@ void report_teams(const struct report_sources *sources, struct report_call *call
     write_list(&listing, call, &query, "teams");
 }
 
-void report_team(const struct report_sources *sources, struct report_call *call,
-                 struct json_writer *writer)
+static const struct api_parameter teams_parameters[] = {
+    {PARAMETER_PERIOD}, {PARAMETER_LIMIT(500, 50)}, {PARAMETER_SKIPPED}};
+
+const struct report_document report_teams_document = {
+    .route = {.name = "teams",
+              .path = "teams",
+              .summary = "Teams by credited work, the largest first.",
+              API_PARAMETERS(teams_parameters)},
+    .life_ms = 1000,
+    .write = report_teams,
+};
+
+static void report_team(const struct report_sources *sources, struct report_call *call,
+                        struct json_writer *writer)
 {
     struct listing listing = listing_of(sources, call, writer);
     struct standings_query query = {
@@ -211,6 +246,23 @@ void report_team(const struct report_sources *sources, struct report_call *call,
     write_numbers(&listing, &team);
     write_list(&listing, call, &query, "members");
 }
+
+static const struct api_parameter team_parameters[] = {
+    {"name", API_NAME, .min = 1, .max = 64, .meaning = "Name of the team."},
+    {PARAMETER_PERIOD},
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_FROM("Number of members to skip.")},
+};
+
+const struct report_document report_team_document = {
+    .route = {.name = "team",
+              .path = "teams/{name}",
+              .summary = "One team and its members.",
+              API_PARAMETERS(team_parameters),
+              .problems = {404}},
+    .life_ms = 1000,
+    .write = report_team,
+};
 
 static void milestone_text(const struct report_sources *sources, const struct milestone *milestone,
                            char out[TEXT_SIZE])
@@ -254,8 +306,8 @@ static void write_milestone(const struct report_sources *sources, const struct m
     json_end_object(writer);
 }
 
-void report_milestones(const struct report_sources *sources, struct report_call *call,
-                       struct json_writer *writer)
+static void report_milestones(const struct report_sources *sources, struct report_call *call,
+                              struct json_writer *writer)
 {
     struct milestone milestone;
     struct script script = {.size = 0};
@@ -279,3 +331,18 @@ void report_milestones(const struct report_sources *sources, struct report_call 
     json_end_array(writer);
     report_write_next(writer, next != 0, next);
 }
+
+static const struct api_parameter milestones_parameters[] = {
+    {PARAMETER_ADDRESS("Only milestones of this address.")},
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_FROM("Number of the first milestone on the page; 0: the newest.")},
+};
+
+const struct report_document report_milestones_document = {
+    .route = {.name = "milestones",
+              .path = "milestones",
+              .summary = "First grains, blocks, best shares and streaks, the newest first.",
+              API_PARAMETERS(milestones_parameters)},
+    .life_ms = 1000,
+    .write = report_milestones,
+};

@@ -237,8 +237,8 @@ static void write_rows(struct json_writer *writer, const struct statement *state
     json_end_array(writer);
 }
 
-void report_statement(const struct report_sources *sources, struct report_call *call,
-                      struct json_writer *writer)
+static void report_statement(const struct report_sources *sources, struct report_call *call,
+                             struct json_writer *writer)
 {
     struct statement statement;
     char text[AMOUNT_SIZE], day[CALENDAR_TEXT_SIZE];
@@ -259,8 +259,40 @@ void report_statement(const struct report_sources *sources, struct report_call *
     free(statement.rows);
 }
 
-void report_statement_csv(const struct report_sources *sources, struct report_call *call,
-                          struct buffer *out)
+static const struct api_parameter statement_csv_parameters[] = {
+    {PARAMETER_PAYEE},
+    {PARAMETER_SINCE},
+    {PARAMETER_UNTIL},
+    {"method", API_WORD, .words = STATEMENT_METHODS, .meaning = "How the sum is divided."},
+    {"sum", API_NAME, .min = 1, .max = 23,
+     .meaning = "Sum to divide, such as 1234.50, in any currency."},
+    {"decimals", API_NUMBER, .max = 8, .number = 8,
+     .meaning = "Decimals of the amounts: 8 for coins."},
+    {"price", API_NAME, .min = 1, .max = 23,
+     .meaning = "Price of a million shares of difficulty 1, for the method fixed."},
+    {"last", API_NUMBER, .max = API_NUMBER_MAX,
+     .meaning = "Number of shares of difficulty 1 that count, for the method pplns."},
+    {"by", API_WORD, .words = "worker group",
+     .meaning = "Rows: workers, or groups of workers whose names begin alike."},
+    {PARAMETER_FORMAT}, // last: the document "statement" has all others
+};
+
+const struct report_document report_statement_document = {
+    .route = {.name = "statement",
+              .path = "addresses/{address}/statement",
+              .summary =
+                  "The work of each worker of an address in a period, and its part of a sum.",
+              .doc = "For sites that mine for several owners under one address. Days are those of "
+                     "UTC and are kept for three years; without dates, the current month counts.",
+              .parameters = statement_csv_parameters,
+              .parameters_count =
+                  sizeof(statement_csv_parameters) / sizeof(*statement_csv_parameters) - 1},
+    .life_ms = 5000,
+    .write = report_statement,
+};
+
+static void report_statement_csv(const struct report_sources *sources, struct report_call *call,
+                                 struct buffer *out)
 {
     struct statement statement;
     struct csv csv;
@@ -280,3 +312,14 @@ void report_statement_csv(const struct report_sources *sources, struct report_ca
     }
     free(statement.rows);
 }
+
+const struct report_document report_statement_csv_document = {
+    .route = {.name = "statement_csv",
+              .path = "addresses/{address}/statement.csv",
+              .summary = "The same statement as a CSV file.",
+              .doc = "Columns: worker, shares, percent, amount.",
+              API_PARAMETERS(statement_csv_parameters),
+              .media_type = "text/csv"},
+    .life_ms = 5000,
+    .write_csv = report_statement_csv,
+};

@@ -467,8 +467,8 @@ void report_write_banner(const struct report_sources *sources, struct json_write
         json_write_null(writer, "banner");
 }
 
-void report_status(const struct report_sources *sources, struct report_call *call,
-                   struct json_writer *writer)
+static void report_status(const struct report_sources *sources, struct report_call *call,
+                          struct json_writer *writer)
 {
     (void)call;
     struct now now = net_loop_now(sources->loop);
@@ -494,6 +494,12 @@ void report_status(const struct report_sources *sources, struct report_call *cal
     report_write_upstream(sources, writer);
 }
 
+const struct report_document report_status_document = {
+    .route = {.name = "status", .path = "status", .summary = "The node at a glance."},
+    .life_ms = 250,
+    .write = report_status,
+};
+
 static void write_daemon(struct json_writer *writer, const struct daemon_view *daemon)
 {
     json_begin_object(writer, NULL);
@@ -513,8 +519,8 @@ static void write_daemon(struct json_writer *writer, const struct daemon_view *d
     json_end_object(writer);
 }
 
-void report_daemons(const struct report_sources *sources, struct report_call *call,
-                    struct json_writer *writer)
+static void report_daemons(const struct report_sources *sources, struct report_call *call,
+                           struct json_writer *writer)
 {
     (void)call;
     struct backend_view view;
@@ -532,3 +538,9 @@ void report_daemons(const struct report_sources *sources, struct report_call *ca
         write_daemon(writer, &view.daemons[i]);
     json_end_array(writer);
 }
+
+const struct report_document report_daemons_document = {
+    .route = {.name = "daemons", .path = "daemons", .summary = "Coin daemons and their problems."},
+    .life_ms = 500,
+    .write = report_daemons,
+};

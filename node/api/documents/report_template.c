@@ -77,8 +77,8 @@ static void write_transactions(const struct block_template *block_template,
     json_write_u64(writer, "sigops", sigops);
 }
 
-void report_template(const struct report_sources *sources, struct report_call *call,
-                     struct json_writer *writer)
+static void report_template(const struct report_sources *sources, struct report_call *call,
+                            struct json_writer *writer)
 {
     const struct block_template *block_template = sources->work->block_template;
     struct backend_view view;
@@ -102,8 +102,14 @@ void report_template(const struct report_sources *sources, struct report_call *c
     json_end_object(writer);
 }
 
-void report_config(const struct report_sources *sources, struct report_call *call,
-                   struct json_writer *writer)
+const struct report_document report_template_document = {
+    .route = {.name = "template", .path = "template", .summary = "The block that miners work on."},
+    .life_ms = 500,
+    .write = report_template,
+};
+
+static void report_config(const struct report_sources *sources, struct report_call *call,
+                          struct json_writer *writer)
 {
     static const char *const layers[] = {[CONFIG_LAYER_DEFAULT] = "default",
                                          [CONFIG_LAYER_SETUP] = "setup",
@@ -130,3 +136,12 @@ void report_config(const struct report_sources *sources, struct report_call *cal
     }
     json_end_array(writer);
 }
+
+const struct report_document report_config_document = {
+    .route = {.name = "config",
+              .path = "config",
+              .role = API_VIEWER,
+              .summary = "Configuration in force."},
+    .life_ms = 1000,
+    .write = report_config,
+};

@@ -210,8 +210,8 @@ static void write_page(const struct row_list *list, const struct pick *picks, si
     report_write_next(writer, page.end < count, page.end);
 }
 
-void report_workers(const struct report_sources *sources, struct report_call *call,
-                    struct json_writer *writer)
+static void report_workers(const struct report_sources *sources, struct report_call *call,
+                           struct json_writer *writer)
 {
     struct row_list list = {.sources = sources, .now = net_loop_now(sources->loop)};
     struct worker_choice choice = {.text = report_value(call, "search")->text,
@@ -233,6 +233,32 @@ void report_workers(const struct report_sources *sources, struct report_call *ca
     free(picks);
     free(list.lines);
 }
+
+static const struct api_parameter workers_parameters[] = {
+    {PARAMETER_ADDRESS("Only workers of this address.")},
+    {"state", API_NAME, .min = 1, .max = 64,
+     .meaning = "Only workers in these states, separated by commas, such as \"away,low\"."},
+    {"search", API_NAME, .min = 1, .max = 64,
+     .meaning = "Only workers whose name or device contains this text."},
+    {"prefix", API_NAME, .min = 1, .max = 64,
+     .meaning = "Only workers whose name begins with this text."},
+    {"sort", API_WORD, .words = "state name hashrate share",
+     .meaning = "Order: problems first, by name, highest hashrate first, or longest without a "
+                "share first."},
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_SKIPPED},
+};
+
+const struct report_document report_workers_document = {
+    .route = {.name = "workers",
+              .path = "workers",
+              .summary = "Workers of this node, those with a problem first.",
+              .doc = "Totals and groups cover the chosen address and prefix; the other parameters "
+                     "only choose rows.",
+              API_PARAMETERS(workers_parameters)},
+    .life_ms = 1000,
+    .write = report_workers,
+};
 
 void report_write_own_workers(const struct report_sources *sources, const struct script *payout,
                               size_t limit, struct json_writer *writer)
@@ -256,8 +282,8 @@ void report_write_own_workers(const struct report_sources *sources, const struct
     free(list.lines);
 }
 
-void report_worker(const struct report_sources *sources, struct report_call *call,
-                   struct json_writer *writer)
+static void report_worker(const struct report_sources *sources, struct report_call *call,
+                          struct json_writer *writer)
 {
     const char *name = report_value(call, "name")->text;
     struct script payout;
@@ -277,3 +303,19 @@ void report_worker(const struct report_sources *sources, struct report_call *cal
     json_end_object(writer);
     report_write_history(sources, &payout, name, writer);
 }
+
+static const struct api_parameter worker_parameters[] = {
+    {PARAMETER_PAYEE},
+    {"name", API_NAME, .min = 1, .max = 63,
+     .meaning = "Name of the worker; without it, the one without a name."},
+};
+
+const struct report_document report_worker_document = {
+    .route = {.name = "worker",
+              .path = "workers/{address}",
+              .summary = "One worker with its history.",
+              API_PARAMETERS(worker_parameters),
+              .problems = {404}},
+    .life_ms = 1000,
+    .write = report_worker,
+};

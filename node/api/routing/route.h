@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/json.h"
+#include "node/base/schema.h"
 #include "node/base/time.h"
 #include "node/io/http/http_reply.h"
 #include "node/io/http/http_request.h"
@@ -18,7 +19,8 @@
 #define API_PREFIX         "/api/v1/"
 #define API_PARAMETERS_MAX 10
 #define API_TEXT_SIZE      256
-#define API_BODY_SIZE_MAX  16384 // of a request body
+#define API_NUMBER_MAX     (UINT64_C(1) << 53) // the largest that all JSON readers keep exactly
+#define API_BODY_SIZE_MAX  16384               // of a request body
 
 // Each role includes the rights of those before it.
 enum api_role { API_PUBLIC, API_VIEWER, API_OPERATOR, API_ADMIN };
@@ -69,9 +71,17 @@ struct api_call {
     char name[API_TEXT_SIZE]; // {name} in the path, not validated yet
 };
 
+#define API_PARAMETERS(table)                                                                      \
+    .parameters = (table), .parameters_count = sizeof(table) / sizeof(*(table))
+
 struct api_route {
-    enum http_method method; // HTTP_GET includes HEAD
-    const char *path;        // after the prefix: "links", "links/{id}", "peers/{address}/ban"
+    const char *name;            // command of the control socket, and the member "document"
+    const char *summary, *doc;   // a line, and further sentences or NULL
+    const struct schema *schema; // of the answer, without "document" and "now"
+    const char *media_type;      // NULL: JSON
+    int problems[3];             // HTTP statuses that it adds to those of every route
+    enum http_method method;     // HTTP_GET includes HEAD
+    const char *path;            // after the prefix: "links", "links/{id}", "peers/{address}/ban"
     enum api_role role;
     bool has_body;                          // requires a JSON object
     const struct api_parameter *parameters; // those in the path first, in its order

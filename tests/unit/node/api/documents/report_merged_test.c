@@ -339,13 +339,14 @@ static void pool_without_auxiliary_chain_has_no_second_coin(void **state)
         char request[128];
         struct answer answer;
         // "credits" and "config" repeat every key of the pool file and of the configuration.
-        if ((document->path != NULL && strchr(document->path, '{') != NULL) ||
-            strcmp(document->name, "credits") == 0 || strcmp(document->name, "config") == 0)
+        if ((document->route.path != NULL && strchr(document->route.path, '{') != NULL) ||
+            strcmp(document->route.name, "credits") == 0 ||
+            strcmp(document->route.name, "config") == 0)
             continue;
-        snprintf(request, sizeof(request), "{\"command\":\"%s\"}", document->name);
+        snprintf(request, sizeof(request), "{\"command\":\"%s\"}", document->route.name);
         ask(&fixture->node, &answer, request);
         if (has_member_of_aux(&answer))
-            fail_msg("%s: %.*s", document->name, (int)answer.text.size, answer.text.data);
+            fail_msg("%s: %.*s", document->route.name, (int)answer.text.size, answer.text.data);
         answer_clear(&answer);
     }
 }

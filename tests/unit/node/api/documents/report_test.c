@@ -23,11 +23,11 @@ static void every_document_is_an_object_that_names_itself(void **state)
         for (count = 0; (document = report_get(count)) != NULL; count++) {
             char request[128];
             struct answer answer;
-            if (document->path != NULL && strchr(document->path, '{') != NULL)
+            if (document->route.path != NULL && strchr(document->route.path, '{') != NULL)
                 continue; // of one thing only
-            snprintf(request, sizeof(request), "{\"command\":\"%s\"}", document->name);
+            snprintf(request, sizeof(request), "{\"command\":\"%s\"}", document->route.name);
             ask(&fixture->node, &answer, request);
-            assert_true(json_text_equals(json_get(answer.root, "document"), document->name));
+            assert_true(json_text_equals(json_get(answer.root, "document"), document->route.name));
             answer_clear(&answer);
         }
         node_fixture_grow(fixture, 40, 2);

@@ -63,9 +63,10 @@ static void parameters_are_described_as_in_error_messages(void **state)
     const struct operate_action *operation;
     const struct access_action *action;
     for (size_t i = 0; (document = report_get(i)) != NULL; i++) {
-        for (size_t k = 0; document->path != NULL && k < document->parameters_count; k++)
-            check_parameter(find_operation(json, document->path, HTTP_GET),
-                            &document->parameters[k]);
+        for (size_t k = 0; document->route.path != NULL && k < document->route.parameters_count;
+             k++)
+            check_parameter(find_operation(json, document->route.path, HTTP_GET),
+                            &document->route.parameters[k]);
     }
     for (size_t i = 0; (operation = operate_get(i)) != NULL; i++) {
         for (size_t k = 0; k < operation->members_count; k++)

@@ -1,0 +1,61 @@
+// Sinks receive the rows of a schema (schema.h) and turn them into an output format. This module
+// walks the columns, applies their conditions and calls their functions; a format only implements
+// `struct sink_format`. Nothing is buffered, so a list of any length needs the memory of one row.
+#ifndef SHOAL_NODE_BASE_SINK_H
+#define SHOAL_NODE_BASE_SINK_H
+
+#include "node/base/json.h"
+#include "node/base/schema.h"
+
+// The value of a column. Ids, decimals and bits arrive as text, amounts as unsigned integers.
+struct cell {
+    enum {
+        CELL_NULL,
+        CELL_BOOL,
+        CELL_SIGNED,
+        CELL_UNSIGNED,
+        CELL_DOUBLE,
+        CELL_TEXT,
+        CELL_BYTES
+    } is;
+    union {
+        bool flag;
+        int64_t i64;
+        uint64_t u64;
+        double number;
+        const char *text;
+        struct column_bytes bytes;
+    };
+};
+
+// `name` is NULL inside arrays. All arguments are borrowed for the call.
+struct sink_format {
+    void (*cell)(void *out, const char *name, const struct column *column, const struct cell *cell);
+    void (*begin)(void *out, const char *name, bool is_array); // an object or an array
+    void (*end)(void *out, bool is_array);
+};
+
+// `out` is a struct json_writer.
+extern const struct sink_format sink_json;
+
+struct sink {
+    const struct sink_format *format;
+    void *out;
+    const void *context; // for the functions of columns
+
+    // Private: the column that takes the rows.
+    const struct schema *schema;
+    const struct column *column; // NULL at the top
+    const char *name;
+    bool has_rows;
+};
+
+// A sink for rows of this schema. It passes on their columns without an object around them.
+struct sink sink_make(const struct sink_format *format, void *out, const struct schema *schema,
+                      const void *context);
+
+// Puts a row, which must be of the struct that the sink's schema describes.
+#define SINK_PUT(sink, row) sink_put(sink, row, sizeof(*(row)))
+void sink_put(struct sink *sink, const void *row, size_t size);
+
+#endif
