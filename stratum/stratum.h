@@ -31,8 +31,8 @@ struct stratum;
 // stands for the node's own.
 struct stratum_feed;
 
-// The result of a submit, in the order of the checks. The comments show the error code sent to the
-// miner. stratum_verdict_text returns the label for metrics ("low_difficulty").
+// The result of a submit. The comments show the error code sent to the miner.
+// stratum_verdict_text returns the label for metrics ("low_difficulty").
 enum stratum_verdict {
     STRATUM_ACCEPTED,
     STRATUM_NOT_SUBSCRIBED,  // 25
@@ -84,6 +84,9 @@ enum stratum_close {
     STRATUM_CLOSE_EXTRANONCE,     // it needs another one for the work of another pool
     STRATUM_CLOSES_COUNT
 };
+_Static_assert(STRATUM_UNAUTHORIZED == 10 && STRATUM_REFUSED_MEMORY == 6 &&
+                   STRATUM_CLOSE_EXTRANONCE == 19,
+               "saved state has counts by these numbers: add a verdict or reason at the end");
 const char *stratum_close_text(enum stratum_close reason);
 
 // Address of a miner. IPv4-mapped IPv6 addresses count as IPv4.

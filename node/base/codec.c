@@ -139,11 +139,17 @@ static void swap_order(uint8_t *numbers, size_t width, size_t count)
     }
 }
 
-static void code_numbers(struct codec *codec, const char *name, void *numbers, size_t width,
-                         size_t count)
+// Inline, so that a number in a packed record is copied by one instruction.
+static inline void code_numbers(struct codec *codec, const char *name, void *numbers, size_t width,
+                                size_t count)
 {
     swap_order(numbers, width, count);
-    codec_bytes(codec, name, numbers, width * count);
+    if (codec->layout == CODEC_NAMED)
+        codec_bytes(codec, name, numbers, width * count);
+    else if (codec_is_reading(codec))
+        read_bytes(&codec->in, numbers, width * count);
+    else
+        write_bytes(codec->out, numbers, width * count);
     swap_order(numbers, width, count);
 }
 

@@ -24,7 +24,7 @@ struct hash256 miner_session_key(uint64_t session)
     return key;
 }
 
-struct payout_group *miner_book_miner(const struct miner_book *book, const struct script *payout)
+struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout)
 {
     struct hash256 key = worker_key(payout, "");
     return map_find(book->by_payout, &key);
@@ -94,71 +94,71 @@ static void histories_add(struct history histories[2], double hashes, struct now
     }
 }
 
-static void miner_free(struct payout_group *miner)
+static void group_free(struct payout_group *group)
 {
-    histories_clear(miner->histories);
-    free(miner->workers.items);
-    free(miner);
+    histories_clear(group->histories);
+    free(group->workers.items);
+    free(group);
 }
 
-static void forget_idlest_miner(struct miner_book *book, struct now now)
+static void forget_idlest_group(struct miner_book *book, struct now now)
 {
-    size_t idlest = book->miners_count;
-    for (size_t i = 0; i < book->miners_count; i++) {
-        const struct payout_group *miner = book->miners[i];
-        if (miner->connections > 0)
+    size_t idlest = book->groups_count;
+    for (size_t i = 0; i < book->groups_count; i++) {
+        const struct payout_group *group = book->groups[i];
+        if (group->connections > 0)
             continue;
-        if (idlest == book->miners_count || miner->seen_at.ms < book->miners[idlest]->seen_at.ms)
+        if (idlest == book->groups_count || group->seen_at.ms < book->groups[idlest]->seen_at.ms)
             idlest = i;
     }
     miner_book_left_out(
-        book, idlest == book->miners_count ? now.wall : book->miners[idlest]->seen_at, now);
-    if (idlest == book->miners_count)
+        book, idlest == book->groups_count ? now.wall : book->groups[idlest]->seen_at, now);
+    if (idlest == book->groups_count)
         return;
-    struct payout_group *miner = book->miners[idlest];
-    struct hash256 key = worker_key(&miner->payout, "");
-    while (miner->idle.first != NULL)
-        worker_forget(book, miner->idle.first);
+    struct payout_group *group = book->groups[idlest];
+    struct hash256 key = worker_key(&group->payout, "");
+    while (group->idle.first != NULL)
+        worker_forget(book, group->idle.first);
     map_remove(book->by_payout, &key);
-    miner_book_drop(book, miner);
-    miner_free(miner);
-    book->miners_count--;
-    book->miners[idlest] = book->miners[book->miners_count];
+    miner_book_drop_group(book, group);
+    group_free(group);
+    book->groups_count--;
+    book->groups[idlest] = book->groups[book->groups_count];
 }
 
-struct payout_group *miner_book_add(struct miner_book *book, const struct script *payout,
-                                    struct now now)
+struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
+                                          struct now now)
 {
-    if (book->miners_count >= book->options.addresses_max)
-        forget_idlest_miner(book, now);
-    if (book->miners_count >= book->options.addresses_max)
+    if (book->groups_count >= book->options.addresses_max)
+        forget_idlest_group(book, now);
+    if (book->groups_count >= book->options.addresses_max)
         return NULL;
-    struct payout_group *miner = memory_new(1, sizeof(*miner));
-    miner->payout = *payout;
-    miner->seen_at = now.wall;
-    rate_init(&miner->tally.rate, now.mono);
-    histories_init(miner->histories);
-    book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
+    struct payout_group *group = memory_new(1, sizeof(*group));
+    group->payout = *payout;
+    group->seen_at = now.wall;
+    rate_init(&group->tally.rate, now.mono);
+    histories_init(group->histories);
+    book->groups = memory_grow(book->groups, book->groups_count, &book->groups_capacity,
                                sizeof(struct payout_group *));
-    book->miners[book->miners_count++] = miner;
+    book->groups[book->groups_count++] = group;
     struct hash256 key = worker_key(payout, "");
-    map_set(book->by_payout, &key, miner);
-    return miner;
+    map_set(book->by_payout, &key, group);
+    return group;
 }
 
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
                          struct now now)
 {
-    const struct payout_group *miner = miner_book_miner(book, payout);
+    const struct payout_group *group = miner_book_group(book, payout);
     size_t removed = 0;
     if (name != NULL) {
-        struct worker *worker = miner_worker(book, payout, name);
+        struct worker *worker = miner_book_worker(book, payout, name);
         if (worker == NULL || worker_connections(book, worker, now) > 0)
             return 0;
         worker_forget(book, worker);
         return 1;
     }
-    struct worker *next = miner == NULL ? NULL : miner->idle.first;
+    struct worker *next = group == NULL ? NULL : group->idle.first;
     while (next != NULL) {
         struct worker *worker = next;
         next = worker->idle.after;
@@ -176,20 +176,20 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     struct hash256 key = miner_session_key(session->session);
     if (session->payout == NULL || map_find(book->sessions, &key) != NULL)
         return;
-    struct payout_group *miner = miner_book_miner(book, session->payout);
-    if (miner == NULL)
-        miner = miner_book_add(book, session->payout, now);
-    if (miner == NULL)
+    struct payout_group *group = miner_book_group(book, session->payout);
+    if (group == NULL)
+        group = miner_book_add_group(book, session->payout, now);
+    if (group == NULL)
         return;
-    struct worker *worker = miner_worker(book, session->payout, session->worker);
+    struct worker *worker = miner_book_worker(book, session->payout, session->worker);
     if (worker == NULL)
-        worker = miner_add_worker(book, miner, session->worker, now);
-    struct session_place *place = memory_new(1, sizeof(*place));
-    *place = (struct session_place){miner, worker};
-    map_set(book->sessions, &key, place);
-    miner->connections++;
-    miner->seen_at = now.wall;
-    miner->is_changed = true;
+        worker = group_add_worker(book, group, session->worker, now);
+    struct session_owner *owner = memory_new(1, sizeof(*owner));
+    *owner = (struct session_owner){group, worker};
+    map_set(book->sessions, &key, owner);
+    group->connections++;
+    group->seen_at = now.wall;
+    group->is_changed = true;
     if (worker == NULL)
         return;
     // Reconnecting without a share does not end a worker's silence.
@@ -206,32 +206,32 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
 void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
 {
     struct hash256 key = miner_session_key(session);
-    struct session_place *place = map_remove(book->sessions, &key);
-    if (place == NULL)
+    struct session_owner *owner = map_remove(book->sessions, &key);
+    if (owner == NULL)
         return;
-    place->miner->connections--;
-    place->miner->seen_at = now.wall;
-    place->miner->is_changed = true;
-    if (place->worker != NULL)
-        worker_leave(book, place->worker, now);
-    free(place);
+    owner->group->connections--;
+    owner->group->seen_at = now.wall;
+    owner->group->is_changed = true;
+    if (owner->worker != NULL)
+        worker_leave(book, owner->worker, now);
+    free(owner);
 }
 
 double miner_book_speed(const struct miner_book *book, uint64_t session)
 {
     struct hash256 key = miner_session_key(session);
-    const struct session_place *place = map_find(book->sessions, &key);
-    return place != NULL && place->worker != NULL ? place->worker->speed : 0;
+    const struct session_owner *owner = map_find(book->sessions, &key);
+    return owner != NULL && owner->worker != NULL ? owner->worker->speed : 0;
 }
 
 void miner_book_set_speed(struct miner_book *book, uint64_t session, double hashrate)
 {
     struct hash256 key = miner_session_key(session);
-    struct session_place *place = map_find(book->sessions, &key);
-    if (place == NULL || place->worker == NULL)
+    struct session_owner *owner = map_find(book->sessions, &key);
+    if (owner == NULL || owner->worker == NULL)
         return;
-    place->worker->speed = hashrate;
-    place->worker->is_changed = true;
+    owner->worker->speed = hashrate;
+    owner->worker->is_changed = true;
 }
 
 static void tally_add(struct tally *tally, const struct stratum_checked_share *checked,
@@ -281,16 +281,16 @@ static void worker_add(struct worker *worker, const struct stratum_checked_share
 }
 
 // The worker named by the share: a proxy's connection carries shares of many.
-static struct worker *worker_of_share(struct miner_book *book, const struct session_place *place,
+static struct worker *worker_of_share(struct miner_book *book, const struct session_owner *owner,
                                       const struct stratum_checked_share *checked, struct now now)
 {
-    struct worker *own = place->worker;
+    struct worker *own = owner->worker;
     if (own != NULL && strncmp(own->name, checked->worker, sizeof(own->name) - 1) == 0)
         return own;
-    struct worker *worker = miner_worker(book, &place->miner->payout, checked->worker);
+    struct worker *worker = miner_book_worker(book, &owner->group->payout, checked->worker);
     // Clients can invent names: create a worker only for accepted work.
     if (worker == NULL && checked->verdict == STRATUM_ACCEPTED)
-        worker = miner_add_worker(book, place->miner, checked->worker, now);
+        worker = group_add_worker(book, owner->group, checked->worker, now);
     if (worker == NULL)
         return NULL;
     worker->proxy = checked->session;
@@ -305,20 +305,20 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
                         struct now now)
 {
     struct hash256 key = miner_session_key(checked->session);
-    struct session_place *place = map_find(book->sessions, &key);
-    if (place == NULL)
+    struct session_owner *owner = map_find(book->sessions, &key);
+    if (owner == NULL)
         return;
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
     double hashes = checked->difficulty * book->options.hashes_per_difficulty;
-    struct payout_group *miner = place->miner;
-    tally_add(&miner->tally, checked, hashes, now);
-    struct worker *worker = worker_of_share(book, place, checked, now);
+    struct payout_group *group = owner->group;
+    tally_add(&group->tally, checked, hashes, now);
+    struct worker *worker = worker_of_share(book, owner, checked, now);
     if (worker != NULL)
         worker_add(worker, checked, hashes, now);
-    if (place->worker != NULL && is_good)
-        place->worker->silent_since = now.mono; // a proxy may not mine itself
-    histories_add(miner->histories, is_good ? hashes : 0, now);
-    miner->is_changed = true;
+    if (owner->worker != NULL && is_good)
+        owner->worker->silent_since = now.mono; // a proxy may not mine itself
+    histories_add(group->histories, is_good ? hashes : 0, now);
+    group->is_changed = true;
 }
 
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now)
@@ -331,7 +331,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->sessions = map_new(options->env);
     book->left_out_until = now.mono;
     book->turn_at = mono_after(now.mono, TURN_MS);
-    book->miners_round.at = book->workers_round.at = book->histories_round.at = now.mono;
+    book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     if (options->store != NULL)
         miner_book_load(book, now);
     return book;
@@ -345,12 +345,12 @@ static size_t round_take(struct round *round, size_t count, int64_t period_ms, s
     return part < 1 ? (size_t)ceil(part * (double)count) : count;
 }
 
-static void keep_miners(struct miner_book *book, size_t visits, struct now now)
+static void keep_groups(struct miner_book *book, size_t visits, struct now now)
 {
     for (; visits > 0; visits--) {
-        size_t i = book->miners_round.next++ % book->miners_count;
-        if (book->miners[i]->is_changed)
-            miner_book_keep(book, book->miners[i], now);
+        size_t i = book->groups_round.next++ % book->groups_count;
+        if (book->groups[i]->is_changed)
+            miner_book_keep_group(book, book->groups[i], now);
     }
 }
 
@@ -384,7 +384,7 @@ void miner_book_tick(struct miner_book *book, struct now now)
     if (book->options.store == NULL)
         return;
     size_t workers = book->workers.count;
-    keep_miners(book, round_take(&book->miners_round, book->miners_count, KEEP_MS, now), now);
+    keep_groups(book, round_take(&book->groups_round, book->groups_count, KEEP_MS, now), now);
     keep_workers(book, round_take(&book->workers_round, workers, KEEP_MS, now), now);
     keep_histories(book, wall_seconds(now.wall) / 3600,
                    round_take(&book->histories_round, workers, HISTORIES_MS, now), now);
@@ -405,7 +405,7 @@ void miner_book_save(struct miner_book *book, struct now now)
 {
     if (book->options.store == NULL)
         return;
-    keep_miners(book, book->miners_count, now);
+    keep_groups(book, book->groups_count, now);
     keep_workers(book, book->workers.count, now);
     keep_histories(book, INT64_MAX, book->workers.count, now);
 }
@@ -417,13 +417,13 @@ void miner_book_free(struct miner_book *book, struct now now)
     miner_book_save(book, now);
     size_t cursor = 0;
     struct hash256 key;
-    void *place;
-    while (map_next(book->sessions, &cursor, &key, &place))
-        free(place);
+    void *owner;
+    while (map_next(book->sessions, &cursor, &key, &owner))
+        free(owner);
     miner_book_clear_workers(book);
-    for (size_t i = 0; i < book->miners_count; i++)
-        miner_free(book->miners[i]);
-    free(book->miners);
+    for (size_t i = 0; i < book->groups_count; i++)
+        group_free(book->groups[i]);
+    free(book->groups);
     map_free(book->by_payout);
     map_free(book->by_name);
     map_free(book->hosts);

@@ -33,12 +33,12 @@ struct history {
     int64_t length_s;
 };
 
-// Workers in a list of their own, linked by worker->links.
+// Workers in a list of their own.
 struct worker_list {
     struct worker *first, *last;
 };
 
-struct worker_links {
+struct worker_siblings {
     struct worker *before, *after;
 };
 
@@ -56,7 +56,7 @@ struct worker_host {
 
 // The members that a list of workers reads of each one come first, in few cache lines.
 struct worker {
-    struct payout_group *miner;
+    struct payout_group *group;
     struct wall_time seen_at;
     struct wall_time mining_since; // the last connection or end of a silence
     // The time of its last accepted share, or of its connection: the worker is silent since then.
@@ -75,12 +75,13 @@ struct worker {
     struct history histories[2];
     double speed; // of one device, as several can mine under one name
     struct team team;
-    struct worker_links idle;     // in miner->idle, while it is not connected
-    struct worker_links neighbor; // in one list of its host
-    struct worker_host *host;     // NULL: unknown or shared
-    int64_t history_hour;         // hours since 1970 when it was last saved; 0: never
+    struct worker_siblings idle;     // in group->idle, while it is not connected
+    struct worker_siblings neighbor; // in one list of its host
+    struct worker_host *host;        // NULL: unknown or shared
+    int64_t history_hour;            // hours since 1970 when it was last saved; 0: never
 };
 
+// The workers of one payout address.
 struct payout_group {
     struct script payout;
     struct worker_order workers;
@@ -100,30 +101,31 @@ struct round {
 
 struct miner_book {
     struct miner_book_options options;
-    struct payout_group **miners;
-    size_t miners_count, miners_capacity;
+    struct payout_group **groups;
+    size_t groups_count, groups_capacity;
     struct worker_order workers;     // of all addresses
     struct map *by_payout;           // SHA-256 of a script -> struct payout_group
     struct map *by_name;             // worker_key -> struct worker
     struct map *hosts;               // the same of a script and IP address -> struct worker_host
-    struct map *sessions;            // session id -> struct session_place
+    struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
     struct mono_time turn_at;        // the next step of the rounds
-    struct round miners_round, workers_round, histories_round;
+    struct round groups_round, workers_round, histories_round;
 };
 
-struct session_place {
-    struct payout_group *miner;
+// The address and worker that the shares of a session count for.
+struct session_owner {
+    struct payout_group *group;
     struct worker *worker; // NULL: over the limit of workers
 };
 
 // miner_book.c
 // At the limit an idle one is dropped; NULL if there is none.
-struct payout_group *miner_book_add(struct miner_book *book, const struct script *payout,
-                                    struct now now);
-struct payout_group *miner_book_miner(const struct miner_book *book, const struct script *payout);
+struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
+                                          struct now now);
+struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout);
 struct hash256 miner_session_key(uint64_t session);
-// At the limit a worker or address had to go, last seen then, or found no place. Reported to the
+// At the limit a worker or address had to go, last seen then, or found no room. Reported to the
 // operator unless it is inactive.
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);
 // For a connected worker: no accepted share for a long time.
@@ -138,10 +140,10 @@ void history_open(struct history *history);
 
 // miner_book_workers.c
 // NULL at the limit if all workers are connected.
-struct worker *miner_add_worker(struct miner_book *book, struct payout_group *miner,
+struct worker *group_add_worker(struct miner_book *book, struct payout_group *group,
                                 const char *name, struct now now);
-struct worker *miner_worker(const struct miner_book *book, const struct script *payout,
-                            const char *name);
+struct worker *miner_book_worker(const struct miner_book *book, const struct script *payout,
+                                 const char *name);
 // It mines from now on. Time without work does not count for its pace.
 void worker_begin(struct worker *worker, struct now now);
 // One more connection, from this address with port (NULL: unknown), or one less.
@@ -154,7 +156,7 @@ void worker_forget(struct miner_book *book, struct worker *worker);
 // Removes workers that have been away for a month.
 void miner_book_forget_inactive(struct miner_book *book, struct now now);
 // For loading: adds a worker beyond the limit, if need be. Call miner_book_settle after the last.
-struct worker *miner_load_worker(struct miner_book *book, struct payout_group *miner,
+struct worker *group_load_worker(struct miner_book *book, struct payout_group *group,
                                  const char *name, struct now now);
 void miner_book_settle(struct miner_book *book, struct now now);
 // Frees all workers.
@@ -167,12 +169,13 @@ uint32_t worker_connections(const struct miner_book *book, const struct worker *
 
 // miner_book_store.c
 void miner_book_load(struct miner_book *book, struct now now);
-void miner_book_keep(const struct miner_book *book, struct payout_group *miner, struct now now);
+void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
+                           struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);
 // Histories of workers have records of their own: they are large and change with every share.
 void miner_book_keep_history(const struct miner_book *book, struct worker *worker, struct now now);
 // Removes the records of an address without workers, or of a worker.
-void miner_book_drop(const struct miner_book *book, const struct payout_group *miner);
+void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group);
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker);
 
 #endif

@@ -4,15 +4,14 @@
 //   2 || size of script || script || name   the figures of a worker
 // The record of an address also contained its workers before they had records of their own. These
 // are small, so that a share in a large farm does not cause the whole farm to be written.
-#include <math.h>
-#include <stdlib.h>
 #include <string.h>
+#include "node/base/codec.h"
 #include "node/books/miners/miner_book_parts.h"
 
-#define RECORD_VERSION  1
 #define RECORD_SIZE_MAX (16u << 10)
 #define KEY_SIZE_MAX    (1 + SCRIPT_SIZE_MAX)
 
+#define ADDRESS_VERSION     1
 #define HISTORY_VERSION     1
 #define FIGURES_VERSION     1
 #define WORKER_KEY_SIZE_MAX (2 + SCRIPT_SIZE_MAX + MINER_NAME_SIZE)
@@ -26,289 +25,16 @@ static size_t make_key(const struct script *payout, uint8_t key[KEY_SIZE_MAX])
     return 1 + (size_t)payout->size;
 }
 
-static void write_name(struct buffer *out, const char *text)
-{
-    size_t size = strlen(text);
-    write_u8(out, (uint8_t)size);
-    write_bytes(out, text, size);
-}
-
-// The monotonic clock restarts with the system, so its times are saved as wall times.
-static void write_mono(struct buffer *out, struct mono_time time, struct now now)
-{
-    write_u64(out, (uint64_t)(now.wall.ms - (now.mono.ms - time.ms)));
-}
-
-static void write_tally(struct buffer *out, const struct tally *tally, struct now now)
-{
-    write_mono(out, tally->rate.started, now);
-    write_mono(out, tally->rate.at, now);
-    for (int i = 0; i < RATE_SPANS; i++)
-        write_double(out, tally->rate.sums[i]);
-    for (int i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-        write_u64(out, tally->shares[i]);
-    write_double(out, tally->work_accepted);
-    write_double(out, tally->best_difficulty);
-    write_u64(out, (uint64_t)tally->best_at.ms);
-    write_u64(out, (uint64_t)tally->share_at.ms);
-}
-
-static void write_history(struct buffer *out, const struct history *history)
-{
-    write_u64(out, (uint64_t)history->number);
-    for (int64_t i = 0; i < history->count; i++) {
-        const struct bucket none = {.hashes = 0};
-        const struct bucket *bucket = history->buckets == NULL ? &none : &history->buckets[i];
-        write_double(out, (double)bucket->hashes);
-        write_u32(out, bucket->accepted);
-        write_u32(out, bucket->rejected);
-    }
-}
-
-static void put(const struct miner_book *book, const uint8_t *key, size_t key_size,
-                struct buffer *value)
-{
-    if (!value->failed)
-        store_put(book->options.store, STORE_WORKERS, key, key_size, value->data, value->size);
-    buffer_clear(value);
-}
-
-void miner_book_keep(const struct miner_book *book, struct payout_group *miner, struct now now)
-{
-    uint8_t key[KEY_SIZE_MAX];
-    struct buffer out;
-    histories_settle(miner->histories);
-    buffer_init(&out, RECORD_SIZE_MAX);
-    write_u8(&out, RECORD_VERSION);
-    write_u8(&out, RATE_SPANS);
-    write_u8(&out, STRATUM_VERDICTS_COUNT);
-    write_u64(&out, (uint64_t)miner->seen_at.ms);
-    write_tally(&out, &miner->tally, now);
-    write_history(&out, &miner->histories[MINER_DAY]);
-    write_history(&out, &miner->histories[MINER_WEEK]);
-    write_u32(&out, 0); // workers in this record
-    put(book, key, make_key(&miner->payout, key), &out);
-    miner->is_changed = false;
-}
-
-void miner_book_drop(const struct miner_book *book, const struct payout_group *miner)
-{
-    uint8_t key[KEY_SIZE_MAX];
-    if (book->options.store != NULL)
-        store_remove(book->options.store, STORE_WORKERS, key, make_key(&miner->payout, key));
-}
-
 static size_t make_worker_key(enum worker_record record, const struct worker *worker,
                               uint8_t key[WORKER_KEY_SIZE_MAX])
 {
-    const struct script *payout = &worker->miner->payout;
+    const struct script *payout = &worker->group->payout;
     size_t size = strlen(worker->name);
     key[0] = (uint8_t)record;
     key[1] = (uint8_t)payout->size;
     memcpy(key + 2, payout->bytes, payout->size);
     memcpy(key + 2 + payout->size, worker->name, size);
     return 2 + (size_t)payout->size + size;
-}
-
-void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now)
-{
-    uint8_t key[WORKER_KEY_SIZE_MAX];
-    struct buffer out;
-    buffer_init(&out, RECORD_SIZE_MAX);
-    write_u8(&out, FIGURES_VERSION);
-    write_u8(&out, RATE_SPANS);
-    write_u8(&out, STRATUM_VERDICTS_COUNT);
-    write_name(&out, worker->device);
-    write_name(&out, worker->team.name);
-    write_u64(&out, (uint64_t)worker->seen_at.ms);
-    write_tally(&out, &worker->tally, now);
-    write_double(&out, worker->speed);
-    write_double(&out, worker->share_work);
-    put(book, key, make_worker_key(RECORD_FIGURES, worker, key), &out);
-    worker->is_changed = false;
-}
-
-void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker)
-{
-    uint8_t key[WORKER_KEY_SIZE_MAX];
-    if (book->options.store == NULL)
-        return;
-    store_remove(book->options.store, STORE_WORKERS, key,
-                 make_worker_key(RECORD_FIGURES, worker, key));
-    if (worker->history_hour != 0)
-        store_remove(book->options.store, STORE_WORKERS, key,
-                     make_worker_key(RECORD_HISTORY, worker, key));
-}
-
-// 12 bytes, so that a history fits into a page of the disk.
-static void write_bucket(struct buffer *out, const struct bucket *bucket)
-{
-    uint32_t bits;
-    memcpy(&bits, &bucket->hashes, sizeof(bits));
-    write_u32(out, bits);
-    write_u32(out, bucket->accepted);
-    write_u32(out, bucket->rejected);
-}
-
-static void read_bucket(struct reader *reader, struct bucket *bucket)
-{
-    uint32_t bits = read_u32(reader);
-    memcpy(&bucket->hashes, &bits, sizeof(bits));
-    if (!isfinite(bucket->hashes) || bucket->hashes < 0)
-        bucket->hashes = 0;
-    bucket->accepted = read_u32(reader);
-    bucket->rejected = read_u32(reader);
-}
-
-void miner_book_keep_history(const struct miner_book *book, struct worker *worker, struct now now)
-{
-    uint8_t key[WORKER_KEY_SIZE_MAX];
-    struct buffer out;
-    histories_settle(worker->histories);
-    buffer_init(&out, RECORD_SIZE_MAX);
-    write_u8(&out, HISTORY_VERSION);
-    for (size_t i = 0; i < 2; i++) {
-        struct history *history = &worker->histories[i];
-        history_open(history);
-        write_u64(&out, (uint64_t)history->number);
-        for (int64_t j = 0; j < history->count; j++)
-            write_bucket(&out, &history->buckets[j]);
-    }
-    put(book, key, make_worker_key(RECORD_HISTORY, worker, key), &out);
-    worker->has_new_history = false;
-    worker->history_hour = wall_seconds(now.wall) / 3600;
-}
-
-static void read_name(struct reader *reader, char *out, size_t capacity)
-{
-    size_t size = read_u8(reader);
-    if (size >= capacity)
-        reader->failed = true;
-    else
-        read_bytes(reader, out, size);
-    out[reader->failed ? 0 : size] = '\0';
-}
-
-// If the clock was set back, do not return a time in the future.
-static struct mono_time read_mono(struct reader *reader, struct now now)
-{
-    int64_t ago_ms = now.wall.ms - (int64_t)read_u64(reader);
-    return (struct mono_time){now.mono.ms - (ago_ms > 0 ? ago_ms : 0)};
-}
-
-static struct wall_time read_wall(struct reader *reader)
-{
-    return (struct wall_time){(int64_t)read_u64(reader)};
-}
-
-static void read_tally(struct reader *reader, struct tally *tally, struct now now)
-{
-    tally->rate.started = read_mono(reader, now);
-    tally->rate.at = read_mono(reader, now);
-    for (int i = 0; i < RATE_SPANS; i++)
-        tally->rate.sums[i] = read_double(reader);
-    for (int i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-        tally->shares[i] = read_u64(reader);
-    tally->work_accepted = read_double(reader);
-    tally->best_difficulty = read_double(reader);
-    tally->best_at = read_wall(reader);
-    tally->share_at = read_wall(reader);
-}
-
-// The number of the newest bucket; makes room for all.
-static void read_number(struct reader *reader, struct history *history)
-{
-    history->number = (int64_t)read_u64(reader);
-    if (history->number < 0 || history->number > INT64_MAX / 2) {
-        history->number = 0;
-        reader->failed = true;
-    }
-    history_open(history);
-}
-
-static void read_history(struct reader *reader, struct history *history)
-{
-    read_number(reader, history);
-    for (int64_t i = 0; !reader->failed && i < history->count; i++) {
-        struct bucket *bucket = &history->buckets[i];
-        bucket->hashes = (float)read_double(reader);
-        bucket->accepted = read_u32(reader);
-        bucket->rejected = read_u32(reader);
-    }
-}
-
-static void read_worker(struct reader *reader, struct worker *worker, struct now now)
-{
-    char team[TEAM_NAME_MAX + 1];
-    read_name(reader, worker->device, sizeof(worker->device));
-    read_name(reader, team, sizeof(team));
-    team_from_text(team, strlen(team), &worker->team);
-    worker->seen_at = read_wall(reader);
-    read_tally(reader, &worker->tally, now);
-}
-
-// 0 if the field is missing.
-static double read_hashes(struct reader *reader)
-{
-    double hashes = read_double(reader);
-    return !reader->failed && isfinite(hashes) && hashes > 0 ? hashes : 0;
-}
-
-struct book_load {
-    struct miner_book *book;
-    struct now now;
-    bool has_old_records; // addresses with their workers in one record
-};
-
-// Reads an old record. After the workers follow their speeds, then the work of their shares.
-static void read_workers(struct reader *reader, struct book_load *load, struct payout_group *miner)
-{
-    char name[MINER_NAME_SIZE];
-    struct worker skipped;
-    uint32_t count = read_u32(reader);
-    struct reader speeds = *reader;
-    for (uint32_t i = 0; i < count && !speeds.failed; i++) {
-        read_name(&speeds, name, sizeof(name));
-        read_worker(&speeds, &skipped, load->now);
-    }
-    struct reader works = speeds;
-    read_view(&works, count * sizeof(double));
-    for (uint32_t i = 0; i < count; i++) {
-        read_name(reader, name, sizeof(name));
-        if (reader->failed)
-            return;
-        struct worker *worker = miner_load_worker(load->book, miner, name, load->now);
-        read_worker(reader, worker, load->now);
-        worker->speed = read_hashes(&speeds);
-        worker->share_work = read_hashes(&works);
-        load->has_old_records = true;
-    }
-}
-
-// From an incomplete record (damaged, or of another version) the readable part is used.
-static bool load_miner(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
-{
-    struct book_load *load = context;
-    const uint8_t *key_bytes = key;
-    struct script payout;
-    if (key_bytes[0] != 0)
-        return false; // not a record of an address
-    if (key_size < 2 || !script_from_bytes(&payout, key_bytes + 1, key_size - 1))
-        return true;
-    struct reader reader = reader_init(value, value_size);
-    if (read_u8(&reader) != RECORD_VERSION || read_u8(&reader) != RATE_SPANS ||
-        read_u8(&reader) != STRATUM_VERDICTS_COUNT)
-        return true;
-    if (load->book->miners_count == load->book->options.addresses_max)
-        return false;
-    struct payout_group *miner = miner_book_add(load->book, &payout, load->now);
-    miner->seen_at = read_wall(&reader);
-    read_tally(&reader, &miner->tally, load->now);
-    read_history(&reader, &miner->histories[MINER_DAY]);
-    read_history(&reader, &miner->histories[MINER_WEEK]);
-    read_workers(&reader, load, miner);
-    return true;
 }
 
 // Reads the key of a worker's record. False if it is another one.
@@ -324,27 +50,271 @@ static bool read_key(enum worker_record record, const uint8_t *key, size_t size,
     return true;
 }
 
+// The lengths of the arrays in a tally. A record keeps them, so that later versions can add
+// verdicts and spans.
+struct tally_shape {
+    uint8_t spans, verdicts;
+};
+
+static bool head_fields(struct codec *codec, uint8_t version, struct tally_shape *shape)
+{
+    *shape = (struct tally_shape){.spans = RATE_SPANS, .verdicts = STRATUM_VERDICTS_COUNT};
+    codec_version(codec, version);
+    codec_u8(codec, "spans", &shape->spans);
+    codec_u8(codec, "verdicts", &shape->verdicts);
+    return codec_is_ok(codec);
+}
+
+// The monotonic clock restarts with the system, so its times are saved as wall times. If the clock
+// was set back, reading returns no time in the future.
+static void past_field(struct codec *codec, const char *name, struct mono_time *time,
+                       struct now now)
+{
+    struct wall_time wall = {now.wall.ms - (now.mono.ms - time->ms)};
+    codec_wall(codec, name, &wall);
+    if (codec_is_reading(codec))
+        time->ms = now.mono.ms - (wall.ms < now.wall.ms ? now.wall.ms - wall.ms : 0);
+}
+
+static void tally_fields(struct codec *codec, struct tally *tally, struct tally_shape shape,
+                         struct now now)
+{
+    double unknown_sum = 0;
+    uint64_t unknown_shares = 0;
+    past_field(codec, "rate_started", &tally->rate.started, now);
+    past_field(codec, "rate_at", &tally->rate.at, now);
+    for (size_t i = 0; i < shape.spans; i++)
+        codec_double(codec, "sum", i < RATE_SPANS ? &tally->rate.sums[i] : &unknown_sum);
+    for (size_t i = 0; i < shape.verdicts; i++)
+        codec_u64(codec, "shares",
+                  i < STRATUM_VERDICTS_COUNT ? &tally->shares[i] : &unknown_shares);
+    codec_double(codec, "work_accepted", &tally->work_accepted);
+    codec_double(codec, "best_difficulty", &tally->best_difficulty);
+    codec_wall(codec, "best_at", &tally->best_at);
+    codec_wall(codec, "share_at", &tally->share_at);
+}
+
+// The bucket of a worker has 12 bytes, so that its histories fit into a page of the disk. That of
+// an address is wide.
+static void bucket_fields(struct codec *codec, struct bucket *bucket, bool is_wide)
+{
+    if (is_wide) {
+        double hashes = (double)bucket->hashes;
+        codec_double(codec, "hashes", &hashes);
+        bucket->hashes = (float)hashes;
+    } else {
+        codec_float(codec, "hashes", &bucket->hashes);
+    }
+    if (bucket->hashes < 0)
+        bucket->hashes = 0;
+    codec_u32(codec, "accepted", &bucket->accepted);
+    codec_u32(codec, "rejected", &bucket->rejected);
+}
+
+static void history_fields(struct codec *codec, struct history *history, bool is_wide)
+{
+    int64_t number = history->number;
+    codec_i64(codec, "number", &number);
+    codec_require(codec, number >= 0 && number <= INT64_MAX / 2);
+    if (!codec_is_ok(codec))
+        return;
+    history->number = number;
+    if (codec_is_reading(codec))
+        history_open(history);
+    for (int64_t i = 0; i < history->count; i++) {
+        struct bucket empty = {.hashes = 0};
+        bucket_fields(codec, history->buckets == NULL ? &empty : &history->buckets[i], is_wide);
+    }
+}
+
+static void worker_history_fields(struct codec *codec, struct worker *worker)
+{
+    codec_version(codec, HISTORY_VERSION);
+    history_fields(codec, &worker->histories[MINER_DAY], false);
+    history_fields(codec, &worker->histories[MINER_WEEK], false);
+}
+
+// Returns the number of workers that follow: 0, except in the records of earlier releases.
+static uint32_t address_fields(struct codec *codec, struct payout_group *group,
+                               struct tally_shape shape, struct now now)
+{
+    uint32_t workers = 0;
+    codec_wall(codec, "seen_at", &group->seen_at);
+    tally_fields(codec, &group->tally, shape, now);
+    history_fields(codec, &group->histories[MINER_DAY], true);
+    history_fields(codec, &group->histories[MINER_WEEK], true);
+    codec_u32(codec, "workers", &workers);
+    return workers;
+}
+
+// The part of a worker that the record of its address had in earlier releases.
+static void worker_base_fields(struct codec *codec, struct worker *worker, struct tally_shape shape,
+                               struct now now)
+{
+    struct team team = worker->team;
+    codec_text(codec, "device", worker->device, sizeof(worker->device));
+    codec_text(codec, "team", team.name, sizeof(team.name));
+    team_from_text(team.name, strlen(team.name), &worker->team);
+    codec_wall(codec, "seen_at", &worker->seen_at);
+    tally_fields(codec, &worker->tally, shape, now);
+}
+
+static void hashes_field(struct codec *codec, const char *name, double *hashes)
+{
+    codec_double(codec, name, hashes);
+    if (*hashes < 0)
+        *hashes = 0;
+}
+
+static void worker_fields(struct codec *codec, struct worker *worker, struct tally_shape shape,
+                          struct now now)
+{
+    worker_base_fields(codec, worker, shape, now);
+    hashes_field(codec, "speed", &worker->speed);
+    hashes_field(codec, "share_work", &worker->share_work);
+}
+
+static void put(const struct miner_book *book, const uint8_t *key, size_t key_size,
+                struct buffer *value)
+{
+    if (!value->failed)
+        store_put(book->options.store, STORE_WORKERS, key, key_size, value->data, value->size);
+    buffer_clear(value);
+}
+
+void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
+                           struct now now)
+{
+    uint8_t key[KEY_SIZE_MAX];
+    struct tally_shape shape;
+    struct buffer out;
+    histories_settle(group->histories);
+    buffer_init(&out, RECORD_SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_PACKED, &out);
+    head_fields(&codec, ADDRESS_VERSION, &shape);
+    address_fields(&codec, group, shape, now);
+    put(book, key, make_key(&group->payout, key), &out);
+    group->is_changed = false;
+}
+
+void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now)
+{
+    uint8_t key[WORKER_KEY_SIZE_MAX];
+    struct tally_shape shape;
+    struct buffer out;
+    buffer_init(&out, RECORD_SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_PACKED, &out);
+    head_fields(&codec, FIGURES_VERSION, &shape);
+    worker_fields(&codec, worker, shape, now);
+    put(book, key, make_worker_key(RECORD_FIGURES, worker, key), &out);
+    worker->is_changed = false;
+}
+
+void miner_book_keep_history(const struct miner_book *book, struct worker *worker, struct now now)
+{
+    uint8_t key[WORKER_KEY_SIZE_MAX];
+    struct buffer out;
+    histories_settle(worker->histories);
+    buffer_init(&out, RECORD_SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_PACKED, &out);
+    worker_history_fields(&codec, worker);
+    put(book, key, make_worker_key(RECORD_HISTORY, worker, key), &out);
+    worker->has_new_history = false;
+    worker->history_hour = wall_seconds(now.wall) / 3600;
+}
+
+void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group)
+{
+    uint8_t key[KEY_SIZE_MAX];
+    if (book->options.store != NULL)
+        store_remove(book->options.store, STORE_WORKERS, key, make_key(&group->payout, key));
+}
+
+void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker)
+{
+    uint8_t key[WORKER_KEY_SIZE_MAX];
+    if (book->options.store == NULL)
+        return;
+    store_remove(book->options.store, STORE_WORKERS, key,
+                 make_worker_key(RECORD_FIGURES, worker, key));
+    if (worker->history_hour != 0)
+        store_remove(book->options.store, STORE_WORKERS, key,
+                     make_worker_key(RECORD_HISTORY, worker, key));
+}
+
+struct book_load {
+    struct miner_book *book;
+    struct now now;
+    bool has_old_records; // addresses with their workers in one record
+};
+
+// Reads the workers in the record of an address. After them follow their speeds, then the work of
+// their shares; the oldest records lack both.
+static void load_old_workers(struct codec *codec, struct book_load *load,
+                             struct payout_group *group, uint32_t count, struct tally_shape shape)
+{
+    char name[MINER_NAME_SIZE];
+    struct worker skipped = {.speed = 0};
+    struct codec speeds = *codec;
+    for (uint32_t i = 0; i < count && codec_is_ok(&speeds); i++) {
+        codec_text(&speeds, "name", name, sizeof(name));
+        worker_base_fields(&speeds, &skipped, shape, load->now);
+    }
+    struct codec works = speeds;
+    for (uint32_t i = 0; i < count && codec_is_ok(&works); i++)
+        hashes_field(&works, "speed", &skipped.speed);
+    for (uint32_t i = 0; i < count; i++) {
+        codec_text(codec, "name", name, sizeof(name));
+        if (!codec_is_ok(codec))
+            return;
+        struct worker *worker = group_load_worker(load->book, group, name, load->now);
+        worker_base_fields(codec, worker, shape, load->now);
+        hashes_field(&speeds, "speed", &worker->speed);
+        hashes_field(&works, "share_work", &worker->share_work);
+        load->has_old_records = true;
+    }
+}
+
+// From an incomplete record (damaged, or of another version) the readable part is used.
+static bool load_group(void *context, const void *key, size_t key_size, const void *value,
+                       size_t value_size)
+{
+    struct book_load *load = context;
+    const uint8_t *key_bytes = key;
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct tally_shape shape;
+    struct script payout;
+    if (key_bytes[0] != 0)
+        return false; // not a record of an address
+    if (key_size < 2 || !script_from_bytes(&payout, key_bytes + 1, key_size - 1) ||
+        !head_fields(&codec, ADDRESS_VERSION, &shape))
+        return true;
+    if (load->book->groups_count == load->book->options.addresses_max)
+        return false;
+    struct payout_group *group = miner_book_add_group(load->book, &payout, load->now);
+    uint32_t workers = address_fields(&codec, group, shape, load->now);
+    load_old_workers(&codec, load, group, workers, shape);
+    return true;
+}
+
 static bool load_figures(void *context, const void *key, size_t key_size, const void *value,
                          size_t value_size)
 {
     const struct book_load *load = context;
     struct miner_book *book = load->book;
-    struct reader reader = reader_init(value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct tally_shape shape;
     struct script payout;
     char name[MINER_NAME_SIZE];
     if (!read_key(RECORD_FIGURES, key, key_size, &payout, name) ||
-        read_u8(&reader) != FIGURES_VERSION || read_u8(&reader) != RATE_SPANS ||
-        read_u8(&reader) != STRATUM_VERDICTS_COUNT || miner_worker(book, &payout, name) != NULL)
+        !head_fields(&codec, FIGURES_VERSION, &shape) ||
+        miner_book_worker(book, &payout, name) != NULL)
         return true;
-    struct payout_group *miner = miner_book_miner(book, &payout);
-    if (miner == NULL && book->miners_count < book->options.addresses_max)
-        miner = miner_book_add(book, &payout, load->now);
-    if (miner == NULL)
-        return true;
-    struct worker *worker = miner_load_worker(book, miner, name, load->now);
-    read_worker(&reader, worker, load->now);
-    worker->speed = read_hashes(&reader);
-    worker->share_work = read_hashes(&reader);
+    struct payout_group *group = miner_book_group(book, &payout);
+    if (group == NULL && book->groups_count < book->options.addresses_max)
+        group = miner_book_add_group(book, &payout, load->now);
+    if (group != NULL)
+        worker_fields(&codec, group_load_worker(book, group, name, load->now), shape, load->now);
     return true;
 }
 
@@ -352,21 +322,16 @@ static bool load_history(void *context, const void *key, size_t key_size, const 
                          size_t value_size)
 {
     const struct book_load *load = context;
-    struct reader reader = reader_init(value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
     struct script payout;
     char name[MINER_NAME_SIZE];
     if (!read_key(RECORD_HISTORY, key, key_size, &payout, name))
         return false;
-    struct worker *worker = miner_worker(load->book, &payout, name);
-    if (worker == NULL || read_u8(&reader) != HISTORY_VERSION)
+    struct worker *worker = miner_book_worker(load->book, &payout, name);
+    if (worker == NULL)
         return true;
     worker->history_hour = 1; // there is a record
-    for (size_t i = 0; i < 2; i++) {
-        struct history *history = &worker->histories[i];
-        read_number(&reader, history);
-        for (int64_t j = 0; !reader.failed && j < history->count; j++)
-            read_bucket(&reader, &history->buckets[j]);
-    }
+    worker_history_fields(&codec, worker);
     return true;
 }
 
@@ -375,13 +340,13 @@ void miner_book_load(struct miner_book *book, struct now now)
     static const uint8_t histories = RECORD_HISTORY, figures = RECORD_FIGURES;
     struct book_load load = {.book = book, .now = now};
     struct store *store = book->options.store;
-    store_each(store, STORE_WORKERS, NULL, 0, load_miner, &load);
+    store_each(store, STORE_WORKERS, NULL, 0, load_group, &load);
     store_each(store, STORE_WORKERS, &figures, 1, load_figures, &load);
     store_each(store, STORE_WORKERS, &histories, 1, load_history, &load);
     // Workers first: if the node ends meanwhile, the old record still contains all of them.
     for (size_t i = 0; load.has_old_records && i < book->workers.count; i++)
         miner_book_keep_worker(book, book->workers.items[i], now);
-    for (size_t i = 0; load.has_old_records && i < book->miners_count; i++)
-        miner_book_keep(book, book->miners[i], now);
+    for (size_t i = 0; load.has_old_records && i < book->groups_count; i++)
+        miner_book_keep_group(book, book->groups[i], now);
     miner_book_settle(book, now);
 }

@@ -15,25 +15,25 @@ static void view_tally(const struct tally *tally, struct now now, struct miner_f
     memcpy(figures->shares, tally->shares, sizeof(figures->shares));
 }
 
-static void view_miner(const struct payout_group *miner, struct now now, struct miner_view *view)
+static void view_group(const struct payout_group *group, struct now now, struct miner_view *view)
 {
-    view->payout = miner->payout;
-    view->workers_count = miner->workers.count;
-    view->connections = miner->connections;
-    view_tally(&miner->tally, now, &view->figures);
+    view->payout = group->payout;
+    view->workers_count = group->workers.count;
+    view->connections = group->connections;
+    view_tally(&group->tally, now, &view->figures);
 }
 
 size_t miner_book_count(const struct miner_book *book)
 {
-    return book->miners_count;
+    return book->groups_count;
 }
 
 void miner_book_each(const struct miner_book *book, struct now now,
                      void (*visit)(void *context, const struct miner_view *view), void *context)
 {
-    for (size_t i = 0; i < book->miners_count; i++) {
+    for (size_t i = 0; i < book->groups_count; i++) {
         struct miner_view view;
-        view_miner(book->miners[i], now, &view);
+        view_group(book->groups[i], now, &view);
         visit(context, &view);
     }
 }
@@ -41,10 +41,10 @@ void miner_book_each(const struct miner_book *book, struct now now,
 bool miner_book_find(const struct miner_book *book, const struct script *payout, struct now now,
                      struct miner_view *view)
 {
-    const struct payout_group *miner = miner_book_miner(book, payout);
-    if (miner != NULL)
-        view_miner(miner, now, view);
-    return miner != NULL;
+    const struct payout_group *group = miner_book_group(book, payout);
+    if (group != NULL)
+        view_group(group, now, view);
+    return group != NULL;
 }
 
 // A proxy does not report workers that left, so long silence counts as disconnected.
@@ -110,7 +110,7 @@ void miner_book_view_worker(const struct miner_book *book, const struct worker *
 bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
                             const char *name, struct now now, struct worker_view *view)
 {
-    const struct worker *worker = miner_worker(book, payout, name);
+    const struct worker *worker = miner_book_worker(book, payout, name);
     if (worker != NULL)
         miner_book_view_worker(book, worker, now, view);
     return worker != NULL;
@@ -119,10 +119,10 @@ bool miner_book_find_worker(const struct miner_book *book, const struct script *
 // The workers of an address in the order of their names, or with NULL those of all.
 static struct worker_order workers_of(const struct miner_book *book, const struct script *payout)
 {
-    const struct payout_group *miner = payout == NULL ? NULL : miner_book_miner(book, payout);
+    const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
     if (payout == NULL)
         return book->workers;
-    return miner == NULL ? (struct worker_order){0} : miner->workers;
+    return group == NULL ? (struct worker_order){0} : group->workers;
 }
 
 void miner_book_each_worker(const struct miner_book *book, const struct script *payout,
@@ -161,7 +161,7 @@ size_t miner_book_list_workers(const struct miner_book *book, const struct scrip
         struct worker_view view = {.connections = worker_connections(book, worker, now)};
         view_state(worker, now, &view);
         lines[i] = (struct worker_line){.worker = worker,
-                                        .payout = &worker->miner->payout,
+                                        .payout = &worker->group->payout,
                                         .name = worker->name,
                                         .device = worker->device,
                                         .state = view.state,
@@ -206,13 +206,14 @@ void miner_book_each_stretch(const struct miner_book *book, const struct script 
                              void (*visit)(void *context, const struct miner_stretch *stretch),
                              void *context)
 {
-    struct payout_group *miner = miner_book_miner(book, payout);
-    struct worker *worker =
-        miner == NULL || span->worker == NULL ? NULL : miner_worker(book, payout, span->worker);
-    if (miner == NULL || (span->worker != NULL && worker == NULL))
+    struct payout_group *group = miner_book_group(book, payout);
+    struct worker *worker = group == NULL || span->worker == NULL
+                                ? NULL
+                                : miner_book_worker(book, payout, span->worker);
+    if (group == NULL || (span->worker != NULL && worker == NULL))
         return;
-    const struct tally *tally = worker == NULL ? &miner->tally : &worker->tally;
-    struct history *histories = worker == NULL ? miner->histories : worker->histories;
+    const struct tally *tally = worker == NULL ? &group->tally : &worker->tally;
+    struct history *histories = worker == NULL ? group->histories : worker->histories;
     const struct history *history = &histories[span->history];
     histories_settle(histories);
     int64_t last = wall_seconds(span->now.wall) / history->length_s;

@@ -12,10 +12,10 @@
 static int compare_workers(const struct worker *a, const struct worker *b)
 {
     int order = strverscmp(a->name, b->name);
-    return order != 0 ? order : script_compare(&a->miner->payout, &b->miner->payout);
+    return order != 0 ? order : script_compare(&a->group->payout, &b->group->payout);
 }
 
-// The place of the first worker that does not come before this one.
+// The index of the first worker that does not come before this one.
 static size_t order_find(const struct worker_order *order, const struct worker *worker)
 {
     size_t low = 0, high = order->count;
@@ -34,35 +34,35 @@ static void order_add(struct worker_order *order, struct worker *worker)
 {
     order->items =
         memory_grow(order->items, order->count, &order->capacity, sizeof(struct worker *));
-    size_t place = order_find(order, worker);
-    struct worker **at = order->items + place;
-    memmove(at + 1, at, (order->count - place) * sizeof(struct worker *));
+    size_t index = order_find(order, worker);
+    struct worker **at = order->items + index;
+    memmove(at + 1, at, (order->count - index) * sizeof(struct worker *));
     *at = worker;
     order->count++;
 }
 
 static void order_remove(struct worker_order *order, const struct worker *worker)
 {
-    size_t place = order_find(order, worker);
-    struct worker **at = order->items + place;
+    size_t index = order_find(order, worker);
+    struct worker **at = order->items + index;
     order->count--;
-    memmove(at, at + 1, (order->count - place) * sizeof(struct worker *));
+    memmove(at, at + 1, (order->count - index) * sizeof(struct worker *));
 }
 
 static void idle_add(struct worker *worker)
 {
-    struct worker_list *list = &worker->miner->idle;
-    worker->idle = (struct worker_links){.before = list->last};
+    struct worker_list *list = &worker->group->idle;
+    worker->idle = (struct worker_siblings){.before = list->last};
     *(list->last == NULL ? &list->first : &list->last->idle.after) = worker;
     list->last = worker;
 }
 
 static void idle_remove(const struct worker *worker)
 {
-    struct worker_list *list = &worker->miner->idle;
-    const struct worker_links *links = &worker->idle;
-    *(links->before == NULL ? &list->first : &links->before->idle.after) = links->after;
-    *(links->after == NULL ? &list->last : &links->after->idle.before) = links->before;
+    struct worker_list *list = &worker->group->idle;
+    const struct worker_siblings *siblings = &worker->idle;
+    *(siblings->before == NULL ? &list->first : &siblings->before->idle.after) = siblings->after;
+    *(siblings->after == NULL ? &list->last : &siblings->after->idle.before) = siblings->before;
 }
 
 static struct worker_list *neighbors(const struct worker *worker)
@@ -75,7 +75,7 @@ static void neighbor_add(struct worker *worker)
     if (worker->host == NULL)
         return;
     struct worker_list *list = neighbors(worker);
-    worker->neighbor = (struct worker_links){.after = list->first};
+    worker->neighbor = (struct worker_siblings){.after = list->first};
     *(list->first == NULL ? &list->last : &list->first->neighbor.before) = worker;
     list->first = worker;
 }
@@ -85,9 +85,10 @@ static void neighbor_remove(const struct worker *worker)
     if (worker->host == NULL)
         return;
     struct worker_list *list = neighbors(worker);
-    const struct worker_links *links = &worker->neighbor;
-    *(links->before == NULL ? &list->first : &links->before->neighbor.after) = links->after;
-    *(links->after == NULL ? &list->last : &links->after->neighbor.before) = links->before;
+    const struct worker_siblings *siblings = &worker->neighbor;
+    *(siblings->before == NULL ? &list->first : &siblings->before->neighbor.after) =
+        siblings->after;
+    *(siblings->after == NULL ? &list->last : &siblings->after->neighbor.before) = siblings->before;
 }
 
 // The IP address of a connection, without its port. Miners of this machine have none, because many
@@ -100,7 +101,7 @@ static struct worker_host *get_host(struct miner_book *book, const struct worker
     if (port == NULL || strncmp(address, "127.", 4) == 0 || strncmp(address, "[::1]", 5) == 0)
         return NULL;
     snprintf(text, sizeof(text), "%.*s", (int)(port - address), address);
-    struct hash256 key = worker_key(&worker->miner->payout, text);
+    struct hash256 key = worker_key(&worker->group->payout, text);
     struct worker_host *host = map_find(book->hosts, &key);
     if (host != NULL)
         return host;
@@ -118,8 +119,8 @@ static void release_host(struct miner_book *book, struct worker_host *host)
     free(host);
 }
 
-struct worker *miner_worker(const struct miner_book *book, const struct script *payout,
-                            const char *name)
+struct worker *miner_book_worker(const struct miner_book *book, const struct script *payout,
+                                 const char *name)
 {
     struct hash256 key = worker_key(payout, name);
     return map_find(book->by_name, &key);
@@ -139,10 +140,10 @@ static void worker_free(struct worker *worker)
 
 void worker_forget(struct miner_book *book, struct worker *worker)
 {
-    struct hash256 key = worker_key(&worker->miner->payout, worker->name);
+    struct hash256 key = worker_key(&worker->group->payout, worker->name);
     miner_book_drop_worker(book, worker);
     map_remove(book->by_name, &key);
-    order_remove(&worker->miner->workers, worker);
+    order_remove(&worker->group->workers, worker);
     order_remove(&book->workers, worker);
     if (worker->connections == 0)
         idle_remove(worker);
@@ -154,10 +155,10 @@ void worker_forget(struct miner_book *book, struct worker *worker)
 // Clients can invent names, so the address with most workers makes room.
 static bool make_room(struct miner_book *book, struct now now)
 {
-    const struct payout_group *most = book->miners[0];
-    for (size_t i = 1; i < book->miners_count; i++) {
-        if (book->miners[i]->workers.count > most->workers.count)
-            most = book->miners[i];
+    const struct payout_group *most = book->groups[0];
+    for (size_t i = 1; i < book->groups_count; i++) {
+        if (book->groups[i]->workers.count > most->workers.count)
+            most = book->groups[i];
     }
     struct worker *idlest = most->idle.first;
     miner_book_left_out(book, idlest == NULL ? now.wall : idlest->seen_at, now);
@@ -166,30 +167,30 @@ static bool make_room(struct miner_book *book, struct now now)
     return idlest != NULL;
 }
 
-struct worker *miner_load_worker(struct miner_book *book, struct payout_group *miner,
+struct worker *group_load_worker(struct miner_book *book, struct payout_group *group,
                                  const char *name, struct now now)
 {
     struct worker *worker = memory_new(1, sizeof(*worker));
     snprintf(worker->name, sizeof(worker->name), "%s", name);
-    worker->miner = miner;
+    worker->group = group;
     worker->seen_at = now.wall;
     worker->silent_since = now.mono;
     worker_begin(worker, now);
     rate_init(&worker->tally.rate, now.mono);
     histories_init(worker->histories);
-    struct hash256 key = worker_key(&miner->payout, worker->name);
+    struct hash256 key = worker_key(&group->payout, worker->name);
     map_set(book->by_name, &key, worker);
-    order_add(&miner->workers, worker);
+    order_add(&group->workers, worker);
     order_add(&book->workers, worker);
     idle_add(worker);
     return worker;
 }
 
-struct worker *miner_add_worker(struct miner_book *book, struct payout_group *miner,
+struct worker *group_add_worker(struct miner_book *book, struct payout_group *group,
                                 const char *name, struct now now)
 {
     bool has_room = book->workers.count < book->options.workers_max || make_room(book, now);
-    return has_room ? miner_load_worker(book, miner, name, now) : NULL;
+    return has_room ? group_load_worker(book, group, name, now) : NULL;
 }
 
 // The first of the list, if it is the only one, or the only one since then.
@@ -217,11 +218,11 @@ static void forget_renamed(struct miner_book *book, const struct worker_host *ho
 
 void miner_book_forget_inactive(struct miner_book *book, struct now now)
 {
-    for (size_t i = 0; i < book->miners_count; i++) {
-        struct worker *idlest = book->miners[i]->idle.first;
+    for (size_t i = 0; i < book->groups_count; i++) {
+        struct worker *idlest = book->groups[i]->idle.first;
         while (idlest != NULL && now.wall.ms - idlest->seen_at.ms >= WORKER_FORGOTTEN_MS) {
             worker_forget(book, idlest);
-            idlest = book->miners[i]->idle.first;
+            idlest = book->groups[i]->idle.first;
         }
     }
 }

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/codec.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
@@ -112,20 +113,21 @@ static struct work_day_key key_of(const struct script *payout, int64_t day)
     return key;
 }
 
-static void read_list(struct reader *reader, struct work_list *list)
+// The record of a day is its version, then this for each worker.
+static void worker_work_fields(struct codec *codec, struct worker_work *work)
 {
-    if (read_u8(reader) != VERSION)
-        return; // of a newer version
-    while (reader->left > 0 && !reader->failed) {
+    codec_text(codec, "name", work->name, sizeof(work->name));
+    codec_double(codec, "shares", &work->shares);
+}
+
+static void read_list(const struct buffer *value, struct work_list *list)
+{
+    struct codec codec = codec_reader(CODEC_PACKED, value->data, value->size);
+    codec_version(&codec, VERSION);
+    while (codec_has_more(&codec)) {
         list_reserve(list, list->count + 1);
-        struct worker_work *work = &list->items[list->count];
-        size_t size = read_u8(reader);
-        if (size > LIMIT_WORKER_NAME)
-            return;
-        read_bytes(reader, work->name, size);
-        memset(work->name + size, 0, sizeof(work->name) - size);
-        work->shares = read_double(reader);
-        list->count += reader->failed ? 0 : 1;
+        worker_work_fields(&codec, &list->items[list->count]);
+        list->count += codec_is_ok(&codec) ? 1 : 0;
     }
 }
 
@@ -138,7 +140,7 @@ static bool read_saved(struct store *store, const struct script *payout, int64_t
     buffer_init(&value, VALUE_SIZE_MAX);
     uint64_t reads_refused = store_reads_refused(store);
     if (store_get(store, STORE_META, key.bytes, key.size, &value))
-        read_list(&(struct reader){.at = value.data, .left = value.size}, list);
+        read_list(&value, list);
     buffer_clear(&value);
     return store_reads_refused(store) == reads_refused;
 }
@@ -160,13 +162,10 @@ static bool save(struct work_days *days, struct work_day *day)
     }
     add_unsaved(&whole, day);
     buffer_init(&value, VALUE_SIZE_MAX);
-    write_u8(&value, VERSION);
-    for (size_t i = 0; i < whole.count; i++) {
-        size_t size = strlen(whole.items[i].name);
-        write_u8(&value, (uint8_t)size);
-        write_bytes(&value, whole.items[i].name, size);
-        write_double(&value, whole.items[i].shares);
-    }
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    codec_version(&codec, VERSION);
+    for (size_t i = 0; i < whole.count; i++)
+        worker_work_fields(&codec, &whole.items[i]);
     struct work_day_key key = key_of(&day->payout, day->day);
     if (!value.failed)
         store_put(days->store, STORE_META, key.bytes, key.size, value.data, value.size);

@@ -56,13 +56,13 @@ static struct aux_paid_block *make_room(struct aux_paid *paid, int64_t height)
         paid->count--;
         memmove(&paid->blocks[0], &paid->blocks[1], paid->count * sizeof(paid->blocks[0]));
     }
-    size_t place = paid->count;
-    while (place > 0 && paid->blocks[place - 1].height > height)
-        place--;
-    memmove(&paid->blocks[place + 1], &paid->blocks[place],
-            (paid->count - place) * sizeof(paid->blocks[0]));
+    size_t index = paid->count;
+    while (index > 0 && paid->blocks[index - 1].height > height)
+        index--;
+    memmove(&paid->blocks[index + 1], &paid->blocks[index],
+            (paid->count - index) * sizeof(paid->blocks[0]));
     paid->count++;
-    return &paid->blocks[place];
+    return &paid->blocks[index];
 }
 
 void aux_paid_add(struct aux_paid *paid, struct sharechain *chain,

@@ -1,6 +1,7 @@
 #include "node/books/payments/payments.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/codec.h"
 #include "node/base/memory.h"
 
 #define VERSION         1
@@ -37,6 +38,14 @@ static struct payment_key key_of(const struct paying_block *block, size_t output
     return key;
 }
 
+// Height and id are in the key.
+static void payment_fields(struct codec *codec, struct payment *payment)
+{
+    codec_version(codec, VERSION);
+    codec_u32(codec, "time", &payment->time);
+    codec_u64(codec, "amount_sats", &payment->amount_sats);
+}
+
 void payments_set(struct store *store, const struct paying_block *block, bool is_in_chain)
 {
     if (store == NULL || block->outputs_count == 0)
@@ -51,9 +60,9 @@ void payments_set(struct store *store, const struct paying_block *block, bool is
     for (size_t i = block->outputs_count; i > 0; i--) {
         struct payment_key key = key_of(block, i - 1);
         buffer_init_fixed(&value, bytes, sizeof(bytes));
-        write_u8(&value, VERSION);
-        write_u32(&value, block->time);
-        write_u64(&value, block->outputs[i - 1].amount);
+        struct codec codec = codec_writer(CODEC_PACKED, &value);
+        payment_fields(&codec, &(struct payment){.time = block->time,
+                                                 .amount_sats = block->outputs[i - 1].amount});
         if (is_in_chain)
             store_put(store, STORE_META, key.bytes, key.size, value.data, value.size);
         else
@@ -77,14 +86,12 @@ static bool read_payment(void *context, const void *key, size_t key_size, const 
         return false;
     }
     struct reader name = reader_init((const uint8_t *)key + prefix->size, key_size - prefix->size);
-    struct reader reader = reader_init(value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
     struct payment payment = {.height = read_u32_be(&name)};
     read_u16(&name);
     read_bytes(&name, payment.id.bytes, sizeof(payment.id.bytes));
-    bool is_known = read_u8(&reader) == VERSION;
-    payment.time = read_u32(&reader);
-    payment.amount_sats = read_u64(&reader);
-    if (!is_known || !reader_is_done(&name) || !reader_is_done(&reader))
+    payment_fields(&codec, &payment);
+    if (!reader_is_done(&name) || !codec_is_done(&codec))
         return true; // of a newer version
     struct payment_list *list = reading->list;
     list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(payment));

@@ -1,6 +1,7 @@
 #include "node/books/payments/payout_book.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/codec.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "node/books/payments/payments.h"
@@ -43,60 +44,39 @@ static void make_key(const struct paid_block *block, uint8_t key[KEY_SIZE])
     write_bytes(&buffer, block->id.bytes, 32);
 }
 
-static void write_script(struct buffer *out, const struct script *script)
+// Height and id are in the key.
+static void block_fields(struct codec *codec, struct paid_block *block)
 {
-    write_u8(out, script->size);
-    write_bytes(out, script->bytes, script->size);
+    codec_version(codec, RECORD_VERSION);
+    codec_u32(codec, "time", &block->time);
+    codec_u32(codec, "bits", &block->bits);
+    codec_script(codec, "payout", &block->payout_script);
+    codec_u32(codec, "link_height", &block->link_height);
+    codec_bool(codec, "is_link", &block->is_link);
+    codec_double(codec, "work_expected", &block->work_expected);
+    codec_double(codec, "work_done", &block->work_done);
+    codec_count(codec, "outputs", &block->outputs_count, COINBASE_OUTPUTS_MAX);
+    if (codec_is_reading(codec))
+        block->outputs = memory_new(block->outputs_count, sizeof(*block->outputs));
+    for (size_t i = 0; i < block->outputs_count; i++) {
+        codec_u64(codec, "amount", &block->outputs[i].amount);
+        codec_script(codec, "script", &block->outputs[i].script);
+    }
 }
 
-static void keep(const struct payout_book *book, const struct paid_block *block)
+static void keep(const struct payout_book *book, struct paid_block *block)
 {
     uint8_t key[KEY_SIZE];
     struct buffer out;
     if (book->store == NULL)
         return;
     buffer_init(&out, RECORD_SIZE_MAX);
-    write_u8(&out, RECORD_VERSION);
-    write_u32(&out, block->time);
-    write_u32(&out, block->bits);
-    write_script(&out, &block->payout_script);
-    write_u32(&out, block->link_height);
-    write_u8(&out, block->is_link);
-    write_double(&out, block->work_expected);
-    write_double(&out, block->work_done);
-    write_varint(&out, block->outputs_count);
-    for (size_t i = 0; i < block->outputs_count; i++) {
-        write_u64(&out, block->outputs[i].amount);
-        write_script(&out, &block->outputs[i].script);
-    }
+    struct codec codec = codec_writer(CODEC_PACKED, &out);
+    block_fields(&codec, block);
     make_key(block, key);
     if (!out.failed)
         store_put(book->store, STORE_META, key, KEY_SIZE, out.data, out.size);
     buffer_clear(&out);
-}
-
-static void read_script(struct reader *reader, struct script *script)
-{
-    size_t size = read_u8(reader);
-    const uint8_t *bytes = read_view(reader, size);
-    if (bytes == NULL || !script_from_bytes(script, bytes, size))
-        reader->failed = true;
-}
-
-static void read_outputs(struct reader *reader, struct paid_block *block)
-{
-    uint64_t count = read_varint(reader);
-    if (count > COINBASE_OUTPUTS_MAX) {
-        reader->failed = true;
-        return;
-    }
-    block->outputs = memory_new((size_t)count, sizeof(*block->outputs));
-    for (size_t i = 0; i < count && !reader->failed; i++) {
-        block->outputs[i].amount = read_u64(reader);
-        read_script(reader, &block->outputs[i].script);
-        block->value_sats += block->outputs[i].amount;
-        block->outputs_count++;
-    }
 }
 
 static void block_free(struct paid_block *block)
@@ -105,17 +85,19 @@ static void block_free(struct paid_block *block)
     free(block);
 }
 
-// Takes ownership of the block.
+// Takes ownership of the block, and sums up its value.
 static void insert(struct payout_book *book, struct paid_block *block)
 {
+    for (size_t i = 0; i < block->outputs_count; i++)
+        block->value_sats += block->outputs[i].amount;
     book->blocks =
         memory_grow(book->blocks, book->count, &book->capacity, sizeof(struct paid_block *));
-    size_t place = book->count;
-    while (place > 0 && book->blocks[place - 1]->height > block->height)
-        place--;
-    memmove(&book->blocks[place + 1], &book->blocks[place],
-            (book->count - place) * sizeof(struct paid_block *));
-    book->blocks[place] = block;
+    size_t index = book->count;
+    while (index > 0 && book->blocks[index - 1]->height > block->height)
+        index--;
+    memmove(&book->blocks[index + 1], &book->blocks[index],
+            (book->count - index) * sizeof(struct paid_block *));
+    book->blocks[index] = block;
     book->count++;
     book->unrecorded = book->count;
 }
@@ -153,20 +135,12 @@ static bool load_block(void *context, const void *key, size_t key_size, const vo
         return false; // past the last
     struct reader names =
         reader_init((const uint8_t *)key + KEY_NAME_SIZE, key_size - KEY_NAME_SIZE);
-    struct reader reader = reader_init(value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
     struct paid_block *block = memory_new(1, sizeof(*block));
     block->height = read_u32_be(&names);
     read_bytes(&names, block->id.bytes, 32);
-    bool is_known = read_u8(&reader) == RECORD_VERSION;
-    block->time = read_u32(&reader);
-    block->bits = read_u32(&reader);
-    read_script(&reader, &block->payout_script);
-    block->link_height = read_u32(&reader);
-    block->is_link = read_u8(&reader) != 0;
-    block->work_expected = read_double(&reader);
-    block->work_done = read_double(&reader);
-    read_outputs(&reader, block);
-    if (is_known && reader_is_done(&names) && reader_is_done(&reader))
+    block_fields(&codec, block);
+    if (reader_is_done(&names) && codec_is_done(&codec))
         insert(book, block);
     else
         block_free(block);
@@ -274,8 +248,6 @@ static bool take_header(struct payout_book *book, const struct header_node *best
         .outputs = has_outputs ? memory_copy(outputs, count * sizeof(outputs[0])) : NULL,
         .outputs_count = has_outputs ? count : 0,
     };
-    for (size_t i = 0; i < block->outputs_count; i++)
-        block->value_sats += outputs[i].amount;
     insert(book, block);
     keep(book, block);
     while (book->count > PAYOUT_BLOCKS_MAX && book->blocks[0]->is_checked) {

@@ -76,11 +76,11 @@ static void note_share(void *context, const struct credited_share *credited)
 static const struct counted_link *link_read(struct standings *standings, uint32_t height)
 {
     struct link_view view;
-    struct counted_link **place = &standings->read[height % READ_COUNT];
+    struct counted_link **cached = &standings->read[height % READ_COUNT];
     if (!sharechain_link_at(standings->chain, height, &view))
         return NULL;
-    if (*place != NULL && hash_equal(&(*place)->id, &view.id))
-        return *place;
+    if (*cached != NULL && hash_equal(&(*cached)->id, &view.id))
+        return *cached;
     struct counted_link *link = memory_new(1, sizeof(*link));
     *link = (struct counted_link){.id = view.id, .height = view.height, .time = view.time};
     if (!sharechain_link_shares(standings->chain, &view.id, note_share, link)) {
@@ -88,8 +88,8 @@ static const struct counted_link *link_read(struct standings *standings, uint32_
         return NULL;
     }
     standings->effort += READ_EFFORT * link->shares_count;
-    counted_link_free(*place);
-    *place = link;
+    counted_link_free(*cached);
+    *cached = link;
     return link;
 }
 
@@ -156,15 +156,15 @@ static bool carry_over(struct standings *standings, const struct link_view *tip)
     return true;
 }
 
-// For a settled state that cannot continue. False if the chain has no place for it yet.
+// For a settled state that cannot continue. False if the chain has no link to begin at yet.
 static bool rebuild(struct standings *standings, const struct link_view *tip)
 {
     const struct standings_view *at = &standings->settled.at;
-    bool is_placed = standings_state(standings)->rows_count == 0
+    bool has_begun = standings_state(standings)->rows_count == 0
                          ? begin(standings, sharechain_whole_from(standings->chain))
                      : can_count_again(standings) ? begin(standings, at->since - 1)
                                                   : carry_over(standings, tip);
-    if (!is_placed)
+    if (!has_begun)
         return false;
     standings->rebuilds++;
     log_event(standings->env->log, LOG_DEBUG, "standings", "counting continues",

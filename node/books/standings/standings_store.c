@@ -47,16 +47,16 @@ static bool read_pieces(struct store *store, unsigned slot, struct buffer *out)
     return true;
 }
 
-// place: a slot, or SLOTS_COUNT plus the number of a whole state.
-static bool read_state(struct saved_states *saved, unsigned place, struct standings_state *state)
+// source: a slot, or SLOTS_COUNT plus the number of a whole state.
+static bool read_state(struct saved_states *saved, unsigned source, struct standings_state *state)
 {
     char key[24];
     struct buffer bytes;
     buffer_init(&bytes, STATE_SIZE_MAX);
-    bool is_there = place < SLOTS_COUNT ? read_pieces(saved->store, place, &bytes)
-                                        : store_get(saved->store, STORE_META, key,
-                                                    whole_key(place - SLOTS_COUNT, key), &bytes);
-    saved->has_wholes = saved->has_wholes || (is_there && place >= SLOTS_COUNT);
+    bool is_there = source < SLOTS_COUNT ? read_pieces(saved->store, source, &bytes)
+                                         : store_get(saved->store, STORE_META, key,
+                                                     whole_key(source - SLOTS_COUNT, key), &bytes);
+    saved->has_wholes = saved->has_wholes || (is_there && source >= SLOTS_COUNT);
     bool is_read = is_there && state_decode(state, bytes.data, bytes.size);
     buffer_clear(&bytes);
     return is_read;
@@ -74,11 +74,12 @@ static bool is_better(const struct sharechain *chain, const struct standings_sta
 void saved_load(struct saved_states *saved, const struct sharechain *chain,
                 struct standings_state *state)
 {
-    for (unsigned place = 0; saved->store != NULL && place < SLOTS_COUNT + WHOLES_COUNT; place++) {
+    for (unsigned source = 0; saved->store != NULL && source < SLOTS_COUNT + WHOLES_COUNT;
+         source++) {
         struct standings_state found = {.env = state->env};
-        if (read_state(saved, place, &found) && is_better(chain, &found, state)) {
+        if (read_state(saved, source, &found) && is_better(chain, &found, state)) {
             state_move(state, &found);
-            saved->slot = (place + 1) % SLOTS_COUNT;
+            saved->slot = (source + 1) % SLOTS_COUNT;
         }
         state_clear(&found);
     }
