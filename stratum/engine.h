@@ -206,7 +206,7 @@ struct hashing {
     uint32_t capacity;
     uint32_t count;
     uint32_t first_free; // index plus one
-    size_t cursor;       // slot of the last session admitted while all places were taken
+    size_t cursor;       // slot of the last session admitted while the queue was full
 };
 
 // The most recently refused miners, with one entry for all workers of the same address, host and
@@ -373,6 +373,7 @@ void assign_suggested(struct channel *channel, double difficulty);
 void assign_drop_stale(struct channel *channel);
 void assign_rebalance(struct stratum *stratum);
 
+// solo.c
 // A time in which a miner works only for itself, or only for the pool.
 struct solo_slice {
     bool is_solo;

@@ -58,7 +58,7 @@ static size_t room_of(const struct stratum *stratum, const struct workbase *work
     return room < most ? room : most;
 }
 
-static void place(struct channel *channel, size_t room, bool is_own)
+static void divide(struct channel *channel, size_t room, bool is_own)
 {
     channel->extranonce = extranonce_divide(room);
     if (is_own && channel->rolls_seven)
@@ -72,7 +72,7 @@ void feed_place_extranonce(struct channel *channel)
     // extranonce.
     bool is_away = stratum->feeds_working > 0 || stratum->is_holding;
     bool is_own = !is_away || stratum->feeds_room == 0;
-    place(channel, is_own ? stratum->config.extranonce_max : stratum->feeds_room, is_own);
+    divide(channel, is_own ? stratum->config.extranonce_max : stratum->feeds_room, is_own);
 }
 
 static void count_number(const struct channel *channel, uint32_t change)
@@ -104,7 +104,7 @@ static bool divide_again(struct channel *channel)
     size_t used = (size_t)channel->extranonce.fixed + channel->extranonce.rolled;
     if (!is_wrong && used <= workbase_extranonce_size(work))
         return true;
-    place(channel, room_of(stratum, work), is_own);
+    divide(channel, room_of(stratum, work), is_own);
     return channel->session->dialect->extranonce(channel);
 }
 

@@ -468,15 +468,15 @@ static bool grow_pending(struct hashing *hashing, uint32_t capacity_max)
 }
 
 // The limit per session falls as the queue fills, so that heavy users leave room for others. It is
-// at least one while there is a free place.
+// at least one while the queue has room.
 bool hashing_has_room(const struct session *session)
 {
     const struct stratum *stratum = session->engine;
     uint64_t most = stratum->config.hashes_pending_max;
-    uint64_t free_places = most - stratum->hashing.count;
+    uint64_t room = most - stratum->hashing.count;
     // Submits without a job need no hash.
     return !stratum->algorithm->is_slow || !session_has_miner(session) ||
-           session->hashes_pending < (SESSION_PENDING_MAX * free_places + most - 1) / most;
+           session->hashes_pending < (SESSION_PENDING_MAX * room + most - 1) / most;
 }
 
 bool hashing_request(struct channel *channel, const struct submit *submit)
@@ -503,9 +503,9 @@ bool hashing_request(struct channel *channel, const struct submit *submit)
     return true;
 }
 
-// Finds a session that waits because all places were taken: it has no pending hash of its own. NULL
+// Finds a session that waits because the queue was full: it has no pending hash of its own. NULL
 // if there is none.
-static struct session *next_without_place(struct stratum *stratum)
+static struct session *next_waiting(struct stratum *stratum)
 {
     struct hashing *hashing = &stratum->hashing;
     for (size_t i = 0; i < stratum->slots_count; i++) {
@@ -517,13 +517,13 @@ static struct session *next_without_place(struct stratum *stratum)
     return NULL;
 }
 
-// A place is free. Sessions without a pending hash come first, in turn, then the session that had
-// the place.
+// The queue has room again. Sessions without a pending hash come first, in turn, then the session
+// whose hash has arrived.
 static void let_in(struct stratum *stratum, struct session *session, bool was_full)
 {
     const struct hashing *hashing = &stratum->hashing;
     while (was_full && hashing->count < stratum->config.hashes_pending_max) {
-        struct session *next = next_without_place(stratum);
+        struct session *next = next_waiting(stratum);
         if (next == NULL)
             break;
         receive_unread(next);

@@ -37,7 +37,7 @@ static void report_refusal(const struct session *session, const char *why)
                   LOG_TEXT("address", session->peer.text), LOG_TEXT("why", why));
 }
 
-// The place of the first channel was taken with the connection.
+// The first channel was admitted with the connection.
 static enum stratum_refusal admit(const struct session *session)
 {
     struct stratum *stratum = session->engine;

@@ -8,7 +8,7 @@
 #define GROUP_STANDARD 0x80000001
 
 // The bytes of a job behind the rolled ones must be the same for a whole group.
-static bool has_same_place(struct extranonce_parts a, struct extranonce_parts b)
+static bool has_same_parts(struct extranonce_parts a, struct extranonce_parts b)
 {
     return a.fixed == EXTRANONCE_NUMBER_SIZE && b.fixed == a.fixed && a.rolled == b.rolled;
 }
@@ -23,7 +23,7 @@ uint32_t v2_group(const struct channel *channel)
         if (!other->is_standard && payee_equal(&other->payee, &channel->payee) &&
             strcmp(other->team.name, channel->team.name) == 0 &&
             other->solo_percent == channel->solo_percent &&
-            has_same_place(other->extranonce, channel->extranonce))
+            has_same_parts(other->extranonce, channel->extranonce))
             return other->v2->group;
     }
     return GROUP_STANDARD + channel->v2->number;

@@ -5,139 +5,6 @@
 #include "node/base/bytes.h"
 #include "node/coin/pow/sha256.h"
 
-bool v2_key_from_secret(struct v2_key *key, const uint8_t secret[CURVE_SECRET_SIZE],
-                        const struct env *env)
-{
-    struct curve_x x;
-    if (!curve_public(secret, &x))
-        return false;
-    memcpy(key->secret, secret, sizeof key->secret);
-    ellswift_encode(&x, env, &key->encoded);
-    return true;
-}
-
-void v2_key_init(struct v2_key *key, const struct env *env)
-{
-    uint8_t secret[CURVE_SECRET_SIZE];
-    do // one in 2^127 numbers is invalid
-        env_random_bytes(env, secret, sizeof secret);
-    while (!v2_key_from_secret(key, secret, env));
-    sodium_memzero(secret, sizeof secret);
-}
-
-void v2_key_clear(struct v2_key *key)
-{
-    sodium_memzero(key, sizeof *key);
-}
-
-bool v2_key_stock_add(struct v2_key_stock *stock, const struct env *env)
-{
-    if (stock->count == V2_KEY_STOCK_MAX)
-        return false;
-    v2_key_init(&stock->keys[stock->count++], env);
-    return true;
-}
-
-void v2_key_stock_take(struct v2_key_stock *stock, const struct env *env, struct v2_key *key)
-{
-    if (stock->count == 0)
-        v2_key_stock_add(stock, env);
-    struct v2_key *last = &stock->keys[--stock->count];
-    *key = *last;
-    v2_key_clear(last);
-}
-
-#define DAY_S       86400
-#define LIFETIME_S  (30 * DAY_S)
-#define TOLERANCE_S 10
-#define SIGNED_SIZE (V2_CERTIFICATE_SIZE - CURVE_SIGNATURE_SIZE) // all fields but the signature
-
-static void certificate_encode(const struct v2_certificate *certificate,
-                               uint8_t bytes[V2_CERTIFICATE_SIZE])
-{
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, V2_CERTIFICATE_SIZE);
-    write_u16(&buffer, certificate->version);
-    write_u32(&buffer, certificate->valid_from);
-    write_u32(&buffer, certificate->valid_until);
-    write_bytes(&buffer, certificate->signature, sizeof certificate->signature);
-}
-
-void v2_certificate_decode(struct v2_certificate *certificate,
-                           const uint8_t bytes[V2_CERTIFICATE_SIZE])
-{
-    struct reader reader = reader_init(bytes, V2_CERTIFICATE_SIZE);
-    certificate->version = read_u16(&reader);
-    certificate->valid_from = read_u32(&reader);
-    certificate->valid_until = read_u32(&reader);
-    read_bytes(&reader, certificate->signature, sizeof certificate->signature);
-}
-
-static struct hash256 hash_to_sign(const struct v2_certificate *certificate,
-                                   const struct curve_x *key)
-{
-    struct hash256 hash;
-    struct sha256 sha;
-    uint8_t bytes[V2_CERTIFICATE_SIZE];
-    certificate_encode(certificate, bytes);
-    sha256_init(&sha);
-    sha256_update(&sha, bytes, SIGNED_SIZE);
-    sha256_update(&sha, key->bytes, sizeof key->bytes);
-    sha256_final(&sha, &hash);
-    return hash;
-}
-
-bool v2_certificate_sign(struct v2_certificate *certificate,
-                         const uint8_t authority_secret[CURVE_SECRET_SIZE],
-                         const struct curve_x *key, struct wall_time now, const struct env *env)
-{
-    uint8_t random[32];
-    env_random_bytes(env, random, sizeof random);
-    certificate->version = 0;
-    certificate->valid_from = (uint32_t)(wall_seconds(now) - DAY_S);
-    certificate->valid_until = certificate->valid_from + LIFETIME_S;
-    struct hash256 hash = hash_to_sign(certificate, key);
-    return curve_sign(authority_secret, &hash, random, certificate->signature);
-}
-
-bool v2_certificate_is_due(const struct v2_certificate *certificate, struct wall_time now)
-{
-    int64_t age_s = wall_seconds(now) - certificate->valid_from; // a day when it was signed
-    return age_s < 0 || age_s >= 2 * DAY_S;
-}
-
-enum v2_certificate_result v2_certificate_check(const struct v2_certificate *certificate,
-                                                const struct curve_x *key,
-                                                const struct curve_x *authority,
-                                                struct wall_time now)
-{
-    int64_t seconds = wall_seconds(now);
-    if (certificate->version != 0)
-        return V2_CERTIFICATE_UNKNOWN_VERSION;
-    if (seconds + TOLERANCE_S < certificate->valid_from ||
-        seconds - TOLERANCE_S > certificate->valid_until)
-        return V2_CERTIFICATE_WRONG_TIME;
-    struct hash256 hash = hash_to_sign(certificate, key);
-    if (authority != NULL && !curve_verify(authority, &hash, certificate->signature))
-        return V2_CERTIFICATE_WRONG_SIGNATURE;
-    return V2_CERTIFICATE_OK;
-}
-
-const char *v2_certificate_result_text(enum v2_certificate_result result)
-{
-    switch (result) {
-    case V2_CERTIFICATE_OK:
-        return "valid certificate";
-    case V2_CERTIFICATE_UNKNOWN_VERSION:
-        return "certificate of an unknown version";
-    case V2_CERTIFICATE_WRONG_TIME:
-        return "certificate not valid at this time: check the clocks of both machines";
-    case V2_CERTIFICATE_WRONG_SIGNATURE:
-        return "certificate not signed by the key in the URL";
-    }
-    return "invalid certificate";
-}
-
 #define SEALED_KEY_SIZE         (sizeof(struct ellswift) + V2_NOISE_MAC_SIZE)
 #define SEALED_CERTIFICATE_SIZE (V2_CERTIFICATE_SIZE + V2_NOISE_MAC_SIZE)
 
@@ -251,7 +118,7 @@ void v2_noise_answer(const struct v2_noise_server *server, struct v2_key *fresh,
 
     sides.responder = &server->key.encoded;
     mix_shared(&state, server->key.secret, &client_x, &sides);
-    certificate_encode(&server->certificate, certificate);
+    v2_certificate_encode(&server->certificate, certificate);
     seal(&state, certificate, sizeof certificate, answer);
     derive(state.ck, "", 0, keys->to_server, keys->to_client);
     sodium_memzero(&state, sizeof state);

@@ -377,15 +377,15 @@ static bool add_item(const struct config_row *row, struct text_span item, struct
         snprintf(wrong, CONFIG_MESSAGE_SIZE, "is one of more than %d items", CONFIG_LIST_MAX);
         return false;
     }
-    char *place = list->items[list->count];
+    char *text = list->items[list->count];
     if (item.size >= CONFIG_TEXT_SIZE)
         return fail(wrong, "is too long");
-    memset(place, 0, CONFIG_TEXT_SIZE);
-    memcpy(place, item.at, item.size);
+    memset(text, 0, CONFIG_TEXT_SIZE);
+    memcpy(text, item.at, item.size);
     if (row->kind == CONFIG_ADDRESSES || row->kind == CONFIG_SOCKETS)
-        config_complete_address(place);
+        config_complete_address(text);
     config_check *check = item_checks[row->kind];
-    if (check != NULL && !check(place, wrong))
+    if (check != NULL && !check(text, wrong))
         return false;
     list->count++;
     return true;
