@@ -38,13 +38,13 @@ static void report_changes(const struct chain_watch *watch, const struct swarm_p
 {
     // node/mining/chain_port logs a replacement.
     if (progress->replacements > watch->seen.replacements && watch->notify != NULL)
-        notify_chain_changed(watch->notify, NOTIFY_CHAIN_REPLACED, progress->links_left);
+        notify_chain_changed(watch->notify, "chain_replaced", progress->links_left);
     if (progress->deep_forks == watch->seen.deep_forks)
         return;
     log_event(watch->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
               LOG_U64("links_left", progress->links_left));
     if (watch->notify != NULL)
-        notify_chain_changed(watch->notify, NOTIFY_DEEP_FORK, progress->links_left);
+        notify_chain_changed(watch->notify, "deep_fork", progress->links_left);
 }
 
 void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,

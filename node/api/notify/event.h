@@ -1,28 +1,9 @@
-// What happened: the results of the watches, from which message.c makes texts.
+// What happened: the results of the watches, from which message.c makes messages.
 #ifndef SHOAL_NODE_API_NOTIFY_EVENT_H
 #define SHOAL_NODE_API_NOTIFY_EVENT_H
 
 #include "node/base/time.h"
 #include "node/coin/script.h"
-
-enum notify_kind {
-    NOTIFY_WORKER_AWAY,
-    NOTIFY_WORKER_BACK,
-    NOTIFY_WORKER_LOW,
-    NOTIFY_WORKER_USUAL,
-    NOTIFY_WORKER_REJECTS,
-    NOTIFY_WORKER_UNPROFITABLE,
-    NOTIFY_PROBLEM,
-    NOTIFY_SOLVED,
-    NOTIFY_BLOCK,
-    NOTIFY_PAYMENT,
-    NOTIFY_BEST_SHARE,
-    NOTIFY_SUMMARY,
-    NOTIFY_TEST,
-    NOTIFY_CHAIN_REPLACED, // the outbox stores these numbers: add new kinds at the end
-    NOTIFY_DEEP_FORK,
-    NOTIFY_KINDS_COUNT
-};
 
 #define NOTIFY_NAME_SIZE 64
 
@@ -47,7 +28,7 @@ struct notify_fact {
 };
 
 struct notify_event {
-    enum notify_kind kind;
+    const char *kind; // its name in the table of kinds.c
     struct wall_time at;
     const struct notify_fact *facts;
     size_t count;

@@ -49,11 +49,11 @@ static void write_webhook(const struct format_options *options,
                           const struct notify_message *message, struct json_writer *writer)
 {
     static const char *const levels[] = {
-        [MESSAGE_BAD] = "problem", [MESSAGE_GOOD] = "good", [MESSAGE_INFO] = "info"};
+        [NOTIFY_BAD] = "problem", [NOTIFY_GOOD] = "good", [NOTIFY_INFO] = "info"};
     char sats[24];
     snprintf(sats, sizeof(sats), "%" PRIu64, message->sats);
-    json_write_text(writer, "event", message_event_text(message->kind));
-    json_write_text(writer, "level", levels[message_level(message->kind)]);
+    json_write_text(writer, "event", message->kind->name);
+    json_write_text(writer, "level", levels[message->kind->level]);
     json_write_text(writer, "title", message->title);
     json_write_text(writer, "text", message->text);
     json_write_u64(writer, "number", options->number);
@@ -81,10 +81,10 @@ static void write_ntfy(const struct format_options *options, const struct notify
     static const struct {
         int64_t priority;
         const char *tag;
-    } levels[] = {[MESSAGE_BAD] = {4, "warning"},
-                  [MESSAGE_GOOD] = {3, "white_check_mark"},
-                  [MESSAGE_INFO] = {2, "pick"}};
-    enum message_level level = message_level(message->kind);
+    } levels[] = {[NOTIFY_BAD] = {4, "warning"},
+                  [NOTIFY_GOOD] = {3, "white_check_mark"},
+                  [NOTIFY_INFO] = {2, "pick"}};
+    enum notify_level level = message->kind->level;
     struct buffer text;
     buffer_init(&text, 2 * PLAIN_SIZE_MAX);
     write_plain(options, message, false, &text);
@@ -109,7 +109,7 @@ static void write_telegram(const struct format_options *options,
     cut(&text, PLAIN_SIZE_MAX);
     json_write_text(writer, "chat_id", options->receiver->to);
     write_member(writer, "text", &text);
-    json_write_bool(writer, "disable_notification", message_level(message->kind) == MESSAGE_INFO);
+    json_write_bool(writer, "disable_notification", message->kind->level == NOTIFY_INFO);
     json_begin_object(writer, "link_preview_options");
     json_write_bool(writer, "is_disabled", true);
     json_end_object(writer);

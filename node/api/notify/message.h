@@ -1,21 +1,18 @@
-// The texts of notifications: short, for the screen of a phone. A title says what happened, the
-// text since when and what to do. Names of workers come from miners, so control characters and
-// invisible ones are removed; each receiver escapes the rest (format.h).
+// Makes the messages of an event, one for each audience: selects the facts that the audience may
+// see, and lets the kind of the event write title and text. No I/O.
 #ifndef SHOAL_NODE_API_NOTIFY_MESSAGE_H
 #define SHOAL_NODE_API_NOTIFY_MESSAGE_H
 
 #include "node/api/notify/event.h"
-#include "node/api/notify/source.h"
+#include "node/api/notify/kinds.h"
 
 #define MESSAGE_TITLE_SIZE   200
 #define MESSAGE_TEXT_SIZE    1500
 #define MESSAGE_WORKERS_MAX  100
 #define MESSAGE_WORKERS_SIZE (MESSAGE_WORKERS_MAX * NOTIFY_NAME_SIZE + 1)
 
-enum message_level { MESSAGE_BAD, MESSAGE_GOOD, MESSAGE_INFO };
-
 struct notify_message {
-    enum notify_kind kind;
+    const struct notify_kind *kind;
     struct wall_time at;
     char title[MESSAGE_TITLE_SIZE];
     char text[MESSAGE_TEXT_SIZE];
@@ -27,9 +24,6 @@ struct notify_message {
     // Names of the first workers, each followed by a newline. Last, because most of it is unused.
     char workers[MESSAGE_WORKERS_SIZE];
 };
-
-const char *message_event_text(enum notify_kind kind); // "worker_away"
-enum message_level message_level(enum notify_kind kind);
 
 // Writes the message for one audience. payout: only what concerns this address; NULL: everything.
 // False if that is nothing.

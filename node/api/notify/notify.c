@@ -3,14 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include "node/base/hex.h"
 #include "node/config/config_check.h"
 #include "node/api/notify/format.h"
 #include "node/api/notify/sender.h"
-#include "node/api/notify/watch_money.h"
-#include "node/api/notify/watch_node.h"
-#include "node/api/notify/watch_workers.h"
+#include "node/api/notify/watches.h"
 #include "node/base/memory.h"
 
 #define RECEIVERS_MAX  100
@@ -24,7 +21,6 @@
 #define SECRET_KEY     "notify-key"
 #define STATE_KEY      "notify-state"
 #define RECEIVER_KEY   "notify-to" // with the id behind it: the text of an added receiver
-#define STATE_VERSION  2
 
 struct to {
     struct notify *notify;
@@ -32,7 +28,7 @@ struct to {
     char text[CONFIG_TEXT_SIZE];
     bool is_configured;   // in the file; else added in the dashboard
     struct script payout; // size 0: everything, or each owner
-    struct outbox_lane lane;
+    struct outbox_queue queue;
     struct sender *sender;
     int64_t answers;
 };
@@ -42,9 +38,7 @@ struct notify {
     struct http_client *client;
     struct net_timer *timer;
     struct outbox *outbox;
-    struct watch_workers *workers;
-    struct watch_money *money;
-    struct watch_node node;
+    struct watches *watches;
     struct to *to[RECEIVERS_MAX];
     size_t to_count;
     bool is_idle; // there are no receivers
@@ -112,8 +106,8 @@ static void on_answered(void *context, const struct outbox_answer *answer, int64
     char name[RECEIVER_NAME_SIZE];
     timed.at = now_of(notify).wall;
     to->answers++;
-    outbox_answered(notify->outbox, &to->lane, &timed, wait_ms, now_of(notify));
-    if (answer->result == OUTBOX_DELIVERED || to->lane.failures > 1)
+    outbox_answered(notify->outbox, &to->queue, &timed, wait_ms, now_of(notify));
+    if (answer->result == OUTBOX_DELIVERED || to->queue.failures > 1)
         return;
     receiver_describe(&to->receiver, name);
     log_event(notify->options.env->log, LOG_WARN, "notify", "notification not delivered",
@@ -124,7 +118,7 @@ static void on_answered(void *context, const struct outbox_answer *answer, int64
 static void send(struct to *to, struct now now)
 {
     const struct notify *notify = to->notify;
-    const struct waiting_message *waiting = outbox_take(notify->outbox, &to->lane, now);
+    const struct waiting_message *waiting = outbox_take(notify->outbox, &to->queue, now);
     struct buffer body;
     if (waiting == NULL)
         return;
@@ -150,7 +144,7 @@ static void add_for_owner(void *context, const struct script *payout,
     struct to *to = context;
     char topic[TOPIC_SIZE];
     topic_of(to->notify, payout, topic);
-    outbox_add(to->notify->outbox, &to->lane, topic, message);
+    outbox_add(to->notify->outbox, &to->queue, topic, message);
 }
 
 static void on_event(void *context, const struct notify_event *event)
@@ -158,18 +152,18 @@ static void on_event(void *context, const struct notify_event *event)
     const struct notify *notify = context;
     struct notify_message message;
     log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
-              LOG_TEXT("about", message_event_text(event->kind)), LOG_U64("count", event->count));
+              LOG_TEXT("about", event->kind), LOG_U64("count", event->count));
     for (size_t i = 0; i < notify->to_count; i++) {
         struct to *to = notify->to[i];
         const struct script *payout = to->payout.size > 0 ? &to->payout : NULL;
         if (is_for_owners(to))
             message_make_each(event, &notify->options.source, add_for_owner, to);
         else if (message_make(event, &notify->options.source, payout, &message))
-            outbox_add(notify->outbox, &to->lane, "", &message);
+            outbox_add(notify->outbox, &to->queue, "", &message);
     }
 }
 
-void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t links_left)
+void notify_chain_changed(struct notify *notify, const char *kind, uint64_t links_left)
 {
     const struct notify_fact fact = {.links_left = links_left};
     const struct notify_event event = {
@@ -180,45 +174,27 @@ void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t
 
 static void save_state(struct notify *notify)
 {
-    bool has_changed = watch_workers_has_changed(notify->workers);
-    has_changed = watch_money_has_changed(notify->money) || has_changed;
-    has_changed = watch_node_has_changed(&notify->node) || has_changed;
-    if (!has_changed)
-        return;
     struct buffer out;
     buffer_init(&out, STATE_SIZE_MAX);
-    write_u8(&out, STATE_VERSION);
-    watch_node_save(&notify->node, &out);
-    watch_money_save(notify->money, &out);
-    watch_workers_save(notify->workers, &out);
-    if (!out.failed)
+    if (watches_save(notify->watches, &out))
         store_put(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), out.data,
                   out.size);
     buffer_clear(&out);
 }
 
-static void load_state(struct notify *notify, struct now now)
+static void load_state(struct notify *notify)
 {
     struct buffer saved;
     buffer_init(&saved, STATE_SIZE_MAX);
-    store_get(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), &saved);
-    struct reader reader = reader_init(saved.data, saved.size);
-    if (read_u8(&reader) == STATE_VERSION) {
-        watch_node_load(&notify->node, &reader, now);
-        watch_money_load(notify->money, &reader);
-        watch_workers_load(notify->workers, &reader, now);
-    }
+    if (store_get(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), &saved))
+        watches_load(notify->watches, saved.data, saved.size, now_of(notify));
     buffer_clear(&saved);
 }
 
 static void begin_watches(struct notify *notify)
 {
-    const struct env *env = notify->options.env;
-    watch_workers_free(notify->workers);
-    watch_money_free(notify->money);
-    notify->workers = watch_workers_new(env, on_event, notify, now_of(notify));
-    notify->money = watch_money_new(env, on_event, notify);
-    notify->node = (struct watch_node){.happened = on_event, .context = notify};
+    watches_free(notify->watches);
+    notify->watches = watches_new(notify->options.env, on_event, notify, now_of(notify));
 }
 
 // Without receivers nothing is watched, and what happens meanwhile is no news later.
@@ -233,30 +209,19 @@ static void set_idle(struct notify *notify, bool is_idle)
         begin_watches(notify);
 }
 
-static int64_t zone_seconds(struct now now)
-{
-    time_t seconds = (time_t)wall_seconds(now.wall);
-    struct tm local = {.tm_gmtoff = 0};
-    localtime_r(&seconds, &local);
-    return local.tm_gmtoff;
-}
-
 static void on_timer(void *context, struct now now)
 {
     struct notify *notify = context;
     set_idle(notify, notify->to_count == 0);
     if (!notify->is_idle && mono_is_due(notify->look_at, now)) {
-        const struct notify_source *source = &notify->options.source;
         int64_t wait_ms = notify->away_ms / LOOKS_PER_AWAY;
         notify->look_at = mono_after(now.mono, wait_ms < LOOK_MS_MAX ? wait_ms : LOOK_MS_MAX);
-        watch_node_look(&notify->node, source, notify->away_ms / 10, now);
-        watch_workers_look(notify->workers, source, notify->away_ms, now);
-        watch_money_look(notify->money, source, zone_seconds(now), now);
+        watches_look(notify->watches, &notify->options.source, notify->away_ms, now);
         save_state(notify);
-        struct outbox_lane *lanes[RECEIVERS_MAX];
+        struct outbox_queue *queues[RECEIVERS_MAX];
         for (size_t i = 0; i < notify->to_count; i++)
-            lanes[i] = &notify->to[i]->lane;
-        outbox_clean(notify->outbox, lanes, notify->to_count, now);
+            queues[i] = &notify->to[i]->queue;
+        outbox_clean(notify->outbox, queues, notify->to_count, now);
     }
     for (size_t i = 0; i < notify->to_count; i++)
         send(notify->to[i], now);
@@ -275,7 +240,7 @@ static struct receiver_id id_of(const char *text)
 
 static void write_id(const struct to *to, char out[NOTIFY_ID_SIZE])
 {
-    hex_encode(to->lane.id.bytes, sizeof(to->lane.id.bytes), out);
+    hex_encode(to->queue.id.bytes, sizeof(to->queue.id.bytes), out);
 }
 
 static struct to *find(const struct notify *notify, const char *id)
@@ -337,9 +302,9 @@ static struct to *open_to(struct notify *notify, const char *text, bool is_confi
     receiver_parse(text, &to->receiver, &wrong);
     if (to->receiver.audience[0] != '\0' && !is_for_owners(to))
         source->script(source->context, to->receiver.audience, &to->payout);
-    to->lane.id = id_of(text);
-    to->lane.waiting_max = is_for_owners(to) ? OUTBOX_TOPICS_MAX : OUTBOX_QUEUE_MAX;
-    outbox_open_lane(notify->outbox, &to->lane);
+    to->queue.id = id_of(text);
+    to->queue.waiting_max = is_for_owners(to) ? OUTBOX_TOPICS_MAX : OUTBOX_QUEUE_MAX;
+    outbox_open_queue(notify->outbox, &to->queue);
     to->sender = sender_new(notify->client, &to->receiver, on_answered, to);
     if (to->sender != NULL)
         return to;
@@ -421,13 +386,14 @@ int64_t notify_test(struct notify *notify, const char *id)
 {
     struct to *to = find(notify, id);
     struct now now = now_of(notify);
-    struct notify_event event = {.kind = NOTIFY_TEST, .at = now.wall};
+    const struct notify_fact fact = {.sats = 0};
+    struct notify_event event = {.kind = "test", .at = now.wall, .facts = &fact, .count = 1};
     struct notify_message message;
     if (to == NULL)
         return -1;
     if (message_make(&event, &notify->options.source, NULL, &message))
-        outbox_add(notify->outbox, &to->lane, is_for_owners(to) ? "shoal-test" : "", &message);
-    to->lane.next_at = now.mono;
+        outbox_add(notify->outbox, &to->queue, is_for_owners(to) ? "shoal-test" : "", &message);
+    to->queue.next_at = now.mono;
     send(to, now);
     return to->answers;
 }
@@ -477,9 +443,9 @@ void notify_write(const struct notify *notify, struct json_writer *writer)
         json_write_text(writer, "name", name);
         json_write_text(writer, "audience", audience[0] == '\0' ? NULL : audience);
         json_write_bool(writer, "is_configured", to->is_configured);
-        json_write_u64(writer, "waiting", to->lane.waiting);
+        json_write_u64(writer, "waiting", to->queue.waiting);
         json_write_i64(writer, "answers", to->answers);
-        write_answer(&to->lane.answer, writer);
+        write_answer(&to->queue.answer, writer);
         json_end_object(writer);
     }
 }
@@ -512,7 +478,7 @@ struct notify *notify_new(const struct notify_options *options)
     }
     begin_watches(notify);
     open_secret(notify);
-    load_state(notify, now_of(notify));
+    load_state(notify);
     store_each(options->store, STORE_META, RECEIVER_KEY, strlen(RECEIVER_KEY), load_receiver,
                notify);
     return notify;
@@ -529,8 +495,7 @@ void notify_free(struct notify *notify)
     net_timer_free(notify->timer);
     http_client_free(notify->client);
     outbox_free(notify->outbox);
-    watch_workers_free(notify->workers);
-    watch_money_free(notify->money);
+    watches_free(notify->watches);
     explicit_bzero(notify->secret, sizeof(notify->secret));
     free(notify);
 }

@@ -1,8 +1,11 @@
 // Notifications: tells operators and owners of miners what happened, on their phones or by mail.
 // docs/notifications.md is the manual.
 //
-//   watch_*    what happened (from source.h)     message  how it reads
-//   outbox     waits, repeats, survives restarts  format, sender  how each receiver gets it
+//   kinds           the table of what can be reported, with the texts
+//   watches         find events, in what source.h shows of the node
+//   message, draft  make the message of an event for each audience
+//   outbox          keeps and repeats messages, also over a restart
+//   format, sender  deliver a message to one receiver
 //
 // Only operators choose receivers, in the configuration or by the actions notifications/*. What
 // visitors type never reaches this module: owners subscribe to a topic that the node derives.
@@ -47,8 +50,8 @@ bool notify_has(const struct notify *notify, const char *id);
 // recognised; -1: no receiver has this id.
 int64_t notify_test(struct notify *notify, const char *id);
 
-// Sends NOTIFY_CHAIN_REPLACED or NOTIFY_DEEP_FORK to the operator's receivers.
-void notify_chain_changed(struct notify *notify, enum notify_kind kind, uint64_t links_left);
+// Sends "chain_replaced" or "deep_fork" to the operator's receivers.
+void notify_chain_changed(struct notify *notify, const char *kind, uint64_t links_left);
 
 // Writes an object for each receiver, without secrets.
 void notify_write(const struct notify *notify, struct json_writer *writer);

@@ -1,14 +1,15 @@
 #include "node/api/notify/outbox.h"
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/notify/saved_text.h"
+#include "node/base/codec.h"
 #include "node/base/memory.h"
 
 #define KEY_NAME        "notify-out"
 #define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
 #define KEY_SIZE        (KEY_NAME_SIZE + 8)
-#define RECORD_VERSION  1
+#define RECORD_VERSION  2
 #define RECORD_SIZE_MAX 16384
 // The first repetition follows soon, because most failures are short.
 #define RETRY_MS_MIN (INT64_C(5) * 1000)
@@ -36,51 +37,58 @@ static void make_key(uint64_t number, uint8_t key[KEY_SIZE])
     write_u64_be(&buffer, number);
 }
 
-static void keep(const struct outbox *outbox, const struct waiting_message *waiting)
+// Version 1 has a number for the kind.
+static void kind_field(struct codec *codec, uint8_t version, const struct notify_kind **kind)
 {
-    const struct notify_message *message = &waiting->message;
+    static const char *const numbered[] = {
+        "worker_away",         "worker_back", "worker_low", "worker_usual",   "worker_rejects",
+        "worker_unprofitable", "problem",     "solved",     "block",          "payment",
+        "best_share",          "summary",     "test",       "chain_replaced", "deep_fork"};
+    char name[NOTIFY_KIND_SIZE];
+    snprintf(name, sizeof(name), "%s", *kind == NULL ? "" : (*kind)->name);
+    if (version == 1) {
+        unsigned number = codec_enum(codec, "kind", 0, sizeof(numbered) / sizeof(numbered[0]));
+        *kind = notify_kind_find(numbered[number]);
+    } else {
+        codec_text(codec, "kind", name, sizeof(name));
+        *kind = notify_kind_find(name);
+    }
+    codec_require(codec, *kind != NULL);
+}
+
+static void message_fields(struct codec *codec, struct waiting_message *waiting)
+{
+    struct notify_message *message = &waiting->message;
+    uint8_t version = RECORD_VERSION;
+    codec_u8(codec, "version", &version);
+    codec_require(codec, version == 1 || version == RECORD_VERSION);
+    codec_bytes(codec, "receiver", waiting->receiver.bytes, sizeof(waiting->receiver.bytes));
+    codec_text16(codec, "topic", waiting->topic, sizeof(waiting->topic));
+    kind_field(codec, version, &message->kind);
+    codec_wall(codec, "at", &message->at);
+    codec_text16(codec, "title", message->title, sizeof(message->title));
+    codec_text16(codec, "text", message->text, sizeof(message->text));
+    codec_text16(codec, "address", message->address, sizeof(message->address));
+    codec_text16(codec, "code", message->code, sizeof(message->code));
+    codec_text16(codec, "workers", message->workers, sizeof(message->workers));
+    codec_u64(codec, "workers_count", &message->workers_count);
+    codec_u64(codec, "sats", &message->sats);
+    codec_i64(codec, "height", &message->height);
+}
+
+static void save(const struct outbox *outbox, struct waiting_message *waiting)
+{
     uint8_t key[KEY_SIZE];
     struct buffer out;
     if (outbox->store == NULL)
         return;
     buffer_init(&out, RECORD_SIZE_MAX);
-    write_u8(&out, RECORD_VERSION);
-    write_bytes(&out, waiting->receiver.bytes, sizeof(waiting->receiver.bytes));
-    saved_text_write(&out, waiting->topic);
-    write_u8(&out, (uint8_t)message->kind);
-    write_u64(&out, (uint64_t)message->at.ms);
-    saved_text_write(&out, message->title);
-    saved_text_write(&out, message->text);
-    saved_text_write(&out, message->address);
-    saved_text_write(&out, message->code);
-    saved_text_write(&out, message->workers);
-    write_u64(&out, message->workers_count);
-    write_u64(&out, message->sats);
-    write_u64(&out, (uint64_t)message->height);
+    struct codec codec = codec_writer(CODEC_PACKED, &out);
+    message_fields(&codec, waiting);
     make_key(waiting->number, key);
-    if (!out.failed)
+    if (codec_is_ok(&codec))
         store_put(outbox->store, STORE_META, key, KEY_SIZE, out.data, out.size);
     buffer_clear(&out);
-}
-
-static bool read_message(struct reader *reader, struct waiting_message *waiting)
-{
-    struct notify_message *message = &waiting->message;
-    bool is_known = read_u8(reader) == RECORD_VERSION;
-    read_bytes(reader, waiting->receiver.bytes, sizeof(waiting->receiver.bytes));
-    saved_text_read(reader, waiting->topic, sizeof(waiting->topic));
-    uint8_t kind = read_u8(reader);
-    message->kind = kind < NOTIFY_KINDS_COUNT ? (enum notify_kind)kind : NOTIFY_TEST;
-    message->at.ms = (int64_t)read_u64(reader);
-    saved_text_read(reader, message->title, sizeof(message->title));
-    saved_text_read(reader, message->text, sizeof(message->text));
-    saved_text_read(reader, message->address, sizeof(message->address));
-    saved_text_read(reader, message->code, sizeof(message->code));
-    saved_text_read(reader, message->workers, sizeof(message->workers));
-    message->workers_count = read_u64(reader);
-    message->sats = read_u64(reader);
-    message->height = (int64_t)read_u64(reader);
-    return is_known && kind < NOTIFY_KINDS_COUNT && reader_is_done(reader);
 }
 
 static void append(struct outbox *outbox, struct waiting_message *waiting)
@@ -102,11 +110,11 @@ static void drop(struct outbox *outbox, size_t i)
             (outbox->count - i) * sizeof(struct waiting_message *));
 }
 
-// The oldest message of the lane; outbox->count if there is none.
-static size_t find_first(const struct outbox *outbox, const struct outbox_lane *lane)
+// The oldest message of the queue; outbox->count if there is none.
+static size_t find_first(const struct outbox *outbox, const struct outbox_queue *queue)
 {
     size_t i = 0;
-    while (i < outbox->count && !is_same(&outbox->items[i]->receiver, &lane->id))
+    while (i < outbox->count && !is_same(&outbox->items[i]->receiver, &queue->id))
         i++;
     return i;
 }
@@ -119,10 +127,11 @@ static bool load_message(void *context, const void *key, size_t key_size, const 
         return false; // past the last
     struct reader number =
         reader_init((const uint8_t *)key + KEY_NAME_SIZE, key_size - KEY_NAME_SIZE);
-    struct reader reader = reader_init(value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
     struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
     waiting->number = outbox->last_number = read_u64_be(&number);
-    if (read_message(&reader, waiting))
+    message_fields(&codec, waiting);
+    if (codec_is_done(&codec))
         append(outbox, waiting);
     else
         free(waiting);
@@ -148,56 +157,56 @@ void outbox_free(struct outbox *outbox)
     free(outbox);
 }
 
-void outbox_open_lane(const struct outbox *outbox, struct outbox_lane *lane)
+void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue)
 {
-    lane->waiting = 0;
+    queue->waiting = 0;
     for (size_t i = 0; i < outbox->count; i++)
-        lane->waiting += is_same(&outbox->items[i]->receiver, &lane->id) ? 1 : 0;
+        queue->waiting += is_same(&outbox->items[i]->receiver, &queue->id) ? 1 : 0;
 }
 
 // The message being sent stays until its answer.
-static void make_room(struct outbox *outbox, struct outbox_lane *lane)
+static void make_room(struct outbox *outbox, struct outbox_queue *queue)
 {
-    size_t i = find_first(outbox, lane);
-    if (lane->is_sending) {
+    size_t i = find_first(outbox, queue);
+    if (queue->is_sending) {
         do
             i++;
-        while (i < outbox->count && !is_same(&outbox->items[i]->receiver, &lane->id));
+        while (i < outbox->count && !is_same(&outbox->items[i]->receiver, &queue->id));
     }
-    if (lane->waiting < lane->waiting_max || i >= outbox->count)
+    if (queue->waiting < queue->waiting_max || i >= outbox->count)
         return;
     drop(outbox, i);
-    lane->waiting--;
+    queue->waiting--;
 }
 
-void outbox_add(struct outbox *outbox, struct outbox_lane *lane, const char *topic,
+void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *topic,
                 const struct notify_message *message)
 {
-    make_room(outbox, lane);
+    make_room(outbox, queue);
     struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
     // Starts from the time, so that numbers rise even after all messages were delivered.
     uint64_t number = (uint64_t)message->at.ms;
     waiting->number = number > outbox->last_number ? number : outbox->last_number + 1;
     outbox->last_number = waiting->number;
-    waiting->receiver = lane->id;
+    waiting->receiver = queue->id;
     memcpy(waiting->topic, topic, strnlen(topic, sizeof(waiting->topic) - 1));
     // Without the unused end: thousands of messages can wait.
     memcpy(&waiting->message, message,
            offsetof(struct notify_message, workers) + strlen(message->workers));
     append(outbox, waiting);
-    lane->waiting++;
-    keep(outbox, waiting);
+    queue->waiting++;
+    save(outbox, waiting);
 }
 
-const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_lane *lane,
+const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_queue *queue,
                                           struct now now)
 {
-    if (lane->is_sending || lane->waiting == 0 || !mono_is_due(lane->next_at, now))
+    if (queue->is_sending || queue->waiting == 0 || !mono_is_due(queue->next_at, now))
         return NULL;
-    size_t i = find_first(outbox, lane);
+    size_t i = find_first(outbox, queue);
     if (i == outbox->count)
         return NULL;
-    lane->is_sending = true;
+    queue->is_sending = true;
     return outbox->items[i];
 }
 
@@ -209,44 +218,44 @@ static int64_t retry_ms(unsigned failures)
     return wait_ms < RETRY_MS_MAX ? wait_ms : RETRY_MS_MAX;
 }
 
-void outbox_answered(struct outbox *outbox, struct outbox_lane *lane,
+void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
                      const struct outbox_answer *answer, int64_t wait_ms, struct now now)
 {
-    size_t i = find_first(outbox, lane);
-    lane->is_sending = false;
-    lane->answer = *answer;
-    lane->failures = answer->result == OUTBOX_FAILED ? lane->failures + 1 : 0;
-    int64_t usual_ms = lane->failures > 0 ? retry_ms(lane->failures) : PAUSE_MS;
+    size_t i = find_first(outbox, queue);
+    queue->is_sending = false;
+    queue->answer = *answer;
+    queue->failures = answer->result == OUTBOX_FAILED ? queue->failures + 1 : 0;
+    int64_t usual_ms = queue->failures > 0 ? retry_ms(queue->failures) : PAUSE_MS;
     if (wait_ms > OUTBOX_LIFE_MS)
         wait_ms = OUTBOX_LIFE_MS;
-    lane->next_at = mono_after(now.mono, wait_ms > 0 ? wait_ms : usual_ms);
+    queue->next_at = mono_after(now.mono, wait_ms > 0 ? wait_ms : usual_ms);
     if (answer->result == OUTBOX_FAILED || i == outbox->count)
         return;
     drop(outbox, i);
-    lane->waiting--;
+    queue->waiting--;
 }
 
-static struct outbox_lane *lane_of(const struct waiting_message *waiting,
-                                   struct outbox_lane *const *lanes, size_t count)
+static struct outbox_queue *queue_of(const struct waiting_message *waiting,
+                                     struct outbox_queue *const *queues, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        if (is_same(&waiting->receiver, &lanes[i]->id))
-            return lanes[i];
+        if (is_same(&waiting->receiver, &queues[i]->id))
+            return queues[i];
     }
     return NULL;
 }
 
-void outbox_clean(struct outbox *outbox, struct outbox_lane *const *lanes, size_t lanes_count,
+void outbox_clean(struct outbox *outbox, struct outbox_queue *const *queues, size_t queues_count,
                   struct now now)
 {
     for (size_t i = outbox->count; i > 0; i--) {
         const struct waiting_message *waiting = outbox->items[i - 1];
-        struct outbox_lane *lane = lane_of(waiting, lanes, lanes_count);
+        struct outbox_queue *queue = queue_of(waiting, queues, queues_count);
         bool is_old = now.wall.ms - waiting->message.at.ms >= OUTBOX_LIFE_MS;
-        if (lane != NULL && (!is_old || lane->is_sending))
+        if (queue != NULL && (!is_old || queue->is_sending))
             continue;
-        if (lane != NULL)
-            lane->waiting--;
+        if (queue != NULL)
+            queue->waiting--;
         drop(outbox, i - 1);
     }
 }

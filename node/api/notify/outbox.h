@@ -38,7 +38,7 @@ struct outbox_answer {
 };
 
 // The queue of one receiver.
-struct outbox_lane {
+struct outbox_queue {
     struct receiver_id id;
     size_t waiting_max;
     size_t waiting;
@@ -53,18 +53,18 @@ struct outbox;
 // Loads the messages of the last run. store is borrowed and may be NULL.
 struct outbox *outbox_new(struct store *store);
 void outbox_free(struct outbox *outbox);
-void outbox_add(struct outbox *outbox, struct outbox_lane *lane, const char *topic,
+void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *topic,
                 const struct notify_message *message);
-// Counts the messages of a lane that is new to this run.
-void outbox_open_lane(const struct outbox *outbox, struct outbox_lane *lane);
-// The oldest message, if the lane may send now; else NULL. outbox_answered must follow.
-const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_lane *lane,
+// Counts the messages of a queue that is new to this run.
+void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue);
+// The oldest message, if the queue may send now; else NULL. outbox_answered must follow.
+const struct waiting_message *outbox_take(const struct outbox *outbox, struct outbox_queue *queue,
                                           struct now now);
 // wait_ms: what the receiver asks for; 0: nothing.
-void outbox_answered(struct outbox *outbox, struct outbox_lane *lane,
+void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
                      const struct outbox_answer *answer, int64_t wait_ms, struct now now);
-// Removes expired messages and those of receivers that no lane has.
-void outbox_clean(struct outbox *outbox, struct outbox_lane *const *lanes, size_t lanes_count,
+// Removes expired messages and those of receivers that no queue has.
+void outbox_clean(struct outbox *outbox, struct outbox_queue *const *queues, size_t queues_count,
                   struct now now);
 
 #endif

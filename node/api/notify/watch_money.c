@@ -5,7 +5,6 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
-#include "node/api/notify/saved_text.h"
 
 #define DAY_S        86400
 #define SUMMARY_HOUR 8 // local time
@@ -44,7 +43,7 @@ struct watch_money {
     void *context;
     struct map *payees; // SHA-256 of the script -> struct payee_day
     uint64_t look;
-    struct coin_progress places[COINS_COUNT];
+    struct coin_progress progress[COINS_COUNT];
     char coins[COINS_COUNT][12]; // names, known from the first payment on
     int64_t summary_day;         // local day of the last summary
     bool has_changed;
@@ -102,7 +101,7 @@ static struct notify_fact *add_fact(struct facts *facts, const struct script *pa
 }
 
 // Reports the facts, if any, and frees them.
-static void notify(struct money_check *look, enum notify_kind kind)
+static void notify(struct money_check *look, const char *kind)
 {
     struct notify_event event = {
         .kind = kind, .at = look->now.wall, .facts = look->facts.items, .count = look->facts.count};
@@ -128,17 +127,17 @@ static void see_payment(void *visitor, const struct notify_payment *payment)
 static void look_for_payments(struct money_check *look, const struct notify_source *source,
                               enum coin coin)
 {
-    struct coin_progress *place = &look->watch->places[coin];
-    if (!mono_is_due(place->payments_from, look->now))
+    struct coin_progress *progress = &look->watch->progress[coin];
+    if (!mono_is_due(progress->payments_from, look->now))
         return;
     int64_t height =
-        source->each_payment(source->context, coin, place->paid_height, see_payment, look);
-    if (height >= 0 && height != place->paid_height) {
-        place->paid_height = height;
+        source->each_payment(source->context, coin, progress->paid_height, see_payment, look);
+    if (height >= 0 && height != progress->paid_height) {
+        progress->paid_height = height;
         look->watch->has_changed = true;
     }
     if (look->facts.count > 0)
-        place->payments_from = mono_after(look->now.mono, PAUSE_MS);
+        progress->payments_from = mono_after(look->now.mono, PAUSE_MS);
     for (size_t i = 0; i < look->facts.count; i++) {
         const struct notify_fact *fact = &look->facts.items[i];
         struct payee_day *payee = payee_of(look->watch, &fact->payout);
@@ -146,23 +145,23 @@ static void look_for_payments(struct money_check *look, const struct notify_sour
         payee->payments++;
         memcpy(look->watch->coins[coin], fact->coin, sizeof(fact->coin));
     }
-    notify(look, NOTIFY_PAYMENT);
+    notify(look, "payment");
 }
 
 static void look_for_blocks(struct money_check *look, const struct notify_source *source,
                             enum coin coin)
 {
-    struct coin_progress *place = &look->watch->places[coin];
-    if (!mono_is_due(place->blocks_from, look->now))
+    struct coin_progress *progress = &look->watch->progress[coin];
+    if (!mono_is_due(progress->blocks_from, look->now))
         return;
     uint64_t number =
-        source->each_block(source->context, coin, place->block_number, see_payment, look);
-    if (number != place->block_number)
+        source->each_block(source->context, coin, progress->block_number, see_payment, look);
+    if (number != progress->block_number)
         look->watch->has_changed = true;
-    place->block_number = number;
+    progress->block_number = number;
     if (look->facts.count > 0)
-        place->blocks_from = mono_after(look->now.mono, PAUSE_MS);
-    notify(look, NOTIFY_BLOCK);
+        progress->blocks_from = mono_after(look->now.mono, PAUSE_MS);
+    notify(look, "block");
 }
 
 static void see_best(void *visitor, const struct notify_miner *miner)
@@ -216,7 +215,7 @@ static void look_for_summary(struct money_check *look, const struct notify_sourc
     if (is_first)
         return;
     source->each_miner(source->context, see_day, look);
-    notify(look, NOTIFY_SUMMARY);
+    notify(look, "summary");
 }
 
 void watch_money_look(struct watch_money *watch, const struct notify_source *source, int64_t zone_s,
@@ -225,16 +224,16 @@ void watch_money_look(struct watch_money *watch, const struct notify_source *sou
     struct money_check look = {.watch = watch, .now = now};
     watch->look++;
     for (int i = 0; i < COINS_COUNT; i++) {
-        if (!watch->places[i].has_begun) {
+        if (!watch->progress[i].has_begun) {
             // History is no news.
             enum coin coin = (enum coin)i;
-            struct coin_progress *place = &watch->places[i];
-            place->paid_height =
+            struct coin_progress *progress = &watch->progress[i];
+            progress->paid_height =
                 source->each_payment(source->context, coin, INT64_MAX, see_payment, &look);
-            place->block_number =
+            progress->block_number =
                 source->each_block(source->context, coin, UINT64_MAX, see_payment, &look);
-            place->has_begun = place->paid_height >= 0;
-            watch->has_changed = watch->has_changed || place->has_begun;
+            progress->has_begun = progress->paid_height >= 0;
+            watch->has_changed = watch->has_changed || progress->has_begun;
             continue;
         }
         look_for_blocks(&look, source, (enum coin)i);
@@ -244,7 +243,7 @@ void watch_money_look(struct watch_money *watch, const struct notify_source *sou
     double difficulty = source->block_difficulty(source->context);
     for (size_t i = 0; i < look.facts.count; i++)
         look.facts.items[i].usual = difficulty;
-    notify(&look, NOTIFY_BEST_SHARE);
+    notify(&look, "best_share");
     look_for_summary(&look, source, zone_s);
     // Remove addresses that the node has forgotten: strangers can invent any number.
     size_t cursor = 0;
@@ -264,52 +263,51 @@ bool watch_money_has_changed(struct watch_money *watch)
     return has_changed;
 }
 
-void watch_money_save(const struct watch_money *watch, struct buffer *out)
+static void progress_fields(struct codec *codec, struct watch_money *watch)
+{
+    for (int i = 0; i < COINS_COUNT; i++) {
+        struct coin_progress *progress = &watch->progress[i];
+        codec_bool(codec, "has_begun", &progress->has_begun);
+        codec_i64(codec, "paid_height", &progress->paid_height);
+        codec_u64(codec, "block_number", &progress->block_number);
+        codec_text16(codec, "coin", watch->coins[i], sizeof(watch->coins[i]));
+    }
+    codec_i64(codec, "summary_day", &watch->summary_day);
+}
+
+// False at the end of the list, which is an empty script.
+static bool payee_fields(struct codec *codec, struct payee_day *payee)
+{
+    codec_script(codec, "payout", &payee->payout);
+    if (payee->payout.size == 0)
+        return false;
+    codec_u64(codec, "sats", &payee->sats[COIN_OWN]);
+    codec_u64(codec, "aux_sats", &payee->sats[COIN_AUX]);
+    codec_u64(codec, "payments", &payee->payments);
+    return codec_is_ok(codec);
+}
+
+void watch_money_save(struct watch_money *watch, struct codec *codec)
 {
     size_t cursor = 0;
     struct hash256 key;
     void *at;
-    for (int i = 0; i < COINS_COUNT; i++) {
-        const struct coin_progress *place = &watch->places[i];
-        write_u8(out, place->has_begun);
-        write_u64(out, (uint64_t)place->paid_height);
-        write_u64(out, place->block_number);
-        saved_text_write(out, watch->coins[i]);
-    }
-    write_u64(out, (uint64_t)watch->summary_day);
+    progress_fields(codec, watch);
     while (map_next(watch->payees, &cursor, &key, &at)) {
-        const struct payee_day *payee = at;
-        if (payee->payments == 0)
-            continue;
-        write_u8(out, payee->payout.size);
-        write_bytes(out, payee->payout.bytes, payee->payout.size);
-        write_u64(out, payee->sats[COIN_OWN]);
-        write_u64(out, payee->sats[COIN_AUX]);
-        write_u64(out, payee->payments);
+        struct payee_day *payee = at;
+        if (payee->payments > 0)
+            payee_fields(codec, payee);
     }
-    write_u8(out, 0);
+    payee_fields(codec, &(struct payee_day){.payments = 0});
 }
 
-void watch_money_load(struct watch_money *watch, struct reader *reader)
+void watch_money_load(struct watch_money *watch, struct codec *codec)
 {
-    for (int i = 0; i < COINS_COUNT; i++) {
-        struct coin_progress *place = &watch->places[i];
-        place->has_begun = read_u8(reader) != 0;
-        place->paid_height = (int64_t)read_u64(reader);
-        place->block_number = read_u64(reader);
-        saved_text_read(reader, watch->coins[i], sizeof(watch->coins[i]));
-    }
-    watch->summary_day = (int64_t)read_u64(reader);
-    for (size_t size; (size = read_u8(reader)) != 0 && !reader->failed;) {
-        struct script payout;
-        const uint8_t *bytes = read_view(reader, size);
-        uint64_t own = read_u64(reader), aux = read_u64(reader);
-        uint64_t payments = read_u64(reader);
-        if (reader->failed || !script_from_bytes(&payout, bytes, size))
-            return;
-        struct payee_day *payee = payee_of(watch, &payout);
-        payee->sats[COIN_OWN] = own;
-        payee->sats[COIN_AUX] = aux;
-        payee->payments = payments;
+    struct payee_day saved = {.payments = 0};
+    progress_fields(codec, watch);
+    while (payee_fields(codec, &saved)) {
+        struct payee_day *payee = payee_of(watch, &saved.payout);
+        saved.key = payee->key;
+        *payee = saved;
     }
 }

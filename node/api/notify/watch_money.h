@@ -1,9 +1,9 @@
 // Reports found blocks, payments, new best shares, and a summary once a day. Only what happens from
-// its first look on is news; its place survives a restart.
+// its first look on is news; its progress survives a restart.
 #ifndef SHOAL_NODE_API_NOTIFY_WATCH_MONEY_H
 #define SHOAL_NODE_API_NOTIFY_WATCH_MONEY_H
 
-#include "node/base/bytes.h"
+#include "node/base/codec.h"
 #include "node/base/env.h"
 #include "node/api/notify/event.h"
 #include "node/api/notify/source.h"
@@ -17,7 +17,7 @@ void watch_money_free(struct watch_money *watch);
 void watch_money_look(struct watch_money *watch, const struct notify_source *source, int64_t zone_s,
                       struct now now);
 bool watch_money_has_changed(struct watch_money *watch);
-void watch_money_save(const struct watch_money *watch, struct buffer *out);
-void watch_money_load(struct watch_money *watch, struct reader *reader);
+void watch_money_save(struct watch_money *watch, struct codec *codec);
+void watch_money_load(struct watch_money *watch, struct codec *codec);
 
 #endif

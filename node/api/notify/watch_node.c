@@ -2,7 +2,6 @@
 #include <assert.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/api/notify/saved_text.h"
 
 struct problems_check {
     struct watch_node *watch;
@@ -82,7 +81,7 @@ static void notify(struct watch_node *watch, bool is_there, struct now now)
     assert(first != NULL); // is_due has found one
     struct notify_fact fact = {.since = first->began_at, .until = first->ended_at};
     struct notify_event event = {
-        .kind = is_there ? NOTIFY_PROBLEM : NOTIFY_SOLVED,
+        .kind = is_there ? "problem" : "solved",
         .at = now.wall,
         .facts = &fact,
         .count = 1,
@@ -121,31 +120,31 @@ bool watch_node_has_changed(struct watch_node *watch)
     return has_changed;
 }
 
-void watch_node_save(const struct watch_node *watch, struct buffer *out)
+// False at the end of the list, which is written for a problem that was not reported.
+static bool problem_fields(struct codec *codec, struct watched_problem *problem)
 {
-    for (size_t i = 0; i < watch->count; i++) {
-        const struct watched_problem *problem = &watch->problems[i];
-        if (!problem->is_notified)
-            continue;
-        write_u8(out, 1);
-        saved_text_write(out, problem->code);
-        saved_text_write(out, problem->text);
-        saved_text_write(out, problem->advice);
-        write_u64(out, (uint64_t)problem->began_at.ms);
-    }
-    write_u8(out, 0);
+    codec_bool(codec, "is_reported", &problem->is_notified);
+    if (!problem->is_notified)
+        return false;
+    codec_text16(codec, "code", problem->code, sizeof(problem->code));
+    codec_text16(codec, "text", problem->text, sizeof(problem->text));
+    codec_text16(codec, "advice", problem->advice, sizeof(problem->advice));
+    codec_wall(codec, "began_at", &problem->began_at);
+    return codec_is_ok(codec);
 }
 
-void watch_node_load(struct watch_node *watch, struct reader *reader, struct now now)
+void watch_node_save(struct watch_node *watch, struct codec *codec)
 {
-    while (read_u8(reader) != 0 && !reader->failed && watch->count < WATCH_PROBLEMS_MAX) {
-        struct watched_problem problem = {.is_notified = true, .is_there = true, .since = now.mono};
-        saved_text_read(reader, problem.code, sizeof(problem.code));
-        saved_text_read(reader, problem.text, sizeof(problem.text));
-        saved_text_read(reader, problem.advice, sizeof(problem.advice));
-        problem.began_at.ms = (int64_t)read_u64(reader);
-        if (reader->failed)
-            return;
-        watch->problems[watch->count++] = problem;
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->problems[i].is_notified)
+            problem_fields(codec, &watch->problems[i]);
     }
+    problem_fields(codec, &(struct watched_problem){.is_notified = false});
+}
+
+void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now)
+{
+    struct watched_problem problem = {.is_there = true, .since = now.mono};
+    while (problem_fields(codec, &problem) && watch->count < WATCH_PROBLEMS_MAX)
+        watch->problems[watch->count++] = problem;
 }

@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_API_NOTIFY_WATCH_NODE_H
 #define SHOAL_NODE_API_NOTIFY_WATCH_NODE_H
 
-#include "node/base/bytes.h"
+#include "node/base/codec.h"
 #include "node/api/notify/event.h"
 #include "node/api/notify/source.h"
 
@@ -30,7 +30,7 @@ struct watch_node {
 void watch_node_look(struct watch_node *watch, const struct notify_source *source, int64_t wait_ms,
                      struct now now);
 bool watch_node_has_changed(struct watch_node *watch);
-void watch_node_save(const struct watch_node *watch, struct buffer *out);
-void watch_node_load(struct watch_node *watch, struct reader *reader, struct now now);
+void watch_node_save(struct watch_node *watch, struct codec *codec);
+void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now);
 
 #endif

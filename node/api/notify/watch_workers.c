@@ -1,7 +1,9 @@
 #include "node/api/notify/watch_workers.h"
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/notify/kinds.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
@@ -10,31 +12,32 @@
 // multiple of the limit.
 #define RETURN_FACTOR 3
 #define SAVED_MAX     20000
-// A worker whose power costs more than it earns is profitable again from this margin on.
-#define PROFIT_FACTOR 1.1
-
-enum trouble { AWAY, LOW, REJECTS, COST, TROUBLES_COUNT };
+#define TROUBLES_MAX  16
 
 // FOUND and ENDED last for a while, to collect workers with the same trouble into one event.
-enum stage { QUIET, FOUND, NOTIFIED, ENDED };
+enum stage { QUIET, FOUND, REPORTED, ENDED };
+
+struct watched_trouble {
+    struct worker_trouble finding;
+    enum stage stage;
+    struct mono_time since;
+};
 
 struct watched {
     struct hash256 key;
     struct script payout;
     char name[NOTIFY_NAME_SIZE];
-    struct {
-        enum stage stage;
-        struct mono_time since;
-    } troubles[TROUBLES_COUNT];
     struct wall_time stopped_at, returned_at;
     bool is_after_outage;
-    double hashrate, usual, rejected_part, income, cost;
-    uint64_t look; // number of the last look that found the worker
+    uint64_t look;                     // number of the last look that found the worker
+    struct watched_trouble troubles[]; // one for each of watch_workers.kinds
 };
 
 struct watch_workers {
     notify_happened *happened;
     void *context;
+    const struct notify_kind *kinds[TROUBLES_MAX]; // those that examine workers
+    size_t kinds_count;
     struct map *watched; // only workers with a trouble
     uint64_t look;
     struct wall_time began_at; // what happened before is no news
@@ -58,6 +61,13 @@ struct watch_workers *watch_workers_new(const struct env *env, notify_happened *
     watch->context = context;
     watch->began_at = now.wall;
     watch->watched = map_new(env);
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        if (kind->examine == NULL)
+            continue;
+        assert(watch->kinds_count < TROUBLES_MAX);
+        watch->kinds[watch->kinds_count++] = kind;
+    }
     return watch;
 }
 
@@ -77,17 +87,14 @@ void watch_workers_free(struct watch_workers *watch)
 static struct watched *add(struct watch_workers *watch, const struct script *payout,
                            const char *name)
 {
-    struct watched *watched = memory_new(1, sizeof(*watched));
+    struct watched *watched =
+        memory_new(1, sizeof(*watched) + watch->kinds_count * sizeof(watched->troubles[0]));
     watched->key = worker_key(payout, name);
     watched->payout = *payout;
     snprintf(watched->name, sizeof(watched->name), "%s", name);
     free(map_set(watch->watched, &watched->key, watched));
     return watched;
 }
-
-struct condition {
-    bool is_bad, is_good; // neither: unknown for now
-};
 
 // Time without work counts from the end of an outage of the node on.
 static bool is_away(const struct workers_check *look, const struct notify_worker *worker)
@@ -103,93 +110,80 @@ static bool is_away(const struct workers_check *look, const struct notify_worker
            counted_ms >= limit_ms - look->away_ms / 2;
 }
 
-static void advance(struct watched *watched, enum trouble trouble, struct condition condition,
-                    struct now now)
+static bool is_reported(const struct watched_trouble *trouble)
 {
-    enum stage stage = watched->troubles[trouble].stage;
-    bool is_notified = stage == NOTIFIED || stage == ENDED;
-    enum stage if_notified = condition.is_good ? ENDED : NOTIFIED;
-    enum stage if_not = condition.is_bad ? FOUND : QUIET;
-    enum stage next = is_notified ? if_notified : if_not;
-    if (next == stage)
+    return trouble->stage == REPORTED || trouble->stage == ENDED;
+}
+
+static void advance(struct watched *watched, struct watched_trouble *trouble, struct now now)
+{
+    enum stage if_reported = trouble->finding.is_over ? ENDED : REPORTED;
+    enum stage if_not = trouble->finding.is_present ? FOUND : QUIET;
+    enum stage next = is_reported(trouble) ? if_reported : if_not;
+    if (next == trouble->stage)
         return;
-    watched->troubles[trouble].stage = next;
-    watched->troubles[trouble].since = now.mono;
+    trouble->stage = next;
+    trouble->since = now.mono;
     if (next == ENDED)
         watched->returned_at = now.wall;
 }
 
-static void copy_figures(struct watched *watched, const struct notify_worker *worker,
-                         const struct workers_check *look)
+static bool has_trouble(const struct watch_workers *watch, const struct examined_worker *worker)
 {
-    if (!worker->is_mining) {
-        watched->stopped_at = worker->stopped_at;
-        watched->is_after_outage = look->now.wall.ms - worker->stopped_at.ms >=
-                                   look->now.mono.ms - look->watch->serving_since.ms;
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        struct worker_trouble finding = {.is_reported = false};
+        watch->kinds[i]->examine(worker, &finding);
+        if (finding.is_present)
+            return true;
     }
-    watched->hashrate = worker->hashrate;
-    watched->rejected_part = worker->rejected_part;
-    watched->income = worker->income;
-    watched->cost = worker->cost;
-    bool is_notified =
-        watched->troubles[LOW].stage == NOTIFIED || watched->troubles[LOW].stage == ENDED;
-    if (!is_notified)
-        watched->usual = worker->usual;
+    return false;
 }
 
-static void see(void *visitor, const struct notify_worker *worker)
+static void see(void *visitor, const struct notify_worker *figures)
 {
     const struct workers_check *look = visitor;
     struct watch_workers *watch = look->watch;
-    struct condition conditions[TROUBLES_COUNT];
-    bool is_mining = worker->is_mining;
-    conditions[AWAY] = (struct condition){is_away(look, worker), is_mining};
-    conditions[LOW] = (struct condition){is_mining && worker->is_low,
-                                         is_mining && worker->is_checked && !worker->is_low};
-    conditions[REJECTS] =
-        (struct condition){is_mining && worker->has_rejects, is_mining && !worker->has_rejects};
-    conditions[COST] = (struct condition){is_mining && worker->income < worker->cost,
-                                          is_mining && worker->cost > 0 &&
-                                              worker->income > PROFIT_FACTOR * worker->cost};
-    bool is_bad = false;
-    for (int i = 0; i < TROUBLES_COUNT; i++)
-        is_bad = is_bad || conditions[i].is_bad;
+    struct examined_worker worker = {.figures = figures, .is_away = is_away(look, figures)};
+    bool is_bad = has_trouble(watch, &worker);
     if (!is_bad && map_count(watch->watched) == 0)
         return; // the usual case
-    struct hash256 key = worker_key(worker->payout, worker->name);
+    struct hash256 key = worker_key(figures->payout, figures->name);
     struct watched *watched = map_find(watch->watched, &key);
     if (watched == NULL && is_bad)
-        watched = add(watch, worker->payout, worker->name);
+        watched = add(watch, figures->payout, figures->name);
     if (watched == NULL)
         return;
     watched->look = watch->look;
-    copy_figures(watched, worker, look);
+    if (!figures->is_mining) {
+        watched->stopped_at = figures->stopped_at;
+        watched->is_after_outage = look->now.wall.ms - figures->stopped_at.ms >=
+                                   look->now.mono.ms - watch->serving_since.ms;
+    }
     // A connection alone is no work.
-    conditions[AWAY].is_good = worker->is_mining && worker->share_at.ms > watched->stopped_at.ms;
-    for (int i = 0; i < TROUBLES_COUNT; i++)
-        advance(watched, (enum trouble)i, conditions[i], look->now);
+    worker.has_returned = figures->is_mining && figures->share_at.ms > watched->stopped_at.ms;
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        struct watched_trouble *trouble = &watched->troubles[i];
+        trouble->finding.is_reported = is_reported(trouble);
+        watch->kinds[i]->examine(&worker, &trouble->finding);
+        advance(watched, trouble, look->now);
+    }
 }
 
-static struct notify_fact fact_of(const struct watched *watched, enum trouble trouble)
+static struct notify_fact fact_of(const struct watched *watched,
+                                  const struct worker_trouble *finding)
 {
     struct notify_fact fact = {.payout = watched->payout,
                                .since = watched->stopped_at,
                                .until = watched->returned_at,
                                .is_after_outage = watched->is_after_outage,
-                               .value = watched->hashrate,
-                               .usual = watched->usual};
+                               .value = finding->value,
+                               .usual = finding->usual};
     memcpy(fact.name, watched->name, sizeof(fact.name));
-    if (trouble == REJECTS)
-        fact.value = watched->rejected_part;
-    if (trouble == COST) {
-        fact.value = watched->income;
-        fact.usual = watched->cost;
-    }
     return fact;
 }
 
-// Whether any worker has been in this stage for `wait_ms`.
-static bool is_group_due(const struct watch_workers *watch, enum trouble trouble, enum stage stage,
+// Whether any worker has been in this stage since `before`.
+static bool is_group_due(const struct watch_workers *watch, size_t trouble, enum stage stage,
                          struct mono_time before)
 {
     size_t cursor = 0;
@@ -204,48 +198,42 @@ static bool is_group_due(const struct watch_workers *watch, enum trouble trouble
     return false;
 }
 
-static const struct {
-    enum notify_kind found, ended;
-    bool reports_end;
-} kinds[TROUBLES_COUNT] = {
-    [AWAY] = {NOTIFY_WORKER_AWAY, NOTIFY_WORKER_BACK, true},
-    [LOW] = {NOTIFY_WORKER_LOW, NOTIFY_WORKER_USUAL, true},
-    [REJECTS] = {NOTIFY_WORKER_REJECTS, NOTIFY_WORKER_REJECTS, false},
-    [COST] = {NOTIFY_WORKER_UNPROFITABLE, NOTIFY_WORKER_UNPROFITABLE, false},
-};
+// No news about a machine that is off.
+static void end_troubles_of_absent(const struct watch_workers *watch, struct watched *watched)
+{
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        if (watch->kinds[i]->ends_when_away)
+            watched->troubles[i].stage = QUIET;
+    }
+}
 
-// Reports all workers in this stage, if the first of them has waited long enough.
-static void notify_group(const struct workers_check *look, enum trouble trouble, enum stage stage,
+// Reports all workers in this stage of trouble i, if the first of them has waited long enough.
+static void report_group(const struct workers_check *look, size_t i, enum stage stage,
                          int64_t wait_ms)
 {
     struct watch_workers *watch = look->watch;
-    size_t cursor = 0, count = 0;
+    size_t cursor = 0;
     struct hash256 key;
     void *at;
-    if (!is_group_due(watch, trouble, stage, mono_after(look->now.mono, -wait_ms)))
+    if (!is_group_due(watch, i, stage, mono_after(look->now.mono, -wait_ms)))
         return;
+    const struct notify_kind *kind = watch->kinds[i];
     struct notify_fact *facts = memory_new(map_count(watch->watched), sizeof(*facts));
+    struct notify_event event = {
+        .kind = stage == FOUND ? kind->name : kind->end, .at = look->now.wall, .facts = facts};
     while (map_next(watch->watched, &cursor, &key, &at)) {
         struct watched *watched = at;
-        if (watched->troubles[trouble].stage != stage)
+        struct watched_trouble *trouble = &watched->troubles[i];
+        if (trouble->stage != stage)
             continue;
-        // A lower hashrate becomes the usual one after a day: that is no recovery.
-        bool is_news =
-            trouble != LOW || stage != ENDED || watched->hashrate > watched->usual * 2 / 3;
-        if (is_news)
-            facts[count++] = fact_of(watched, trouble);
-        bool is_notified = watched->troubles[trouble].stage == FOUND;
-        watched->troubles[trouble].stage = is_notified ? NOTIFIED : QUIET;
-        watched->troubles[trouble].since = look->now.mono;
-        if (trouble == AWAY && is_notified) // no news about a machine that is off
-            watched->troubles[LOW].stage = watched->troubles[REJECTS].stage = QUIET;
+        if (stage == FOUND || !trouble->finding.ends_silently)
+            facts[event.count++] = fact_of(watched, &trouble->finding);
+        trouble->stage = stage == FOUND ? REPORTED : QUIET;
+        trouble->since = look->now.mono;
+        if (stage == FOUND && strcmp(kind->name, "worker_away") == 0)
+            end_troubles_of_absent(watch, watched);
     }
-    struct notify_event event = {.kind =
-                                     stage == FOUND ? kinds[trouble].found : kinds[trouble].ended,
-                                 .at = look->now.wall,
-                                 .facts = facts,
-                                 .count = count};
-    if (count > 0 && (stage == FOUND || kinds[trouble].reports_end))
+    if (event.count > 0 && event.kind != NULL)
         watch->happened(watch->context, &event);
     watch->has_changed = true;
     free(facts);
@@ -259,12 +247,10 @@ static void drop_quiet(struct watch_workers *watch)
     void *at;
     while (map_next(watch->watched, &cursor, &key, &at)) {
         struct watched *watched = at;
-        bool is_quiet = watched->look != watch->look;
-        if (!is_quiet)
-            is_quiet =
-                watched->troubles[AWAY].stage == QUIET && watched->troubles[LOW].stage == QUIET &&
-                watched->troubles[REJECTS].stage == QUIET && watched->troubles[COST].stage == QUIET;
-        if (is_quiet)
+        bool is_quiet = true;
+        for (size_t i = 0; i < watch->kinds_count; i++)
+            is_quiet = is_quiet && watched->troubles[i].stage == QUIET;
+        if (is_quiet || watched->look != watch->look)
             free(map_remove(watch->watched, &watched->key));
     }
 }
@@ -281,9 +267,9 @@ void watch_workers_look(struct watch_workers *watch, const struct notify_source 
         watch->serving_since = now.mono;
     watch->look++;
     source->each_worker(source->context, see, &look);
-    for (int i = 0; i < TROUBLES_COUNT; i++) {
-        notify_group(&look, (enum trouble)i, FOUND, away_ms / 2);
-        notify_group(&look, (enum trouble)i, ENDED, away_ms / 5);
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        report_group(&look, i, FOUND, away_ms / 2);
+        report_group(&look, i, ENDED, away_ms / 5);
     }
     drop_quiet(watch);
 }
@@ -295,60 +281,107 @@ bool watch_workers_has_changed(struct watch_workers *watch)
     return has_changed;
 }
 
-static unsigned notified_bits(const struct watched *watched)
+// A worker in the store, with the troubles that were reported. One without any ends the list.
+struct saved_worker {
+    size_t count;
+    struct saved_trouble {
+        char kind[NOTIFY_KIND_SIZE];
+        double usual;
+    } troubles[TROUBLES_MAX];
+    struct script payout;
+    char name[NOTIFY_NAME_SIZE];
+    struct wall_time stopped_at;
+};
+
+static void add_saved_trouble(struct saved_worker *saved, const char *kind, double usual)
 {
-    unsigned bits = 0;
-    for (unsigned i = 0; i < TROUBLES_COUNT; i++) {
-        enum stage stage = watched->troubles[i].stage;
-        bits |= stage == NOTIFIED || stage == ENDED ? 1u << i : 0;
-    }
-    return bits;
+    struct saved_trouble *trouble = &saved->troubles[saved->count++];
+    snprintf(trouble->kind, sizeof(trouble->kind), "%s", kind);
+    trouble->usual = usual;
 }
 
-void watch_workers_save(const struct watch_workers *watch, struct buffer *out)
+static void identity_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_script(codec, "payout", &saved->payout);
+    codec_text(codec, "name", saved->name, sizeof(saved->name));
+    codec_wall(codec, "stopped_at", &saved->stopped_at);
+}
+
+// False at the end of the list.
+static bool worker_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_count(codec, "troubles", &saved->count, TROUBLES_MAX);
+    if (saved->count == 0)
+        return false;
+    for (size_t i = 0; i < saved->count; i++) {
+        codec_text(codec, "kind", saved->troubles[i].kind, sizeof(saved->troubles[i].kind));
+        codec_double(codec, "usual", &saved->troubles[i].usual);
+    }
+    identity_fields(codec, saved);
+    return codec_is_ok(codec);
+}
+
+// The same for reading version 2.
+static bool read_worker_with_bits(struct codec *codec, struct saved_worker *saved)
+{
+    static const char *const kinds[] = {"worker_away", "worker_low", "worker_rejects",
+                                        "worker_unprofitable"};
+    uint8_t bits = 0;
+    double usual = 0;
+    codec_u8(codec, "troubles", &bits);
+    if (bits == 0)
+        return false;
+    identity_fields(codec, saved);
+    codec_double(codec, "usual", &usual);
+    saved->count = 0;
+    for (unsigned i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        if ((bits & 1u << i) != 0)
+            add_saved_trouble(saved, kinds[i], usual);
+    }
+    return codec_is_ok(codec);
+}
+
+void watch_workers_save(struct watch_workers *watch, struct codec *codec)
 {
     size_t cursor = 0, count = 0;
     struct hash256 key;
     void *at;
-    write_u64(out, (uint64_t)watch->began_at.ms);
+    codec_wall(codec, "began_at", &watch->began_at);
     while (count < SAVED_MAX && map_next(watch->watched, &cursor, &key, &at)) {
         const struct watched *watched = at;
-        if (notified_bits(watched) == 0)
-            continue;
-        count++;
-        write_u8(out, (uint8_t)notified_bits(watched));
-        write_u8(out, watched->payout.size);
-        write_bytes(out, watched->payout.bytes, watched->payout.size);
-        write_u8(out, (uint8_t)strlen(watched->name));
-        write_text(out, watched->name);
-        write_u64(out, (uint64_t)watched->stopped_at.ms);
-        write_double(out, watched->usual);
+        struct saved_worker saved = {.payout = watched->payout, .stopped_at = watched->stopped_at};
+        memcpy(saved.name, watched->name, sizeof(saved.name));
+        for (size_t i = 0; i < watch->kinds_count; i++) {
+            if (is_reported(&watched->troubles[i]))
+                add_saved_trouble(&saved, watch->kinds[i]->name,
+                                  watched->troubles[i].finding.usual);
+        }
+        if (saved.count > 0 && worker_fields(codec, &saved))
+            count++;
     }
-    write_u8(out, 0);
+    worker_fields(codec, &(struct saved_worker){.count = 0});
 }
 
-void watch_workers_load(struct watch_workers *watch, struct reader *reader, struct now now)
+static void restore(struct watch_workers *watch, const struct saved_worker *saved, struct now now)
 {
-    watch->began_at.ms = (int64_t)read_u64(reader);
-    for (unsigned bits; (bits = read_u8(reader)) != 0 && !reader->failed;) {
-        struct script payout = {.size = 0};
-        char name[NOTIFY_NAME_SIZE] = "";
-        size_t size = read_u8(reader);
-        const uint8_t *bytes = read_view(reader, size);
-        bool is_valid = bytes != NULL && script_from_bytes(&payout, bytes, size);
-        size = read_u8(reader);
-        if (size < sizeof(name))
-            read_bytes(reader, name, size);
-        struct wall_time stopped_at = {(int64_t)read_u64(reader)};
-        double usual = read_double(reader);
-        if (reader->failed || !is_valid || size >= sizeof(name))
-            return;
-        struct watched *watched = add(watch, &payout, name);
-        for (unsigned i = 0; i < TROUBLES_COUNT; i++) {
-            watched->troubles[i].stage = (bits & 1u << i) != 0 ? NOTIFIED : QUIET;
-            watched->troubles[i].since = now.mono;
+    struct watched *watched = add(watch, &saved->payout, saved->name);
+    watched->stopped_at = saved->stopped_at;
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        for (size_t j = 0; j < saved->count; j++) {
+            if (strcmp(saved->troubles[j].kind, watch->kinds[i]->name) == 0)
+                watched->troubles[i] =
+                    (struct watched_trouble){.finding.usual = saved->troubles[j].usual,
+                                             .stage = REPORTED,
+                                             .since = now.mono};
         }
-        watched->stopped_at = stopped_at;
-        watched->usual = usual;
     }
+}
+
+void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
+                        struct now now)
+{
+    struct saved_worker saved = {.count = 0};
+    codec_wall(codec, "began_at", &watch->began_at);
+    while (has_bits ? read_worker_with_bits(codec, &saved) : worker_fields(codec, &saved))
+        restore(watch, &saved, now);
 }

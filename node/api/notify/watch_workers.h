@@ -1,4 +1,4 @@
-// Finds out which workers stopped, returned, or mine badly, and groups them: 50 machines behind one
+// Examines each worker for the troubles of kinds.c, and groups the workers: 50 machines behind one
 // switch are one event. A worker that returns within the limit causes none, and neither does a node
 // that served no miners for a while. What was reported survives a restart.
 //
@@ -6,7 +6,7 @@
 #ifndef SHOAL_NODE_API_NOTIFY_WATCH_WORKERS_H
 #define SHOAL_NODE_API_NOTIFY_WATCH_WORKERS_H
 
-#include "node/base/bytes.h"
+#include "node/base/codec.h"
 #include "node/base/env.h"
 #include "node/api/notify/event.h"
 #include "node/api/notify/source.h"
@@ -21,7 +21,9 @@ void watch_workers_look(struct watch_workers *watch, const struct notify_source 
                         int64_t away_ms, struct now now);
 // True once after each change of what was reported.
 bool watch_workers_has_changed(struct watch_workers *watch);
-void watch_workers_save(const struct watch_workers *watch, struct buffer *out);
-void watch_workers_load(struct watch_workers *watch, struct reader *reader, struct now now);
+void watch_workers_save(struct watch_workers *watch, struct codec *codec);
+// has_bits: the record is of version 2, which has a bit for each trouble instead of its name.
+void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
+                        struct now now);
 
 #endif

@@ -27,7 +27,7 @@ static int tear_down(void **state)
 
 static struct notify_message example(void)
 {
-    struct notify_message message = {.kind = NOTIFY_WORKER_AWAY,
+    struct notify_message message = {.kind = notify_kind_find("worker_away"),
                                      .at = {INT64_C(1700000000000)},
                                      .workers = "rig_1\n*b*\n",
                                      .workers_count = 2};

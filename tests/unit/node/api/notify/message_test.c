@@ -13,7 +13,7 @@ static struct notify_fact worker_fact(const char *name, uint32_t script)
     return fact;
 }
 
-static bool make(enum notify_kind kind, const struct notify_fact *facts, size_t count,
+static bool make(const char *kind, const struct notify_fact *facts, size_t count,
                  const struct script *payout, struct notify_message *message)
 {
     struct notify_source source = farm_source(NULL);
@@ -32,17 +32,17 @@ static void one_worker_is_named_in_the_title(void **state)
     (void)state;
     struct notify_message message;
     struct notify_fact fact = worker_fact("rig1", 1);
-    assert_true(make(NOTIFY_WORKER_AWAY, &fact, 1, NULL, &message));
+    assert_true(make("worker_away", &fact, 1, NULL, &message));
     expect(&message, "rig1 has stopped mining", "No work for 12 min. Check its power and network.");
-    assert_true(make(NOTIFY_WORKER_BACK, &fact, 1, NULL, &message));
+    assert_true(make("worker_back", &fact, 1, NULL, &message));
     expect(&message, "rig1 is mining again", "The interruption lasted 12 min.");
     fact.value = 4e12;
     fact.usual = 1e13;
-    assert_true(make(NOTIFY_WORKER_LOW, &fact, 1, NULL, &message));
+    assert_true(make("worker_low", &fact, 1, NULL, &message));
     expect(&message, "rig1 mines at 40 % of its usual hashrate",
            "4.00 TH/s instead of 10.0 TH/s. Check temperature, fans and hashboards.");
     fact.name[0] = '\0';
-    assert_true(make(NOTIFY_WORKER_USUAL, &fact, 1, NULL, &message));
+    assert_true(make("worker_usual", &fact, 1, NULL, &message));
     assert_non_null(strstr(message.title, "The miner of bc1qfarm...ddress is back"));
 }
 
@@ -56,7 +56,7 @@ static void many_workers_are_one_message_with_the_first_names(void **state)
         snprintf(name, sizeof(name), "rig%03zu", 199 - i);
         facts[i] = worker_fact(name, 1);
     }
-    assert_true(make(NOTIFY_WORKER_AWAY, facts, 200, NULL, &message));
+    assert_true(make("worker_away", facts, 200, NULL, &message));
     expect(&message, "200 workers have stopped mining",
            "rig000, rig001, rig002, rig003, rig004, rig005, rig006, rig007, rig008, rig009 and 190 "
            "more. No work for 12 min. Check what they share: power, a switch or the internet "
@@ -75,7 +75,7 @@ static void programs_get_a_hundred_names_of_any_length(void **state)
         snprintf(name, sizeof(name), "%063zu", i);
         facts[i] = worker_fact(name, 1);
     }
-    assert_true(make(NOTIFY_WORKER_AWAY, facts, 101, NULL, &message));
+    assert_true(make("worker_away", facts, 101, NULL, &message));
     assert_int_equal(strlen(message.workers), 100 * 64);
     assert_string_equal(message.workers + 99 * 64 + 61, "99\n");
     assert_int_equal(message.workers_count, 101);
@@ -83,9 +83,8 @@ static void programs_get_a_hundred_names_of_any_length(void **state)
 
 static void programs_get_the_workers_of_each_event_about_workers(void **state)
 {
-    static const enum notify_kind kinds[] = {NOTIFY_WORKER_AWAY,    NOTIFY_WORKER_BACK,
-                                             NOTIFY_WORKER_LOW,     NOTIFY_WORKER_USUAL,
-                                             NOTIFY_WORKER_REJECTS, NOTIFY_WORKER_UNPROFITABLE};
+    static const char *const kinds[] = {"worker_away",  "worker_back",    "worker_low",
+                                        "worker_usual", "worker_rejects", "worker_unprofitable"};
     (void)state;
     struct notify_fact fact = worker_fact("rig1", 1);
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
@@ -102,11 +101,11 @@ static void owner_gets_only_the_own_workers(void **state)
     struct notify_message message;
     struct notify_fact facts[] = {worker_fact("mine", 1), worker_fact("other", 2)};
     struct script mine = maker_script(1), stranger = maker_script(3);
-    assert_true(make(NOTIFY_WORKER_AWAY, facts, 2, &mine, &message));
+    assert_true(make("worker_away", facts, 2, &mine, &message));
     assert_string_equal(message.title, "mine has stopped mining");
     assert_int_equal(strncmp(message.address, "bc1q", 4), 0);
     assert_int_equal(message.workers_count, 1);
-    assert_false(make(NOTIFY_WORKER_AWAY, facts, 2, &stranger, &message));
+    assert_false(make("worker_away", facts, 2, &stranger, &message));
 }
 
 static void count_message(void *context, const struct script *payout,
@@ -128,11 +127,10 @@ static void each_owner_gets_one_message(void **state)
                                   worker_fact("b", 2),
                                   worker_fact("a", 1),
                                   {.name = "without an address"}};
-    struct notify_event event = {
-        .kind = NOTIFY_WORKER_AWAY, .at = {NOW_MS}, .facts = facts, .count = 4};
+    struct notify_event event = {.kind = "worker_away", .at = {NOW_MS}, .facts = facts, .count = 4};
     message_make_each(&event, &source, count_message, &count);
     assert_int_equal(count, 2);
-    event = (struct notify_event){.kind = NOTIFY_PROBLEM, .at = {NOW_MS}}; // not about an address
+    event = (struct notify_event){.kind = "problem", .at = {NOW_MS}}; // not about an address
     message_make_each(&event, &source, count_message, &count);
     assert_int_equal(count, 2);
 }
@@ -144,7 +142,7 @@ static void names_cannot_change_the_display(void **state)
     struct notify_fact fact = worker_fact("a\r\nb\xe2\x80\x8b"
                                           "c\xff\x1b[1m",
                                           1);
-    assert_true(make(NOTIFY_WORKER_BACK, &fact, 1, NULL, &message));
+    assert_true(make("worker_back", &fact, 1, NULL, &message));
     assert_string_equal(message.title, "abc[1m is mining again");
 }
 
@@ -155,7 +153,7 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
     struct notify_source source = farm_source(NULL);
     struct notify_fact fact = {.since = {NOW_MS}, .until = {NOW_MS}};
     struct script owner = maker_script(1);
-    struct notify_event event = {.kind = NOTIFY_PROBLEM,
+    struct notify_event event = {.kind = "problem",
                                  .at = {NOW_MS},
                                  .facts = &fact,
                                  .count = 1,
@@ -166,7 +164,7 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
     expect(&message, "The clock is 3.5 h ahead", "No work. Set it.");
     assert_string_equal(message.code, "clock");
     assert_false(message_make(&event, &source, &owner, &message));
-    event.kind = NOTIFY_SOLVED;
+    event.kind = "solved";
     assert_true(message_make(&event, &source, NULL, &message));
     expect(&message, "Solved: The clock is 3.5 h ahead", "The problem lasted 0 s.");
 }
@@ -178,11 +176,10 @@ static void change_of_the_chain_is_for_the_operator_only(void **state)
     struct notify_source source = farm_source(NULL);
     struct notify_fact fact = {.links_left = 412};
     struct script owner = maker_script(1);
-    struct notify_event event = {
-        .kind = NOTIFY_DEEP_FORK, .at = {NOW_MS}, .facts = &fact, .count = 1};
+    struct notify_event event = {.kind = "deep_fork", .at = {NOW_MS}, .facts = &fact, .count = 1};
     assert_true(message_make(&event, &source, NULL, &message));
     assert_non_null(strstr(message.text, "left 412 links"));
-    event.kind = NOTIFY_CHAIN_REPLACED;
+    event.kind = "chain_replaced";
     assert_true(message_make(&event, &source, NULL, &message));
     assert_string_equal(message.title, "Share-chain replaced");
     assert_false(message_make(&event, &source, &owner, &message));
@@ -198,7 +195,7 @@ static void payments_are_summed_up(void **state)
         facts[i].height = 800000;
         snprintf(facts[i].coin, sizeof(facts[i].coin), "BTC");
     }
-    assert_true(make(NOTIFY_PAYMENT, facts, 2, NULL, &message));
+    assert_true(make("payment", facts, 2, NULL, &message));
     expect(&message, "Payment received: 0.126 BTC",
            "To 2 addresses, from block 800000. It can be spent once the block is mature.");
     assert_int_equal(message.sats, 12600000);
@@ -208,7 +205,7 @@ static void payments_are_summed_up(void **state)
     facts[0].aux_sats = 1234500000000;
     snprintf(facts[0].aux_coin, sizeof(facts[0].aux_coin), "DOGE");
     facts[0].value = 1e12;
-    assert_true(make(NOTIFY_SUMMARY, facts, 1, NULL, &message));
+    assert_true(make("summary", facts, 1, NULL, &message));
     expect(&message, "2 of 3 workers mining",
            "Last 24 hours: 1.00 TH/s, 0.063 BTC and 12345 DOGE in 2 payments.");
 }
@@ -222,11 +219,11 @@ static void solo_block_belongs_to_its_miner_alone(void **state)
     fact.sats = 315000000;
     fact.is_solo = true;
     snprintf(fact.coin, sizeof(fact.coin), "BTC");
-    assert_true(make(NOTIFY_BLOCK, &fact, 1, &fact.payout, &message));
+    assert_true(make("block", &fact, 1, &fact.payout, &message));
     expect(&message, "Block found",
            "rig1 found block 840000. Its 3.15 BTC are yours alone. They count once other blocks "
            "follow.");
-    assert_true(make(NOTIFY_BLOCK, &fact, 1, NULL, &message));
+    assert_true(make("block", &fact, 1, NULL, &message));
     expect(&message, "Block found",
            "rig1 found block 840000. Its 3.15 BTC go to this miner alone. They count once other "
            "blocks follow.");

@@ -5,7 +5,7 @@
 struct fixture {
     struct store *store;
     struct outbox *outbox;
-    struct outbox_lane lane, other;
+    struct outbox_queue queue, other;
     struct now now;
 };
 
@@ -14,8 +14,8 @@ static int set_up(void **state)
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     fixture->store = store_memory_new();
     fixture->outbox = outbox_new(fixture->store);
-    fixture->lane = (struct outbox_lane){.id = {{1}}, .waiting_max = 3};
-    fixture->other = (struct outbox_lane){.id = {{2}}, .waiting_max = 3};
+    fixture->queue = (struct outbox_queue){.id = {{1}}, .waiting_max = 3};
+    fixture->other = (struct outbox_queue){.id = {{2}}, .waiting_max = 3};
     fixture->now = (struct now){{1000}, {INT64_C(1700000000000)}};
     *state = fixture;
     return 0;
@@ -30,12 +30,13 @@ static int tear_down(void **state)
     return 0;
 }
 
-static void add(struct fixture *fixture, struct outbox_lane *lane, const char *title)
+static void add(struct fixture *fixture, struct outbox_queue *queue, const char *title)
 {
-    struct notify_message message = {.kind = NOTIFY_PAYMENT, .at = fixture->now.wall, .sats = 5};
+    struct notify_message message = {
+        .kind = notify_kind_find("payment"), .at = fixture->now.wall, .sats = 5};
     snprintf(message.title, sizeof(message.title), "%s", title);
     snprintf(message.workers, sizeof(message.workers), "a\nb\n");
-    outbox_add(fixture->outbox, lane, "topic", &message);
+    outbox_add(fixture->outbox, queue, "topic", &message);
 }
 
 static void pass(struct fixture *fixture, int64_t ms)
@@ -44,96 +45,97 @@ static void pass(struct fixture *fixture, int64_t ms)
     fixture->now.wall.ms += ms;
 }
 
-static void expect(struct fixture *fixture, struct outbox_lane *lane, const char *title,
+static void expect(struct fixture *fixture, struct outbox_queue *queue, const char *title,
                    enum outbox_result result, int64_t wait_ms)
 {
-    const struct waiting_message *waiting = outbox_take(fixture->outbox, lane, fixture->now);
+    const struct waiting_message *waiting = outbox_take(fixture->outbox, queue, fixture->now);
     if (title == NULL) {
         assert_null(waiting);
         return;
     }
     assert_non_null(waiting);
     assert_string_equal(waiting->message.title, title);
-    assert_null(outbox_take(fixture->outbox, lane, fixture->now)); // one at a time
+    assert_null(outbox_take(fixture->outbox, queue, fixture->now)); // one at a time
     struct outbox_answer answer = {.result = result, .at = fixture->now.wall};
-    outbox_answered(fixture->outbox, lane, &answer, wait_ms, fixture->now);
+    outbox_answered(fixture->outbox, queue, &answer, wait_ms, fixture->now);
 }
 
 static void messages_are_sent_in_order_with_a_pause(void **state)
 {
     struct fixture *fixture = *state;
-    add(fixture, &fixture->lane, "one");
-    add(fixture, &fixture->lane, "two");
+    add(fixture, &fixture->queue, "one");
+    add(fixture, &fixture->queue, "two");
     add(fixture, &fixture->other, "other");
-    expect(fixture, &fixture->lane, "one", OUTBOX_DELIVERED, 0);
-    expect(fixture, &fixture->lane, NULL, OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
     expect(fixture, &fixture->other, "other", OUTBOX_DELIVERED, 0);
     pass(fixture, 1000);
-    expect(fixture, &fixture->lane, "two", OUTBOX_REFUSED, 0);
+    expect(fixture, &fixture->queue, "two", OUTBOX_REFUSED, 0);
     pass(fixture, HOUR_MS);
-    expect(fixture, &fixture->lane, NULL, OUTBOX_DELIVERED, 0);
-    assert_int_equal(fixture->lane.waiting, 0);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_DELIVERED, 0);
+    assert_int_equal(fixture->queue.waiting, 0);
 }
 
 static void failed_message_is_repeated_at_growing_intervals(void **state)
 {
     struct fixture *fixture = *state;
     int64_t pauses_s[] = {5, 10, 20, 40, 80, 160, 320, 640, 1280, 1800, 1800};
-    add(fixture, &fixture->lane, "one");
+    add(fixture, &fixture->queue, "one");
     for (size_t i = 0; i < sizeof(pauses_s) / sizeof(pauses_s[0]); i++) {
-        expect(fixture, &fixture->lane, "one", OUTBOX_FAILED, 0);
+        expect(fixture, &fixture->queue, "one", OUTBOX_FAILED, 0);
         pass(fixture, pauses_s[i] * 1000 - 1);
-        expect(fixture, &fixture->lane, NULL, OUTBOX_FAILED, 0);
+        expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
         pass(fixture, 1);
     }
-    expect(fixture, &fixture->lane, "one", OUTBOX_FAILED, 7000); // status 429
+    expect(fixture, &fixture->queue, "one", OUTBOX_FAILED, 7000); // status 429
     pass(fixture, 6999);
-    expect(fixture, &fixture->lane, NULL, OUTBOX_FAILED, 0);
+    expect(fixture, &fixture->queue, NULL, OUTBOX_FAILED, 0);
     pass(fixture, 1);
-    expect(fixture, &fixture->lane, "one", OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
 }
 
 static void restart_keeps_what_was_not_delivered(void **state)
 {
     struct fixture *fixture = *state;
-    add(fixture, &fixture->lane, "one");
-    add(fixture, &fixture->lane, "two");
+    add(fixture, &fixture->queue, "one");
+    add(fixture, &fixture->queue, "two");
     add(fixture, &fixture->other, "other");
-    expect(fixture, &fixture->lane, "one", OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, "one", OUTBOX_DELIVERED, 0);
     outbox_free(fixture->outbox);
     fixture->outbox = outbox_new(fixture->store);
-    struct outbox_lane lane = {.id = {{1}}, .waiting_max = 3};
-    outbox_open_lane(fixture->outbox, &lane);
-    assert_int_equal(lane.waiting, 1);
-    const struct waiting_message *waiting = outbox_take(fixture->outbox, &lane, fixture->now);
+    struct outbox_queue queue = {.id = {{1}}, .waiting_max = 3};
+    outbox_open_queue(fixture->outbox, &queue);
+    assert_int_equal(queue.waiting, 1);
+    const struct waiting_message *waiting = outbox_take(fixture->outbox, &queue, fixture->now);
     assert_string_equal(waiting->message.title, "two");
     assert_string_equal(waiting->message.workers, "a\nb\n");
     assert_string_equal(waiting->topic, "topic");
-    assert_int_equal(waiting->message.kind, NOTIFY_PAYMENT);
+    assert_string_equal(waiting->message.kind->name, "payment");
     assert_int_equal(waiting->message.sats, 5);
-    lane.is_sending = false;
-    struct outbox_lane *lanes[] = {&lane};
-    outbox_clean(fixture->outbox, lanes, 1, fixture->now); // the other receiver was removed
-    outbox_open_lane(fixture->outbox, &fixture->other);
+    queue.is_sending = false;
+    struct outbox_queue *queues[] = {&queue};
+    outbox_clean(fixture->outbox, queues, 1, fixture->now); // the other receiver was removed
+    outbox_open_queue(fixture->outbox, &fixture->other);
     assert_int_equal(fixture->other.waiting, 0);
     pass(fixture, OUTBOX_LIFE_MS);
-    outbox_clean(fixture->outbox, lanes, 1, fixture->now);
-    assert_int_equal(lane.waiting, 0);
-    assert_null(outbox_take(fixture->outbox, &lane, fixture->now));
+    outbox_clean(fixture->outbox, queues, 1, fixture->now);
+    assert_int_equal(queue.waiting, 0);
+    assert_null(outbox_take(fixture->outbox, &queue, fixture->now));
 }
 
 static void restart_keeps_the_longest_message(void **state)
 {
     struct fixture *fixture = *state;
-    struct notify_message message = {.kind = NOTIFY_WORKER_AWAY, .at = fixture->now.wall};
+    struct notify_message message = {.kind = notify_kind_find("worker_away"),
+                                     .at = fixture->now.wall};
     memset(message.title, 'a', sizeof(message.title) - 1);
     memset(message.text, 'b', sizeof(message.text) - 1);
     memset(message.workers, 'c', sizeof(message.workers) - 1);
-    outbox_add(fixture->outbox, &fixture->lane, "", &message);
+    outbox_add(fixture->outbox, &fixture->queue, "", &message);
     outbox_free(fixture->outbox);
     fixture->outbox = outbox_new(fixture->store);
     const struct waiting_message *waiting =
-        outbox_take(fixture->outbox, &fixture->lane, fixture->now);
+        outbox_take(fixture->outbox, &fixture->queue, fixture->now);
     assert_non_null(waiting);
     assert_string_equal(waiting->message.text, message.text);
     assert_string_equal(waiting->message.workers, message.workers);
@@ -142,31 +144,31 @@ static void restart_keeps_the_longest_message(void **state)
 static void full_queue_drops_the_oldest_but_not_the_one_being_sent(void **state)
 {
     struct fixture *fixture = *state;
-    add(fixture, &fixture->lane, "1");
-    add(fixture, &fixture->lane, "2");
-    add(fixture, &fixture->lane, "3");
+    add(fixture, &fixture->queue, "1");
+    add(fixture, &fixture->queue, "2");
+    add(fixture, &fixture->queue, "3");
     const struct waiting_message *first =
-        outbox_take(fixture->outbox, &fixture->lane, fixture->now);
-    add(fixture, &fixture->lane, "4");
+        outbox_take(fixture->outbox, &fixture->queue, fixture->now);
+    add(fixture, &fixture->queue, "4");
     assert_string_equal(first->message.title, "1");
-    assert_int_equal(fixture->lane.waiting, 3);
+    assert_int_equal(fixture->queue.waiting, 3);
     struct outbox_answer answer = {.result = OUTBOX_DELIVERED};
-    outbox_answered(fixture->outbox, &fixture->lane, &answer, 0, fixture->now);
+    outbox_answered(fixture->outbox, &fixture->queue, &answer, 0, fixture->now);
     pass(fixture, 1000);
-    expect(fixture, &fixture->lane, "3", OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, "3", OUTBOX_DELIVERED, 0);
     pass(fixture, 1000);
-    expect(fixture, &fixture->lane, "4", OUTBOX_DELIVERED, 0);
+    expect(fixture, &fixture->queue, "4", OUTBOX_DELIVERED, 0);
 }
 
 static void a_message_for_each_address_of_the_node_fits(void **state)
 {
     struct fixture *fixture = *state;
-    fixture->lane.waiting_max = OUTBOX_TOPICS_MAX;
-    add(fixture, &fixture->lane, "first");
+    fixture->queue.waiting_max = OUTBOX_TOPICS_MAX;
+    add(fixture, &fixture->queue, "first");
     for (size_t i = 1; i < 4096; i++)
-        add(fixture, &fixture->lane, "next");
-    assert_int_equal(fixture->lane.waiting, 4096);
-    expect(fixture, &fixture->lane, "first", OUTBOX_DELIVERED, 0);
+        add(fixture, &fixture->queue, "next");
+    assert_int_equal(fixture->queue.waiting, 4096);
+    expect(fixture, &fixture->queue, "first", OUTBOX_DELIVERED, 0);
 }
 
 #define OUTBOX_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

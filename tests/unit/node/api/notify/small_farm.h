@@ -46,7 +46,7 @@ struct farm {
     struct wall_time best_at;
     // What was reported
     struct {
-        enum notify_kind kind;
+        const char *kind;
         size_t count;
         struct notify_fact first;
         char text[200], advice[100];
@@ -69,12 +69,12 @@ static inline void farm_happened(void *context, const struct notify_event *event
     farm->events_count++;
 }
 
-// The events since the last call are these; ends with NOTIFY_KINDS_COUNT.
-static inline void farm_expect(struct farm *farm, enum notify_kind kind, size_t count)
+// There was one event since the last call, of this kind and with this number of facts.
+static inline void farm_expect(struct farm *farm, const char *kind, size_t count)
 {
     if (farm->events_count != 1)
         fail_msg("%zu events instead of one", farm->events_count);
-    assert_int_equal(farm->events[0].kind, kind);
+    assert_string_equal(farm->events[0].kind, kind);
     assert_int_equal(farm->events[0].count, count);
     farm->events_count = 0;
 }

@@ -47,12 +47,13 @@ static void restart(struct fixture *fixture)
 {
     struct buffer saved;
     buffer_init(&saved, 10000);
-    watch_money_save(fixture->watch, &saved);
+    struct codec codec = codec_writer(CODEC_PACKED, &saved);
+    watch_money_save(fixture->watch, &codec);
     watch_money_free(fixture->watch);
     fixture->watch = watch_money_new(&fixture->farm.env, farm_happened, &fixture->farm);
-    struct reader reader = reader_init(saved.data, saved.size);
-    watch_money_load(fixture->watch, &reader);
-    assert_true(reader_is_done(&reader));
+    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
+    watch_money_load(fixture->watch, &codec);
+    assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }
 
@@ -65,22 +66,22 @@ static void payments_are_reported_once_and_history_is_not(void **state)
     farm->payments_count = 3;
     pass(fixture, MINUTE_MS);
     assert_int_equal(farm->events[0].first.height, 102);
-    farm_expect(farm, NOTIFY_PAYMENT, 1);
+    farm_expect(farm, "payment", 1);
     farm->payments_count = 6; // soon after: together, and later
     pass(fixture, 5 * MINUTE_MS);
     assert_int_equal(farm->events_count, 0);
     pass(fixture, 6 * MINUTE_MS);
-    farm_expect(farm, NOTIFY_PAYMENT, 3);
+    farm_expect(farm, "payment", 3);
     farm->blocks_count = 3;
     pass(fixture, MINUTE_MS);
-    farm_expect(farm, NOTIFY_BLOCK, 1);
+    farm_expect(farm, "block", 1);
     restart(fixture);
     pass(fixture, HOUR_MS);
     assert_int_equal(farm->events_count, 0);
     farm->payments_count = 7; // during the restart
     restart(fixture);
     pass(fixture, MINUTE_MS);
-    farm_expect(farm, NOTIFY_PAYMENT, 1);
+    farm_expect(farm, "payment", 1);
 }
 
 static void coins_are_reported_apart(void **state)
@@ -93,11 +94,11 @@ static void coins_are_reported_apart(void **state)
     farm->aux_count = 1;
     pass(fixture, MINUTE_MS);
     assert_string_equal(farm->events[0].first.coin, "DOGE");
-    farm_expect(farm, NOTIFY_BLOCK, 1);
+    farm_expect(farm, "block", 1);
     farm->blocks_count = 3; // without waiting for the pause of the other coin
     pass(fixture, MINUTE_MS);
     assert_string_equal(farm->events[0].first.coin, "BTC");
-    farm_expect(farm, NOTIFY_BLOCK, 1);
+    farm_expect(farm, "block", 1);
 }
 
 static void best_share_is_news_if_the_last_record_stood_for_days(void **state)
@@ -118,7 +119,7 @@ static void best_share_is_news_if_the_last_record_stood_for_days(void **state)
     farm->best_at = farm->now.wall;
     pass(fixture, HOUR_MS);
     assert_true(farm->events[0].first.value > 999999 && farm->events[0].first.usual > 1e13);
-    farm_expect(farm, NOTIFY_BEST_SHARE, 1);
+    farm_expect(farm, "best_share", 1);
 }
 
 // The clock of the test begins at 22:13 UTC, which is 23:13 in the time zone of `pass`.
@@ -129,17 +130,17 @@ static void summary_comes_at_eight_and_sums_up_payments(void **state)
     pass(fixture, MINUTE_MS);
     farm->payments_count = 4;
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_PAYMENT, 2);
+    farm_expect(farm, "payment", 2);
     restart(fixture);
     pass(fixture, 7 * HOUR_MS + 40 * MINUTE_MS); // 7:54
     assert_int_equal(farm->events_count, 0);
     pass(fixture, 10 * MINUTE_MS);
     assert_int_equal(farm->events[0].first.sats, 2000);
     assert_int_equal(farm->events[0].first.payments, 2);
-    farm_expect(farm, NOTIFY_SUMMARY, 1);
+    farm_expect(farm, "summary", 1);
     pass(fixture, 24 * HOUR_MS);
     assert_int_equal(farm->events[0].first.sats, 0);
-    farm_expect(farm, NOTIFY_SUMMARY, 1);
+    farm_expect(farm, "summary", 1);
 }
 
 #define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

@@ -27,11 +27,11 @@ static void lasting_problem_is_reported_with_its_effects(void **state)
     pass(&farm, &watch, HOUR_MS);
     assert_string_equal(farm.events[0].text, "Problem with daemon 1.5. Problem with paused 1.5.");
     assert_string_equal(farm.events[0].advice, "Repair it.");
-    farm_expect(&farm, NOTIFY_PROBLEM, 1);
+    farm_expect(&farm, "problem", 1);
     farm.problems[0] = farm.problems[1] = NULL;
     pass(&farm, &watch, HOUR_MS);
     assert_int_equal(farm.events[0].first.until.ms - farm.events[0].first.since.ms, HOUR_MS);
-    farm_expect(&farm, NOTIFY_SOLVED, 1);
+    farm_expect(&farm, "solved", 1);
     assert_int_equal(watch.count, 0);
     maker_env_clear(&farm.env);
 }
@@ -45,17 +45,18 @@ static void restart_does_not_repeat_a_problem(void **state)
     farm_open(&farm, 1);
     farm.problems[0] = "disk";
     pass(&farm, &watch, HOUR_MS);
-    farm_expect(&farm, NOTIFY_PROBLEM, 1);
+    farm_expect(&farm, "problem", 1);
     buffer_init(&saved, 10000);
-    watch_node_save(&watch, &saved);
-    struct reader reader = reader_init(saved.data, saved.size);
-    watch_node_load(&next, &reader, farm.now);
-    assert_true(reader_is_done(&reader));
+    struct codec codec = codec_writer(CODEC_PACKED, &saved);
+    watch_node_save(&watch, &codec);
+    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
+    watch_node_load(&next, &codec, farm.now);
+    assert_true(codec_is_done(&codec));
     pass(&farm, &next, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     farm.problems[0] = NULL;
     pass(&farm, &next, HOUR_MS);
-    farm_expect(&farm, NOTIFY_SOLVED, 1);
+    farm_expect(&farm, "solved", 1);
     buffer_clear(&saved);
     maker_env_clear(&farm.env);
 }

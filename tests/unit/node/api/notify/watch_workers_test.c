@@ -41,15 +41,16 @@ static void restart(struct fixture *fixture, int64_t down_ms)
 {
     struct buffer saved;
     buffer_init(&saved, 1 << 20);
-    watch_workers_save(fixture->watch, &saved);
+    struct codec codec = codec_writer(CODEC_PACKED, &saved);
+    watch_workers_save(fixture->watch, &codec);
     watch_workers_free(fixture->watch);
     farm_pass(&fixture->farm, down_ms);
     fixture->farm.now.mono.ms = 77; // begins anew with the system
     fixture->watch =
         watch_workers_new(&fixture->farm.env, farm_happened, &fixture->farm, fixture->farm.now);
-    struct reader reader = reader_init(saved.data, saved.size);
-    watch_workers_load(fixture->watch, &reader, fixture->farm.now);
-    assert_true(reader_is_done(&reader));
+    codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
+    watch_workers_load(fixture->watch, &codec, false, fixture->farm.now);
+    assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }
 
@@ -64,12 +65,12 @@ static void worker_that_stops_is_reported_once_after_ten_minutes(void **state)
     pass(fixture, 2 * MINUTE_MS);
     assert_string_equal(farm->events[0].first.name, "rig007");
     assert_false(farm->events[0].first.is_after_outage);
-    farm_expect(farm, NOTIFY_WORKER_AWAY, 1);
+    farm_expect(farm, "worker_away", 1);
     pass(fixture, 24 * HOUR_MS);
     assert_int_equal(farm->events_count, 0);
     farm->workers[7].is_mining = true;
     pass(fixture, 3 * MINUTE_MS);
-    farm_expect(farm, NOTIFY_WORKER_BACK, 1);
+    farm_expect(farm, "worker_back", 1);
     pass(fixture, HOUR_MS);
     assert_int_equal(farm->events_count, 0);
 }
@@ -99,14 +100,14 @@ static void workers_behind_one_switch_are_one_message(void **state)
             pass(fixture, MINUTE_MS / 2);
     }
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_AWAY, 50);
+    farm_expect(farm, "worker_away", 50);
     for (size_t i = 0; i < 50; i++) {
         farm->workers[i].is_mining = true;
         if (i % 25 == 24)
             pass(fixture, MINUTE_MS / 2);
     }
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_BACK, 50);
+    farm_expect(farm, "worker_back", 50);
 }
 
 static void unstable_worker_is_reported_away_until_it_stays(void **state)
@@ -116,7 +117,7 @@ static void unstable_worker_is_reported_away_until_it_stays(void **state)
     pass(fixture, HOUR_MS);
     farm_stop(farm, 7);
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_AWAY, 1);
+    farm_expect(farm, "worker_away", 1);
     for (int i = 0; i < 20; i++) {
         farm->workers[7].is_mining = true;
         pass(fixture, MINUTE_MS);
@@ -133,7 +134,7 @@ static void restart_of_the_node_repeats_and_invents_nothing(void **state)
     pass(fixture, HOUR_MS);
     farm_stop(farm, 7);
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_AWAY, 1);
+    farm_expect(farm, "worker_away", 1);
     for (size_t i = 0; i < farm->count; i++)
         if (i != 7)
             farm_stop(farm, i);
@@ -146,10 +147,10 @@ static void restart_of_the_node_repeats_and_invents_nothing(void **state)
     pass(fixture, HOUR_MS); // one does not
     assert_string_equal(farm->events[0].first.name, "rig008");
     assert_true(farm->events[0].first.is_after_outage);
-    farm_expect(farm, NOTIFY_WORKER_AWAY, 1);
+    farm_expect(farm, "worker_away", 1);
     farm->workers[7].is_mining = true;
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_BACK, 1);
+    farm_expect(farm, "worker_back", 1);
 }
 
 static void workers_are_not_missed_while_the_node_serves_none(void **state)
@@ -188,15 +189,15 @@ static void low_hashrate_and_its_end_are_reported(void **state)
         farm->workers[i].is_low = farm->workers[i].is_slow = true;
     pass(fixture, HOUR_MS);
     assert_true(farm->events[0].first.value < farm->events[0].first.usual);
-    farm_expect(farm, NOTIFY_WORKER_LOW, 3);
+    farm_expect(farm, "worker_low", 3);
     for (size_t i = 1; i < 4; i++)
         farm->workers[i].is_low = farm->workers[i].is_slow = false;
     farm->workers[3].is_slow = true; // its usual hashrate has fallen
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_USUAL, 2);
+    farm_expect(farm, "worker_usual", 2);
     farm->workers[5].has_rejects = true;
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_REJECTS, 1);
+    farm_expect(farm, "worker_rejects", 1);
     farm->workers[5].has_rejects = false;
     pass(fixture, HOUR_MS);
     assert_int_equal(farm->events_count, 0);
@@ -213,13 +214,13 @@ static void worker_that_costs_more_than_it_earns_is_reported_once(void **state)
         pass(fixture, HOUR_MS);
     }
     assert_true(farm->events[0].first.value < farm->events[0].first.usual);
-    farm_expect(farm, NOTIFY_WORKER_UNPROFITABLE, 1);
+    farm_expect(farm, "worker_unprofitable", 1);
     farm->workers[3].income = 3;
     pass(fixture, HOUR_MS);
     assert_int_equal(farm->events_count, 0);
     farm->workers[3].income = 1;
     pass(fixture, HOUR_MS);
-    farm_expect(farm, NOTIFY_WORKER_UNPROFITABLE, 1);
+    farm_expect(farm, "worker_unprofitable", 1);
 }
 
 #define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
