@@ -82,7 +82,7 @@ struct sharechain *sharechain_other_begin(struct sharechain *chain,
         return NULL;
     struct sharechain *other = chain_new_beside(chain);
     if (start->height > 0 && !root_from_proof(other, start)) {
-        chain_free(other);
+        sharechain_free_one(other);
         return NULL;
     }
     home->other = other;

@@ -102,7 +102,7 @@ void entry_free(struct sharechain *chain, struct entry *entry)
     free(entry);
 }
 
-void chain_free(struct sharechain *chain)
+void sharechain_free_one(struct sharechain *chain)
 {
     size_t cursor = 0;
     struct hash256 id;
@@ -150,13 +150,13 @@ void sharechain_free(struct sharechain *chain)
     struct chain_home *home = chain->home;
     struct header_chain *headers = chain->headers;
     if (home->other != NULL)
-        chain_free(home->other);
+        sharechain_free_one(home->other);
     while (home->retired != NULL) {
         struct sharechain *retired = home->retired;
         home->retired = retired->retired_next;
-        chain_free(retired);
+        sharechain_free_one(retired);
     }
-    chain_free(chain);
+    sharechain_free_one(chain);
     header_chain_free(headers);
     free(home->lost_records);
     free(home->ended_serials);

@@ -326,7 +326,7 @@ struct sharechain {
 // A chain with link 0 only, for the same home.
 struct sharechain *chain_new_beside(const struct sharechain *own);
 // Frees a chain without its home and the headers.
-void chain_free(struct sharechain *chain);
+void sharechain_free_one(struct sharechain *chain);
 // Announces a share with the work of a link. body is NULL if it is no link, or not yet.
 void announce_candidate(const struct sharechain *chain, struct candidate *candidate,
                         const struct body_entry *body);

@@ -26,7 +26,7 @@ static void retired_shrink(struct chain_home *home)
     if (left == 0)
         return;
     home->retired = chain->retired_next;
-    chain_free(chain);
+    sharechain_free_one(chain);
 }
 
 static void lost_remove(struct sharechain *chain)

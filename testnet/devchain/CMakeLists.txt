@@ -5,6 +5,7 @@ shoal_library(devchain_core
     settings.c store.c template.c tx_view.c verdict.c
   LINKS testnet_common shoal_coin)
 
-shoal_program(devchain
-  SOURCES main.c http.c
-  LINKS devchain_core shoal_io)
+# The world tests run this server, too.
+shoal_library(devchain_http SOURCES http.c LINKS devchain_core shoal_io)
+
+shoal_program(devchain SOURCES main.c LINKS devchain_http)

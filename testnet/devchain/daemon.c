@@ -16,7 +16,7 @@
 static bool keep(void *context, const uint8_t *bytes, size_t size)
 {
     struct daemon *daemon = context;
-    if (daemon->store == NULL || store_append(daemon->store, bytes, size))
+    if (daemon->store == NULL || block_file_append(daemon->store, bytes, size))
         return true;
     log_event(
         daemon->env->log, LOG_ERROR, PART, "cannot write a block, refusing it; free disk space",
@@ -48,7 +48,7 @@ static bool load(struct daemon *daemon, char error[STORE_ERROR_SIZE])
                                     .context = daemon};
     if (options.directory == NULL)
         return true;
-    daemon->store = store_open(&options, &report, error);
+    daemon->store = block_file_open(&options, &report, error);
     if (daemon->store == NULL)
         return false;
     if (report.cut_size > 0)
@@ -93,7 +93,7 @@ void daemon_free(struct daemon *daemon)
     generator_free(daemon->generator);
     mempool_free(daemon->mempool);
     chain_free(daemon->chain);
-    store_close(daemon->store);
+    block_file_close(daemon->store);
     free(daemon);
 }
 

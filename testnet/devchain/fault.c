@@ -4,13 +4,10 @@
 #include <string.h>
 
 static const char *const names[] = {
-    [FAULT_OFF] = "off",
-    [FAULT_HANG] = "hang",
-    [FAULT_GARBAGE] = "garbage",
-    [FAULT_ERROR500] = "error500",
-    [FAULT_EMPTY] = "empty",
-    [FAULT_WARMUP] = "warmup",
-    [FAULT_OTHER_CHAIN] = "other-chain",
+    [FAULT_OFF] = "off",           [FAULT_HANG] = "hang",
+    [FAULT_SLOW] = "slow",         [FAULT_GARBAGE] = "garbage",
+    [FAULT_ERROR500] = "error500", [FAULT_EMPTY] = "empty",
+    [FAULT_WARMUP] = "warmup",     [FAULT_OTHER_CHAIN] = "other-chain",
 };
 
 bool fault_from_text(const char *text, enum fault_kind *kind)

@@ -4,12 +4,13 @@
 
 #include <stdbool.h>
 
-#define FAULT_CHOICES     "off|hang|garbage|error500|empty|warmup|other-chain"
+#define FAULT_CHOICES     "off|hang|slow|garbage|error500|empty|warmup|other-chain"
 #define FAULT_METHOD_SIZE 32
 
 enum fault_kind {
     FAULT_OFF,
     FAULT_HANG,        // accepts the request and never answers
+    FAULT_SLOW,        // answers when the fault has ended
     FAULT_GARBAGE,     // HTTP 200 with bytes that are not JSON
     FAULT_ERROR500,    // HTTP 500 with an HTML page
     FAULT_EMPTY,       // HTTP 200 with an empty body

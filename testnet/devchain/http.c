@@ -5,11 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/io/http/http_server.h"
-#include "testnet/common/clock.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/rpc.h"
 
-#define SERVE_MS          100
 #define HELD_MS           86400000 // a long poll waits until the next block
 #define AUTHORIZATION_MAX 1024
 
@@ -25,8 +23,10 @@ struct long_poll {
 struct http {
     struct net_loop *loop;
     struct http_server *server;
-    struct net_timer *pause; // ends http_serve
-    struct net_timer *look;  // checks pending long polls
+    struct net_timer *tick;
+    int64_t tick_ms;
+    void (*requested)(void *context);
+    void *context;
     struct daemon *daemon;
     // Expected value of the header field; empty: no authentication
     char authorization[AUTHORIZATION_MAX];
@@ -53,7 +53,7 @@ static enum rpc_outcome call_rpc(struct http *http, const struct rpc_request *re
                                  struct http_reply *reply)
 {
     struct rpc_response answer = {.body = *reply->text};
-    enum rpc_outcome outcome = rpc_handle(http->daemon, request, clock_now(), &answer);
+    enum rpc_outcome outcome = rpc_handle(http->daemon, request, net_loop_now(http->loop), &answer);
     *reply->text = answer.body;
     if (outcome == RPC_ANSWER) {
         reply->status = (int)answer.http_status;
@@ -93,7 +93,7 @@ static void call_held(struct http *http)
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
 {
     struct http *http = context;
-    struct rpc_request call = {request->body, request->body_size, clock_now()};
+    struct rpc_request call = {request->body, request->body_size, net_loop_now(http->loop)};
     if (!is_authorized(http, request->fields[HTTP_AUTHORIZATION])) {
         reply->challenge = "Basic realm=\"jsonrpc\"";
         refuse(reply, 401, "wrong user or password\n");
@@ -115,21 +115,22 @@ static void on_request(void *context, const struct http_request *request, struct
         held->next = http->held;
         http->held = held;
     }
-    // The request may have been a new block
-    net_timer_start(http->look, net_loop_now(http->loop).mono);
+    http_wake(http); // the request may have been a new block
+    if (http->requested != NULL)
+        http->requested(http->context);
 }
 
-static void on_look(void *context, struct now now)
+void http_wake(struct http *http)
 {
-    (void)now;
-    call_held(context);
+    net_timer_start(http->tick, net_loop_now(http->loop).mono);
 }
 
-static void on_pause(void *context, struct now now)
+static void on_tick(void *context, struct now now)
 {
     struct http *http = context;
-    (void)now;
-    net_loop_stop(http->loop);
+    daemon_tick(http->daemon, now.mono);
+    call_held(http);
+    net_timer_start(http->tick, mono_after(now.mono, http->tick_ms));
 }
 
 static bool set_password(struct http *http, const char *password)
@@ -148,15 +149,19 @@ static bool set_password(struct http *http, const char *password)
     return true;
 }
 
-struct http *http_open(struct daemon *daemon, const struct http_options *options)
+struct http *http_open(struct net_loop *loop, struct daemon *daemon,
+                       const struct http_options *options)
 {
     char address[128], error[HTTP_SERVER_ERROR_SIZE];
     bool is_v6 = strchr(options->bind, ':') != NULL;
     struct http *http = memory_new(1, sizeof *http);
     http->daemon = daemon;
-    http->loop = net_loop_new();
-    http->pause = net_timer_new(http->loop, on_pause, http);
-    http->look = net_timer_new(http->loop, on_look, http);
+    http->loop = loop;
+    http->tick = net_timer_new(loop, on_tick, http);
+    http->tick_ms = options->tick_ms;
+    http->requested = options->requested;
+    http->context = options->context;
+    http_wake(http);
     snprintf(address, sizeof address, is_v6 ? "[%s]:%u" : "%s:%u", options->bind, options->port);
     struct http_server_options server = {
         .address = address,
@@ -180,23 +185,13 @@ void http_close(struct http *http)
     if (http == NULL)
         return;
     http_server_close(http->server);
-    net_timer_free(http->pause);
-    net_timer_free(http->look);
-    net_loop_free(http->loop);
+    net_timer_free(http->tick);
     while (http->held != NULL) {
         struct long_poll *held = http->held;
         http->held = held->next;
         free(held);
     }
     free(http);
-}
-
-void http_serve(struct http *http)
-{
-    struct now now = net_loop_now(http->loop);
-    net_timer_start(http->pause, mono_after(now.mono, SERVE_MS));
-    net_loop_run(http->loop);
-    call_held(http);
 }
 
 bool http_is_answering(const struct http *http)

@@ -16,7 +16,8 @@
 #include "testnet/devchain/settings.h"
 
 #define COOKIE_USER   "__cookie__"
-#define GOODBYE_TURNS 20 // calls of http_serve before exiting: two seconds
+#define TICK_MS       100
+#define GOODBYE_TICKS 20 // before exiting with answers that are not sent
 
 static void write_log(void *context, enum log_level level, const char *line, size_t size)
 {
@@ -50,11 +51,27 @@ static bool write_cookie(const char *path, char *password, size_t capacity)
     return is_written;
 }
 
-static int run_server(struct daemon *daemon, const struct devchain_settings *settings,
-                      const char *password, const sigset_t *signals)
+static void on_pause(void *context, struct now now)
 {
-    struct http_options options = {settings->bind, settings->port, password};
-    struct http *http = http_open(daemon, &options);
+    (void)now;
+    net_loop_stop(context);
+}
+
+static void run_for_a_tick(struct net_loop *loop)
+{
+    struct net_timer *pause = net_timer_new(loop, on_pause, loop);
+    net_timer_start(pause, mono_after(net_loop_now(loop).mono, TICK_MS));
+    net_loop_run(loop);
+    net_timer_free(pause);
+}
+
+static int run_server(struct net_loop *loop, struct daemon *daemon,
+                      const struct devchain_settings *settings, const char *password,
+                      const sigset_t *signals)
+{
+    struct http_options options = {
+        .bind = settings->bind, .port = settings->port, .password = password, .tick_ms = TICK_MS};
+    struct http *http = http_open(loop, daemon, &options);
     if (http == NULL) {
         fprintf(stderr,
                 "devchain: cannot listen on %s port %u: the port is in use or this machine does "
@@ -66,23 +83,21 @@ static int run_server(struct daemon *daemon, const struct devchain_settings *set
               LOG_U64("port", http_port(http)), LOG_TEXT("chain", daemon->options.params->name),
               LOG_NUMBER("hashes_per_block", daemon_hashes_per_block(daemon)));
     const struct timespec at_once = {0};
-    while (!daemon->is_stopping && sigtimedwait(signals, NULL, &at_once) <= 0) {
-        http_serve(http);
-        daemon_tick(daemon, clock_now().mono);
-    }
-    for (int i = 0; i < GOODBYE_TURNS && http_is_answering(http); i++)
-        http_serve(http); // sends pending answers, such as that of `stop`
+    while (!daemon->is_stopping && sigtimedwait(signals, NULL, &at_once) <= 0)
+        run_for_a_tick(loop);
+    for (int i = 0; i < GOODBYE_TICKS && http_is_answering(http); i++)
+        run_for_a_tick(loop); // sends pending answers, such as that of `stop`
     http_close(http);
     return EXIT_SUCCESS;
 }
 
-static int run(const struct devchain_settings *settings, const struct env *env,
-               const sigset_t *signals)
+static int run(struct net_loop *loop, const struct devchain_settings *settings,
+               const struct env *env, const sigset_t *signals)
 {
     char error[STORE_ERROR_SIZE];
     char cookie[128];
     const char *password = settings->password[0] != '\0' ? settings->password : NULL;
-    struct daemon *daemon = daemon_new(env, &settings->daemon, clock_now(), error);
+    struct daemon *daemon = daemon_new(env, &settings->daemon, net_loop_now(loop), error);
     if (daemon == NULL) {
         fprintf(stderr, "devchain: %s\n", error);
         return EXIT_FAILURE;
@@ -92,7 +107,7 @@ static int run(const struct devchain_settings *settings, const struct env *env,
     if (settings->cookie_path[0] != '\0')
         password = write_cookie(settings->cookie_path, cookie, sizeof cookie) ? cookie : NULL;
     if (password != NULL || settings->is_open)
-        status = run_server(daemon, settings, password, signals);
+        status = run_server(loop, daemon, settings, password, signals);
     if (settings->cookie_path[0] != '\0')
         unlink(settings->cookie_path);
     daemon_free(daemon);
@@ -127,9 +142,15 @@ int main(int argc, char **argv)
     sigprocmask(SIG_BLOCK, &signals, NULL);
     signal(SIGPIPE, SIG_IGN);
 
+    struct net_loop *loop = net_loop_new();
+    if (loop == NULL) {
+        fprintf(stderr, "devchain: cannot create the event loop: %s\n", strerror(errno));
+        return EXIT_FAILURE;
+    }
     struct log *log = log_new(settings.log_level, settings.log_form, write_log, log_time, stderr);
     struct env env = {.random = random_system, .log = log};
-    int status = run(&settings, &env, &signals);
+    int status = run(loop, &settings, &env, &signals);
+    net_loop_free(loop);
     log_free(log);
     return status;
 }

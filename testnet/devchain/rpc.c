@@ -194,6 +194,9 @@ static bool apply_fault(enum fault_kind kind, struct rpc_response *reply, enum r
     case FAULT_HANG:
         *outcome = RPC_SILENCE;
         return true;
+    case FAULT_SLOW:
+        *outcome = RPC_HOLD;
+        return true;
     case FAULT_GARBAGE:
         write_bytes(&reply->body, garbage, sizeof garbage - 1);
         return true;

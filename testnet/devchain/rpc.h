@@ -18,7 +18,7 @@ struct rpc_request {
 
 enum rpc_outcome {
     RPC_ANSWER,
-    RPC_HOLD,    // a long poll: call again with the same request after a new block and every 100 ms
+    RPC_HOLD,    // call again with the same request, after each other one and at intervals
     RPC_SILENCE, // deliberate fault: keep the connection open and never answer
 };
 
@@ -28,7 +28,7 @@ struct rpc_response {
     struct buffer body; // initialised by the caller
 };
 
-// Fills in the reply for RPC_ANSWER only. A batch never returns RPC_HOLD.
+// Fills in the reply for RPC_ANSWER only. A long poll in a batch is not held.
 enum rpc_outcome rpc_handle(struct daemon *daemon, const struct rpc_request *request,
                             struct now now, struct rpc_response *reply);
 

@@ -178,8 +178,8 @@ static bool load(struct block_file *store, const struct loading *loading)
     return load_records(store, loading, status.st_size);
 }
 
-struct block_file *store_open(const struct store_options *options, struct store_report *report,
-                              char error[STORE_ERROR_SIZE])
+struct block_file *block_file_open(const struct store_options *options, struct store_report *report,
+                                   char error[STORE_ERROR_SIZE])
 {
     char path[STORE_PATH_SIZE];
     struct loading loading = {path, options, report, error};
@@ -189,7 +189,7 @@ struct block_file *store_open(const struct store_options *options, struct store_
     int size = snprintf(path, sizeof path, "%s/blocks.dat", options->directory);
     if (size < 0 || (size_t)size >= sizeof path) {
         fail(&loading, "the path of the directory is too long");
-        store_close(store);
+        block_file_close(store);
         return NULL;
     }
     if (mkdir(options->directory, 0700) != 0 && errno != EEXIST)
@@ -199,11 +199,11 @@ struct block_file *store_open(const struct store_options *options, struct store_
         fail_errno(&loading, "open it");
     else if (load(store, &loading))
         return store;
-    store_close(store);
+    block_file_close(store);
     return NULL;
 }
 
-void store_close(struct block_file *store)
+void block_file_close(struct block_file *store)
 {
     if (store == NULL)
         return;
@@ -212,7 +212,7 @@ void store_close(struct block_file *store)
     free(store);
 }
 
-bool store_append(struct block_file *store, const uint8_t *bytes, size_t size)
+bool block_file_append(struct block_file *store, const uint8_t *bytes, size_t size)
 {
     struct buffer record;
     uint8_t sum[4];

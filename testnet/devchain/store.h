@@ -33,10 +33,10 @@ struct store_options {
 #define STORE_ERROR_SIZE (STORE_PATH_SIZE + 512)
 // Opens or creates the file, locks it and reads all blocks. NULL on failure with a message in
 // `error`. The options are borrowed until this returns.
-struct block_file *store_open(const struct store_options *options, struct store_report *report,
-                              char error[STORE_ERROR_SIZE]);
-void store_close(struct block_file *store);
+struct block_file *block_file_open(const struct store_options *options, struct store_report *report,
+                                   char error[STORE_ERROR_SIZE]);
+void block_file_close(struct block_file *store);
 // False (errno set) if the block could not be written; the file is then unchanged.
-bool store_append(struct block_file *store, const uint8_t *bytes, size_t size);
+bool block_file_append(struct block_file *store, const uint8_t *bytes, size_t size);
 
 #endif

@@ -22,13 +22,13 @@ void channel_reset(struct device_channel *channel, struct stats *stats)
     channel->pending_count = 0;
     channel->submitted = 0;
     channel->epoch++;
-    job_clear(&channel->job);
+    device_job_clear(&channel->job);
     drop_unit(channel);
 }
 
 void channel_set_job(struct device_channel *channel, struct device_job *job)
 {
-    job_clear(&channel->job);
+    device_job_clear(&channel->job);
     channel->job = *job;
     channel->epoch += job->is_clean;
     channel->extranonce = channel->extranonce_next;
@@ -91,8 +91,8 @@ static void begin_unit(struct device_channel *channel)
         channel->unit_extranonce2[i] = (uint8_t)(i < 8 ? channel->counter >> (8 * i) : 0);
     channel->unit_version =
         (channel->job.version & ~mask) | spread((uint32_t)channel->counter, mask);
-    job_header(&channel->job, &channel->extranonce, channel->unit_extranonce2,
-               channel->unit_version, channel->unit.header);
+    device_job_header(&channel->job, &channel->extranonce, channel->unit_extranonce2,
+                      channel->unit_version, channel->unit.header);
     channel->unit.target = channel->target;
     scan_work_prepare(&channel->unit);
     channel->unit_next = 0;

@@ -13,9 +13,10 @@
 #define SILENCE_MAX_S 180 // pools send a job about every 30 s
 #define PAUSE_MAX_S   300
 
-struct client *client_new(const struct client_config *config, size_t number, uint64_t seed)
+struct miner_client *miner_client_new(const struct client_config *config, size_t number,
+                                      uint64_t seed)
 {
-    struct client *client = memory_new(1, sizeof *client);
+    struct miner_client *client = memory_new(1, sizeof *client);
     client->config = config;
     client->settings = config->settings;
     client->protocol = &client_v1;
@@ -32,11 +33,11 @@ struct client *client_new(const struct client_config *config, size_t number, uin
     return client;
 }
 
-void client_free(struct client *client)
+void miner_client_free(struct miner_client *client)
 {
     if (client == NULL)
         return;
-    client_end(client);
+    miner_client_end(client);
     free(client->channels);
     free(client->v2.channels);
     buffer_clear(&client->input);
@@ -54,7 +55,7 @@ static void clean(char *text)
     }
 }
 
-bool client_fail(struct client *client, const char *format, ...)
+bool client_fail(struct miner_client *client, const char *format, ...)
 {
     va_list arguments;
     va_start(arguments, format);
@@ -65,7 +66,7 @@ bool client_fail(struct client *client, const char *format, ...)
     return false;
 }
 
-void client_print(struct client *client, const char *format, ...)
+void client_print(struct miner_client *client, const char *format, ...)
 {
     char text[CLIENT_TEXT_MAX];
     va_list arguments;
@@ -76,7 +77,7 @@ void client_print(struct client *client, const char *format, ...)
     client->config->print(client->config->context, text);
 }
 
-bool client_redirect(struct client *client, const char *host, uint64_t pause_s)
+bool client_redirect(struct miner_client *client, const char *host, uint64_t pause_s)
 {
     // An attacker on a plain connection could redirect the miner, so it reconnects only to the
     // configured pools.
@@ -87,19 +88,20 @@ bool client_redirect(struct client *client, const char *host, uint64_t pause_s)
     return client_fail(client, "pool asked to reconnect");
 }
 
-const char *client_user(const struct client *client, size_t channel, char out[SETTINGS_USER_SIZE])
+const char *client_user(const struct miner_client *client, size_t channel,
+                        char out[SETTINGS_USER_SIZE])
 {
     settings_user(client->settings, client->number * client->channels_count + channel, out);
     return out;
 }
 
-void client_set_job(struct client *client, size_t channel, struct device_job *job)
+void client_set_job(struct miner_client *client, size_t channel, struct device_job *job)
 {
     size_t most = client->settings->coinbase1_max;
     if (most != 0 && job->coinbase1_size > most) {
         client_print(client, "job ignored: %zu bytes before the extranonce, limit %zu",
                      job->coinbase1_size, most);
-        job_clear(job);
+        device_job_clear(job);
         return;
     }
     channel_set_job(&client->channels[channel], job);
@@ -107,10 +109,10 @@ void client_set_job(struct client *client, size_t channel, struct device_job *jo
                                                              pow_algorithm(client->settings->pow));
 }
 
-void client_begin(struct client *client, const struct pool_address *pool, struct wall_time wall,
-                  int64_t now_us)
+void miner_client_begin(struct miner_client *client, const struct pool_address *pool,
+                        struct wall_time wall, int64_t now_us)
 {
-    client_end(client);
+    miner_client_end(client);
     client->state = CLIENT_LOGGING_IN;
     client->protocol = pool->is_v2 ? &client_v2 : &client_v1;
     client->pool = pool;
@@ -122,7 +124,7 @@ void client_begin(struct client *client, const struct pool_address *pool, struct
     client->protocol->begin(client, wall, now_us);
 }
 
-void client_end(struct client *client)
+void miner_client_end(struct miner_client *client)
 {
     client->state = CLIENT_IDLE;
     client->protocol->end(client);
@@ -132,14 +134,15 @@ void client_end(struct client *client)
     buffer_reset(&client->output);
 }
 
-bool client_receive(struct client *client, const void *data, size_t size, int64_t now_us)
+bool miner_client_receive(struct miner_client *client, const void *data, size_t size,
+                          int64_t now_us)
 {
     client->received_us = now_us;
     write_bytes(&client->input, data, size);
     return client->protocol->receive(client, now_us);
 }
 
-bool client_tick(struct client *client, int64_t now_us)
+bool miner_client_tick(struct miner_client *client, int64_t now_us)
 {
     int64_t waited_s = (now_us - client->step_us) / SECOND_US;
     if (client->state == CLIENT_FAILED)
@@ -156,32 +159,32 @@ bool client_tick(struct client *client, int64_t now_us)
     return true;
 }
 
-struct buffer *client_output(struct client *client)
+struct buffer *miner_client_output(struct miner_client *client)
 {
     return &client->output;
 }
 
-enum client_state client_state(const struct client *client)
+enum client_state miner_client_state(const struct miner_client *client)
 {
     return client->state;
 }
 
-const char *client_error(const struct client *client)
+const char *miner_client_error(const struct miner_client *client)
 {
     return client->error;
 }
 
-bool client_wants_reconnect(const struct client *client)
+bool miner_client_wants_reconnect(const struct miner_client *client)
 {
     return client->wants_reconnect;
 }
 
-uint32_t client_pause_s(const struct client *client)
+uint32_t miner_client_pause_s(const struct miner_client *client)
 {
     return client->pause_s;
 }
 
-size_t client_pending(const struct client *client)
+size_t miner_client_pending(const struct miner_client *client)
 {
     size_t count = 0;
     for (size_t i = 0; i < client->channels_count; i++)
@@ -189,7 +192,7 @@ size_t client_pending(const struct client *client)
     return count;
 }
 
-bool client_has_work(const struct client *client)
+bool miner_client_has_work(const struct miner_client *client)
 {
     for (size_t i = 0; i < client->channels_count && client->state == CLIENT_MINING; i++) {
         if (channel_has_job(&client->channels[i]))
@@ -198,7 +201,12 @@ bool client_has_work(const struct client *client)
     return false;
 }
 
-bool client_take(struct client *client, uint64_t count, struct client_task *task)
+const struct device_channel *miner_client_channel(const struct miner_client *client, size_t channel)
+{
+    return &client->channels[channel];
+}
+
+bool miner_client_take(struct miner_client *client, uint64_t count, struct client_task *task)
 {
     for (size_t i = 0; i < client->channels_count && client->state == CLIENT_MINING; i++) {
         task->channel = client->next_channel;
@@ -215,8 +223,8 @@ static bool is_block(const struct client_task *task, const struct hash256 *hash)
     return target_expand(task->bits, &target) && target_is_met(hash, &target);
 }
 
-void client_found(struct client *client, const struct client_task *task, const struct scan_hit *hit,
-                  int64_t now_us)
+void miner_client_found(struct miner_client *client, const struct client_task *task,
+                        const struct scan_hit *hit, int64_t now_us)
 {
     struct stats *stats = client->config->stats;
     struct device_channel *channel = &client->channels[task->channel];

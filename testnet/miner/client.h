@@ -30,45 +30,50 @@ enum client_state {
     CLIENT_IDLE, // no connection
     CLIENT_LOGGING_IN,
     CLIENT_MINING,
-    CLIENT_FAILED, // close the connection; see client_error
+    CLIENT_FAILED, // close the connection; see miner_client_error
 };
 
-struct client;
+struct miner_client;
 
 // Borrows the config, which must outlive the client. `number` counts the clients from 0 and selects
 // their users. `seed` is random and sets the start of the client's extranonce.
-struct client *client_new(const struct client_config *config, size_t number, uint64_t seed);
-void client_free(struct client *client);
+struct miner_client *miner_client_new(const struct client_config *config, size_t number,
+                                      uint64_t seed);
+void miner_client_free(struct miner_client *client);
 
 // The connection to this pool is established: writes the first request to the output. Borrows the
-// pool until client_end. `wall` is for the pool's certificate.
-void client_begin(struct client *client, const struct pool_address *pool, struct wall_time wall,
-                  int64_t now_us);
+// pool until miner_client_end. `wall` is for the pool's certificate.
+void miner_client_begin(struct miner_client *client, const struct pool_address *pool,
+                        struct wall_time wall, int64_t now_us);
 // The connection is closed: unanswered requests will get no answer.
-void client_end(struct client *client);
+void miner_client_end(struct miner_client *client);
 // False: close the connection.
-bool client_receive(struct client *client, const void *data, size_t size, int64_t now_us);
+bool miner_client_receive(struct miner_client *client, const void *data, size_t size,
+                          int64_t now_us);
 // Call it about once a second. False: close the connection, because the pool sends or reads
 // nothing.
-bool client_tick(struct client *client, int64_t now_us);
+bool miner_client_tick(struct miner_client *client, int64_t now_us);
 // Bytes to be sent; the caller consumes them.
-struct buffer *client_output(struct client *client);
+struct buffer *miner_client_output(struct miner_client *client);
 
-enum client_state client_state(const struct client *client);
-// The reason why client_receive or client_tick returned false.
-const char *client_error(const struct client *client);
+enum client_state miner_client_state(const struct miner_client *client);
+// The reason why miner_client_receive or miner_client_tick returned false.
+const char *miner_client_error(const struct miner_client *client);
 // True if the pool asked to reconnect (client.reconnect), which is not a failure.
-bool client_wants_reconnect(const struct client *client);
+bool miner_client_wants_reconnect(const struct miner_client *client);
 // Seconds to wait before the next connection, set by the pool, else 0.
-uint32_t client_pause_s(const struct client *client);
+uint32_t miner_client_pause_s(const struct miner_client *client);
 // Number of unanswered submissions.
-size_t client_pending(const struct client *client);
+size_t miner_client_pending(const struct miner_client *client);
 // True if logged in and with a job.
-bool client_has_work(const struct client *client);
+bool miner_client_has_work(const struct miner_client *client);
+// What a device mines; `channel` counts from 0.
+const struct device_channel *miner_client_channel(const struct miner_client *client,
+                                                  size_t channel);
 // Takes up to `count` new nonces; false if there is no work.
-bool client_take(struct client *client, uint64_t count, struct client_task *task);
+bool miner_client_take(struct miner_client *client, uint64_t count, struct client_task *task);
 // Submits a result unless its job is outdated.
-void client_found(struct client *client, const struct client_task *task, const struct scan_hit *hit,
-                  int64_t now_us);
+void miner_client_found(struct miner_client *client, const struct client_task *task,
+                        const struct scan_hit *hit, int64_t now_us);
 
 #endif

@@ -9,22 +9,22 @@
 // What a version of Stratum does for a client.
 struct client_protocol {
     // Sends the first request.
-    void (*begin)(struct client *client, struct wall_time wall, int64_t now_us);
+    void (*begin)(struct miner_client *client, struct wall_time wall, int64_t now_us);
     // Wipes secrets after the connection.
-    void (*end)(struct client *client);
+    void (*end)(struct miner_client *client);
     // Handles and consumes all complete messages in the input. False: close the connection.
-    bool (*receive)(struct client *client, int64_t now_us);
+    bool (*receive)(struct miner_client *client, int64_t now_us);
     // Continues a login whose current step has taken so long.
-    void (*wait)(struct client *client, int64_t waited_s, int64_t now_us);
+    void (*wait)(struct miner_client *client, int64_t waited_s, int64_t now_us);
     // Sends a submission; `number` counts those of the channel from 1 on.
-    void (*submit)(struct client *client, const struct client_task *task, uint64_t number,
+    void (*submit)(struct miner_client *client, const struct client_task *task, uint64_t number,
                    uint32_t nonce);
 };
 
 extern const struct client_protocol client_v1;
 extern const struct client_protocol client_v2;
 
-struct client {
+struct miner_client {
     const struct client_config *config;
     const struct miner_settings *settings;
     const struct client_protocol *protocol; // of the current or last connection
@@ -47,15 +47,16 @@ struct client {
 };
 
 // Stores the reason and returns false.
-bool client_fail(struct client *client, const char *format, ...)
+bool client_fail(struct miner_client *client, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-void client_print(struct client *client, const char *format, ...)
+void client_print(struct miner_client *client, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 // The pool asked to reconnect after a pause, perhaps to another host. Returns false.
-bool client_redirect(struct client *client, const char *host, uint64_t pause_s);
+bool client_redirect(struct miner_client *client, const char *host, uint64_t pause_s);
 // The user of a channel; returns `out`.
-const char *client_user(const struct client *client, size_t channel, char out[SETTINGS_USER_SIZE]);
+const char *client_user(const struct miner_client *client, size_t channel,
+                        char out[SETTINGS_USER_SIZE]);
 // Takes over the job and starts it, unless the miner is to ignore jobs of its length.
-void client_set_job(struct client *client, size_t channel, struct device_job *job);
+void client_set_job(struct miner_client *client, size_t channel, struct device_job *job);
 
 #endif

@@ -82,7 +82,7 @@ static const char *read_params(struct device_job *job, const struct json_value *
     return NULL;
 }
 
-bool job_read(struct device_job *job, struct json_value params, const char **what)
+bool device_job_read(struct device_job *job, struct json_value params, const char **what)
 {
     struct json_value values[PARAMS_COUNT];
     size_t count = 0;
@@ -96,19 +96,19 @@ bool job_read(struct device_job *job, struct json_value params, const char **wha
         *what = read_params(job, values);
     if (*what == NULL)
         return true;
-    job_clear(job);
+    device_job_clear(job);
     return false;
 }
 
-void job_clear(struct device_job *job)
+void device_job_clear(struct device_job *job)
 {
     free(job->coinbase1);
     free(job->coinbase2);
     *job = (struct device_job){0};
 }
 
-void job_header(const struct device_job *job, const struct extranonce *extranonce,
-                const uint8_t *second, uint32_t version, uint8_t header[HEADER_SIZE])
+void device_job_header(const struct device_job *job, const struct extranonce *extranonce,
+                       const uint8_t *second, uint32_t version, uint8_t header[HEADER_SIZE])
 {
     struct header fields = {.version = version,
                             .prev = job->prev,

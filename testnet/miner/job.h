@@ -42,12 +42,12 @@ struct extranonce {
 };
 
 // Reads the parameters of mining.notify; additional ones are ignored. False if one is invalid:
-// *what is then its name, and *job is empty. Otherwise free it with job_clear.
-bool job_read(struct device_job *job, struct json_value params, const char **what);
-void job_clear(struct device_job *job);
+// *what is then its name, and *job is empty. Otherwise free it with device_job_clear.
+bool device_job_read(struct device_job *job, struct json_value params, const char **what);
+void device_job_clear(struct device_job *job);
 // Builds the header for a miner's part of the extranonce (extranonce->second_size bytes) and a
 // version, with the time of the job and nonce 0.
-void job_header(const struct device_job *job, const struct extranonce *extranonce,
-                const uint8_t *second, uint32_t version, uint8_t header[HEADER_SIZE]);
+void device_job_header(const struct device_job *job, const struct extranonce *extranonce,
+                       const uint8_t *second, uint32_t version, uint8_t header[HEADER_SIZE]);
 
 #endif

@@ -61,7 +61,7 @@ static void open_miner(struct miner *miner, const struct miner_settings *setting
     pthread_cond_init(&miner->changed, &attributes);
     pthread_condattr_destroy(&attributes);
     limiter_init(&miner->limiter, settings->hashrate, clock_mono_ns());
-    miner->clients = memory_new(settings->connections, sizeof(struct client *));
+    miner->clients = memory_new(settings->connections, sizeof(struct miner_client *));
     miner->working = memory_new(settings->connections, sizeof *miner->working);
     miner->places = memory_new(settings->connections, sizeof *miner->places);
     miner->dirty = memory_new(settings->connections, sizeof *miner->dirty);
@@ -107,11 +107,11 @@ int main(int argc, char **argv)
                                          .print = print_message,
                                          .context = &miner};
     for (size_t i = 0; i < settings.connections; i++)
-        miner.clients[i] = client_new(&config, i, env_random_u64(&env));
+        miner.clients[i] = miner_client_new(&config, i, env_random_u64(&env));
     run(&miner, &signals);
     bool is_useful = miner.stats.accepted > 0;
     for (size_t i = 0; i < miner.settings->connections; i++)
-        client_free(miner.clients[i]);
+        miner_client_free(miner.clients[i]);
     free(miner.clients);
     free(miner.working);
     free(miner.places);

@@ -18,8 +18,8 @@ struct miner {
     pthread_mutex_t lock;
     pthread_cond_t changed; // signals new work or the end; waits on the monotonic clock
     // The lock guards all following fields.
-    struct client **clients; // one per connection
-    size_t *working;         // indexes of the clients with work, in any order
+    struct miner_client **clients; // one per connection
+    size_t *working;               // indexes of the clients with work, in any order
     size_t working_count;
     size_t *places;      // in `working`, of each client that is there
     size_t next_working; // the next one to get a thread

@@ -31,7 +31,7 @@
 enum socket_state { CONNECTION_CLOSED, CONNECTION_CONNECTING, CONNECTION_OPEN };
 
 struct connection {
-    struct client *client; // guarded by the miner's lock
+    struct miner_client *client; // guarded by the miner's lock
     enum socket_state state;
     int socket;
     size_t pool;
@@ -121,8 +121,8 @@ static void hang_up(struct miner_sockets *network, struct connection *connection
 {
     struct miner *miner = network->miner;
     pthread_mutex_lock(&miner->lock);
-    uint32_t pause_s = client_pause_s(connection->client);
-    client_end(connection->client);
+    uint32_t pause_s = miner_client_pause_s(connection->client);
+    miner_client_end(connection->client);
     if (connection->has_succeeded)
         workers_remove_client(miner, (size_t)(connection - network->connections));
     if (!connection->has_succeeded)
@@ -220,7 +220,7 @@ static bool flush(struct miner_sockets *network, struct connection *connection)
     if (connection->state != CONNECTION_OPEN)
         return true;
     pthread_mutex_lock(&miner->lock);
-    struct buffer *output = client_output(connection->client);
+    struct buffer *output = miner_client_output(connection->client);
     while (output->size > 0 && !is_broken) {
         ssize_t sent = send(connection->socket, output->data, output->size, MSG_NOSIGNAL);
         if (sent > 0)
@@ -262,8 +262,8 @@ static void on_connected(struct miner_sockets *network, struct connection *conne
     connection->state = CONNECTION_OPEN;
     connection->since_ms = network->now_ms;
     pthread_mutex_lock(&network->miner->lock);
-    client_begin(connection->client, &network->pools.list[connection->pool], clock_now().wall,
-                 clock_mono_ns() / 1000);
+    miner_client_begin(connection->client, &network->pools.list[connection->pool], clock_now().wall,
+                       clock_mono_ns() / 1000);
     pthread_mutex_unlock(&network->miner->lock);
     flush_or_hang_up(network, connection);
 }
@@ -273,8 +273,8 @@ static void give_up(struct miner_sockets *network, struct connection *connection
 {
     char why[CLIENT_TEXT_MAX];
     pthread_mutex_lock(&network->miner->lock);
-    snprintf(why, sizeof why, "%s", client_error(connection->client));
-    bool is_asked = client_wants_reconnect(connection->client);
+    snprintf(why, sizeof why, "%s", miner_client_error(connection->client));
+    bool is_asked = miner_client_wants_reconnect(connection->client);
     pthread_mutex_unlock(&network->miner->lock);
     complain(network, connection, why);
     hang_up(network, connection, !is_asked);
@@ -293,8 +293,9 @@ static void on_readable(struct miner_sockets *network, struct connection *connec
         return;
     }
     pthread_mutex_lock(&miner->lock);
-    bool is_good = client_receive(connection->client, data, (size_t)got, clock_mono_ns() / 1000);
-    bool has_work = client_has_work(connection->client);
+    bool is_good =
+        miner_client_receive(connection->client, data, (size_t)got, clock_mono_ns() / 1000);
+    bool has_work = miner_client_has_work(connection->client);
     pthread_mutex_unlock(&miner->lock);
     if (!is_good) {
         give_up(network, connection);
@@ -365,7 +366,7 @@ static bool tick_connection(struct miner_sockets *network, struct connection *co
 {
     if (connection->state == CONNECTION_OPEN) {
         pthread_mutex_lock(&network->miner->lock);
-        bool is_good = client_tick(connection->client, clock_mono_ns() / 1000);
+        bool is_good = miner_client_tick(connection->client, clock_mono_ns() / 1000);
         pthread_mutex_unlock(&network->miner->lock);
         if (!is_good) {
             give_up(network, connection);
@@ -394,7 +395,7 @@ static size_t count_working(struct miner_sockets *network)
     size_t count = 0;
     pthread_mutex_lock(&network->miner->lock);
     for (size_t i = 0; i < network->count; i++)
-        count += client_has_work(network->connections[i].client);
+        count += miner_client_has_work(network->connections[i].client);
     pthread_mutex_unlock(&network->miner->lock);
     return count;
 }
@@ -456,7 +457,7 @@ static bool has_pending(struct miner_sockets *network)
     bool is_pending = false;
     pthread_mutex_lock(&network->miner->lock);
     for (size_t i = 0; i < network->count; i++)
-        is_pending = is_pending || client_pending(network->connections[i].client) > 0;
+        is_pending = is_pending || miner_client_pending(network->connections[i].client) > 0;
     pthread_mutex_unlock(&network->miner->lock);
     return is_pending;
 }

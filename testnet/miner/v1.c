@@ -8,7 +8,7 @@
 
 #define CONFIGURE_WAIT_S 5 // pools without mining.configure may not answer it
 
-static void begin_request(struct client *client, struct json_writer *json, uint64_t id,
+static void begin_request(struct miner_client *client, struct json_writer *json, uint64_t id,
                           const char *method)
 {
     json_writer_init(json, &client->output);
@@ -18,7 +18,7 @@ static void begin_request(struct client *client, struct json_writer *json, uint6
     json_begin_array(json, "params");
 }
 
-static void end_request(struct client *client, struct json_writer *json)
+static void end_request(struct miner_client *client, struct json_writer *json)
 {
     json_end_array(json);
     json_end_object(json);
@@ -32,7 +32,7 @@ static void write_hex32(struct json_writer *json, const char *name, uint32_t val
     json_write_text(json, name, text);
 }
 
-static void send_configure(struct client *client)
+static void send_configure(struct miner_client *client)
 {
     struct json_writer json;
     begin_request(client, &json, V1_REQUEST_CONFIGURE, "mining.configure");
@@ -46,7 +46,7 @@ static void send_configure(struct client *client)
     end_request(client, &json);
 }
 
-static void send_subscribe(struct client *client)
+static void send_subscribe(struct miner_client *client)
 {
     struct json_writer json;
     begin_request(client, &json, V1_REQUEST_SUBSCRIBE, "mining.subscribe");
@@ -56,7 +56,7 @@ static void send_subscribe(struct client *client)
     end_request(client, &json);
 }
 
-static void send_authorize(struct client *client)
+static void send_authorize(struct miner_client *client)
 {
     char user[SETTINGS_USER_SIZE], password[SETTINGS_PASSWORD_SIZE];
     struct json_writer json;
@@ -66,7 +66,7 @@ static void send_authorize(struct client *client)
     end_request(client, &json);
 }
 
-static void send_wishes(struct client *client)
+static void send_wishes(struct miner_client *client)
 {
     struct json_writer json;
     if (client->settings->wants_extranonce) {
@@ -80,7 +80,7 @@ static void send_wishes(struct client *client)
     }
 }
 
-void v1_enter(struct client *client, enum v1_step step, int64_t now_us)
+void v1_enter(struct miner_client *client, enum v1_step step, int64_t now_us)
 {
     client->v1.step = step;
     client->step_us = now_us;
@@ -101,7 +101,7 @@ void v1_enter(struct client *client, enum v1_step step, int64_t now_us)
     }
 }
 
-static void begin(struct client *client, struct wall_time wall, int64_t now_us)
+static void begin(struct miner_client *client, struct wall_time wall, int64_t now_us)
 {
     (void)wall;
     bool has_wish = client->settings->version_mask != 0;
@@ -112,12 +112,12 @@ static void begin(struct client *client, struct wall_time wall, int64_t now_us)
     v1_enter(client, has_wish ? V1_CONFIGURING : V1_SUBSCRIBING, now_us);
 }
 
-static void end(struct client *client)
+static void end(struct miner_client *client)
 {
     (void)client; // there are no secrets
 }
 
-static bool receive(struct client *client, int64_t now_us)
+static bool receive(struct miner_client *client, int64_t now_us)
 {
     size_t done = 0;
     if (client->input.failed)
@@ -136,13 +136,13 @@ static bool receive(struct client *client, int64_t now_us)
     return true;
 }
 
-static void wait(struct client *client, int64_t waited_s, int64_t now_us)
+static void wait(struct miner_client *client, int64_t waited_s, int64_t now_us)
 {
     if (client->v1.step == V1_CONFIGURING && waited_s >= CONFIGURE_WAIT_S)
         v1_enter(client, V1_SUBSCRIBING, now_us);
 }
 
-static void submit(struct client *client, const struct client_task *task, uint64_t number,
+static void submit(struct miner_client *client, const struct client_task *task, uint64_t number,
                    uint32_t nonce)
 {
     uint32_t mask = client->channels[0].version_mask;

@@ -8,7 +8,7 @@
 
 #define V1_SESSION_MAX 64
 
-struct client;
+struct miner_client;
 
 // Ids of the client's requests; submissions use the following numbers.
 enum v1_request {
@@ -28,8 +28,8 @@ struct v1 {
 };
 
 // Enters this step of the login and sends its request.
-void v1_enter(struct client *client, enum v1_step step, int64_t now_us);
+void v1_enter(struct miner_client *client, enum v1_step step, int64_t now_us);
 // Handles one line. False: close the connection.
-bool v1_handle_line(struct client *client, const char *line, size_t size, int64_t now_us);
+bool v1_handle_line(struct miner_client *client, const char *line, size_t size, int64_t now_us);
 
 #endif

@@ -45,7 +45,7 @@ static bool is_error(struct json_value message)
 }
 
 // Reads version bits that the pool allows, and keeps those that we allow.
-static bool read_mask(const struct client *client, struct json_value value, uint32_t *mask)
+static bool read_mask(const struct miner_client *client, struct json_value value, uint32_t *mask)
 {
     uint8_t bytes[4];
     if (!json_to_hex(value, bytes, sizeof bytes))
@@ -73,7 +73,7 @@ static bool read_extranonce(struct json_value first, struct json_value size,
     return hex_decode(text, text_size, extranonce->first, extranonce->first_size);
 }
 
-static bool read_subscribe(struct client *client, struct json_value message, int64_t now_us)
+static bool read_subscribe(struct miner_client *client, struct json_value message, int64_t now_us)
 {
     char why[CLIENT_TEXT_MAX];
     if (is_error(message)) {
@@ -96,7 +96,7 @@ static bool read_subscribe(struct client *client, struct json_value message, int
     return true;
 }
 
-static void read_submit(struct client *client, uint64_t number, struct json_value message,
+static void read_submit(struct miner_client *client, uint64_t number, struct json_value message,
                         int64_t now_us)
 {
     char why[CLIENT_TEXT_MAX];
@@ -108,7 +108,7 @@ static void read_submit(struct client *client, uint64_t number, struct json_valu
                    now_us);
 }
 
-static bool handle_answer(struct client *client, struct json_value message, int64_t now_us)
+static bool handle_answer(struct miner_client *client, struct json_value message, int64_t now_us)
 {
     uint64_t id;
     if (!json_to_u64(json_get(message, "id"), &id))
@@ -140,19 +140,19 @@ static bool handle_answer(struct client *client, struct json_value message, int6
     return true;
 }
 
-static bool on_notify(struct client *client, struct json_value params)
+static bool on_notify(struct miner_client *client, struct json_value params)
 {
     const char *what;
     struct device_job job;
     if (client->channels[0].extranonce_next.second_size == 0)
         return client_fail(client, "pool sent a job before answering the subscription");
-    if (!job_read(&job, params, &what))
+    if (!device_job_read(&job, params, &what))
         return client_fail(client, "pool sent a job with an invalid %s", what);
     client_set_job(client, 0, &job);
     return true;
 }
 
-static bool on_set_difficulty(struct client *client, struct json_value params)
+static bool on_set_difficulty(struct miner_client *client, struct json_value params)
 {
     double difficulty;
     if (!json_to_double(json_first(params), &difficulty) || !(difficulty > 0) ||
@@ -163,7 +163,7 @@ static bool on_set_difficulty(struct client *client, struct json_value params)
     return true;
 }
 
-static bool on_set_extranonce(struct client *client, struct json_value params)
+static bool on_set_extranonce(struct miner_client *client, struct json_value params)
 {
     struct json_value first = json_first(params);
     if (!read_extranonce(first, json_next(first), &client->channels[0].extranonce_next))
@@ -171,7 +171,7 @@ static bool on_set_extranonce(struct client *client, struct json_value params)
     return true;
 }
 
-static bool on_set_version_mask(struct client *client, struct json_value params)
+static bool on_set_version_mask(struct miner_client *client, struct json_value params)
 {
     uint32_t mask;
     if (client->channels[0].version_mask == 0)
@@ -182,7 +182,7 @@ static bool on_set_version_mask(struct client *client, struct json_value params)
     return true;
 }
 
-static bool on_show_message(struct client *client, struct json_value params)
+static bool on_show_message(struct miner_client *client, struct json_value params)
 {
     char text[POOL_TEXT_MAX] = "(too long)";
     json_to_text(json_first(params), text, sizeof text);
@@ -190,7 +190,7 @@ static bool on_show_message(struct client *client, struct json_value params)
     return true;
 }
 
-static bool on_reconnect(struct client *client, struct json_value params)
+static bool on_reconnect(struct miner_client *client, struct json_value params)
 {
     uint64_t pause_s = 0;
     char host[POOL_TEXT_MAX] = "";
@@ -201,7 +201,7 @@ static bool on_reconnect(struct client *client, struct json_value params)
 }
 
 // Writes an answer with the id of the pool's request, up to the result.
-static void begin_reply(struct client *client, struct json_value message)
+static void begin_reply(struct miner_client *client, struct json_value message)
 {
     const char *id;
     size_t size;
@@ -213,7 +213,8 @@ static void begin_reply(struct client *client, struct json_value message)
     write_format(&client->output, "%s,", quote);
 }
 
-static bool handle_request(struct client *client, const char *method, struct json_value message)
+static bool handle_request(struct miner_client *client, const char *method,
+                           struct json_value message)
 {
     struct json_writer json;
     if (!json_is_present(json_get(message, "id")))
@@ -232,12 +233,12 @@ static bool handle_request(struct client *client, const char *method, struct jso
     return true;
 }
 
-static bool handle_notification(struct client *client, const char *method,
+static bool handle_notification(struct miner_client *client, const char *method,
                                 struct json_value message)
 {
     static const struct {
         const char *method;
-        bool (*handle)(struct client *client, struct json_value params);
+        bool (*handle)(struct miner_client *client, struct json_value params);
     } handlers[] = {
         {"mining.notify", on_notify},
         {"mining.set_difficulty", on_set_difficulty},
@@ -253,7 +254,7 @@ static bool handle_notification(struct client *client, const char *method,
     return handle_request(client, method, message);
 }
 
-static bool handle_message(struct client *client, struct json_value message, int64_t now_us)
+static bool handle_message(struct miner_client *client, struct json_value message, int64_t now_us)
 {
     char method[METHOD_SIZE_MAX];
     if (!json_is_object(message))
@@ -275,7 +276,7 @@ static bool is_blank(const char *line, size_t size)
     return true;
 }
 
-bool v1_handle_line(struct client *client, const char *line, size_t size, int64_t now_us)
+bool v1_handle_line(struct miner_client *client, const char *line, size_t size, int64_t now_us)
 {
     if (is_blank(line, size))
         return true;

@@ -11,7 +11,7 @@
 // The least that the miner can use, as a Bitaxe.
 #define EXTRANONCE_SIZE_MIN 2
 
-static bool send_message(struct client *client, const struct v2_message *message)
+static bool send_message(struct miner_client *client, const struct v2_message *message)
 {
     uint8_t bytes[V2_FRAME_MINER_PAYLOAD_MAX];
     struct buffer payload;
@@ -22,7 +22,7 @@ static bool send_message(struct client *client, const struct v2_message *message
            (v2_frame_seal(&client->v2.cipher, &frame, &client->output) || client->output.failed);
 }
 
-static bool set_up(struct client *client)
+static bool set_up(struct miner_client *client)
 {
     const struct miner_settings *settings = client->settings;
     struct v2_message message = {
@@ -39,7 +39,7 @@ static bool set_up(struct client *client)
 }
 
 // Requests the channel with this number.
-static bool open_channel(struct client *client, size_t channel)
+static bool open_channel(struct miner_client *client, size_t channel)
 {
     const struct miner_settings *settings = client->settings;
     char text[SETTINGS_USER_SIZE + SETTINGS_PASSWORD_SIZE + 1];
@@ -67,7 +67,7 @@ static bool open_channel(struct client *client, size_t channel)
            client_fail(client, "user %.80s...: limited to 255 characters in Stratum V2", text);
 }
 
-bool v2_open_channels(struct client *client)
+bool v2_open_channels(struct miner_client *client)
 {
     for (size_t i = 0; i < client->channels_count; i++) {
         if (!open_channel(client, i))
@@ -76,7 +76,7 @@ bool v2_open_channels(struct client *client)
     return true;
 }
 
-void v2_prepare(struct client *client)
+void v2_prepare(struct miner_client *client)
 {
     struct v2 *v2 = &client->v2;
     if (!v2->has_key)
@@ -84,7 +84,7 @@ void v2_prepare(struct client *client)
     v2->has_key = true;
 }
 
-static void begin(struct client *client, struct wall_time wall, int64_t now_us)
+static void begin(struct miner_client *client, struct wall_time wall, int64_t now_us)
 {
     struct v2 *v2 = &client->v2;
     (void)now_us;
@@ -96,7 +96,7 @@ static void begin(struct client *client, struct wall_time wall, int64_t now_us)
     write_bytes(&client->output, v2->key.encoded.bytes, sizeof v2->key.encoded.bytes);
 }
 
-static void end(struct client *client)
+static void end(struct miner_client *client)
 {
     struct v2 *v2 = &client->v2;
     v2_key_clear(&v2->key);
@@ -108,7 +108,7 @@ static void end(struct client *client)
 }
 
 // Handles the answer to our hello.
-static bool finish_handshake(struct client *client)
+static bool finish_handshake(struct miner_client *client)
 {
     struct v2 *v2 = &client->v2;
     const struct pool_address *pool = client->pool;
@@ -143,7 +143,7 @@ static const char *failure_text(enum v2_frame_result result)
     return "pool sent damaged data";
 }
 
-static bool receive(struct client *client, int64_t now_us)
+static bool receive(struct miner_client *client, int64_t now_us)
 {
     (void)now_us;
     if (!client->v2.has_keys && client->input.size < V2_NOISE_ANSWER_SIZE)
@@ -165,7 +165,7 @@ static bool receive(struct client *client, int64_t now_us)
     return true;
 }
 
-static void wait(struct client *client, int64_t waited_s, int64_t now_us)
+static void wait(struct miner_client *client, int64_t waited_s, int64_t now_us)
 {
     // Each step of the login needs its answer.
     (void)client;
@@ -173,7 +173,7 @@ static void wait(struct client *client, int64_t waited_s, int64_t now_us)
     (void)now_us;
 }
 
-static void submit(struct client *client, const struct client_task *task, uint64_t number,
+static void submit(struct miner_client *client, const struct client_task *task, uint64_t number,
                    uint32_t nonce)
 {
     bool is_extended = client->settings->is_extended;

@@ -9,7 +9,7 @@
 
 #define V2_FUTURE_JOBS_MAX 8 // more replace the oldest
 
-struct client;
+struct miner_client;
 
 // The pool's numbers of a channel, and its jobs for the next block.
 struct v2_device_channel {
@@ -34,11 +34,11 @@ struct v2 {
 
 // Makes the key for the first handshake in advance, so that thousands of clients can connect at
 // once as if each had a processor of its own.
-void v2_prepare(struct client *client);
+void v2_prepare(struct miner_client *client);
 // Requests all channels. False: close the connection.
-bool v2_open_channels(struct client *client);
+bool v2_open_channels(struct miner_client *client);
 // Handles one message. False: close the connection.
-bool v2_handle_frame(struct client *client, const struct v2_frame *frame);
+bool v2_handle_frame(struct miner_client *client, const struct v2_frame *frame);
 void v2_channel_clear(struct v2_device_channel *channel);
 
 #endif

@@ -21,11 +21,11 @@ static const char *text(const struct v2_bytes *bytes, char out[CODE_SIZE])
 void v2_channel_clear(struct v2_device_channel *channel)
 {
     for (size_t i = 0; i < channel->future_jobs_count; i++)
-        job_clear(&channel->future_jobs[i]);
+        device_job_clear(&channel->future_jobs[i]);
     *channel = (struct v2_device_channel){.is_open = false};
 }
 
-static bool on_set_up(struct client *client, const struct v2_message *message)
+static bool on_set_up(struct miner_client *client, const struct v2_message *message)
 {
     uint32_t flags = message->setup_connection_success.flags;
     if ((flags & EXTENDED_ONLY) != 0 && !client->settings->is_extended)
@@ -35,20 +35,20 @@ static bool on_set_up(struct client *client, const struct v2_message *message)
     return v2_open_channels(client);
 }
 
-static bool on_set_up_error(struct client *client, const struct v2_message *message)
+static bool on_set_up_error(struct miner_client *client, const struct v2_message *message)
 {
     char code[CODE_SIZE];
     return client_fail(client, "pool refused the connection: %s",
                        text(&message->setup_connection_error.error_code, code));
 }
 
-static bool on_reconnect(struct client *client, const struct v2_message *message)
+static bool on_reconnect(struct miner_client *client, const struct v2_message *message)
 {
     char host[CODE_SIZE];
     return client_redirect(client, text(&message->reconnect.new_host, host), 0);
 }
 
-static bool on_open(struct client *client, const struct v2_message *message)
+static bool on_open(struct miner_client *client, const struct v2_message *message)
 {
     const struct v2_open_channel_success *success = &message->open_channel_success;
     size_t at = success->request_id;
@@ -68,7 +68,7 @@ static bool on_open(struct client *client, const struct v2_message *message)
     return true;
 }
 
-static bool on_open_error(struct client *client, const struct v2_message *message)
+static bool on_open_error(struct miner_client *client, const struct v2_message *message)
 {
     const struct v2_open_channel_error *error = &message->open_channel_error;
     char code[CODE_SIZE], user[SETTINGS_USER_SIZE];
@@ -77,7 +77,7 @@ static bool on_open_error(struct client *client, const struct v2_message *messag
                        text(&error->error_code, code));
 }
 
-static bool on_group(struct client *client, const struct v2_message *message)
+static bool on_group(struct miner_client *client, const struct v2_message *message)
 {
     const struct v2_set_group_channel *group = &message->set_group_channel;
     struct reader ids = reader_init(group->channel_ids.data, group->channel_ids.size);
@@ -92,7 +92,7 @@ static bool on_group(struct client *client, const struct v2_message *message)
 }
 
 // Adds a job that waits for its block, or starts one for the current block.
-static bool add_job(struct client *client, size_t at, struct device_job *job,
+static bool add_job(struct miner_client *client, size_t at, struct device_job *job,
                     const struct v2_optional_u32 *time)
 {
     struct v2_device_channel *channel = &client->v2.channels[at];
@@ -104,7 +104,7 @@ static bool add_job(struct client *client, size_t at, struct device_job *job,
         return true;
     }
     if (channel->future_jobs_count == V2_FUTURE_JOBS_MAX) {
-        job_clear(&channel->future_jobs[0]);
+        device_job_clear(&channel->future_jobs[0]);
         channel->future_jobs_count--;
         memmove(channel->future_jobs, channel->future_jobs + 1,
                 channel->future_jobs_count * sizeof *job);
@@ -113,7 +113,7 @@ static bool add_job(struct client *client, size_t at, struct device_job *job,
     return true;
 }
 
-static bool on_job(struct client *client, size_t at, const struct v2_message *message)
+static bool on_job(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     const struct v2_new_job *from = &message->new_job;
     struct device_job job = {.version = from->version, .has_root = true, .root = from->merkle_root};
@@ -121,7 +121,8 @@ static bool on_job(struct client *client, size_t at, const struct v2_message *me
     return add_job(client, at, &job, &from->min_ntime);
 }
 
-static bool on_extended_job(struct client *client, size_t at, const struct v2_message *message)
+static bool on_extended_job(struct miner_client *client, size_t at,
+                            const struct v2_message *message)
 {
     const struct v2_new_extended_job *from = &message->new_extended_job;
     struct device_job job = {.version = from->version,
@@ -139,7 +140,7 @@ static bool on_extended_job(struct client *client, size_t at, const struct v2_me
 }
 
 // A new block: starts the job that was sent for it.
-static bool on_prev(struct client *client, size_t at, const struct v2_message *message)
+static bool on_prev(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     const struct v2_set_new_prev_hash *next = &message->set_new_prev_hash;
     struct v2_device_channel *channel = &client->v2.channels[at];
@@ -149,7 +150,7 @@ static bool on_prev(struct client *client, size_t at, const struct v2_message *m
         if (strtoul(future->id, NULL, 10) == next->job_id)
             job = *future;
         else
-            job_clear(future);
+            device_job_clear(future);
     }
     channel->future_jobs_count = 0;
     if (job.id[0] == '\0')
@@ -162,13 +163,13 @@ static bool on_prev(struct client *client, size_t at, const struct v2_message *m
     return true;
 }
 
-static bool on_target(struct client *client, size_t at, const struct v2_message *message)
+static bool on_target(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     client->channels[at].target_next = message->set_target.maximum_target;
     return true;
 }
 
-static bool on_prefix(struct client *client, size_t at, const struct v2_message *message)
+static bool on_prefix(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     const struct v2_bytes *prefix = &message->set_extranonce_prefix.extranonce_prefix;
     struct extranonce *extranonce = &client->channels[at].extranonce_next;
@@ -178,7 +179,7 @@ static bool on_prefix(struct client *client, size_t at, const struct v2_message 
 }
 
 // One answer may accept many submissions: the named one and the oldest others before it.
-static bool on_accepted(struct client *client, size_t at, const struct v2_message *message)
+static bool on_accepted(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     const struct v2_submit_success *success = &message->submit_success;
     struct stats *stats = client->config->stats;
@@ -192,7 +193,7 @@ static bool on_accepted(struct client *client, size_t at, const struct v2_messag
     return true;
 }
 
-static bool on_rejected(struct client *client, size_t at, const struct v2_message *message)
+static bool on_rejected(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     const struct v2_submit_error *error = &message->submit_error;
     char code[CODE_SIZE];
@@ -201,7 +202,7 @@ static bool on_rejected(struct client *client, size_t at, const struct v2_messag
     return true;
 }
 
-static bool on_close(struct client *client, size_t at, const struct v2_message *message)
+static bool on_close(struct miner_client *client, size_t at, const struct v2_message *message)
 {
     char code[CODE_SIZE];
     (void)at;
@@ -210,11 +211,11 @@ static bool on_close(struct client *client, size_t at, const struct v2_message *
 }
 
 // Passes a message to its channel, or to each channel of its group.
-static bool handle_for_channels(struct client *client, const struct v2_message *message)
+static bool handle_for_channels(struct miner_client *client, const struct v2_message *message)
 {
     static const struct {
         enum v2_message_type type;
-        bool (*handle)(struct client *client, size_t at, const struct v2_message *message);
+        bool (*handle)(struct miner_client *client, size_t at, const struct v2_message *message);
     } handlers[] = {
         {V2_NEW_JOB, on_job},
         {V2_NEW_EXTENDED_JOB, on_extended_job},
@@ -239,11 +240,11 @@ static bool handle_for_channels(struct client *client, const struct v2_message *
     return true;
 }
 
-bool v2_handle_frame(struct client *client, const struct v2_frame *frame)
+bool v2_handle_frame(struct miner_client *client, const struct v2_frame *frame)
 {
     static const struct {
         enum v2_message_type type;
-        bool (*handle)(struct client *client, const struct v2_message *message);
+        bool (*handle)(struct miner_client *client, const struct v2_message *message);
     } handlers[] = {
         {V2_SETUP_CONNECTION_SUCCESS, on_set_up},
         {V2_SETUP_CONNECTION_ERROR, on_set_up_error},

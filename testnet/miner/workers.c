@@ -66,7 +66,7 @@ static size_t take(struct miner *miner, uint64_t slice, struct client_task *task
     for (size_t i = 0; i < miner->working_count && !miner->is_paused; i++) {
         miner->next_working = (miner->next_working + 1) % miner->working_count;
         size_t client = miner->working[miner->next_working];
-        if (client_take(miner->clients[client], slice, task))
+        if (miner_client_take(miner->clients[client], slice, task))
             return client;
     }
     return SIZE_MAX;
@@ -97,7 +97,7 @@ static void work_on(struct miner *miner, struct scanner *scanner, size_t client,
         done += looked_at;
         miner->stats.hashes += looked_at;
         for (size_t i = 0; i < hits.count; i++)
-            client_found(miner->clients[client], task, &hits.hits[i], clock_mono_ns() / 1000);
+            miner_client_found(miner->clients[client], task, &hits.hits[i], clock_mono_ns() / 1000);
         if (hits.count > 0)
             wake_network(miner, client);
     }

@@ -35,39 +35,39 @@ static int64_t now_us(void)
     return clock_mono_ns() / 1000;
 }
 
-static bool send_output(int fd, struct client *client)
+static bool send_output(int fd, struct miner_client *client)
 {
-    struct buffer *output = client_output(client);
+    struct buffer *output = miner_client_output(client);
     ssize_t sent = send(fd, output->data, output->size, MSG_NOSIGNAL);
     bool is_sent = sent == (ssize_t)output->size;
     buffer_reset(output);
     return is_sent;
 }
 
-static bool receive(int fd, struct client *client)
+static bool receive(int fd, struct miner_client *client)
 {
     char bytes[65536];
     ssize_t size = recv(fd, bytes, sizeof bytes, 0);
-    return size > 0 && client_receive(client, bytes, (size_t)size, now_us());
+    return size > 0 && miner_client_receive(client, bytes, (size_t)size, now_us());
 }
 
-static bool log_in(int fd, struct client *client)
+static bool log_in(int fd, struct miner_client *client)
 {
-    while (!client_has_work(client)) {
+    while (!miner_client_has_work(client)) {
         if (!send_output(fd, client) || !receive(fd, client))
             return false;
     }
     return true;
 }
 
-static void flood_once(int fd, struct client *client)
+static void flood_once(int fd, struct miner_client *client)
 {
     struct client_task task;
-    if (!log_in(fd, client) || !client_take(client, SUBMITS, &task))
+    if (!log_in(fd, client) || !miner_client_take(client, SUBMITS, &task))
         return;
     for (uint32_t i = 0; i < SUBMITS; i++) {
         const struct scan_hit hit = {.nonce = i, .hash = {{0xff}}}; // of no difficulty
-        client_found(client, &task, &hit, now_us());
+        miner_client_found(client, &task, &hit, now_us());
     }
     while (send_output(fd, client) && receive(fd, client))
         continue;
@@ -87,12 +87,12 @@ _Noreturn static void flood(uint16_t port, bool is_v2)
     struct stats stats = {0};
     const struct client_config config = {
         .settings = &settings, .env = &env, .stats = &stats, .print = print_message};
-    struct client *client = client_new(&config, 0, 1);
+    struct miner_client *client = miner_client_new(&config, 0, 1);
     setpriority(PRIO_PROCESS, 0, 19); // it stands for another machine
     for (;;) {
         int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
         if (connect_to(fd, port)) {
-            client_begin(client, &settings.pools.list[0], clock_now().wall, now_us());
+            miner_client_begin(client, &settings.pools.list[0], clock_now().wall, now_us());
             flood_once(fd, client);
         }
         close(fd);

@@ -128,7 +128,7 @@ static uint32_t search(struct watch *watch, const struct work_band *band, struct
     if (strcmp(watch->job_id, miner->job.id) != 0)
         watch->nonce = 0;
     snprintf(watch->job_id, sizeof watch->job_id, "%s", miner->job.id);
-    job_header(&miner->job, &miner->extranonce, second, miner->job.version, work.header);
+    device_job_header(&miner->job, &miner->extranonce, second, miner->job.version, work.header);
     scan_work_prepare(&work);
     while (watch->nonce + SCAN_COUNT < UINT32_MAX) {
         scanner_scan(watch->scanner, &work, (uint32_t)watch->nonce, SCAN_COUNT, &hits);

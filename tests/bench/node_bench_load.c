@@ -35,8 +35,8 @@ static void drop(struct load_connection *connection)
 {
     close(connection->fd);
     free(connection->partial);
-    job_clear(&connection->job);
-    job_clear(&connection->first_job);
+    device_job_clear(&connection->job);
+    device_job_clear(&connection->first_job);
     *connection = (struct load_connection){.fd = -1};
 }
 
@@ -70,8 +70,8 @@ static bool contains(const char *text, size_t size, const char *word)
 static void keep_job(struct device_job *job, struct json_value params)
 {
     const char *what;
-    job_clear(job);
-    if (!job_read(job, params, &what))
+    device_job_clear(job);
+    if (!device_job_read(job, params, &what))
         process_fail("a job without %s", what);
 }
 

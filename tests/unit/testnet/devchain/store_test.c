@@ -50,7 +50,7 @@ static struct block_file *open_again(struct fixture *f)
     f->read_size = 0;
     f->blocks = 0;
     const struct store_options options = {f->directory, f->genesis, collect, f};
-    return store_open(&options, &f->report, f->error);
+    return block_file_open(&options, &f->report, f->error);
 }
 
 static long file_size(const struct fixture *f)
@@ -79,10 +79,10 @@ static void write_three(struct fixture *f)
 {
     struct block_file *store = open_again(f);
     assert_non_null(store);
-    assert_true(store_append(store, (const uint8_t *)"one", 3));
-    assert_true(store_append(store, (const uint8_t *)"second", 6));
-    assert_true(store_append(store, (const uint8_t *)"the third", 9));
-    store_close(store);
+    assert_true(block_file_append(store, (const uint8_t *)"one", 3));
+    assert_true(block_file_append(store, (const uint8_t *)"second", 6));
+    assert_true(block_file_append(store, (const uint8_t *)"the third", 9));
+    block_file_close(store);
 }
 
 static void blocks_come_back_in_order(void **state)
@@ -96,9 +96,9 @@ static void blocks_come_back_in_order(void **state)
     assert_int_equal(f.report.blocks, 3);
     assert_int_equal(f.report.cut_size, 0);
     assert_memory_equal(f.read, "onesecondthe third", 18);
-    assert_true(store_append(store, (const uint8_t *)"4", 1));
-    store_close(store);
-    store_close(open_again(&f));
+    assert_true(block_file_append(store, (const uint8_t *)"4", 1));
+    block_file_close(store);
+    block_file_close(open_again(&f));
     assert_int_equal(f.report.blocks, 4);
     tear_down(&f);
 }
@@ -119,9 +119,9 @@ static void torn_end_is_cut_off_at_every_length(void **state)
         assert_int_equal(f.report.cut_size, size - third);
         assert_int_equal(file_size(&f), third);
         // What is written then follows the whole blocks.
-        assert_true(store_append(store, (const uint8_t *)"again", 5));
-        store_close(store);
-        store_close(open_again(&f));
+        assert_true(block_file_append(store, (const uint8_t *)"again", 5));
+        block_file_close(store);
+        block_file_close(open_again(&f));
         assert_memory_equal(f.read, "onesecondagain", 14);
         assert_int_equal(f.report.cut_size, 0);
         tear_down(&f);
@@ -134,13 +134,13 @@ static void torn_head_is_written_anew(void **state)
     for (long size = 0; size < HEAD_SIZE; size += 7) {
         struct fixture f;
         set_up(&f);
-        store_close(open_again(&f));
+        block_file_close(open_again(&f));
         assert_int_equal(truncate(f.path, size), 0);
         struct block_file *store = open_again(&f);
         assert_non_null(store);
-        assert_true(store_append(store, (const uint8_t *)"x", 1));
-        store_close(store);
-        store_close(open_again(&f));
+        assert_true(block_file_append(store, (const uint8_t *)"x", 1));
+        block_file_close(store);
+        block_file_close(open_again(&f));
         assert_int_equal(f.report.blocks, 1);
         tear_down(&f);
     }
@@ -157,7 +157,7 @@ static void last_record_with_a_wrong_content_is_cut_off(void **state)
     assert_non_null(store);
     assert_int_equal(f.report.blocks, 2);
     assert_int_equal(f.report.cut_size, 17);
-    store_close(store);
+    block_file_close(store);
     tear_down(&f);
 }
 
@@ -219,10 +219,10 @@ static void second_daemon_on_the_same_directory_is_refused(void **state)
     assert_non_null(store);
     assert_null(open_again(&f));
     assert_non_null(strstr(f.error, "another devchain uses it"));
-    store_close(store);
+    block_file_close(store);
     store = open_again(&f);
     assert_non_null(store);
-    store_close(store);
+    block_file_close(store);
     tear_down(&f);
 }
 
@@ -232,14 +232,14 @@ static void directory_that_cannot_be_made_is_named(void **state)
     struct fixture f;
     set_up(&f);
     const struct store_options options = {"/proc/nowhere", f.genesis, collect, &f};
-    struct block_file *store = store_open(&options, &f.report, f.error);
+    struct block_file *store = block_file_open(&options, &f.report, f.error);
     assert_null(store);
     assert_non_null(strstr(f.error, "/proc/nowhere"));
     char endless[STORE_PATH_SIZE + 10];
     memset(endless, 'x', sizeof endless);
     endless[sizeof endless - 1] = '\0';
     const struct store_options too_long = {endless, f.genesis, collect, &f};
-    assert_null(store_open(&too_long, &f.report, f.error));
+    assert_null(block_file_open(&too_long, &f.report, f.error));
     assert_non_null(strstr(f.error, "too long"));
     tear_down(&f);
 }

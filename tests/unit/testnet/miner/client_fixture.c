@@ -29,17 +29,17 @@ void client_set_up(struct client_fixture *f)
                                        .stats = &f->stats,
                                        .print = keep_message,
                                        .context = f};
-    f->client = client_new(&f->config, 0, 41);
+    f->client = miner_client_new(&f->config, 0, 41);
 }
 
 void client_connect(struct client_fixture *f)
 {
-    client_begin(f->client, &f->pool, (struct wall_time){WALL_MS}, f->now_us);
+    miner_client_begin(f->client, &f->pool, (struct wall_time){WALL_MS}, f->now_us);
 }
 
 void client_tear_down(struct client_fixture *f)
 {
-    client_free(f->client);
+    miner_client_free(f->client);
 }
 
 // The pool says a line.
@@ -47,13 +47,13 @@ bool pool_says(struct client_fixture *f, const char *line)
 {
     char text[2000];
     snprintf(text, sizeof text, "%s\n", line);
-    return client_receive(f->client, text, strlen(text), f->now_us);
+    return miner_client_receive(f->client, text, strlen(text), f->now_us);
 }
 
 // What the client has sent since last asked; one line or more, without the last newline.
 const char *client_sent(struct client_fixture *f, char out[SENT_SIZE])
 {
-    struct buffer *output = client_output(f->client);
+    struct buffer *output = miner_client_output(f->client);
     snprintf(out, SENT_SIZE, "%.*s", (int)output->size, (const char *)output->data);
     if (output->size > 0)
         out[output->size - 1] = '\0';
@@ -91,6 +91,6 @@ void client_set_up_mining(struct client_fixture *f)
     assert_true(
         pool_says(f, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[0.5]}"));
     pool_notifies(f, "j1", true);
-    assert_true(client_has_work(f->client));
+    assert_true(miner_client_has_work(f->client));
     client_sent(f, text);
 }

@@ -19,7 +19,7 @@ struct client_fixture {
     uint64_t seed;
     struct env env;
     struct client_config config;
-    struct client *client;
+    struct miner_client *client;
     int64_t now_us;
     char printed[CLIENT_TEXT_MAX];
 };

@@ -30,7 +30,7 @@ static bool read_job(const char *text, struct device_job *job, const char **what
 {
     struct json *json = json_parse(text, strlen(text), 10000);
     assert_non_null(json);
-    bool is_job = job_read(job, json_root(json), what);
+    bool is_job = device_job_read(job, json_root(json), what);
     json_free(json);
     return is_job;
 }
@@ -43,7 +43,7 @@ static void assert_hash(const struct device_job *job, const char *first, const c
     uint8_t second_bytes[16], bytes[HEADER_SIZE];
     assert_true(hex_decode(first, strlen(first), extranonce.first, extranonce.first_size));
     assert_true(hex_decode(second, strlen(second), second_bytes, extranonce.second_size));
-    job_header(job, &extranonce, second_bytes, job->version, bytes);
+    device_job_header(job, &extranonce, second_bytes, job->version, bytes);
     struct header header;
     struct hash256 hash;
     char text[65];
@@ -65,7 +65,7 @@ static void share_of_a_real_pool_has_its_hash(void **state)
     assert_false(job.is_clean);
     assert_hash(&job, "08000002", "00000001", 0xb2957c02,
                 "000000002076870fe65a2b6eeed84fa892c0db924f1482243a6247d931dcab32");
-    job_clear(&job);
+    device_job_clear(&job);
 }
 
 static void branches_lead_to_the_root_of_a_real_block(void **state)
@@ -78,7 +78,7 @@ static void branches_lead_to_the_root_of_a_real_block(void **state)
     assert_true(job.is_clean);
     assert_hash(&job, "04ffff00", "1d0102", 0x709e3e28,
                 "00000000d1145790a8694403d4063f323d499e655c83426834d4ce2f8dd4a2ee");
-    job_clear(&job);
+    device_job_clear(&job);
 }
 
 static void wrong_jobs_are_refused_by_the_name_of_the_field(void **state)
@@ -153,7 +153,7 @@ static void sizes_beyond_the_bounds_are_refused(void **state)
         write_text(&text, "],\"00000002\",\"1c2ac4af\",\"504e86ed\",true]");
         write_u8(&text, 0);
         assert_int_equal(read_job((const char *)text.data, &job, &what), too_much == 0);
-        job_clear(&job);
+        device_job_clear(&job);
         buffer_clear(&text);
     }
 }

@@ -40,16 +40,16 @@ static void reconnect_waits_and_goes_nowhere_else(void **state)
     client_set_up_mining(&f);
     assert_false(pool_says(&f, "{\"id\":null,\"method\":\"client.reconnect\",\"params\":"
                                "[\"evil.example\",3333,20]}"));
-    assert_true(client_wants_reconnect(f.client));
-    assert_int_equal(client_pause_s(f.client), 20);
+    assert_true(miner_client_wants_reconnect(f.client));
+    assert_int_equal(miner_client_pause_s(f.client), 20);
     assert_non_null(strstr(f.printed, "evil.example: ignored"));
-    client_end(f.client);
+    miner_client_end(f.client);
     client_connect(&f);
-    assert_false(client_wants_reconnect(f.client));
-    assert_int_equal(client_pause_s(f.client), 0);
+    assert_false(miner_client_wants_reconnect(f.client));
+    assert_int_equal(miner_client_pause_s(f.client), 0);
     pool_says(&f, SUBSCRIBED);
     assert_false(pool_says(&f, "{\"method\":\"client.reconnect\",\"params\":[\"\",1,99999999]}"));
-    assert_int_equal(client_pause_s(f.client), 300);
+    assert_int_equal(miner_client_pause_s(f.client), 300);
     client_tear_down(&f);
 }
 
@@ -58,13 +58,13 @@ static void silent_pools_are_left(void **state)
     (void)state;
     struct client_fixture f;
     client_set_up_mining(&f);
-    assert_true(client_tick(f.client, f.now_us + 179 * SECOND_US));
-    assert_false(client_tick(f.client, f.now_us + 180 * SECOND_US));
-    assert_string_equal(client_error(f.client), "pool has sent nothing for 180 s");
+    assert_true(miner_client_tick(f.client, f.now_us + 179 * SECOND_US));
+    assert_false(miner_client_tick(f.client, f.now_us + 180 * SECOND_US));
+    assert_string_equal(miner_client_error(f.client), "pool has sent nothing for 180 s");
     client_connect(&f);
     pool_says(&f, "{\"id\":1,\"error\":1}");
-    assert_false(client_tick(f.client, f.now_us + 31 * SECOND_US));
-    assert_non_null(strstr(client_error(f.client), "no answer to the login"));
+    assert_false(miner_client_tick(f.client, f.now_us + 31 * SECOND_US));
+    assert_non_null(strstr(miner_client_error(f.client), "no answer to the login"));
     client_tear_down(&f);
 }
 
@@ -77,8 +77,9 @@ static void refused_user_is_named_with_the_reason(void **state)
     client_connect(&f);
     pool_says(&f, SUBSCRIBED);
     assert_false(pool_says(&f, "{\"id\":3,\"result\":false,\"error\":[24,\"no address\",null]}"));
-    assert_string_equal(client_error(f.client), "pool refused user address.worker: 24 no address");
-    assert_int_equal(client_state(f.client), CLIENT_FAILED);
+    assert_string_equal(miner_client_error(f.client),
+                        "pool refused user address.worker: 24 no address");
+    assert_int_equal(miner_client_state(f.client), CLIENT_FAILED);
     client_tear_down(&f);
 }
 
@@ -108,8 +109,8 @@ static void lines_that_no_pool_should_send_end_the_connection(void **state)
         struct client_fixture f;
         client_set_up_mining(&f);
         assert_false(pool_says(&f, lines[i]));
-        assert_string_not_equal(client_error(f.client), "");
-        assert_int_equal(client_state(f.client), CLIENT_FAILED);
+        assert_string_not_equal(miner_client_error(f.client), "");
+        assert_int_equal(miner_client_state(f.client), CLIENT_FAILED);
         client_tear_down(&f);
     }
 }
@@ -152,8 +153,8 @@ static void lines_come_in_any_pieces(void **state)
     char all[1000];
     int size = snprintf(all, sizeof all, "\r\n  \n%s\r\n%s\n\n", SUBSCRIBED, AUTHORIZED);
     for (int i = 0; i < size; i++)
-        assert_true(client_receive(f.client, all + i, 1, f.now_us));
-    assert_int_equal(client_state(f.client), CLIENT_MINING);
+        assert_true(miner_client_receive(f.client, all + i, 1, f.now_us));
+    assert_int_equal(miner_client_state(f.client), CLIENT_MINING);
     client_tear_down(&f);
 }
 
@@ -165,10 +166,10 @@ static void endless_line_ends_the_connection(void **state)
     size_t given = 0;
     client_set_up_mining(&f);
     memset(piece, ' ', sizeof piece);
-    while (client_receive(f.client, piece, sizeof piece, f.now_us))
+    while (miner_client_receive(f.client, piece, sizeof piece, f.now_us))
         given += sizeof piece;
     assert_true(given <= CLIENT_MESSAGE_MAX);
-    assert_non_null(strstr(client_error(f.client), "line of more than"));
+    assert_non_null(strstr(miner_client_error(f.client), "line of more than"));
     client_tear_down(&f);
 }
 
@@ -178,13 +179,13 @@ static void pool_that_does_not_read_is_left(void **state)
     struct client_fixture f;
     struct client_task task;
     client_set_up_mining(&f);
-    client_take(f.client, 100000, &task);
+    miner_client_take(f.client, 100000, &task);
     for (uint32_t i = 0; i < 20000; i++) {
         struct scan_hit hit = {.nonce = i};
-        client_found(f.client, &task, &hit, f.now_us);
+        miner_client_found(f.client, &task, &hit, f.now_us);
     }
-    assert_true(client_output(f.client)->size <= CLIENT_OUTPUT_MAX);
-    assert_false(client_tick(f.client, f.now_us));
+    assert_true(miner_client_output(f.client)->size <= CLIENT_OUTPUT_MAX);
+    assert_false(miner_client_tick(f.client, f.now_us));
     client_tear_down(&f);
 }
 
@@ -213,9 +214,9 @@ static void altered_lines_do_no_harm(void **state)
         struct client_task task;
         char line[1000];
         client_set_up_mining(&f);
-        if (client_take(f.client, 5, &task)) {
+        if (miner_client_take(f.client, 5, &task)) {
             struct scan_hit hit = {.nonce = 3};
-            client_found(f.client, &task, &hit, f.now_us);
+            miner_client_found(f.client, &task, &hit, f.now_us);
         }
         seed ^= seed << 13;
         seed ^= seed >> 7;
@@ -227,12 +228,12 @@ static void altered_lines_do_no_harm(void **state)
             line[(seed >> (16 + 8 * i)) % size] =
                 bytes[(seed >> (20 + 7 * i)) % (sizeof bytes - 1)];
         line[size] = '\n';
-        bool is_fine = client_receive(f.client, line, size + 1, f.now_us);
+        bool is_fine = miner_client_receive(f.client, line, size + 1, f.now_us);
         survived += is_fine;
-        assert_int_equal(is_fine, client_state(f.client) != CLIENT_FAILED);
-        if (client_take(f.client, 5, &task))
+        assert_int_equal(is_fine, miner_client_state(f.client) != CLIENT_FAILED);
+        if (miner_client_take(f.client, 5, &task))
             assert_true(task.extranonce2_size >= 1 && task.extranonce2_size <= 16);
-        assert_true(f.stats.accepted + f.stats.rejected + client_pending(f.client) == 1);
+        assert_true(f.stats.accepted + f.stats.rejected + miner_client_pending(f.client) == 1);
         client_tear_down(&f);
     }
     assert_in_range(survived, 2000, 18000);

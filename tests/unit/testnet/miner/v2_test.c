@@ -28,10 +28,10 @@ static void set_up(struct fixture *f, size_t channels)
     struct scripted_pool *pool = &f->pool;
     struct curve_x key;
     client_set_up(&f->client);
-    client_free(f->client.client);
+    miner_client_free(f->client.client);
     f->client.settings.channels = channels;
     f->client.settings.hashrate = 5000;
-    f->client.client = client_new(&f->client.config, 1, 41);
+    f->client.client = miner_client_new(&f->client.config, 1, 41);
     *pool = (struct scripted_pool){.cipher = {.count = 0}};
     v2_key_init(&pool->server.key, &f->client.env);
     ellswift_decode(&pool->server.key.encoded, &key);
@@ -52,7 +52,7 @@ static void tear_down(struct fixture *f)
 // The pool answers the hello of a new connection.
 static bool shake_hands(struct fixture *f)
 {
-    struct buffer *output = client_output(f->client.client);
+    struct buffer *output = miner_client_output(f->client.client);
     uint8_t answer[V2_NOISE_ANSWER_SIZE];
     struct v2_noise_keys keys;
     struct v2_key fresh;
@@ -65,8 +65,9 @@ static bool shake_hands(struct fixture *f)
     v2_frame_reader_clear(&f->pool.reader);
     v2_frame_reader_init(&f->pool.reader, keys.to_server, V2_FRAME_MINER_PAYLOAD_MAX);
     // In two pieces.
-    assert_true(client_receive(f->client.client, answer, 100, f->client.now_us));
-    return client_receive(f->client.client, answer + 100, sizeof answer - 100, f->client.now_us);
+    assert_true(miner_client_receive(f->client.client, answer, 100, f->client.now_us));
+    return miner_client_receive(f->client.client, answer + 100, sizeof answer - 100,
+                                f->client.now_us);
 }
 
 static bool pool_sends(struct fixture *f, const struct v2_message *message)
@@ -77,7 +78,8 @@ static bool pool_sends(struct fixture *f, const struct v2_message *message)
     buffer_init(&sealed, 8192);
     assert_true(v2_message_encode(message, &payload, &frame));
     assert_true(v2_frame_seal(&f->pool.cipher, &frame, &sealed));
-    bool is_good = client_receive(f->client.client, sealed.data, sealed.size, f->client.now_us);
+    bool is_good =
+        miner_client_receive(f->client.client, sealed.data, sealed.size, f->client.now_us);
     buffer_clear(&payload);
     buffer_clear(&sealed);
     return is_good;
@@ -86,7 +88,7 @@ static bool pool_sends(struct fixture *f, const struct v2_message *message)
 // Reads the next message of the client; valid until the next call.
 static struct v2_message pool_reads(struct fixture *f)
 {
-    struct buffer *output = client_output(f->client.client);
+    struct buffer *output = miner_client_output(f->client.client);
     struct reader input = reader_init(output->data, output->size);
     struct v2_message message;
     struct v2_frame frame;
@@ -157,9 +159,9 @@ static void set_up_mining(struct fixture *f)
     assert_true(pool_accepts_set_up(f, 0));
     pool_opens(f, 0);
     assert_true(pool_sends_job(f, 10, 1, 0));
-    assert_false(client_has_work(f->client.client)); // it waits for its block
+    assert_false(miner_client_has_work(f->client.client)); // it waits for its block
     assert_true(pool_sends_prev(f, 10, 1, 0xaa));
-    assert_true(client_has_work(f->client.client));
+    assert_true(miner_client_has_work(f->client.client));
 }
 
 static void login_is_that_of_a_device(void **state)
@@ -208,7 +210,7 @@ static void options_follow_the_user(void **state)
     assert_true(shake_hands(&f));
     assert_int_equal(pool_reads(&f).type, V2_SETUP_CONNECTION);
     assert_false(pool_sends(&f, &success));
-    assert_non_null(strstr(client_error(f.client.client), "limited to 255 characters"));
+    assert_non_null(strstr(miner_client_error(f.client.client), "limited to 255 characters"));
     tear_down(&f);
 }
 
@@ -220,9 +222,9 @@ static void share_of_a_standard_channel_describes_its_header(void **state)
     struct scan_hit hit = {.nonce = 0xb2957c02};
     struct header header;
     set_up_mining(&f);
-    assert_true(client_take(f.client.client, 1000, &task));
-    client_found(f.client.client, &task, &hit, f.client.now_us);
-    client_found(f.client.client, &task, &hit, f.client.now_us);
+    assert_true(miner_client_take(f.client.client, 1000, &task));
+    miner_client_found(f.client.client, &task, &hit, f.client.now_us);
+    miner_client_found(f.client.client, &task, &hit, f.client.now_us);
     struct v2_message share = pool_reads(&f);
     assert_int_equal(share.type, V2_SUBMIT_STANDARD);
     assert_int_equal(share.submit.channel_id, 10);
@@ -250,13 +252,13 @@ static void standard_channel_rolls_the_time_after_all_versions(void **state)
     struct fixture f;
     struct client_task first, task;
     set_up_mining(&f);
-    assert_true(client_take(f.client.client, UINT64_C(1) << 32, &first));
+    assert_true(miner_client_take(f.client.client, UINT64_C(1) << 32, &first));
     for (size_t i = 1; i < 65536; i++) {
-        assert_true(client_take(f.client.client, UINT64_C(1) << 32, &task));
+        assert_true(miner_client_take(f.client.client, UINT64_C(1) << 32, &task));
         assert_int_equal(task.time, first.time);
         assert_int_not_equal(task.version, first.version);
     }
-    assert_true(client_take(f.client.client, UINT64_C(1) << 32, &task));
+    assert_true(miner_client_take(f.client.client, UINT64_C(1) << 32, &task));
     assert_int_equal(task.time, first.time + 1);
     assert_int_equal(task.version, first.version);
     tear_down(&f);
@@ -269,26 +271,26 @@ static void new_block_ends_all_work_on_the_last_one(void **state)
     struct client_task task, later;
     struct scan_hit hit = {.nonce = 1};
     set_up_mining(&f);
-    client_take(f.client.client, 10, &task);
+    miner_client_take(f.client.client, 10, &task);
     assert_true(pool_sends_job(&f, 10, 2, 1700000030)); // for the same block
-    client_found(f.client.client, &task, &hit, f.client.now_us);
+    miner_client_found(f.client.client, &task, &hit, f.client.now_us);
     assert_int_equal(pool_reads(&f).submit.job_id, 1);
-    assert_true(client_take(f.client.client, 10, &later));
+    assert_true(miner_client_take(f.client.client, 10, &later));
     assert_string_equal(later.job_id, "2");
     assert_int_equal(later.time, 1700000030);
     assert_int_equal(later.bits, 0x1c2ac4af);
 
     assert_true(pool_sends_job(&f, 10, 3, 0));
     assert_true(pool_sends_job(&f, 10, 4, 0));
-    client_take(f.client.client, 10, &later);
+    miner_client_take(f.client.client, 10, &later);
     assert_string_equal(later.job_id, "2");
     assert_true(pool_sends_prev(&f, 10, 3, 0xbb));
-    client_take(f.client.client, 10, &later);
+    miner_client_take(f.client.client, 10, &later);
     assert_string_equal(later.job_id, "3");
-    client_found(f.client.client, &task, &hit, f.client.now_us);
+    miner_client_found(f.client.client, &task, &hit, f.client.now_us);
     assert_int_equal(f.client.stats.discarded, 1);
     assert_false(pool_sends_prev(&f, 10, 4, 0xcc)); // it was for the last block
-    assert_string_equal(client_error(f.client.client), "pool sent a block without its job");
+    assert_string_equal(miner_client_error(f.client.client), "pool sent a block without its job");
     tear_down(&f);
 }
 
@@ -298,10 +300,10 @@ static void answers_are_counted(void **state)
     struct fixture f;
     struct client_task task;
     set_up_mining(&f);
-    client_take(f.client.client, 1000, &task);
+    miner_client_take(f.client.client, 1000, &task);
     for (uint32_t i = 0; i < 6; i++) {
         struct scan_hit hit = {.nonce = i};
-        client_found(f.client.client, &task, &hit, f.client.now_us);
+        miner_client_found(f.client.client, &task, &hit, f.client.now_us);
     }
     f.client.now_us += 3000;
     struct v2_message message = {.type = V2_SUBMIT_ERROR,
@@ -313,12 +315,12 @@ static void answers_are_counted(void **state)
     assert_int_equal(f.client.stats.accepted, 3);
     assert_int_equal(f.client.stats.rejected, 1);
     assert_string_equal(f.client.stats.reasons[0].text, "stale-share");
-    assert_int_equal(client_pending(f.client.client), 2);
+    assert_int_equal(miner_client_pending(f.client.client), 2);
     assert_true(stats_latency_ms(&f.client.stats, 1) >= 3);
     message.submit_success = (struct v2_submit_success){10, 5, UINT32_MAX, 9};
     assert_true(pool_sends(&f, &message));
     assert_int_equal(f.client.stats.accepted, 5);
-    assert_int_equal(client_pending(f.client.client), 0);
+    assert_int_equal(miner_client_pending(f.client.client), 0);
     tear_down(&f);
 }
 
@@ -331,10 +333,10 @@ static void target_counts_from_the_next_job_on(void **state)
     struct v2_message message = {.type = V2_SET_TARGET, .set_target = {10, target}};
     set_up_mining(&f);
     assert_true(pool_sends(&f, &message));
-    client_take(f.client.client, 10, &task);
+    miner_client_take(f.client.client, 10, &task);
     assert_int_not_equal(u256_compare(&task.work.target, &target), 0);
     assert_true(pool_sends_job(&f, 10, 2, 1700000030));
-    client_take(f.client.client, 10, &task);
+    miner_client_take(f.client.client, 10, &task);
     assert_int_equal(u256_compare(&task.work.target, &target), 0);
     tear_down(&f);
 }
@@ -363,11 +365,11 @@ static void channels_share_a_connection_and_the_jobs_of_their_group(void **state
     assert_true(pool_sends(&f, &job));
     assert_true(pool_sends_prev(&f, 5, 1, 0xaa));
     for (size_t i = 0; i < 3; i++) {
-        assert_true(client_take(f.client.client, 10, &tasks[i]));
+        assert_true(miner_client_take(f.client.client, 10, &tasks[i]));
         assert_int_equal(tasks[i].channel, i);
         assert_int_equal(tasks[i].version, 0x20000000); // the job allows no other
     }
-    client_found(f.client.client, &tasks[2], &hit, f.client.now_us);
+    miner_client_found(f.client.client, &tasks[2], &hit, f.client.now_us);
     struct v2_message share = pool_reads(&f);
     assert_int_equal(share.type, V2_SUBMIT_EXTENDED);
     assert_int_equal(share.submit.channel_id, 12);
@@ -383,7 +385,7 @@ static void channels_share_a_connection_and_the_jobs_of_their_group(void **state
     struct v2_message error = {.type = V2_OPEN_CHANNEL_ERROR,
                                .open_channel_error = {2, v2_text("unknown-user")}};
     assert_false(pool_sends(&f, &error));
-    assert_string_equal(client_error(f.client.client), "pool refused user a.6: unknown-user");
+    assert_string_equal(miner_client_error(f.client.client), "pool refused user a.6: unknown-user");
     tear_down(&f);
 }
 
@@ -394,7 +396,7 @@ static void pool_with_another_key_is_refused(void **state)
     set_up(&f, 1);
     f.client.pool.authority.bytes[5] ^= 1;
     assert_false(shake_hands(&f));
-    assert_string_equal(client_error(f.client.client),
+    assert_string_equal(miner_client_error(f.client.client),
                         "pool not authenticated: certificate not signed by the key in the URL");
     f.client.pool.has_authority = false;
     assert_true(shake_hands(&f));
@@ -409,8 +411,8 @@ static void pool_of_stratum_v1_is_named_as_the_cause(void **state)
     memset(text, '{', sizeof text);
     set_up(&f, 1);
     client_connect(&f.client);
-    assert_false(client_receive(f.client.client, text, sizeof text, f.client.now_us));
-    assert_non_null(strstr(client_error(f.client.client), "not a pool with Stratum V2"));
+    assert_false(miner_client_receive(f.client.client, text, sizeof text, f.client.now_us));
+    assert_non_null(strstr(miner_client_error(f.client.client), "not a pool with Stratum V2"));
     tear_down(&f);
 }
 
@@ -435,7 +437,7 @@ static void refusals_name_their_reason(void **state)
         set_up(&f, 1);
         assert_true(shake_hands(&f));
         assert_false(pool_sends(&f, &cases[i].message));
-        assert_string_equal(client_error(f.client.client), cases[i].error);
+        assert_string_equal(miner_client_error(f.client.client), cases[i].error);
         tear_down(&f);
     }
 }
@@ -447,20 +449,21 @@ static void connection_after_a_failure_begins_anew(void **state)
     struct client_task task;
     struct scan_hit hit = {.nonce = 1};
     set_up_mining(&f);
-    client_take(f.client.client, 10, &task);
+    miner_client_take(f.client.client, 10, &task);
     assert_true(pool_sends_job(&f, 10, 2, 0));
-    struct buffer *output = client_output(f.client.client);
-    client_found(f.client.client, &task, &hit, f.client.now_us);
+    struct buffer *output = miner_client_output(f.client.client);
+    miner_client_found(f.client.client, &task, &hit, f.client.now_us);
     assert_true(output->size > 0);
-    assert_false(client_receive(f.client.client, "0123456789012345678901", 22, f.client.now_us));
-    assert_string_equal(client_error(f.client.client), "pool sent damaged data");
-    client_end(f.client.client);
+    assert_false(
+        miner_client_receive(f.client.client, "0123456789012345678901", 22, f.client.now_us));
+    assert_string_equal(miner_client_error(f.client.client), "pool sent damaged data");
+    miner_client_end(f.client.client);
     assert_int_equal(f.client.stats.unanswered, 1);
     assert_true(shake_hands(&f));
     assert_true(pool_accepts_set_up(&f, 0));
     pool_opens(&f, 0);
-    assert_false(client_has_work(f.client.client));
-    client_found(f.client.client, &task, &hit, f.client.now_us);
+    assert_false(miner_client_has_work(f.client.client));
+    miner_client_found(f.client.client, &task, &hit, f.client.now_us);
     assert_int_equal(f.client.stats.discarded, 1);
     tear_down(&f);
 }
@@ -477,8 +480,8 @@ static void arbitrary_messages_do_no_harm(void **state)
         uint8_t payload[200], sealed[300];
         struct buffer out;
         set_up_mining(&f);
-        assert_true(client_take(f.client.client, 5, &task));
-        client_found(f.client.client, &task, &hit, f.client.now_us);
+        assert_true(miner_client_take(f.client.client, 5, &task));
+        miner_client_found(f.client.client, &task, &hit, f.client.now_us);
         f.client.seed = round;
         seeded_fill(&f.client.seed, payload, sizeof payload);
         struct v2_frame frame = {.type = (uint8_t)(round % 0x28),
@@ -487,13 +490,14 @@ static void arbitrary_messages_do_no_harm(void **state)
         memcpy(payload, (uint8_t[]){10, 0, 0, 0}, 4); // its channel, in most messages
         buffer_init_fixed(&out, sealed, sizeof sealed);
         assert_true(v2_frame_seal(&f.pool.cipher, &frame, &out));
-        bool is_fine = client_receive(f.client.client, out.data, out.size, f.client.now_us);
+        bool is_fine = miner_client_receive(f.client.client, out.data, out.size, f.client.now_us);
         survived += is_fine;
-        assert_int_equal(is_fine, client_state(f.client.client) != CLIENT_FAILED);
-        if (client_take(f.client.client, 5, &task))
+        assert_int_equal(is_fine, miner_client_state(f.client.client) != CLIENT_FAILED);
+        if (miner_client_take(f.client.client, 5, &task))
             assert_true(task.extranonce2_size <= JOB_EXTRANONCE2_MAX);
-        assert_int_equal(
-            f.client.stats.accepted + f.client.stats.rejected + client_pending(f.client.client), 1);
+        assert_int_equal(f.client.stats.accepted + f.client.stats.rejected +
+                             miner_client_pending(f.client.client),
+                         1);
         tear_down(&f);
     }
     assert_in_range(survived, 500, 3500);
