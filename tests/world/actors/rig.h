@@ -64,7 +64,9 @@ uint64_t rig_interruptions(const struct rig *rig);
 struct rig_share {
     struct client_task task;
     struct scan_hit hit;
-    const char *id; // as the API shows it; lasts as long as the world
+    // As the API shows them; they last as long as the world.
+    const char *id;
+    const char *block_id;
 };
 
 struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind);

@@ -1,0 +1,241 @@
+#include "tests/world/actors/coin_daemon.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/address.h"
+#include "testnet/devchain/http.h"
+#include "testnet/devchain/open_script.h"
+
+#define RPC_PORT     8332
+#define PEERS_MAX    8
+#define TRANSACTIONS 2 // in a block, so that it has fees and a merkle branch
+
+#define SHA256D_LINK_BITS 0x2000ffffu // 256 hashes
+#define SCRYPT_LINK_BITS  0x2007ffffu // 32
+
+struct coin_daemon {
+    struct world *world;
+    struct net_loop *loop;
+    const char *url;
+    const char *login;
+    struct daemon *core;
+    struct http *server; // NULL while stopped
+    struct coin_daemon *peers[PEERS_MAX];
+    size_t peers_count;
+};
+
+static struct wall_time wall_of(const struct coin_daemon *daemon)
+{
+    return net_loop_now(daemon->loop).wall;
+}
+
+// Returns true if the tip of `to` has changed.
+static bool copy_blocks(const struct coin_daemon *from, struct coin_daemon *to)
+{
+    const struct block_entry *old_tip = chain_tip(to->core->chain);
+    const struct block_entry *known = chain_tip(from->core->chain);
+    while (chain_find(to->core->chain, &known->block.id) == NULL)
+        known = known->parent;
+    for (int64_t height = known->height + 1; height <= coin_daemon_height(from); height++) {
+        const struct block *block = &chain_at(from->core->chain, height)->block;
+        daemon_submit(to->core, block->bytes, block->size, wall_of(to));
+    }
+    return chain_tip(to->core->chain) != old_tip;
+}
+
+static void relay(void *context) // NOLINT(misc-no-recursion): ends when all have the blocks
+{
+    struct coin_daemon *daemon = context;
+    if (daemon->server == NULL)
+        return;
+    http_wake(daemon->server);
+    for (size_t i = 0; i < daemon->peers_count; i++) {
+        struct coin_daemon *peer = daemon->peers[i];
+        if (peer->server != NULL && copy_blocks(daemon, peer))
+            relay(peer);
+    }
+}
+
+static void relay_both_ways(struct coin_daemon *daemon)
+{
+    for (size_t i = 0; i < daemon->peers_count; i++)
+        relay(daemon->peers[i]);
+    relay(daemon);
+}
+
+void coin_daemon_start(struct coin_daemon *daemon)
+{
+    const struct http_options options = {.bind = "0.0.0.0",
+                                         .port = RPC_PORT,
+                                         .password = daemon->login,
+                                         .tick_ms = 5 * SECOND,
+                                         .requested = relay,
+                                         .context = daemon};
+    assert_null(daemon->server);
+    daemon->server = http_open(daemon->loop, daemon->core, &options);
+    assert_non_null(daemon->server);
+    relay_both_ways(daemon);
+}
+
+void coin_daemon_stop(struct coin_daemon *daemon)
+{
+    http_close(daemon->server);
+    daemon->server = NULL;
+}
+
+void coin_daemon_require(struct coin_daemon *daemon, const char *login)
+{
+    coin_daemon_stop(daemon);
+    daemon->login = login;
+    coin_daemon_start(daemon);
+}
+
+static void end(void *context)
+{
+    struct coin_daemon *daemon = context;
+    coin_daemon_stop(daemon);
+    daemon_free(daemon->core);
+    free(daemon);
+}
+
+static struct daemon_options options_for(const char *chain)
+{
+    const struct aux_chain *aux = aux_chain_by_name(chain);
+    struct daemon_options options = {.params = chain_params_by_name(chain),
+                                     .kind = BLOCK_SEGWIT,
+                                     .genesis_time = WORLD_START_S - 600,
+                                     .spacing = 600,
+                                     .transactions = TRANSACTIONS};
+    if (aux != NULL) {
+        options.params = &aux->params;
+        options.kind = BLOCK_AUX;
+        options.bits = COIN_DAEMON_AUX_BITS;
+        return options;
+    }
+    assert_non_null(options.params);
+    bool is_scrypt = options.params->pow == POW_SCRYPT;
+    options.bits = is_scrypt ? COIN_DAEMON_SCRYPT_BITS : COIN_DAEMON_SHA256D_BITS;
+    return options;
+}
+
+struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain)
+{
+    char error[STORE_ERROR_SIZE];
+    const struct daemon_options options = options_for(chain);
+    struct host *host = world_host(world, name);
+    struct coin_daemon *daemon = memory_new(1, sizeof *daemon);
+    daemon->world = world;
+    daemon->loop = host_loop(host);
+    daemon->url = world_text(world, "http://%s:%d/", host_ip(host), RPC_PORT);
+    daemon->core = daemon_new(world_env(world), &options, net_loop_now(daemon->loop), error);
+    world_at_end(world, end, daemon);
+    coin_daemon_start(daemon);
+    return daemon;
+}
+
+void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b)
+{
+    assert_true(a->peers_count < PEERS_MAX && b->peers_count < PEERS_MAX);
+    assert_ptr_equal(a->core->options.params, b->core->options.params);
+    a->peers[a->peers_count++] = b;
+    b->peers[b->peers_count++] = a;
+    relay_both_ways(a);
+}
+
+const char *coin_daemon_url(const struct coin_daemon *daemon)
+{
+    return daemon->url;
+}
+
+struct pool coin_daemon_pool(const struct coin_daemon *daemon)
+{
+    const struct chain_params *chain = daemon->core->options.params;
+    struct pool_error error;
+    struct pool pool;
+    pool_defaults_new(&pool, chain);
+    pool.easiest_bits = chain->pow == POW_SCRYPT ? SCRYPT_LINK_BITS : SHA256D_LINK_BITS;
+    pool.genesis_time = (uint32_t)wall_seconds(wall_of(daemon)) - pool.link_spacing;
+    memcpy(pool.anchor_header, chain_genesis(daemon->core->chain)->block.bytes, HEADER_SIZE);
+    if (!pool_set(&pool, "name", "world", &error) || !pool_finish(&pool, &error))
+        fail_msg("%s: %s", error.key, error.text);
+    return pool;
+}
+
+void coin_daemon_fail(struct coin_daemon *daemon, enum fault_kind fault, const char *method)
+{
+    daemon->core->fault = (struct fault){.kind = fault};
+    if (method != NULL)
+        snprintf(daemon->core->fault.method, FAULT_METHOD_SIZE, "%s", method);
+    if (daemon->server != NULL)
+        http_wake(daemon->server);
+}
+
+void coin_daemon_mine(struct coin_daemon *daemon, unsigned count)
+{
+    struct script script;
+    open_script_witness(0, &script);
+    const struct mine_options mine = {script.bytes, script.size, UINT32_MAX};
+    for (unsigned i = 0; i < count; i++) {
+        struct hash256 id;
+        assert_true(daemon_generate(daemon->core, &mine, wall_of(daemon), &id));
+    }
+    relay(daemon);
+}
+
+void coin_daemon_reorganise(struct coin_daemon *daemon, unsigned count)
+{
+    assert_true(count <= coin_daemon_height(daemon));
+    assert_true(daemon_reorganise(daemon->core, count, UINT32_MAX, wall_of(daemon)));
+    relay(daemon);
+}
+
+int64_t coin_daemon_height(const struct coin_daemon *daemon)
+{
+    return chain_tip(daemon->core->chain)->height;
+}
+
+static const struct block *block_at(const struct coin_daemon *daemon, int64_t height)
+{
+    const struct block_entry *entry = chain_at(daemon->core->chain, height);
+    if (entry == NULL)
+        fail_msg("the daemon has no block %lld", (long long)height);
+    return &entry->block; // NOLINT(clang-analyzer-core.NullDereference): fail_msg does not return
+}
+
+struct coin_block coin_daemon_block(const struct coin_daemon *daemon, int64_t height)
+{
+    const struct block *block = block_at(daemon, height);
+    char id[65];
+    hash_to_display(&block->id, id);
+    struct coin_block view = {.height = height,
+                              .id = world_text(daemon->world, "%s", id),
+                              .transactions = block->txs_count};
+    struct tx_outputs walk = tx_outputs_begin(&block->txs[0]);
+    for (struct tx_output output; tx_outputs_next(&walk, &output);) {
+        view.payouts += output.amount > 0;
+        view.value_sats += (int64_t)output.amount;
+    }
+    return view;
+}
+
+struct coin_block coin_daemon_tip(const struct coin_daemon *daemon)
+{
+    return coin_daemon_block(daemon, coin_daemon_height(daemon));
+}
+
+int64_t coin_daemon_paid(const struct coin_daemon *daemon, int64_t height, const char *address)
+{
+    const struct chain_params *chain = daemon->core->options.params;
+    struct script script;
+    int64_t sats = 0;
+    assert_int_equal(address_decode(chain, address, strlen(address), &script), ADDRESS_OK);
+    struct tx_outputs walk = tx_outputs_begin(&block_at(daemon, height)->txs[0]);
+    for (struct tx_output output; tx_outputs_next(&walk, &output);) {
+        if (output.script_size == script.size &&
+            memcmp(output.script, script.bytes, script.size) == 0)
+            sats += (int64_t)output.amount;
+    }
+    return sats;
+}

@@ -1,0 +1,397 @@
+#include "tests/world/actors/rig.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/address.h"
+#include "node/coin/pow/target.h"
+#include "node/io/net/tcp.h"
+#include "sharechain/retarget.h"
+#include "testnet/miner/client.h"
+#include "tests/world/actors/coin_daemon.h"
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/document.h"
+
+// Four hashes of SHA-256d. The node then takes the miner for a slow one and gives it light grains,
+// as long as its shares are SHARE_MS apart.
+#define FIXED_DIFFICULTY "d=0.000000001"
+#define SHARE_MS         100
+#define NONCES_AT_ONCE   256 // of SHA-256d
+#define HASHES_MAX       1e9
+
+struct rig {
+    struct world *world;
+    struct shoal *node;
+    struct net_loop *loop;
+    const char *address, *aux_address, *user;
+    struct miner_settings settings;
+    struct stats stats;
+    struct client_config config;
+    struct miner_client *client;
+    struct scanner *scanner;
+    struct net_connection *connection; // NULL: none
+    const char *error;
+};
+
+const char *owner_address(struct world *world, const char *chain, const char *name)
+{
+    const struct aux_chain *aux = aux_chain_by_name(chain);
+    const struct chain_params *params = aux != NULL ? &aux->params : chain_params_by_name(chain);
+    char address[ADDRESS_SIZE_MAX];
+    struct hash256 hash;
+    sha256_once(name, strcspn(name, "."), &hash);
+    struct script script = script_p2pkh(hash.bytes);
+    if (aux == NULL)
+        assert_true(script_witness(0, hash.bytes, 20, &script));
+    assert_true(address_encode(params, &script, address));
+    return world_text(world, "%s", address);
+}
+
+static int64_t now_us(const struct rig *rig)
+{
+    return net_loop_now(rig->loop).mono.ms * 1000;
+}
+
+static void flush(struct rig *rig)
+{
+    struct buffer *output = miner_client_output(rig->client);
+    if (output->size > 0)
+        net_connection_write(rig->connection, output->data, output->size);
+    buffer_reset(output);
+}
+
+static void ignore_bytes(void *context, struct net_connection *connection, const uint8_t *data,
+                         size_t size)
+{
+    (void)context, (void)connection, (void)data, (void)size;
+}
+
+static void ignore_end(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)context, (void)connection, (void)reason;
+}
+
+static void forget_connection(struct rig *rig, const char *reason)
+{
+    rig->connection = NULL;
+    rig->error = world_text(rig->world, "%s", reason);
+    miner_client_end(rig->client);
+}
+
+static void close_connection(struct rig *rig, const char *reason)
+{
+    static const struct net_connection_events ignored = {.received = ignore_bytes,
+                                                         .closed = ignore_end};
+    if (rig->connection == NULL)
+        return;
+    net_connection_hand_over(rig->connection, &ignored, NULL);
+    net_connection_close(rig->connection);
+    forget_connection(rig, reason);
+}
+
+static void on_connected(void *context, struct net_connection *connection)
+{
+    struct rig *rig = context;
+    (void)connection;
+    miner_client_begin(rig->client, &rig->settings.pools.list[0], net_loop_now(rig->loop).wall,
+                       now_us(rig));
+    flush(rig);
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    struct rig *rig = context;
+    (void)connection;
+    if (miner_client_receive(rig->client, data, size, now_us(rig)))
+        flush(rig);
+    else
+        close_connection(rig, miner_client_error(rig->client));
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)connection;
+    forget_connection(context, reason);
+}
+
+bool rig_connect(struct rig *rig)
+{
+    static const struct net_connection_events events = {
+        .connected = on_connected, .received = on_received, .closed = on_closed};
+    const struct net_connect_options options = {.host = host_ip(shoal_host(rig->node)),
+                                                .port = SHOAL_STRATUM_PORT};
+    rig_disconnect(rig);
+    rig->error = "";
+    rig->connection = net_connect(rig->loop, &options, &events, rig);
+    world_until(rig->world,
+                rig->connection == NULL || miner_client_state(rig->client) == CLIENT_MINING,
+                MINUTE);
+    return rig_is_connected(rig);
+}
+
+void rig_disconnect(struct rig *rig)
+{
+    close_connection(rig, "closed by the test");
+}
+
+void rig_move(struct rig *rig, struct shoal *node)
+{
+    rig_disconnect(rig);
+    rig->node = node;
+}
+
+static void ignore_text(void *context, const char *text)
+{
+    (void)context, (void)text;
+}
+
+static void end(void *context)
+{
+    struct rig *rig = context;
+    rig_disconnect(rig);
+    miner_client_free(rig->client);
+    scanner_free(rig->scanner);
+    free(rig);
+}
+
+static const char *password_for(struct world *world, const char *options)
+{
+    if (options == NULL)
+        return FIXED_DIFFICULTY;
+    return strstr(options, "d=") != NULL ? options
+                                         : world_text(world, "%s," FIXED_DIFFICULTY, options);
+}
+
+struct rig *rig_new(struct shoal *node, const struct rig_options *options)
+{
+    struct world *world = shoal_world(node);
+    const struct pool *pool = shoal_pool(node);
+    const char *worker = options->name + strcspn(options->name, ".");
+    struct rig *rig = memory_new(1, sizeof *rig);
+    rig->world = world;
+    rig->node = node;
+    rig->loop = host_loop(world_host(world, options->host != NULL ? options->host : "rigs"));
+    rig->address = owner_address(world, pool->chain->name, options->name);
+    if (pool->aux_chain != NULL)
+        rig->aux_address = owner_address(world, pool->aux_chain->params.name, options->name);
+    rig->user = world_text(world, "%s%s", rig->address, worker);
+    rig->error = "not connected yet";
+    rig->settings = (struct miner_settings){
+        .pools = {.list = {{.host = "node", .port = "3333", .is_v2 = options->protocol != RIG_V1}},
+                  .count = 1},
+        .users = {.items = {rig->user}, .count = 1},
+        .password = password_for(world, options->password),
+        .doge = rig->aux_address,
+        .agent = options->agent != NULL ? options->agent : "shoal-miner/" SHOAL_VERSION,
+        .pow = pool->chain->pow,
+        .connections = 1,
+        .channels = 1,
+        .is_extended = options->protocol == RIG_V2_EXTENDED,
+        .version_mask = 0x1fffe000,
+        .wants_extranonce = true};
+    rig->config = (struct client_config){.settings = &rig->settings,
+                                         .env = world_env(world),
+                                         .stats = &rig->stats,
+                                         .print = ignore_text};
+    rig->client = miner_client_new(&rig->config, 0, env_random_u64(world_env(world)));
+    rig->scanner = scanner_new(pool->chain->pow);
+    world_at_end(world, end, rig);
+    return rig;
+}
+
+struct rig *rig_start(struct shoal *node, const char *name)
+{
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = name});
+    if (!rig_connect(rig))
+        fail_msg("the miner %s cannot connect: %s", name, rig->error);
+    world_until(rig->world, rig_has_job(rig), MINUTE);
+    return rig;
+}
+
+bool rig_is_connected(const struct rig *rig)
+{
+    return rig->connection != NULL;
+}
+
+const char *rig_error(const struct rig *rig)
+{
+    return rig->error;
+}
+
+const char *rig_address(const struct rig *rig)
+{
+    return rig->address;
+}
+
+const char *rig_aux_address(const struct rig *rig)
+{
+    assert_non_null(rig->aux_address);
+    return rig->aux_address;
+}
+
+const char *rig_user(const struct rig *rig)
+{
+    return rig->user;
+}
+
+bool rig_has_job(const struct rig *rig)
+{
+    return miner_client_has_work(rig->client);
+}
+
+static const struct device_channel *working_channel(const struct rig *rig)
+{
+    if (!rig_has_job(rig))
+        fail_msg("the miner %s has no job. %s", rig->user, rig->error);
+    return miner_client_channel(rig->client, 0);
+}
+
+const struct device_job *rig_job(const struct rig *rig)
+{
+    return &working_channel(rig)->job;
+}
+
+bool rig_works_on(const struct rig *rig, const char *block_id)
+{
+    struct hash256 id;
+    assert_true(hash_from_display(&id, block_id));
+    return rig_has_job(rig) && hash_equal(&rig_job(rig)->prev, &id);
+}
+
+double rig_difficulty(const struct rig *rig)
+{
+    return target_to_difficulty(&working_channel(rig)->target, pow_algorithm(rig->settings.pow));
+}
+
+uint64_t rig_interruptions(const struct rig *rig)
+{
+    return miner_client_channel(rig->client, 0)->epoch;
+}
+
+static struct u256 expanded(uint32_t bits)
+{
+    struct u256 target;
+    assert_true(target_expand(bits, &target));
+    return target;
+}
+
+// Stratum does not tell it, so it follows from the node's last two links (protocol section 4).
+static struct u256 link_target(const struct rig *rig)
+{
+    const struct pool *pool = shoal_pool(rig->node);
+    struct json_value status = shoal_ask(rig->node, "status");
+    int64_t height = integer_at(status, "tip.height");
+    if (height == 0)
+        return expanded(pool->easiest_bits);
+    struct json_value credits =
+        shoal_ask(rig->node, "{\"command\":\"credits\",\"from\":%lld}", (long long)height - 1);
+    struct json_value tip = value_at(credits, height == 1 ? "links.0" : "links.1");
+    int64_t before = height == 1 ? pool->genesis_time : integer_at(credits, "links.0.time");
+    uint32_t bits = (uint32_t)strtoul(text_at(tip, "link_bits"), NULL, 16);
+    bits = retarget_link_bits(pool, bits, (uint32_t)integer_at(tip, "time"), (uint32_t)before);
+    int64_t blocks = integer_at(status, "job.height") - 1 - integer_at(tip, "tip_height");
+    return expanded(retarget_ease(pool, bits, blocks));
+}
+
+// Finds a hash that misses the first target and meets the second one.
+static struct rig_share find_between(struct rig *rig, struct u256 missed, struct u256 met)
+{
+    uint32_t count = rig->settings.pow == POW_SCRYPT ? scanner_lanes(rig->scanner) : NONCES_AT_ONCE;
+    struct u256 all = u256_max();
+    if ((u256_to_double(&met) - u256_to_double(&missed)) * HASHES_MAX < u256_to_double(&all))
+        fail_msg("the targets of the job leave no room for a share of this kind");
+    for (struct rig_share share;;) {
+        struct scan_hits hits;
+        assert_true(miner_client_take(rig->client, count, &share.task));
+        struct scan_work work = share.task.work;
+        work.target = met;
+        scanner_scan(rig->scanner, &work, share.task.first, share.task.count, &hits);
+        for (size_t i = 0; i < hits.count; i++) {
+            share.hit = hits.hits[i];
+            if (!target_is_met(&share.hit.hash, &missed))
+                return share;
+        }
+    }
+}
+
+static struct rig_share with_ids(const struct rig *rig, struct rig_share share)
+{
+    uint8_t bytes[HEADER_SIZE];
+    struct header header;
+    struct hash256 id;
+    char text[65];
+    header_decode(share.task.work.header, &header);
+    header.nonce = share.hit.nonce;
+    header_encode(&header, bytes);
+    header_id(bytes, &id);
+    hash_to_hex(&id, text);
+    share.id = world_text(rig->world, "%s", text);
+    hash_to_display(&id, text);
+    share.block_id = world_text(rig->world, "%s", text);
+    return share;
+}
+
+struct rig_share rig_find_difficulty(struct rig *rig, double difficulty)
+{
+    struct u256 met = target_from_difficulty(difficulty, pow_algorithm(rig->settings.pow));
+    return with_ids(rig, find_between(rig, u256_shift_right(&met, 1), met));
+}
+
+static struct rig_share find_kind(struct rig *rig, enum rig_share_kind kind)
+{
+    const struct pool *pool = shoal_pool(rig->node);
+    const struct u256 job = working_channel(rig)->target;
+    const struct u256 block = expanded(rig_job(rig)->bits);
+    const struct u256 any_block = pool->aux_chain != NULL ? expanded(COIN_DAEMON_AUX_BITS) : block;
+    struct u256 link, grain;
+    switch (kind) {
+    case SHARE_TOO_EASY:
+        // With a margin, because a difficulty is sent with few digits.
+        return find_between(rig, u256_multiply_u64(&job, 2, NULL), u256_max());
+    case SHARE_PLAIN:
+        link = link_target(rig);
+        assert_true(retarget_grain_target(pool, &link, 0, &grain));
+        return find_between(rig, grain, job);
+    case SHARE_GRAIN:
+        // The heaviest grain that is no link, because the miner's grain shift is not known.
+        link = link_target(rig);
+        return find_between(rig, link, u256_multiply_u64(&link, 2, NULL));
+    case SHARE_LINK:
+        return find_between(rig, any_block, link_target(rig));
+    case SHARE_AUX_BLOCK:
+        return find_between(rig, block, any_block);
+    case SHARE_BLOCK:
+        return find_between(rig, u256_from_u64(0), block);
+    case SHARE_FOREIGN:
+        break;
+    }
+    return rig_find_difficulty(rig, FOREIGN_POOL_DIFFICULTY);
+}
+
+struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind)
+{
+    return with_ids(rig, find_kind(rig, kind));
+}
+
+const char *rig_send(struct rig *rig, const struct rig_share *share)
+{
+    struct client_task task = share->task;
+    task.epoch = working_channel(rig)->epoch; // the client would discard a stale share
+    rig->stats = (struct stats){0};
+    miner_client_found(rig->client, &task, &share->hit, now_us(rig));
+    flush(rig);
+    world_advance(rig->world, SHARE_MS);
+    world_until(rig->world, miner_client_pending(rig->client) == 0, MINUTE);
+    if (rig->stats.accepted > 0)
+        return "accepted";
+    return world_text(rig->world, "%s",
+                      rig->stats.rejected > 0 ? rig->stats.reasons[0].text : rig->error);
+}
+
+const char *rig_submit(struct rig *rig, enum rig_share_kind kind)
+{
+    struct rig_share share = rig_find(rig, kind);
+    assert_string_equal(rig_send(rig, &share), "accepted");
+    return share.id;
+}

@@ -1,0 +1,70 @@
+#include "tests/world/actors/scene.h"
+
+struct shoal *scene_add_node(const struct scene *scene, const char *name)
+{
+    struct shoal *node = shoal_new(scene->world, name, &scene->pool);
+    // Without this minimum, no job would be easier than a grain.
+    shoal_configure(node, "daemon = %s\nstratum-difficulty-min = 1e-9",
+                    coin_daemon_url(scene->daemon));
+    if (scene->aux_daemon != NULL)
+        shoal_configure(node, "aux-daemon = %s", coin_daemon_url(scene->aux_daemon));
+    return node;
+}
+
+struct scene scene_prepare(struct world *world)
+{
+    struct scene scene = {.world = world, .daemon = coin_daemon_new(world, "daemon", "devchain")};
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    return scene;
+}
+
+struct scene scene_prepare_merged(struct world *world)
+{
+    struct pool_error error;
+    struct scene scene = {.world = world};
+    scene.daemon = coin_daemon_new(world, "daemon", "devchain-scrypt");
+    scene.aux_daemon = coin_daemon_new(world, "aux-daemon", "devchain-aux");
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.pool.aux_chain = aux_chain_by_name("devchain-aux");
+    assert_true(pool_finish(&scene.pool, &error));
+    scene.node = scene_add_node(&scene, "node");
+    return scene;
+}
+
+static bool has_work(struct shoal *node)
+{
+    struct json_value status = shoal_ask(node, "status");
+    return json_is_present(value_at(status, "job")) &&
+           !json_is_present(value_at(status, "stratum.pause_reason"));
+}
+
+void scene_await_work(struct shoal *node)
+{
+    world_until(shoal_world(node), has_work(node), 10 * MINUTE);
+}
+
+void scene_start(struct scene *scene)
+{
+    shoal_start(scene->node);
+    scene_await_work(scene->node);
+    scene->rig = rig_start(scene->node, "ana.rig");
+}
+
+struct scene scene_begin(struct world *world)
+{
+    struct scene scene = scene_prepare(world);
+    scene_start(&scene);
+    return scene;
+}
+
+// Credits count from the sixth block after their link (protocol section 8).
+void scene_share_payouts(const struct scene *scene)
+{
+    for (int blocks = 0; truth_at(shoal_ask(scene->node, "status"), "job.is_solo"); blocks++) {
+        assert_in_range(blocks, 0, 12);
+        rig_submit(scene->rig, SHARE_LINK);
+        coin_daemon_mine(scene->daemon, 1);
+        world_advance(scene->world, SECOND);
+    }
+}
