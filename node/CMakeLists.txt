@@ -16,13 +16,12 @@ add_subdirectory(web)
 shoal_layer(base PkgConfig::SODIUM m)
 shoal_layer(coin shoal_base shoal_pow PkgConfig::SECP256K1)
 shoal_layer(config shoal_base)
-shoal_layer(io shoal_coin PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL PkgConfig::MINIUPNPC
+shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL PkgConfig::MINIUPNPC
   PkgConfig::MICROHTTPD PkgConfig::GNUTLS Threads::Threads)
-shoal_layer(books shoal_io shoal_sharechain shoal_stratum)
-shoal_layer(mining shoal_books shoal_config shoal_dht shoal_api)
+shoal_layer(books shoal_io shoal_stratum)
+shoal_layer(mining shoal_books shoal_dht)
 shoal_layer(api shoal_mining shoal_web PkgConfig::CRYPTO)
-set_property(TARGET shoal_api PROPERTY LINK_INTERFACE_MULTIPLICITY 4)
-shoal_library(shoal_node SOURCES join.c node.c LINKS shoal_api)
+shoal_library(shoal_node SOURCES node.c LINKS shoal_api)
 shoal_layer(cli shoal_node)
 shoal_program(shoal SOURCES main.c LINKS shoal_cli)
 

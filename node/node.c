@@ -1,376 +1,265 @@
-#include <errno.h>
+#include "node/node.h"
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 #include "node/api/accounts/access.h"
-#include "node/base/memory.h"
-#include "node/api/server/web_events.h"
-#include "node/api/metrics/meter.h"
 #include "node/api/actions/control.h"
+#include "node/api/actions/operate.h"
+#include "node/api/documents/report.h"
 #include "node/api/documents/report_notify.h"
-#include "node/books/standings/standings.h"
-#include "node/state.h"
-#include "node/mining/swarm/swarm.h"
-#include "sharechain/store_copy.h"
+#include "node/api/metrics/meter.h"
+#include "node/api/notify/notify.h"
+#include "node/api/server/dashboard.h"
+#include "node/api/server/web_events.h"
+#include "node/base/memory.h"
+#include "node/io/data_store.h"
+#include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
+#include "node/mining/upgrade/upgrade.h"
+#include "sharechain/store_copy.h"
 
 #define STOP_WAIT_MS 1500
-// Between two steps of books that have many links to read.
-#define BOOKS_STEP_MS 5
-// A longer step has waited for the disk. A pause of PAUSE_FACTOR times that wait leaves half of the
-// time for reads (store_limit_reads) to peers and documents.
-#define PAUSE_FACTOR 20
-#define PAUSE_MAX_MS 4000
 // A signal sent to a process group may arrive twice, once directly and once forwarded by the group
 // leader. A repeat within this time is not a second request to stop.
 #define STOP_AGAIN_MS 200
 
-static void log_store_health(struct node *node)
+// In the order in which they are made.
+struct node {
+    struct node_options options;
+    struct env env;
+    struct data_store data;
+    struct node_core core;
+    struct books books;
+    struct mining mining;
+    struct node_upgrade upgrade;
+
+    struct access *access; // accounts and the audit log
+    struct notify *notify;
+    struct report_sources sources;
+    struct meter *meter;
+    struct node_operate operate;
+    struct control *control;
+    struct node_dashboard dashboard;
+
+    struct net_timer *stop_timer;
+    struct mono_time stop_at_once_from; // a second request to stop counts from here on
+};
+
+// Subscribers of node/api miss what happens before they are made and after they are freed.
+static void publish(void *context, const struct event *event)
 {
-    enum store_health health = store_health(node->store);
-    if (health == node->store_health)
-        return;
-    node->store_health = health;
-    char text[256];
-    store_health_text(node->store, text, sizeof(text));
-    if (health == STORE_HEALTHY)
-        log_plain(node->log, LOG_INFO, "store", "disk writes succeed again");
-    else
-        log_event(node->log, LOG_ERROR, "store", "disk write failed", LOG_TEXT("reason", text),
-                  LOG_U64("pending_bytes", store_pending_bytes(node->store)));
+    struct node *node = context;
+    books_apply(&node->books, event);
+    if (node->meter != NULL)
+        meter_apply(node->meter, event);
+    if (node->notify != NULL)
+        notify_apply(node->notify, event);
+    if (node->dashboard.events != NULL)
+        web_events_apply(node->dashboard.events, event);
 }
 
-static void log_store_notices(struct node *node)
-{
-    struct store_notice notice;
-    while (store_next_notice(node->store, &notice)) {
-        if (notice.kind != STORE_REPAIRED) {
-            log_event(node->log, LOG_INFO, "store",
-                      notice.kind == STORE_MIGRATED ? "checksums added to all records"
-                                                    : "file compacted",
-                      LOG_U64("file_bytes", notice.file_bytes));
-            continue;
-        }
-        log_event(node->log, LOG_ERROR, "store", "damaged file repaired",
-                  LOG_TEXT("lost", notice.lost),
-                  LOG_TEXT("what_to_do",
-                           notice.may_lack_own
-                               ? "check the disk; the node fetches the share-chain from its peers, "
-                                 "but only a backup has lost payments, found blocks and histories"
-                               : "check the disk; the node fetches lost records from its peers"));
-    }
-}
-
-// Returns when the next step is due; MONO_NEVER: at any turn.
-static struct mono_time follow_standings(struct node *node, struct now now)
-{
-    if (!mono_is_due(node->standings_pause, now))
-        return node->standings_pause;
-    uint64_t reads_refused = store_reads_refused(node->store);
-    uint64_t begun_ns = net_clock_ns();
-    if (!standings_follow(node->standings, node->chain_watch.seen.is_behind) &&
-        store_reads_refused(node->store) == reads_refused)
-        return MONO_NEVER;
-    int64_t waited_ms = (int64_t)((net_clock_ns() - begun_ns) / 1000000) - BOOKS_STEP_MS;
-    if (store_reads_refused(node->store) != reads_refused && waited_ms < BOOKS_STEP_MS)
-        waited_ms = BOOKS_STEP_MS;
-    if (waited_ms <= 0)
-        return mono_after(now.mono, BOOKS_STEP_MS);
-    int64_t pause_ms = PAUSE_FACTOR * waited_ms;
-    node->standings_pause = mono_after(now.mono, pause_ms < PAUSE_MAX_MS ? pause_ms : PAUSE_MAX_MS);
-    return node->standings_pause;
-}
-
-// The books that are computed from the share-chain each take one short step.
-static void follow_chain(struct node *node, struct now now)
-{
-    struct mono_time next = follow_standings(node, now);
-    bool has_more = payout_book_follow(node->payout_book);
-    if (node->work.mint != NULL)
-        payout_book_record(node->payout_book, &node->work.mint->prev);
-    const struct block_template *aux = node->merged.block_template;
-    if (aux_book_follow(node->aux_book, aux == NULL ? NULL : &aux->prev)) {
-        blocks_place_aux(&node->aux_blocks);
-        aux_paid_record(&node->aux_paid, node->store);
-        aux_paid_watch(&node->aux_paid, node->aux_daemons.backend);
-    }
-    if (has_more || aux_book_has_more(node->aux_book))
-        next = mono_min(next, mono_after(now.mono, BOOKS_STEP_MS));
-    net_timer_start(node->books_timer, next);
-}
-
-// The end of the turn takes the step.
-static void on_books_timer(void *context, struct now now)
-{
-    (void)context;
-    (void)now;
-}
-
-// Events of one turn of the loop lead to one new job at most.
 static void on_turn_ended(void *context, struct now now)
 {
     struct node *node = context;
-    log_store_health(node);
-    if (node->work.is_wanted && !node->is_stopping)
-        work_make(&node->work);
-    chain_watch_turn_ended(&node->chain_watch, node->swarm, now);
-    miners_deadline(&node->miners);
-    miners_count_shares(&node->miners);
-    web_events_turn_ended(node->dashboard.events);
-    miner_book_tick(node->miner_book, now);
-    work_days_tick(node->work_days, now);
-    follow_chain(node, now);
-    blocks_turn_ended(&node->blocks);
-    blocks_turn_ended(&node->aux_blocks);
-    daemons_turn_ended(&node->daemons, now);
-    daemons_turn_ended(&node->aux_daemons, now);
-    swarm_turn_ended(node->swarm, now);
-    meter_turn_ended(node->meter);
+    data_store_log_health(&node->data);
+    mining_turn_ended(&node->mining, now);
 }
 
 static void on_store_woken(void *context)
 {
     struct node *node = context;
-    meter_store_woken(node->meter);
-    log_store_notices(node);
-    if (node->stratum != NULL)
-        stratum_release(node->stratum, store_durable(node->store), net_loop_now(node->loop));
-    if (node->work.is_paused_for_store)
-        work_want(&node->work);
+    data_store_log_notices(&node->data);
+    mining_store_woken(&node->mining);
 }
 
-static void wake_loop(void *context)
+static int accounts_lock(void *context)
 {
-    net_wake_send(context);
+    const struct node *node = context;
+    return access_lock(node->access);
 }
 
-static void on_share_became_valid(void *context, const struct new_share *news)
+static bool is_saving_action(void *context)
 {
-    struct node *node = context;
-    if (log_wants(node->log, LOG_DEBUG)) {
-        char text[65];
-        hash_to_hex(&news->id, text);
-        log_event(node->log, LOG_DEBUG, "sharechain",
-                  news->is_announced ? "share became a link" : "new share", LOG_TEXT("id", text));
-    }
-    swarm_share_became_valid(node->swarm, news);
-    if (!news->is_announced)
-        web_events_grain(node->dashboard.events, news);
+    const struct node *node = context;
+    return access_is_busy(node->access);
 }
 
-static void on_tip_changed(void *context, const struct new_tip *tip)
+static void on_replaced(void *context)
 {
-    struct node *node = context;
-    enum log_level level = tip->depth > 0 ? LOG_INFO : LOG_DEBUG;
-    if (log_wants(node->log, level)) {
-        struct link_view link;
-        char text[65];
-        sharechain_tip(node->sharechain, &link);
-        hash_to_hex(&tip->id, text);
-        log_event(node->log, level, "sharechain",
-                  tip->depth > 0 ? "switched to a heavier branch" : "new link",
-                  LOG_U64("height", link.height), LOG_TEXT("id", text),
-                  LOG_U64("grains", link.grains_count), LOG_U64("links_left", tip->depth));
-    }
-    swarm_tip_changed(node->swarm);
-    meter_tip_changed(node->meter, tip->depth);
-    web_events_link(node->dashboard.events, tip);
-    work_want(&node->work);
+    const struct node *node = context;
+    node->options.replaced(node->options.context);
 }
 
-static bool make_folder(const char *path, char error[NODE_ERROR_SIZE])
+static bool open_store(struct node *node, char error[NODE_ERROR_SIZE])
 {
-    struct stat status;
-    if (mkdir(path, 0700) == 0)
-        return true;
-    const char *reason = strerror(errno);
-    if (stat(path, &status) == 0 && S_ISDIR(status.st_mode))
-        return true;
-    snprintf(error, NODE_ERROR_SIZE,
-             "data: cannot create the directory \"%.300s\" (%s); its parent directory must exist "
-             "and be writable",
-             path, reason);
-    return false;
+    const struct node_options *options = &node->options;
+    const struct data_store_options data = {.loop = options->loop,
+                                            .log = options->log,
+                                            .folder = options->config->data,
+                                            .lock = takeover_lock(options->takeover),
+                                            .woken = on_store_woken,
+                                            .context = node};
+    snprintf(error, NODE_ERROR_SIZE, "the operating system provides no random numbers");
+    return net_env_init(&node->env, options->log) && data_store_open(&node->data, &data, error);
 }
 
-// After a start with sudo the files belong to root; "Permission denied" alone does not tell the
-// operator that.
-static bool may_use(const char *path, char error[NODE_ERROR_SIZE])
+static void make_mining(struct node *node)
 {
-    if (access(path, R_OK | W_OK | X_OK) == 0 || errno == ENOENT)
-        return true;
-    snprintf(error, NODE_ERROR_SIZE,
-             "data: no write access to \"%.300s\" (%s); if the node ran with sudo before, change "
-             "the owner of its files (chown -R) or use sudo again",
-             path, strerror(errno));
-    return false;
+    const struct node_options *options = &node->options;
+    const struct sharechain_events events = mining_chain_events(&node->mining);
+    struct store *store = node->data.store;
+    struct sharechain *sharechain = sharechain_new(&node->env, options->pool, store, &events);
+    node->core = (struct node_core){.config = options->config,
+                                    .pool = options->pool,
+                                    .loop = options->loop,
+                                    .log = options->log,
+                                    .env = &node->env,
+                                    .store = store,
+                                    .sharechain = sharechain,
+                                    .publish = publish,
+                                    .context = node,
+                                    .started = net_loop_now(options->loop)};
+    node->books = (struct books){.env = &node->env,
+                                 .pool = options->pool,
+                                 .loop = options->loop,
+                                 .store = store,
+                                 .sharechain = sharechain};
+    mining_init(&node->mining, &node->core, &node->books);
+    node->upgrade =
+        (struct node_upgrade){.mining = &node->mining,
+                              .host = {.context = node,
+                                       .accounts_lock = accounts_lock,
+                                       .is_busy = is_saving_action,
+                                       .replaced = options->replaced == NULL ? NULL : on_replaced}};
 }
 
-static bool open_store(struct node *node, int lock, char error[NODE_ERROR_SIZE])
+static bool load_chain(struct node *node, char error[NODE_ERROR_SIZE])
 {
-    const char *data = node->config->data;
-    char path[CONFIG_TEXT_SIZE + 16];
-    snprintf(path, sizeof(path), "%s/chain", data);
-    if (!make_folder(data, error) || !may_use(data, error) || !may_use(path, error))
-        return false;
-    struct store_lmdb_options options = {
-        .path = path, .wake = wake_loop, .context = node->store_wake, .lock = lock};
-    node->store = store_lmdb_open(&options, error, NODE_ERROR_SIZE);
-    if (node->store != NULL)
-        log_store_notices(node);
-    return node->store != NULL;
-}
-
-static bool make_sharechain(struct node *node, char error[NODE_ERROR_SIZE])
-{
-    struct sharechain_events events = {.context = node,
-                                       .share_became_valid = on_share_became_valid,
-                                       .tip_changed = on_tip_changed};
-    node->sharechain = sharechain_new(&node->env, node->pool, node->store, &events);
-    if (!sharechain_load(node->sharechain, error, NODE_ERROR_SIZE))
+    const struct node_core *core = &node->core;
+    if (!sharechain_load(core->sharechain, error, NODE_ERROR_SIZE))
         return false;
     struct sharechain_counts counts;
     struct link_view tip;
-    sharechain_counts(node->sharechain, &counts);
-    sharechain_tip(node->sharechain, &tip);
-    log_event(node->log, LOG_INFO, "sharechain", "loaded from disk", LOG_U64("links", counts.links),
+    sharechain_counts(core->sharechain, &counts);
+    sharechain_tip(core->sharechain, &tip);
+    log_event(core->log, LOG_INFO, "sharechain", "loaded from disk", LOG_U64("links", counts.links),
               LOG_U64("shares", counts.shares), LOG_U64("headers", counts.headers),
               LOG_U64("height", tip.height));
-    node->standings = standings_new(&node->env, node->sharechain, node->store);
-    standings_follow(node->standings, false);
+    books_open_standings(&node->books);
+    net_loop_renew_now(core->loop); // this may have taken minutes
     return true;
-}
-
-// Everything that does not read the latest accounts and data of the store: a process that takes
-// over opens it before miners have to wait. Nothing happens there until the loop runs.
-static bool open_services(struct node *node, char error[NODE_ERROR_SIZE])
-{
-    bool is_open = miners_open(&node->miners, error);
-    node->stratum = node->miners.stratum;
-    node->feeds = node->miners.feeds;
-    if (!is_open)
-        return false;
-    node_join(node);
-    node->control = control_new(&node->operate, error);
-    if (node->control == NULL || !daemons_open(&node->daemons, error) ||
-        !merged_open(&node->merged, error))
-        return false;
-    miners_configure_devices(&node->miners);
-    return dashboard_open(&node->dashboard, error);
-}
-
-static bool open_swarm(struct node *node, char error[NODE_ERROR_SIZE])
-{
-    if (node->swarm == NULL)
-        node->swarm = swarm_new(&node->swarm_parts, error);
-    node_join(node);
-    return node->swarm != NULL;
 }
 
 static bool open_books(struct node *node, char error[NODE_ERROR_SIZE])
 {
-    node->access = access_open(node->config->data, &node->env, error);
-    if (node->access == NULL || !open_swarm(node, error))
+    books_open(&node->books);
+    snprintf(error, NODE_ERROR_SIZE, "the stored blocks cannot be read");
+    return mining_load_blocks(&node->mining);
+}
+
+static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
+{
+    const struct node_core *core = &node->core;
+    node->access = access_open(core->config->data, core->env, error);
+    if (node->access == NULL)
         return false;
     snprintf(error, NODE_ERROR_SIZE, "the system provides no thread");
-    if (!access_serve(node->access, node->loop))
+    if (!access_serve(node->access, core->loop))
         return false;
-    node->miner_book = miners_open_book(&node->miners);
-    node->work_days = work_days_new(&node->env, node->store);
-    node->payout_book = payout_book_new(node->sharechain, node->store);
-    node->aux_book = aux_book_new(&node->env, node->sharechain, &node->aux_paid);
-    node_join(node);
-    snprintf(error, NODE_ERROR_SIZE, "the stored blocks cannot be read");
-    if (!blocks_load(&node->blocks) || !blocks_load(&node->aux_blocks))
-        return false;
-    struct notify_options notify = {.loop = node->loop,
-                                    .env = &node->env,
-                                    .store = node->store,
-                                    .pool = node->pool->name,
+    node->sources = report_sources_of(&node->mining, &node->upgrade);
+    node->sources.access = node->access;
+    node->meter = meter_new(&node->sources, node->options.log_output);
+    struct notify_options notify = {.loop = core->loop,
+                                    .env = core->env,
+                                    .store = core->store,
+                                    .pool = core->pool->name,
                                     .source = report_notify_source(&node->sources)};
     snprintf(error, NODE_ERROR_SIZE, "notifications cannot start: libcurl fails");
     node->notify = notify_new(&notify);
     if (node->notify == NULL)
         return false;
-    notify_configure(node->notify, node->config);
+    node->sources.notify = node->notify;
+    notify_configure(node->notify, core->config);
     return true;
 }
 
-static bool make_parts(struct node *node, struct takeover *takeover, char error[NODE_ERROR_SIZE])
+static bool open_servers(struct node *node, char error[NODE_ERROR_SIZE])
 {
-    snprintf(error, NODE_ERROR_SIZE, "the operating system provides no random numbers");
-    if (!net_env_init(&node->env, node->log))
+    const struct node_options *options = &node->options;
+    node->operate = (struct node_operate){
+        .config = options->config,
+        .core = &node->core,
+        .mining = &node->mining,
+        .upgrade = &node->upgrade,
+        .access = node->access,
+        .notify = node->notify,
+        .sources = &node->sources,
+        .server = {&node->dashboard, dashboard_renew, dashboard_renew_certificate},
+        .argc = options->argc,
+        .argv = options->argv};
+    node->dashboard = (struct node_dashboard){.config = options->config,
+                                              .loop = options->loop,
+                                              .log = options->log,
+                                              .env = &node->env,
+                                              .access = node->access,
+                                              .meter = node->meter,
+                                              .operate = &node->operate,
+                                              .sources = &node->sources};
+    node->control = control_new(&node->operate, error);
+    return node->control != NULL && dashboard_open(&node->dashboard, error);
+}
+
+// Nothing happens in the parts until the loop runs. A process that takes over does the slow steps
+// before takeover_join, from which on miners wait; it gets the ports of peers and the latest
+// records there. In any other, a missing seed is reported before the node listens to miners.
+static bool open_parts(struct node *node, char error[NODE_ERROR_SIZE])
+{
+    struct takeover *takeover = node->options.takeover;
+    if (!open_store(node, error))
         return false;
-    snprintf(error, NODE_ERROR_SIZE, "too many open files: raise the limit (ulimit -n)");
-    node->store_wake = net_wake_new(node->loop, on_store_woken, node);
-    node_join(node);
-    node->meter = meter_new(&node->sources, node->log_output, net_clock_ns);
-    if (node->store_wake == NULL)
-        return false;
-    node_join(node);
-    work_open(&node->work);
-    if (!open_store(node, takeover_lock(takeover), error) || !make_sharechain(node, error))
-        return false;
-    node_join(node);
-    net_loop_renew_now(node->loop); // the share-chain may have taken minutes
-    // A missing seed is reported before the node listens to miners. A process that takes over gets
-    // the ports and peers of the running one later.
-    if (takeover == NULL && !open_swarm(node, error))
-        return false;
-    return open_services(node, error) && takeover_join(takeover, &node->upgrade, error) &&
-           open_books(node, error) && takeover_finish(takeover, &node->upgrade, error);
+    make_mining(node);
+    struct swarm *swarm = node->mining.swarm;
+    return load_chain(node, error) && (takeover != NULL || swarm_open(swarm, error)) &&
+           mining_open(&node->mining, error) && takeover_join(takeover, &node->upgrade, error) &&
+           (takeover == NULL || swarm_open(swarm, error)) && open_books(node, error) &&
+           open_documents(node, error) && open_servers(node, error) &&
+           takeover_finish(takeover, &node->upgrade, error);
 }
 
 struct node *node_new(const struct node_options *options, char error[NODE_ERROR_SIZE])
 {
     struct node *node = memory_new(1, sizeof(*node));
-    node->config = options->config;
-    node->operate = (struct node_operate){.argc = options->argc, .argv = options->argv};
-    node->upgrade =
-        (struct node_upgrade){.replaced = options->replaced, .replaced_context = options->context};
-    node->pool = options->pool;
-    node->loop = options->loop;
-    node->log = options->log;
-    node->log_output = options->log_output;
-    node->started = net_loop_now(node->loop);
-    if (!make_parts(node, options->takeover, error)) {
+    node->options = *options;
+    if (!open_parts(node, error)) {
         takeover_fail(options->takeover, error);
         node_free(node);
         return NULL;
     }
-    node_join(node);
-    store_limit_reads(node->store);
-    node->books_timer = net_timer_new(node->loop, on_books_timer, node);
-    net_loop_each_turn(node->loop, on_turn_ended, node);
+    store_limit_reads(node->core.store);
+    net_loop_each_turn(options->loop, on_turn_ended, node);
     return node;
 }
 
 static void on_stop_timer(void *context, struct now now)
 {
     (void)now;
-    struct node *node = context;
-    net_loop_stop(node->loop);
+    net_loop_stop(context);
 }
 
 void node_stop(struct node *node)
 {
-    struct now now = net_loop_now(node->loop);
-    if (node->is_stopping) {
+    struct node_core *core = &node->core;
+    struct now now = net_loop_now(core->loop);
+    if (core->is_stopping) {
         if (mono_is_due(node->stop_at_once_from, now))
-            net_loop_stop(node->loop);
+            net_loop_stop(core->loop);
         return;
     }
-    node->is_stopping = true;
-    node_join(node); // documents show it
+    core->is_stopping = true;
     node->stop_at_once_from = mono_after(now.mono, STOP_AGAIN_MS);
-    log_plain(node->log, LOG_INFO, "node", "stopping, asking miners to reconnect");
+    log_plain(core->log, LOG_INFO, "node", "stopping, asking miners to reconnect");
     upgrade_close(&node->upgrade);
-    stratum_drain(node->stratum, now);
-    miners_close_listeners(&node->miners);
-    swarm_stop(node->swarm);
-    node->stop_timer = net_timer_new(node->loop, on_stop_timer, node);
+    mining_stop(&node->mining);
+    node->stop_timer = net_timer_new(core->loop, on_stop_timer, core->loop);
     net_timer_start(node->stop_timer, mono_after(now.mono, STOP_WAIT_MS));
 }
 
@@ -379,45 +268,32 @@ void node_reload(struct node *node)
     operate_hangup(&node->operate);
 }
 
-void node_free(struct node *node)
+static void close_api(struct node *node)
 {
-    char reason[256];
-    if (node == NULL)
-        return;
-    net_loop_each_turn(node->loop, NULL, NULL);
-    upgrade_close(&node->upgrade);
     access_close(node->access); // first: an action that is being saved still takes effect
-    node->access = NULL;
-    node_join(node);
-    dashboard_close(&node->dashboard);
+    if (node->control != NULL)
+        dashboard_close(&node->dashboard);
     control_free(node->control);
     store_copy_end(node->operate.copy);
     notify_free(node->notify);
-    swarm_free(node->swarm);
-    node->swarm = NULL;
-    node_join(node);
-    daemons_close(&node->daemons);
-    daemons_close(&node->aux_daemons);
-    miners_close(&node->miners);
-    merged_close(&node->merged);
-    work_close(&node->work);
-    miner_book_free(node->miner_book, net_loop_now(node->loop));
-    work_days_free(node->work_days);
-    payout_book_free(node->payout_book);
-    aux_book_free(node->aux_book);
-    aux_paid_clear(&node->aux_paid);
-    standings_free(node->standings);
-    sharechain_free(node->sharechain);
-    if (!store_close_with_reason(node->store, reason, sizeof(reason)))
-        log_event(
-            node->log, LOG_ERROR, "store", "stopped with unsaved data", LOG_TEXT("reason", reason),
-            LOG_TEXT("what_to_do", "free disk space or repair the disk before the next start; the "
-                                   "node then downloads missing shares from its peers"));
-    net_timer_free(node->books_timer);
-    net_timer_free(node->stop_timer);
-    net_wake_free(node->store_wake);
+    node->notify = NULL;
     meter_free(node->meter);
-    free(node->blocks.items);
-    free(node->aux_blocks.items);
+    node->meter = NULL;
+}
+
+void node_free(struct node *node)
+{
+    if (node == NULL)
+        return;
+    net_loop_each_turn(node->options.loop, NULL, NULL);
+    upgrade_close(&node->upgrade);
+    close_api(node);
+    if (node->core.sharechain != NULL) {
+        mining_close(&node->mining);
+        books_close(&node->books);
+        sharechain_free(node->core.sharechain);
+    }
+    data_store_close(&node->data);
+    net_timer_free(node->stop_timer);
     free(node);
 }

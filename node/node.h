@@ -1,23 +1,18 @@
-// Composition root: creates the engines (share-chain, Stratum, coin daemons, store), connects their
-// events and owns the callbacks of the event loop. Created and freed by command_node.c only.
-//
-// Each path of data has its file: work.c (new block: template -> mint -> job), own_shares.c (a
-// miner's share: job -> share-chain and daemons), merged.c (templates of the auxiliary chain),
-// miners.c (miner connections), hasher.c (scrypt), handshakes.c (Stratum V2), blocks.c (results of
-// found blocks), daemons.c (configured daemons). Peers are in swarm/, status documents in report/.
+// A whole node: makes the layers from the bottom up, passes the events of mining to their
+// subscribers, and owns the callbacks of the event loop. docs/architecture.md shows the layers.
+// Created and freed by command_node.c only.
 #ifndef SHOAL_NODE_NODE_H
 #define SHOAL_NODE_NODE_H
 
 #include <stdbool.h>
 #include <stddef.h>
+#include "node/base/limits.h"
 #include "node/base/log.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "sharechain/pool.h"
 
 struct node;
-
-#define NODE_ERROR_SIZE 512
 
 struct takeover;
 

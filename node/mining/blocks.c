@@ -1,13 +1,12 @@
 #include "node/mining/blocks.h"
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/mining/daemons.h"
-#include "node/api/server/dashboard.h"
-#include "node/api/server/web_events.h"
-#include "node/api/metrics/meter.h"
 #include "node/books/payments/aux_paid.h"
 #include "node/books/payments/payments.h"
+#include "node/mining/stopwatch.h"
 
 #define RECORD_OWN      1 // first byte of a record
 #define RECORD_AUX      2 // the same, and the share at the end
@@ -136,8 +135,8 @@ static void block_save(const struct node_blocks *blocks, const struct found_bloc
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     record_encode(block, &value);
-    store_put(blocks->store, STORE_BLOCKS, key, RECORD_KEY_SIZE, value.data, value.size);
-    store_flush(blocks->store);
+    store_put(blocks->core->store, STORE_BLOCKS, key, RECORD_KEY_SIZE, value.data, value.size);
+    store_flush(blocks->core->store);
 }
 
 void blocks_keep(struct node_blocks *blocks, struct found_block *block, const void *bytes,
@@ -145,8 +144,8 @@ void blocks_keep(struct node_blocks *blocks, struct found_block *block, const vo
 {
     uint8_t key[BYTES_KEY_SIZE];
     block_key(block, key);
-    store_put(blocks->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, bytes, size);
-    store_flush(blocks->store);
+    store_put(blocks->core->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, bytes, size);
+    store_flush(blocks->core->store);
     block->is_kept = true;
 }
 
@@ -156,7 +155,7 @@ static void block_drop_bytes(const struct node_blocks *blocks, struct found_bloc
     if (!block->is_kept)
         return;
     block_key(block, key);
-    store_remove(blocks->store, STORE_BLOCKS, key, BYTES_KEY_SIZE);
+    store_remove(blocks->core->store, STORE_BLOCKS, key, BYTES_KEY_SIZE);
     block->is_kept = false;
 }
 
@@ -191,9 +190,14 @@ static bool load_block(void *context, const void *key, size_t key_size, const vo
         block_append(blocks, &block);
         return true;
     }
-    log_event(blocks->log, LOG_WARN, "blocks", "record of a found block is damaged, skipped",
+    log_event(blocks->core->log, LOG_WARN, "blocks", "record of a found block is damaged, skipped",
               LOG_U64("number", block.number));
     return true;
+}
+
+static void publish(const struct node_blocks *blocks, const struct found_block *block)
+{
+    core_publish(blocks->core, &(struct event){.kind = EVENT_BLOCK, .block = block});
 }
 
 struct found_block *blocks_add(struct node_blocks *blocks, const struct found_block *block)
@@ -201,13 +205,14 @@ struct found_block *blocks_add(struct node_blocks *blocks, const struct found_bl
     struct found_block *added = block_append(blocks, block);
     // Orphans never mature. Their bytes are deleted once a reorganisation can no longer bring them
     // back.
-    int64_t maturity = blocks_maturity(blocks->pool, blocks->coin);
+    int64_t maturity = blocks_maturity(blocks->core->pool, blocks->coin);
     for (size_t i = 0; i < blocks->count; i++) {
         if (blocks->items[i].height + maturity < block->height)
             block_drop_bytes(blocks, &blocks->items[i]);
     }
     added->number = blocks->count < 2 ? 1 : added[-1].number + 1;
     block_save(blocks, added);
+    publish(blocks, added);
     return added;
 }
 
@@ -247,18 +252,19 @@ const struct script *blocks_solo_script(const struct found_block *block)
 static void block_offer_again(struct node_blocks *blocks, struct found_block *block,
                               const char *reason)
 {
-    uint64_t reads_refused = store_reads_refused(blocks->store);
+    uint64_t reads_refused = store_reads_refused(blocks->core->store);
     uint8_t key[BYTES_KEY_SIZE];
     struct buffer bytes;
     block_key(block, key);
     buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
-    if (store_get(blocks->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, &bytes) && !bytes.failed) {
-        log_event(blocks->log, LOG_WARN, "blocks", "submitting a found block again",
+    if (store_get(blocks->core->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, &bytes) &&
+        !bytes.failed) {
+        log_event(blocks->core->log, LOG_WARN, "blocks", "submitting a found block again",
                   LOG_TEXT("reason", reason), LOG_I64("height", block->height),
                   LOG_TEXT("user", block->user));
         backend_submit_block(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
     }
-    block->is_due = store_reads_refused(blocks->store) != reads_refused;
+    block->is_due = store_reads_refused(blocks->core->store) != reads_refused;
     blocks->has_due |= block->is_due;
     buffer_clear(&bytes);
 }
@@ -288,20 +294,25 @@ void blocks_resume(struct node_blocks *blocks)
 
 bool blocks_load(struct node_blocks *blocks)
 {
-    bool is_read = store_each(blocks->store, STORE_BLOCKS, NULL, 0, load_block, blocks);
+    bool is_read = store_each(blocks->core->store, STORE_BLOCKS, NULL, 0, load_block, blocks);
     blocks_resume(blocks);
     return is_read;
+}
+
+void blocks_clear(struct node_blocks *blocks)
+{
+    free(blocks->items);
 }
 
 void blocks_result(void *context, const struct block_report *report)
 {
     struct node_blocks *blocks = context;
-    const struct pool *pool = blocks->pool;
+    const struct pool *pool = blocks->core->pool;
     char hash[65];
     hash_to_display(&report->hash, hash);
     bool is_good = report->fate == BLOCK_ACCEPTED || report->fate == BLOCK_KNOWN;
     struct found_block *block = blocks_find(blocks, &report->hash);
-    log_event(blocks->log, is_good ? LOG_INFO : LOG_WARN, "blocks",
+    log_event(blocks->core->log, is_good ? LOG_INFO : LOG_WARN, "blocks",
               block != NULL ? "result of a found block" : "result of a block found by a peer",
               LOG_TEXT("chain",
                        blocks->coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name),
@@ -312,14 +323,15 @@ void blocks_result(void *context, const struct block_report *report)
         backend_watch_block(blocks->daemons->backend, &report->hash);
     if (block == NULL)
         return;
-    if (blocks->coin == COIN_OWN)
-        meter_block_checked(blocks->meter, block, report->fate);
+    if (blocks->coin == COIN_OWN && !block->has_fate && block->found_ns != 0 &&
+        report->fate != BLOCK_UNREACHABLE)
+        stopwatch_block_answered(blocks->stopwatch, block->found_ns);
     if (!block->has_fate || is_better_fate(report->fate, block->fate)) {
         block->has_fate = true;
         block->fate = report->fate;
         snprintf(block->reason, sizeof(block->reason), "%s", report->reason);
         block_save(blocks, block);
-        web_events_block(blocks->dashboard->events, block);
+        publish(blocks, block);
     }
     if (report->is_final_for_all && !blocks_is_taken(block))
         block_drop_bytes(blocks, block);
@@ -330,7 +342,7 @@ static void record_solo_payment(const struct node_blocks *blocks, const struct f
 {
     const struct coinbase_output output = {block->coinbase_value, *blocks_solo_script(block)};
     if (block->is_solo)
-        payments_set(blocks->store,
+        payments_set(blocks->core->store,
                      &(struct paying_block){.coin = block->coin,
                                             .id = block->id,
                                             .height = block->height,
@@ -351,7 +363,7 @@ void blocks_moved(void *context, const struct hash256 *hash, enum block_place pl
     if (block == NULL || (place == BLOCK_PLACE_ORPHANED && blocks_is_refused(block)))
         return;
     if (place == BLOCK_PLACE_ORPHANED && block->place != BLOCK_PLACE_ORPHANED)
-        log_event(blocks->log, LOG_WARN, "blocks", "found block is not on the best chain",
+        log_event(blocks->core->log, LOG_WARN, "blocks", "found block is not on the best chain",
                   LOG_I64("height", block->height), LOG_TEXT("user", block->user));
     // The answer to submitblock was lost in a restart, or the daemon has the block from another
     // source.
@@ -368,7 +380,7 @@ void blocks_moved(void *context, const struct hash256 *hash, enum block_place pl
     record_solo_payment(blocks, block);
     block_save(blocks, block);
     if (is_news)
-        web_events_block(blocks->dashboard->events, block);
+        publish(blocks, block);
 }
 
 void blocks_place_aux(const struct node_blocks *blocks)

@@ -5,12 +5,11 @@
 
 #include "node/io/daemon/backend.h"
 #include "node/coin/script.h"
-#include "sharechain/sharechain.h"
+#include "node/mining/core.h"
 
 struct aux_paid;
-struct meter;
 struct node_daemons;
-struct node_dashboard;
+struct stopwatch;
 
 struct found_block {
     enum coin coin;
@@ -37,12 +36,9 @@ struct found_block {
 
 // The list of one coin.
 struct node_blocks {
-    // Borrowed, set by node_join
-    const struct pool *pool;
-    struct log *log;
-    struct store *store;
-    struct meter *meter;
-    const struct node_dashboard *dashboard;
+    // Borrowed
+    const struct node_core *core;
+    struct stopwatch *stopwatch;
     const struct node_daemons *daemons; // of the same coin
     struct aux_paid *aux_paid;          // with COIN_AUX
     enum coin coin;
@@ -54,6 +50,7 @@ struct node_blocks {
 
 // Reads the blocks of earlier runs. Open daemons watch them (blocks_resume).
 bool blocks_load(struct node_blocks *blocks);
+void blocks_clear(struct node_blocks *blocks);
 // Confirmations after which the coins of a block can be spent.
 int64_t blocks_maturity(const struct pool *pool, enum coin coin);
 struct found_block *blocks_add(struct node_blocks *blocks, const struct found_block *block);

@@ -21,7 +21,7 @@ static void report_progress(struct chain_watch *watch, const struct swarm_progre
         return;
     watch->log_at = mono_after(now.mono, LOG_EVERY_MS);
     watch->is_progress_logged = true;
-    log_event(watch->log, LOG_INFO, "network", "catching up with the pool",
+    log_event(watch->core->log, LOG_INFO, "network", "catching up with the pool",
               LOG_I64("done_percent", progress->done_percent),
               LOG_I64("remaining_s", progress->remaining_s));
 }
@@ -30,21 +30,22 @@ static void report_end(struct chain_watch *watch)
 {
     net_service_notify("STATUS=running");
     if (watch->is_progress_logged)
-        log_plain(watch->log, LOG_INFO, "network", "catching up has ended");
+        log_plain(watch->core->log, LOG_INFO, "network", "catching up has ended");
     watch->is_progress_logged = false;
 }
 
 static void report_changes(const struct chain_watch *watch, const struct swarm_progress *progress)
 {
     // node/mining/chain_port logs a replacement.
-    if (progress->replacements > watch->seen.replacements && watch->notify != NULL)
-        notify_chain_changed(watch->notify, "chain_replaced", progress->links_left);
+    if (progress->replacements > watch->seen.replacements)
+        core_publish(watch->core, &(struct event){.kind = EVENT_CHAIN_REPLACED,
+                                                  .links_left = progress->links_left});
     if (progress->deep_forks == watch->seen.deep_forks)
         return;
-    log_event(watch->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
+    log_event(watch->core->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
               LOG_U64("links_left", progress->links_left));
-    if (watch->notify != NULL)
-        notify_chain_changed(watch->notify, "deep_fork", progress->links_left);
+    core_publish(watch->core,
+                 &(struct event){.kind = EVENT_DEEP_FORK, .links_left = progress->links_left});
 }
 
 void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,

@@ -1,17 +1,16 @@
 // Tells the operator about the share-chain: the progress of catching up in the log and in systemd's
-// status; a replaced chain and deep forks by a notification.
+// status; a replaced chain and deep forks by an event.
 //
-// node.c calls it at the end of each turn of the loop. The figures come from node/mining/swarm.
+// mining.c calls it at the end of each turn of the loop. The figures come from node/mining/swarm.
 #ifndef SHOAL_NODE_MINING_CHAIN_WATCH_H
 #define SHOAL_NODE_MINING_CHAIN_WATCH_H
 
-#include "node/api/notify/notify.h"
+#include "node/mining/core.h"
 #include "node/mining/swarm/swarm.h"
 
 struct chain_watch {
-    // Borrowed, set by node_join
-    struct log *log;
-    struct notify *notify; // NULL in tests without notifications
+    // Borrowed
+    const struct node_core *core;
     // State
     struct swarm_progress seen; // at the last look
     struct mono_time look_at, log_at;

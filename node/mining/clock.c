@@ -1,10 +1,10 @@
 #include "node/mining/clock.h"
 #include <stdio.h>
+#include "node/coin/block_template.h"
 #include "node/mining/chain_port/chain_port.h"
 #include "node/io/net/loop.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/base/text/units.h"
-#include "node/mining/work.h"
 
 // Coin daemons refuse a block dated further ahead than this (MAX_FUTURE_BLOCK_TIME of bitcoind).
 #define BLOCK_AHEAD_S 7200
@@ -71,10 +71,10 @@ const char *clock_advice(const struct clock_view *view)
                  "nodes may refuse links found by this node.";
 }
 
-static void find_blocks(const struct node_clock *clock, struct clock_evidence *evidence)
+static void find_blocks(const struct node_clock *clock, const struct block_template *newest,
+                        struct clock_evidence *evidence)
 {
-    const struct header_chain *headers = sharechain_headers(clock->sharechain);
-    const struct block_template *newest = clock->work->block_template;
+    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
     evidence->median_time = header_chain_best(headers)->median_time;
     if (newest == NULL)
         return;
@@ -85,23 +85,23 @@ static void find_blocks(const struct node_clock *clock, struct clock_evidence *e
     evidence->block_time = block == NULL ? 0 : block->time;
 }
 
-void clock_view(struct node_clock *clock, struct clock_view *view)
+void clock_view(struct node_clock *clock, const struct block_template *newest,
+                struct clock_view *view)
 {
-    struct clock_evidence evidence = {.chain = clock->pool->chain,
-                                      .pool_time = clock->pool->genesis_time};
-    struct swarm_view swarm = {.clock_ahead_ms = 0};
-    if (clock->swarm != NULL)
-        swarm_view(clock->swarm, &swarm);
-    find_blocks(clock, &evidence);
+    struct clock_evidence evidence = {.chain = clock->core->pool->chain,
+                                      .pool_time = clock->core->pool->genesis_time};
+    struct swarm_view swarm;
+    swarm_view(clock->swarm, &swarm);
+    find_blocks(clock, newest, &evidence);
     evidence.ahead_of_peers_s = swarm.clock_ahead_ms / 1000;
     evidence.is_held_back = swarm_refuses_work(clock->swarm) != NULL;
-    clock_check(clock, &evidence, net_loop_now(clock->loop), view);
+    clock_check(clock, &evidence, net_loop_now(clock->core->loop), view);
 }
 
-const char *clock_refuses_work(struct node_clock *clock)
+const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest)
 {
     struct clock_view view;
-    clock_view(clock, &view);
+    clock_view(clock, newest, &view);
     if (!view.is_refused)
         return NULL; // an earlier caller may still display the last reason
     clock->refused = view;

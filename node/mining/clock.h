@@ -12,11 +12,9 @@
 #include <stdint.h>
 #include "node/base/time.h"
 #include "node/coin/chain_params.h"
+#include "node/mining/core.h"
 
-struct net_loop;
-struct node_work;
-struct pool;
-struct sharechain;
+struct block_template;
 struct swarm;
 
 #define CLOCK_TEXT_SIZE 160
@@ -28,12 +26,9 @@ struct clock_view {
 };
 
 struct node_clock {
-    // Borrowed, set by node_join
-    const struct pool *pool;
-    struct net_loop *loop;
-    const struct sharechain *sharechain;
+    // Borrowed
+    const struct node_core *core;
     struct swarm *swarm;
-    const struct node_work *work;
     // Evidence kept between checks
     bool has_blocks;
     int64_t least_ms;          // lower limit of real time minus monotonic clock, from the blocks
@@ -52,9 +47,11 @@ struct clock_evidence {
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,
                  struct clock_view *view);
-void clock_view(struct node_clock *clock, struct clock_view *view);
+// newest: the daemon's latest template, or NULL.
+void clock_view(struct node_clock *clock, const struct block_template *newest,
+                struct clock_view *view);
 // Reason why this clock allows no work; NULL if it does. The text is valid as long as the node.
-const char *clock_refuses_work(struct node_clock *clock);
+const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest);
 // Advice to the operator about a wrong clock.
 const char *clock_advice(const struct clock_view *view);
 

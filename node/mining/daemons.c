@@ -3,9 +3,6 @@
 #include <string.h>
 #include "node/coin/aux_block.h"
 #include "node/coin/coinbase.h"
-#include "node/mining/blocks.h"
-#include "node/mining/merged.h"
-#include "node/mining/work.h"
 
 // Work from a replaced daemon is served for a minute at most, but a daemon that is down may take
 // long to accept a block.
@@ -56,56 +53,33 @@ int64_t daemons_poll_ms(const struct config *config)
 static struct backend *open_own(const struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
 {
     struct backend_config config = {
-        .params = daemons->pool->chain,
-        .coinbase_weight = coinbase_weight_max(daemons->pool->outputs),
-        .coinbase_sigops = coinbase_sigops_max(daemons->pool->outputs),
-        .header_floor = daemons->pool->anchor_height,
-        .unsafe_after_ms = daemons_unsafe_after_ms(daemons->config),
+        .params = daemons->core->pool->chain,
+        .coinbase_weight = coinbase_weight_max(daemons->core->pool->outputs),
+        .coinbase_sigops = coinbase_sigops_max(daemons->core->pool->outputs),
+        .header_floor = daemons->core->pool->anchor_height,
+        .unsafe_after_ms = daemons_unsafe_after_ms(daemons->core->config),
     };
-    const struct backend_events events = {
-        .context = daemons->work,
-        // With MWEB no block can be made without a template.
-        .tip_changed = daemons->pool->chain->has_mweb ? NULL : work_tip_changed,
-        .template_changed = work_template_changed,
-        .work_unsafe = work_unsafe,
-        .headers_arrived = work_headers_arrived,
-        .has_header = work_has_header,
-        .headers_finished = work_headers_finished,
-        .blocks_context = daemons->blocks,
-        .block_result = blocks_result,
-        .block_moved = blocks_moved,
-        .block_missing = blocks_missing,
-    };
-    fill_daemons(&daemons->config->daemon, &config);
-    config.poll_ms = daemons_poll_ms(daemons->config);
-    return backend_new(daemons->loop, daemons->env, &config, &events, error);
+    fill_daemons(&daemons->core->config->daemon, &config);
+    config.poll_ms = daemons_poll_ms(daemons->core->config);
+    return backend_new(daemons->core->loop, daemons->core->env, &config, &daemons->events, error);
 }
 
 // It fetches no headers.
 static struct backend *open_aux(const struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
 {
-    const struct aux_chain *aux = daemons->pool->aux_chain;
+    const struct aux_chain *aux = daemons->core->pool->aux_chain;
     struct backend_config config = {
         .params = &aux->params,
         .is_aux = true,
         .coinbase_weight =
-            coinbase_weight_max(aux->outputs) + aux_proof_weight_max(daemons->pool->outputs),
+            coinbase_weight_max(aux->outputs) + aux_proof_weight_max(daemons->core->pool->outputs),
         .coinbase_sigops = coinbase_sigops_max(aux->outputs),
         .unsafe_after_ms = AUX_UNSAFE_AFTER_MS,
         .template_age_max_ms = AUX_UNSAFE_AFTER_MS,
         .maturity = aux->maturity,
     };
-    const struct backend_events events = {
-        .context = daemons->merged,
-        .template_changed = merged_template_changed,
-        .work_unsafe = merged_unsafe,
-        .blocks_context = daemons->blocks,
-        .block_result = blocks_result,
-        .block_moved = blocks_moved,
-        .block_missing = blocks_missing,
-    };
-    fill_daemons(&daemons->config->aux_daemon, &config);
-    return backend_new(daemons->loop, daemons->env, &config, &events, error);
+    fill_daemons(&daemons->core->config->aux_daemon, &config);
+    return backend_new(daemons->core->loop, daemons->core->env, &config, &daemons->events, error);
 }
 
 bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
@@ -119,27 +93,24 @@ bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
         return false;
     }
     struct backend *backend = NULL;
-    if (!is_aux || daemons->config->aux_daemon.urls.count > 0) {
+    if (!is_aux || daemons->core->config->aux_daemon.urls.count > 0) {
         backend = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
         if (backend == NULL)
             return false;
     }
     if (daemons->backend != NULL) {
-        struct mono_time until = mono_after(net_loop_now(daemons->loop).mono, LEFT_FOR_MS);
+        struct mono_time until = mono_after(net_loop_now(daemons->core->loop).mono, LEFT_FOR_MS);
         backend_take_over(backend, daemons->backend);
         daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
-        if (!is_aux)
-            work_daemons_changed(daemons->work);
     }
     daemons->backend = backend;
-    blocks_resume(daemons->blocks);
     return true;
 }
 
 void daemons_configure(const struct node_daemons *daemons)
 {
-    backend_set_watch(daemons->backend, daemons_poll_ms(daemons->config),
-                      daemons_unsafe_after_ms(daemons->config));
+    backend_set_watch(daemons->backend, daemons_poll_ms(daemons->core->config),
+                      daemons_unsafe_after_ms(daemons->core->config));
 }
 
 void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,

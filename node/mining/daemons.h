@@ -10,26 +10,16 @@
 #define SHOAL_NODE_MINING_DAEMONS_H
 
 #include "node/io/daemon/backend.h"
-#include "node/node.h"
-#include "sharechain/sharechain.h"
+#include "node/mining/core.h"
 
 #define NODE_DAEMONS_LEFT_MAX 8
 
-struct node_blocks;
-struct node_merged;
-struct node_work;
-
 // The daemons of one coin.
 struct node_daemons {
-    // Borrowed, set by node_join
-    struct net_loop *loop;
-    const struct env *env;
-    const struct config *config;
-    const struct pool *pool;
-    struct node_work *work;
-    struct node_merged *merged;
-    struct node_blocks *blocks; // of the same coin
+    // Borrowed
+    const struct node_core *core;
     enum coin coin;
+    struct backend_events events; // of each backend
     // State
     struct backend *backend; // in use; NULL without a daemon of the auxiliary chain
     struct daemons_left {
@@ -39,7 +29,7 @@ struct node_daemons {
     size_t left_count;
 };
 
-// Opens the configured daemons. A reload calls it to replace those in use; if it fails, they stay.
+// Opens the configured daemons, in place of those in use; if it fails, they stay.
 bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE]);
 // Time for which miners keep work that no daemon confirms: a minute, or less if a fall-back pool
 // has other work for them.

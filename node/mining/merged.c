@@ -6,7 +6,7 @@
 #include "node/base/log_limit.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/swarm/swarm.h"
-#include "node/mining/work.h"
+#include "stratum/stratum.h"
 
 #define AWAITED_MS 5000
 // In the version of a block with an AuxPoW (Dogecoin Core, src/primitives/pureheader.h).
@@ -20,9 +20,9 @@ static void forget_template(struct node_merged *merged)
 
 bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE])
 {
-    bool has_daemon = merged->config->aux_daemon.urls.count > 0;
+    bool has_daemon = merged->core->config->aux_daemon.urls.count > 0;
     bool is_first = merged->daemons->backend == NULL;
-    if (merged->pool->aux_chain == NULL) {
+    if (merged->core->pool->aux_chain == NULL) {
         snprintf(
             error, NODE_ERROR_SIZE,
             "aux-daemon: this pool has no auxiliary chain; remove the setting, or use the pool "
@@ -32,16 +32,15 @@ bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE])
     if (!daemons_open(merged->daemons, error))
         return false;
     if (has_daemon && is_first)
-        merged->awaited_until = mono_after(net_loop_now(merged->loop).mono, AWAITED_MS);
+        merged->awaited_until = mono_after(net_loop_now(merged->core->loop).mono, AWAITED_MS);
     if (!has_daemon) {
         merged->awaited_until.ms = 0;
         forget_template(merged);
         log_event(
-            merged->log, LOG_WARN, "merged",
+            merged->core->log, LOG_WARN, "merged",
             "no daemon of the auxiliary chain: miners earn the pool's own coin only",
-            LOG_TEXT("aux_chain", merged->pool->aux_chain->params.name),
+            LOG_TEXT("aux_chain", merged->core->pool->aux_chain->params.name),
             LOG_TEXT("what_to_do", "set aux-daemon to the RPC address of a daemon of that chain"));
-        work_want(merged->work);
     }
     return true;
 }
@@ -61,47 +60,39 @@ void merged_close(struct node_merged *merged)
     forget_template(merged);
 }
 
-void merged_template_changed(void *context, struct block_template *block_template,
-                             bool is_new_block)
+bool merged_set_template(struct node_merged *merged, struct block_template *block_template,
+                         bool is_new_block)
 {
-    struct node_merged *merged = context;
     bool is_news = is_new_block || merged->block_template == NULL;
     forget_template(merged);
     merged->block_template = block_template_hold(block_template);
     if (!is_news)
-        return; // more fees; the next job includes them
+        return false; // more fees; the next job includes them
     swarm_aux_tip(merged->swarm, &block_template->prev, block_template->bits);
     char prev[65];
     hash_to_display(&block_template->prev, prev);
-    log_event(merged->log, LOG_INFO, "merged", "new block of the auxiliary chain",
+    log_event(merged->core->log, LOG_INFO, "merged", "new block of the auxiliary chain",
               LOG_I64("height", block_template->height), LOG_TEXT("prev", prev),
               LOG_U64("transactions", block_template->txs_count),
               LOG_U64("value_sats", block_template->coinbase_value));
-    work_want(merged->work);
+    return true;
 }
 
-void merged_unsafe(void *context, const char *reason)
+void merged_drop_template(struct node_merged *merged, const char *reason)
 {
-    struct node_merged *merged = context;
     // merged_refuses tells of miners that are disconnected.
-    log_event(merged->log, LOG_ERROR, "merged",
-              merged->config->aux_required
+    log_event(merged->core->log, LOG_ERROR, "merged",
+              merged->core->config->aux_required
                   ? "no valid work of the auxiliary chain"
                   : "no valid work of the auxiliary chain: miners earn the pool's own coin only",
               LOG_TEXT("reason", reason));
     forget_template(merged);
-    work_want(merged->work);
-}
-
-static bool is_starting(const struct node_merged *merged)
-{
-    return merged->block_template == NULL &&
-           !mono_is_due(merged->awaited_until, net_loop_now(merged->loop));
 }
 
 bool merged_is_awaited(const struct node_merged *merged)
 {
-    return merged->work->mint == NULL && is_starting(merged);
+    return merged->block_template == NULL &&
+           !mono_is_due(merged->awaited_until, net_loop_now(merged->core->loop));
 }
 
 bool merged_work(struct node_merged *merged, struct aux_work *aux)
@@ -110,8 +101,8 @@ bool merged_work(struct node_merged *merged, struct aux_work *aux)
     if (block_template == NULL)
         return false;
     if (block_template->branch.count > AUX_BRANCH_MAX) {
-        if (log_take_turn(&merged->log_again_at, net_loop_now(merged->loop)))
-            log_event(merged->log, LOG_ERROR, "merged",
+        if (log_take_turn(&merged->log_again_at, net_loop_now(merged->core->loop)))
+            log_event(merged->core->log, LOG_ERROR, "merged",
                       "too many transactions in the template of the auxiliary chain",
                       LOG_U64("transactions", block_template->txs_count));
         return false;
@@ -142,9 +133,9 @@ void merged_serve(struct node_merged *merged, const struct block_template *block
 bool merged_refuses(struct node_merged *merged, const struct payee *payee)
 {
     bool is_refused = payee->aux.size > 0 && merged->daemons->backend != NULL &&
-                      merged->config->aux_required && !is_starting(merged);
-    if (is_refused && log_take_turn(&merged->log_again_at, net_loop_now(merged->loop)))
-        log_event(merged->log, LOG_ERROR, "merged",
+                      merged->core->config->aux_required && !merged_is_awaited(merged);
+    if (is_refused && log_take_turn(&merged->log_again_at, net_loop_now(merged->core->loop)))
+        log_event(merged->core->log, LOG_ERROR, "merged",
                   "no template of the auxiliary chain, disconnecting miners with an address there",
                   LOG_TEXT("what_to_do", "check the daemon of aux-daemon; with aux-required = 0 "
                                          "miners continue and earn the pool's own coin only"));
@@ -160,12 +151,12 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
     txs.size = reader.left;
     struct buffer whole;
     buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
-    if (sharechain_aux_block(merged->sharechain, share, &txs, &whole)) {
+    if (sharechain_aux_block(merged->core->sharechain, share, &txs, &whole)) {
         struct hash256 id;
         char hash[65];
         header_id(whole.data, &id);
         hash_to_display(&id, hash);
-        log_event(merged->log, LOG_INFO, "merged",
+        log_event(merged->core->log, LOG_INFO, "merged",
                   "auxiliary block received from peer, submitting to daemons",
                   LOG_TEXT("hash", hash), LOG_U64("bytes", whole.size));
         merged->blocks_arrived++;

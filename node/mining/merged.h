@@ -1,31 +1,24 @@
-// Merged mining (protocol section 9): keeps the newest template of the auxiliary chain and passes
-// it to work.c, which puts it into every job. Without one, miners earn the pool's own coin only.
+// Merged mining (protocol section 9): keeps the newest template of the auxiliary chain, which
+// work.c puts into every job. Without one, miners earn the pool's own coin only.
 // own_shares.c submits the blocks.
 #ifndef SHOAL_NODE_MINING_MERGED_H
 #define SHOAL_NODE_MINING_MERGED_H
 
 #include "node/io/daemon/backend.h"
 #include "node/coin/aux_block.h"
-#include "node/node.h"
+#include "node/mining/core.h"
 
 struct chain_block;
 struct node_daemons;
-struct node_work;
 struct payee;
-struct sharechain;
 struct stratum_work;
 struct swarm;
 
 struct node_merged {
-    // Borrowed, set by node_join
-    struct log *log;
-    struct net_loop *loop;
-    const struct config *config;
-    const struct pool *pool;
-    struct sharechain *sharechain;
+    // Borrowed
+    const struct node_core *core;
     struct swarm *swarm;
     struct node_daemons *daemons; // of the auxiliary chain
-    struct node_work *work;
     // State
     struct block_template *block_template; // the newest; NULL: none
     // Until then no miner is refused, and the first work waits for the auxiliary daemon, because it
@@ -36,16 +29,18 @@ struct node_merged {
     struct mono_time log_again_at;
 };
 
-// Opens the configured daemons of the auxiliary chain. A reload calls it to replace those in use.
+// Opens the configured daemons of the auxiliary chain, in place of those in use.
 // Returns false if they make no sense in this pool.
 bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE]);
 // The same as work_continue. block_template may be NULL.
 void merged_continue(struct node_merged *merged, struct block_template *block_template);
 void merged_close(struct node_merged *merged);
 
-void merged_template_changed(void *context, struct block_template *block_template,
-                             bool is_new_block);
-void merged_unsafe(void *context, const char *reason);
+// Keeps a template of the daemon. True if miners need new work for it.
+bool merged_set_template(struct node_merged *merged, struct block_template *block_template,
+                         bool is_new_block);
+// No daemon confirms the template any more.
+void merged_drop_template(struct node_merged *merged, const char *reason);
 
 // A peer sent a block of the auxiliary chain that this share proves. It fits the share, and our
 // daemon knows its parent.

@@ -5,16 +5,15 @@
 #include <string.h>
 #include "node/mining/authority_file.h"
 #include "node/base/memory.h"
-#include "node/api/server/dashboard.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/handshakes.h"
 #include "node/mining/hasher.h"
 #include "node/base/log_limit.h"
-#include "node/api/metrics/meter.h"
+#include "node/mining/jobs.h"
 #include "node/mining/miners_tls.h"
 #include "node/io/net/tls_stream.h"
 #include "node/mining/own_shares.h"
-#include "node/coin/pow/target.h"
+#include "node/mining/stopwatch.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
@@ -53,9 +52,10 @@ static void on_received(void *context, struct net_connection *connection, const 
     (void)connection;
     struct miner_socket *socket = context;
     struct node_miners *miners = socket->miners;
-    meter_received(miners->meter);
+    stopwatch_received(miners->stopwatch);
     if (socket->session != 0)
-        stratum_receive(miners->stratum, socket->session, data, size, net_loop_now(miners->loop));
+        stratum_receive(miners->stratum, socket->session, data, size,
+                        net_loop_now(miners->core->loop));
 }
 
 static void on_drained(void *context, struct net_connection *connection)
@@ -64,7 +64,7 @@ static void on_drained(void *context, struct net_connection *connection)
     struct miner_socket *socket = context;
     struct node_miners *miners = socket->miners;
     if (socket->session != 0)
-        stratum_drained(miners->stratum, socket->session, net_loop_now(miners->loop));
+        stratum_drained(miners->stratum, socket->session, net_loop_now(miners->core->loop));
 }
 
 static void forget_session(struct miner_socket *socket)
@@ -83,7 +83,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     uint64_t session = socket->session;
     if (session != 0) {
         forget_session(socket);
-        stratum_disconnected(miners->stratum, session, net_loop_now(miners->loop));
+        stratum_disconnected(miners->stratum, session, net_loop_now(miners->core->loop));
     }
     free(socket);
 }
@@ -102,7 +102,7 @@ static void on_first_received(void *context, struct net_connection *connection, 
     const struct node_miners *miners = socket->miners;
     // If this fails, the engine refuses the client with advice.
     if (v2_detect(data, size) == V2_DETECTED_TLS && miners->tls != NULL &&
-        miners_tls_begin(miners->tls, miners->dashboard->identity, connection, data, size))
+        miners_tls_begin(miners->tls, miners->certificate, connection, data, size))
         return;
     on_received(context, connection, data, size);
 }
@@ -140,9 +140,9 @@ static void log_refused(struct node_miners *miners, const struct stratum_peer *p
     const char *option = refusal == STRATUM_REFUSED_ADDRESS ? "stratum-connections-per-address"
                          : refusal == STRATUM_REFUSED_FULL  ? "stratum-connections"
                                                             : NULL;
-    bool is_loud =
-        option != NULL && log_take_turn(&miners->refusal_log_again_at, net_loop_now(miners->loop));
-    log_event(miners->log, is_loud ? LOG_WARN : LOG_DEBUG, "stratum", "connection refused",
+    bool is_loud = option != NULL &&
+                   log_take_turn(&miners->refusal_log_again_at, net_loop_now(miners->core->loop));
+    log_event(miners->core->log, is_loud ? LOG_WARN : LOG_DEBUG, "stratum", "connection refused",
               LOG_TEXT("peer", peer->text), LOG_TEXT("reason", stratum_refusal_text(refusal)),
               LOG_TEXT("limit", option == NULL ? "" : option));
 }
@@ -161,7 +161,7 @@ static struct miner_socket *open_socket(struct node_miners *miners,
     fill_peer(connection, &peer);
     uint64_t session;
     enum stratum_refusal refusal =
-        stratum_connected(miners->stratum, &peer, net_loop_now(miners->loop), &session);
+        stratum_connected(miners->stratum, &peer, net_loop_now(miners->core->loop), &session);
     if (refusal != STRATUM_CONNECTED) {
         log_refused(miners, &peer, refusal);
         net_connection_reset(connection);
@@ -226,15 +226,15 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
             // own family.
             .is_ipv6_only = addresses->count > 1,
             .is_proxied = is_proxied,
-            .connections_max = miners->config->stratum_connections,
-            .send_bytes_max = send_bytes_max(miners->pool),
+            .connections_max = miners->core->config->stratum_connections,
+            .send_bytes_max = send_bytes_max(miners->core->pool),
             .is_patient = true,
             .accepted = on_accepted,
             .context = miners,
-            .log = miners->log,
+            .log = miners->core->log,
         };
         char reason[NET_ERROR_SIZE];
-        struct net_listener *listener = net_listener_open(miners->loop, &options, reason);
+        struct net_listener *listener = net_listener_open(miners->core->loop, &options, reason);
         if (listener == NULL) {
             snprintf(error, NODE_ERROR_SIZE, "%s: %s",
                      is_proxied ? "stratum-listen-proxied" : "stratum-listen", reason);
@@ -242,7 +242,7 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
         }
         miners->listeners[miners->listeners_count] = listener;
         miners->listeners_count++;
-        log_event(miners->log, LOG_INFO, "stratum",
+        log_event(miners->core->log, LOG_INFO, "stratum",
                   is_proxied ? "listening for load balancers" : "listening for miners",
                   LOG_TEXT("address", options.address));
     }
@@ -251,8 +251,8 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
 
 bool miners_listen(struct node_miners *miners, char error[NODE_ERROR_SIZE])
 {
-    return listen_on(miners, &miners->config->stratum_listen, false, error) &&
-           listen_on(miners, &miners->config->stratum_listen_proxied, true, error);
+    return listen_on(miners, &miners->core->config->stratum_listen, false, error) &&
+           listen_on(miners, &miners->core->config->stratum_listen_proxied, true, error);
 }
 
 void miners_close_listeners(struct node_miners *miners)
@@ -274,7 +274,7 @@ static size_t on_send(void *context, uint64_t session, const void *bytes, size_t
     if (socket == NULL)
         return 0;
     size_t queued = tls_stream_write(socket->connection, bytes, size);
-    meter_sent(miners->meter);
+    stopwatch_sent(miners->stopwatch);
     return queued;
 }
 
@@ -292,7 +292,7 @@ static bool on_job_wanted(void *context, const struct stratum_job_request *reque
                           struct stratum_commitment *commitment, struct buffer *own_prefix)
 {
     struct node_miners *miners = context;
-    return work_job_commitment(miners->work, request, commitment, own_prefix);
+    return jobs_commitment(miners->work, request, commitment, own_prefix);
 }
 
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
@@ -304,13 +304,13 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
 static uint64_t on_submit_arrived(void *context)
 {
     const struct node_miners *miners = context;
-    return meter_submit_arrived(miners->meter);
+    return stopwatch_submit_arrived(miners->stopwatch);
 }
 
 static void on_submit_answered(void *context, uint64_t mark)
 {
     struct node_miners *miners = context;
-    meter_submit_answered(miners->meter, mark);
+    stopwatch_submit_answered(miners->stopwatch, mark);
 }
 
 static void on_hash_wanted(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
@@ -329,7 +329,7 @@ static void on_handshake_wanted(void *context, uint64_t session,
                                 const uint8_t hello[V2_NOISE_HELLO_SIZE])
 {
     struct node_miners *miners = context;
-    struct now now = net_loop_now(miners->loop);
+    struct now now = net_loop_now(miners->core->loop);
     if (!handshakes_add(miners->handshakes, session, hello, now))
         stratum_disconnect(miners->stratum, session, now);
 }
@@ -339,7 +339,7 @@ static void on_handshake_answered(void *context, uint64_t session,
                                   const struct v2_noise_keys *keys)
 {
     struct node_miners *miners = context;
-    stratum_handshaken(miners->stratum, session, answer, keys, net_loop_now(miners->loop));
+    stratum_handshaken(miners->stratum, session, answer, keys, net_loop_now(miners->core->loop));
 }
 
 static bool is_session_open(void *context, uint64_t session)
@@ -416,7 +416,7 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
     struct net_connection *connection =
         net_listener_adopt(listener, passed->descriptor, &passed->peer);
     if (connection == NULL) { // the miner has disconnected
-        stratum_disconnected(miners->stratum, passed->session, net_loop_now(miners->loop));
+        stratum_disconnected(miners->stratum, passed->session, net_loop_now(miners->core->loop));
         return true;
     }
     struct miner_socket *socket = memory_new(1, sizeof(*socket));
@@ -443,8 +443,8 @@ static double start_difficulty(const struct chain_params *chain)
 
 void miners_set_limits(struct node_miners *miners)
 {
-    const struct config *config = miners->config;
-    const struct chain_params *chain = miners->pool->chain;
+    const struct config *config = miners->core->config;
+    const struct chain_params *chain = miners->core->pool->chain;
     struct stratum_limits limits = {
         .sessions_max = config->stratum_connections,
         .sessions_per_address_max = config->stratum_connections_per_address,
@@ -475,17 +475,17 @@ static void on_timer(void *context, struct now now)
 static bool find_other_node(void *context, char *host, uint16_t *port)
 {
     const struct node_miners *miners = context;
-    return miners->swarm != NULL && swarm_find_server(miners->swarm, host, port);
+    return swarm_find_server(miners->swarm, host, port);
 }
 
-struct feeds *miners_open_feeds(struct node_miners *miners)
+static struct feeds *make_feeds(struct node_miners *miners)
 {
-    const struct feeds_options options = {.loop = miners->loop,
-                                          .env = miners->env,
-                                          .config = miners->config,
+    const struct feeds_options options = {.loop = miners->core->loop,
+                                          .env = miners->core->env,
+                                          .config = miners->core->config,
                                           .stratum = miners->stratum,
-                                          .pow = miners->pool->chain->pow,
-                                          .aux_chain = miners->pool->aux_chain,
+                                          .pow = miners->core->pool->chain->pow,
+                                          .aux_chain = miners->core->pool->aux_chain,
                                           .find_node = find_other_node,
                                           .find_context = miners};
     return feeds_new(&options);
@@ -494,10 +494,10 @@ struct feeds *miners_open_feeds(struct node_miners *miners)
 static bool open_handshakes(struct node_miners *miners, char error[NODE_ERROR_SIZE])
 {
     uint8_t secret[CURVE_SECRET_SIZE];
-    if (!authority_file_open(miners->config->data, miners->env, secret, error))
+    if (!authority_file_open(miners->core->config->data, miners->core->env, secret, error))
         return false;
-    const struct handshakes_options options = {.loop = miners->loop,
-                                               .env = miners->env,
+    const struct handshakes_options options = {.loop = miners->core->loop,
+                                               .env = miners->core->env,
                                                .authority_secret = secret,
                                                .answered = on_handshake_answered,
                                                .is_open = is_session_open,
@@ -507,28 +507,41 @@ static bool open_handshakes(struct node_miners *miners, char error[NODE_ERROR_SI
     return true;
 }
 
-bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+void miners_init(struct node_miners *miners)
 {
-    struct stratum_config stratum = stratum_config_default(miners->pool->chain);
-    stratum.pool_name = miners->pool->name;
-    stratum.pool_version = miners->pool->version;
-    stratum.aux_chain = miners->pool->aux_chain;
+    struct stratum_config stratum = stratum_config_default(miners->core->pool->chain);
+    stratum.pool_name = miners->core->pool->name;
+    stratum.pool_version = miners->core->pool->version;
+    stratum.aux_chain = miners->core->pool->aux_chain;
     struct stratum_events events;
     miners_fill_events(miners, &events);
-    miners->stratum = stratum_new(miners->env, &events, &stratum);
-    miners->timer = net_timer_new(miners->loop, on_timer, miners);
-    miners->hasher = hasher_new(miners->loop, miners->pool->chain->pow, miners_hashed, miners);
-    miners->sockets = map_new(miners->env);
-    miners->tls = miners_tls_new(miners->loop, miners->log, miners->config->data);
+    miners->stratum = stratum_new(miners->core->env, &events, &stratum);
+    miners->timer = net_timer_new(miners->core->loop, on_timer, miners);
+    miners->hasher =
+        hasher_new(miners->core->loop, miners->core->pool->chain->pow, miners_hashed, miners);
+    miners->sockets = map_new(miners->core->env);
+    miners->feeds = make_feeds(miners);
+}
+
+void miners_set_certificate(struct node_miners *miners, struct tls_identity *certificate)
+{
+    struct tls_identity *old = miners->certificate;
+    miners->certificate = certificate == NULL ? NULL : tls_identity_ref(certificate);
+    tls_identity_unref(old);
+}
+
+bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+{
+    miners->tls = miners_tls_new(miners->core->loop, miners->core->log, miners->core->config->data);
     if (miners->tls == NULL) {
         snprintf(error, NODE_ERROR_SIZE, "the system lacks resources for TLS (GnuTLS)");
         return false;
     }
-    miners->feeds = miners_open_feeds(miners);
     if (!open_handshakes(miners, error))
         return false;
     miners_set_limits(miners);
-    bans_restore_miners(miners->store, miners->stratum, net_loop_now(miners->loop));
+    bans_restore_miners(miners->core->store, miners->stratum, net_loop_now(miners->core->loop));
+    miners_configure_devices(miners);
     return miners_listen(miners, error);
 }
 
@@ -537,7 +550,7 @@ static void close_sockets(struct node_miners *miners)
     size_t cursor = 0;
     struct hash256 key;
     void *value;
-    while (miners->sockets != NULL && map_next(miners->sockets, &cursor, &key, &value)) {
+    while (map_next(miners->sockets, &cursor, &key, &value)) {
         struct miner_socket *socket = value;
         map_remove(miners->sockets, &key);
         socket->session = 0;
@@ -547,7 +560,6 @@ static void close_sockets(struct node_miners *miners)
 
 void miners_close(struct node_miners *miners)
 {
-    miners_count_shares(miners);
     miners_close_listeners(miners);
     close_sockets(miners);
     miners_tls_free(miners->tls);
@@ -559,5 +571,5 @@ void miners_close(struct node_miners *miners)
     map_free(miners->sockets);
     net_timer_free(miners->timer);
     devices_free(miners->devices);
-    free(miners->shares.items);
+    tls_identity_unref(miners->certificate);
 }

@@ -4,45 +4,30 @@
 
 #include "node/base/map.h"
 #include "node/io/net/tcp.h"
-#include "node/node.h"
+#include "node/mining/core.h"
 #include "stratum/stratum.h"
 
+struct books;
 struct devices;
 struct feeds;
 struct handshakes;
 struct hasher;
-struct meter;
-struct miner_book;
 struct miners_tls;
-struct node_dashboard;
 struct node_own_shares;
 struct node_work;
-struct store;
+struct stopwatch;
 struct swarm;
-struct work_days;
-
-// The shares of this turn of the loop (miners_reports.c).
-struct checked_shares {
-    struct waiting_share *items;
-    size_t count, capacity;
-};
+struct tls_identity;
 
 struct node_miners {
-    // Borrowed, set by node_join
-    const struct config *config;
-    const struct pool *pool;
-    struct net_loop *loop;
-    struct log *log;
-    const struct env *env;
-    struct store *store;
+    // Borrowed
+    const struct node_core *core;
+    struct stopwatch *stopwatch;
     struct swarm *swarm;
-    struct meter *meter;
-    struct miner_book *miner_book;
-    struct work_days *work_days;
+    const struct books *books;
     struct node_work *work;
     struct node_own_shares *own_shares;
-    const struct node_dashboard *dashboard;
-    // Created by miners_open
+    // Created by miners_init
     struct stratum *stratum;
     struct feeds *feeds; // gives miners the work of other pools
     // State
@@ -52,31 +37,30 @@ struct node_miners {
     struct map *sockets;     // session id -> struct miner_socket
     struct net_timer *timer; // next deadline of the engine
     struct hasher *hasher;
-    struct handshakes *handshakes; // NULL in tests without Stratum V2
-    struct miners_tls *tls;        // NULL in tests without TLS
+    struct handshakes *handshakes;    // NULL before miners_open
+    struct miners_tls *tls;           // NULL before miners_open
+    struct tls_identity *certificate; // of http-tls-cert; NULL: none
     // Borrowed from config, valid as long as the engine
     const char *device_overrides[CONFIG_LIST_MAX];
     struct mono_time refusal_log_again_at; // limits the log line about refused miners
-    struct checked_shares shares;
 };
 
-// Creates the Stratum engine and listens on the configured addresses.
+// Creates the Stratum engine, without sockets.
+void miners_init(struct node_miners *miners);
+// Reads keys and bans, and listens on the configured addresses.
 bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE]);
 void miners_close(struct node_miners *miners);
 // Used by a reload and at shutdown; existing connections stay open.
 bool miners_listen(struct node_miners *miners, char error[NODE_ERROR_SIZE]);
 void miners_close_listeners(struct node_miners *miners);
 void miners_set_limits(struct node_miners *miners);
+// New connections with TLS get this certificate. NULL: the one that the node has made.
+void miners_set_certificate(struct node_miners *miners, struct tls_identity *certificate);
 // Takes over an open connection of another node's miner, from which these bytes are the first.
 void miners_adopt(struct node_miners *miners, struct net_connection *connection,
                   const uint8_t *data, size_t size);
-// Passes the shares of this turn to statistics and browsers. Called at its end, after the answers
-// to miners, and before events of sessions, so that the order stays.
-void miners_count_shares(struct node_miners *miners);
 // Called after each turn of the loop, which may have changed the engine's next deadline.
 void miners_deadline(struct node_miners *miners);
-// Loads the statistics of this node's miners from the store.
-struct miner_book *miners_open_book(struct node_miners *miners);
 // The connection of a session; NULL after it has ended.
 struct net_connection *miners_connection(const struct node_miners *miners, uint64_t session);
 
@@ -97,8 +81,6 @@ bool miners_pass_on(const struct node_miners *miners, uint64_t session,
 bool miners_take_over(struct node_miners *miners, const struct miners_connection *passed);
 // Starts or stops reading power and temperature of the miners, as configured.
 void miners_configure_devices(struct node_miners *miners);
-// The fall-back pools.
-struct feeds *miners_open_feeds(struct node_miners *miners);
 void miners_fill_events(struct node_miners *miners, struct stratum_events *events);
 // miners_reports.c: sets the events that only report what miners do.
 void miners_fill_reports(struct stratum_events *events);

@@ -5,10 +5,10 @@
 #include "node/coin/aux_check.h"
 #include "node/mining/blocks.h"
 #include "node/mining/daemons.h"
-#include "node/api/server/dashboard.h"
-#include "node/api/server/web_events.h"
 #include "node/base/limits.h"
+#include "node/mining/jobs.h"
 #include "node/mining/solo.h"
+#include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/work.h"
 
@@ -28,7 +28,7 @@ static struct found_block *note_block(struct node_own_shares *own,
                                       const struct stratum_share *found, struct found_block *block)
 {
     char text[65];
-    block->found_at = wall_seconds(net_loop_now(own->loop).wall);
+    block->found_at = wall_seconds(net_loop_now(own->core->loop).wall);
     block->payout_script = found->payee->payout;
     block->is_link = found->is_link;
     block->is_solo = found->commitment->is_solo;
@@ -36,19 +36,17 @@ static struct found_block *note_block(struct node_own_shares *own,
     snprintf(block->user, sizeof(block->user), "%s", found->user);
     hash_to_display(&block->id, text);
     if (block->coin == COIN_AUX)
-        log_event(own->log, LOG_INFO, "found", "block of the auxiliary chain found",
-                  LOG_TEXT("chain", own->pool->aux_chain->params.name),
+        log_event(own->core->log, LOG_INFO, "found", "block of the auxiliary chain found",
+                  LOG_TEXT("chain", own->core->pool->aux_chain->params.name),
                   LOG_I64("height", block->height), LOG_TEXT("hash", text),
                   LOG_TEXT("user", found->user), LOG_U64("value_sats", block->coinbase_value),
                   LOG_BOOL("solo", block->is_solo));
     else
-        log_event(own->log, LOG_INFO, "found", "block found", LOG_I64("height", block->height),
-                  LOG_TEXT("hash", text), LOG_TEXT("user", found->user),
-                  LOG_U64("value_sats", block->coinbase_value), LOG_BOOL("solo", block->is_solo));
-    struct found_block *noted =
-        blocks_add(block->coin == COIN_AUX ? own->aux_blocks : own->blocks, block);
-    web_events_block(own->dashboard->events, noted);
-    return noted;
+        log_event(own->core->log, LOG_INFO, "found", "block found",
+                  LOG_I64("height", block->height), LOG_TEXT("hash", text),
+                  LOG_TEXT("user", found->user), LOG_U64("value_sats", block->coinbase_value),
+                  LOG_BOOL("solo", block->is_solo));
+    return blocks_add(block->coin == COIN_AUX ? own->aux_blocks : own->blocks, block);
 }
 
 static bool write_aux_block(const struct node_workbase *work, const struct stratum_share *found,
@@ -56,7 +54,7 @@ static bool write_aux_block(const struct node_workbase *work, const struct strat
 {
     struct buffer parent, coinbase;
     uint8_t header[HEADER_SIZE];
-    const struct payee paid = work_payee(work, found->payee);
+    const struct payee paid = jobs_payee(work, found->payee);
     write_coinbase(work, found, &parent);
     buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     if (found->commitment->is_solo)
@@ -80,7 +78,7 @@ static void log_fault(struct node_own_shares *own, const struct buffer *block,
 {
     const char *fault = aux_block_fault(block->data, block->size, &found->hash);
     if (fault != NULL)
-        log_event(own->log, LOG_ERROR, "found", "own auxiliary block is invalid",
+        log_event(own->core->log, LOG_ERROR, "found", "own auxiliary block is invalid",
                   LOG_TEXT("reason", fault),
                   LOG_TEXT("what_to_do", "this is a bug in shoal; please report it with the log"));
 }
@@ -117,7 +115,7 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
         if (is_news)
             blocks_keep(own->aux_blocks, block, bytes.data, bytes.size);
     } else {
-        log_plain(own->log, LOG_ERROR, "found", "found block is too large, not submitted");
+        log_plain(own->core->log, LOG_ERROR, "found", "found block is too large, not submitted");
     }
     buffer_clear(&bytes);
     return is_news;
@@ -152,10 +150,10 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
     if (is_written)
         daemons_submit_block(own->daemons, id, bytes->data, bytes->size);
     else
-        log_plain(own->log, LOG_ERROR, "found", "found block is too large, not submitted");
+        log_plain(own->core->log, LOG_ERROR, "found", "found block is too large, not submitted");
     // The header has its proof of work, so the next work need not wait until the daemon announces
     // it.
-    sharechain_add_header(own->sharechain, found->header);
+    sharechain_add_header(own->core->sharechain, found->header);
     struct found_block *block = note_block(
         own, found,
         &(struct found_block){
@@ -172,7 +170,7 @@ static void add_to_chain(struct node_own_shares *own, const struct node_workbase
 {
     struct share_info info;
     struct share share;
-    work_share_info(work, found->payee, found->commitment, &info);
+    jobs_share_info(work, found->payee, found->commitment, &info);
     mint_share(work->mint, &info, &share);
     share.branch = work->block_template->branch;
     share.is_early = found->prefix->is_early;
@@ -195,9 +193,9 @@ static void add_to_chain(struct node_own_shares *own, const struct node_workbase
     };
     own->count++;
     own->links += found->is_link ? 1 : 0;
-    if (sharechain_add_share(own->sharechain, &arrival) == VERDICT_VALID)
+    if (sharechain_add_share(own->core->sharechain, &arrival) == VERDICT_VALID)
         return;
-    log_event(own->log, LOG_ERROR, "found", "own share failed local validation",
+    log_event(own->core->log, LOG_ERROR, "found", "own share failed local validation",
               LOG_TEXT("user", found->user), LOG_U64("link_height", share.info.link_height),
               LOG_TEXT("what_to_do", "this is a bug in shoal; please report it with the log"));
 }
@@ -207,8 +205,8 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     bool wanted_work = own->work->is_wanted;
     const struct node_workbase *work = found->owner;
     struct hash256 id;
-    own->last_ns = net_clock_ns();
-    if (own->pool->chain->pow == POW_SHA256D)
+    own->last_ns = stopwatch_share_found(own->stopwatch);
+    if (own->core->pool->chain->pow == POW_SHA256D)
         id = found->hash; // of the same header
     else
         header_id(found->header, &id);
@@ -227,7 +225,7 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     if (block.size > 0 && !wanted_work)
         work_leave_to_next_block(own->work);
     buffer_clear(&block);
-    store_flush(own->store);
-    uint64_t sequence = sharechain_sequence(own->sharechain);
-    return store_will_commit(own->store, sequence) ? sequence : 0;
+    store_flush(own->core->store);
+    uint64_t sequence = sharechain_sequence(own->core->sharechain);
+    return store_will_commit(own->core->store, sequence) ? sequence : 0;
 }

@@ -3,28 +3,20 @@
 #ifndef SHOAL_NODE_MINING_OWN_SHARES_H
 #define SHOAL_NODE_MINING_OWN_SHARES_H
 
+#include "node/mining/core.h"
 #include "stratum/stratum.h"
 
-struct log;
-struct net_loop;
 struct node_blocks;
 struct node_daemons;
-struct node_dashboard;
 struct node_work;
-struct pool;
-struct sharechain;
-struct store;
+struct stopwatch;
 struct swarm;
 
 struct node_own_shares {
-    // Borrowed, set by node_join
-    const struct pool *pool;
-    struct net_loop *loop;
-    struct log *log;
-    struct store *store;
-    struct sharechain *sharechain;
+    // Borrowed
+    const struct node_core *core;
+    struct stopwatch *stopwatch;
     struct swarm *swarm;
-    const struct node_dashboard *dashboard;
     struct node_daemons *daemons, *aux_daemons;
     struct node_blocks *blocks, *aux_blocks;
     struct node_work *work;

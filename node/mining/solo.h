@@ -6,7 +6,7 @@
 
 #include "node/mining/work.h"
 
-// What a solo job commits to. Appends its coinbase up to the extranonce. payee: see work_payee.
+// What a solo job commits to. Appends its coinbase up to the extranonce. payee: see jobs_payee.
 // Without an address on the auxiliary chain, the job finds no blocks there.
 void solo_commitment(const struct node_workbase *work, const struct payee *payee,
                      struct stratum_commitment *commitment, struct buffer *prefix);

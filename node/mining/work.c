@@ -1,19 +1,14 @@
 #include "node/mining/work.h"
 #include <assert.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/mining/clock.h"
 #include "node/mining/daemons.h"
-#include "node/api/server/dashboard.h"
-#include "node/api/server/web_events.h"
 #include "node/base/log_limit.h"
 #include "node/mining/merged.h"
-#include "node/api/metrics/meter.h"
-#include "node/api/actions/operate.h"
 #include "node/coin/pow/target.h"
-#include "node/mining/solo.h"
+#include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
 
@@ -31,9 +26,6 @@
 // chain.
 #define SHORT_CHAIN_MS    600000
 #define STORE_PENDING_MAX (256u << 20)
-// While this node needs a share that proves its work, one job in this many carries the node tag
-// instead of the miner's team.
-#define JOBS_PER_PROOF 8
 
 #define LOST_HEADER_EVERY_MS 60000
 
@@ -47,7 +39,7 @@ void work_open(struct node_work *work)
 {
     work->stale_since = MONO_NEVER;
     work->short_chain_since = MONO_NEVER;
-    work->timer = net_timer_new(work->loop, on_timer, work);
+    work->timer = net_timer_new(work->core->loop, on_timer, work);
 }
 
 void work_close(struct node_work *work)
@@ -73,7 +65,7 @@ void work_daemons_changed(struct node_work *work)
 // the previous block, and notifying all miners would delay the block on its way to the daemon.
 void work_leave_to_next_block(struct node_work *work)
 {
-    struct mono_time now = net_loop_now(work->loop).mono;
+    struct mono_time now = net_loop_now(work->core->loop).mono;
     work->is_wanted = false;
     net_timer_start(work->timer, mono_after(now, NEXT_BLOCK_MS));
 }
@@ -94,7 +86,7 @@ void work_continue(struct node_work *work, const struct node_workbase *base)
     work->mint = mint_hold(base->mint);
     work->block_template = block_template_hold(base->block_template);
     work->prev = base->mint->prev;
-    address_parts_update(&work->parts, work->env, work->sharechain, base->mint);
+    address_parts_update(&work->parts, work->core->env, work->core->sharechain, base->mint);
     backend_continue(work->daemons->backend, base->block_template);
     work_want(work);
 }
@@ -102,8 +94,8 @@ void work_continue(struct node_work *work, const struct node_workbase *base)
 static struct block_template *make_empty(const struct node_work *work,
                                          const struct header_node *tip)
 {
-    int64_t clock = wall_seconds(net_loop_now(work->loop).wall);
-    const struct header_chain *headers = sharechain_headers(work->sharechain);
+    int64_t clock = wall_seconds(net_loop_now(work->core->loop).wall);
+    const struct header_chain *headers = sharechain_headers(work->core->sharechain);
     uint32_t min_time = header_chain_time_min(headers, tip);
     struct header header = {
         // The latest one stays valid: a change of the wanted version bits is no consensus rule.
@@ -112,21 +104,21 @@ static struct block_template *make_empty(const struct node_work *work,
         .time = clock > min_time ? (uint32_t)clock : min_time,
     };
     header.bits = header_chain_required_bits(headers, tip, header.time);
-    return block_template_new_empty(work->pool->chain, &header, tip->height + 1, min_time);
+    return block_template_new_empty(work->core->pool->chain, &header, tip->height + 1, min_time);
 }
 
 static void use_new_tip(struct node_work *work)
 {
     const struct header_node *tip =
-        header_chain_find(sharechain_headers(work->sharechain), &work->new_tip);
+        header_chain_find(sharechain_headers(work->core->sharechain), &work->new_tip);
     memset(&work->new_tip, 0, sizeof(work->new_tip));
     if (tip == NULL || work->block_template == NULL || tip->height < work->block_template->height)
         return;
     struct block_template *empty = make_empty(work, tip);
     if (empty == NULL)
         return;
-    log_event(work->log, LOG_DEBUG, "work", "new tip: empty block until the daemon's template",
-              LOG_I64("height", empty->height));
+    log_event(work->core->log, LOG_DEBUG, "work",
+              "new tip: empty block until the daemon's template", LOG_I64("height", empty->height));
     block_template_release(work->block_template);
     work->block_template = empty;
     backend_use_provisional(work->daemons->backend, empty);
@@ -137,7 +129,7 @@ static void use_new_tip(struct node_work *work)
 void work_tip_changed(void *context, const struct hash256 *tip)
 {
     struct node_work *work = context;
-    meter_tip_seen(work->meter);
+    stopwatch_tip_seen(work->stopwatch);
     work->new_tip = *tip;
     if (work_has_header(work, tip)) {
         use_new_tip(work);
@@ -152,12 +144,12 @@ void work_tip_changed(void *context, const struct hash256 *tip)
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 {
     struct node_work *work = context;
-    enum verdict verdict = sharechain_add_daemon_headers(work->sharechain, headers, count);
+    enum verdict verdict = sharechain_add_daemon_headers(work->core->sharechain, headers, count);
     if (verdict == VERDICT_INVALID &&
-        log_take_turn(&work->chain_log_again_at, net_loop_now(work->loop)))
-        log_event(work->log, LOG_ERROR, "work",
+        log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
+        log_event(work->core->log, LOG_ERROR, "work",
                   "coin daemon is on a chain that violates the pool's rules",
-                  LOG_TEXT("chain", work->pool->chain->name),
+                  LOG_TEXT("chain", work->core->pool->chain->name),
                   LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool "
                                          "file and that this chain contains the pool's anchor "
                                          "header"));
@@ -166,7 +158,7 @@ void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 bool work_has_header(void *context, const struct hash256 *id)
 {
     struct node_work *work = context;
-    return header_chain_recall(sharechain_headers(work->sharechain), id) != NULL;
+    return header_chain_recall(sharechain_headers(work->core->sharechain), id) != NULL;
 }
 
 // Asks the daemon for a stored header that is damaged; for the same one once a minute.
@@ -174,7 +166,7 @@ static void fetch_lost_header(struct node_work *work, struct now now)
 {
     struct hash256 id;
     if (work->is_fetching_headers ||
-        !header_chain_lost(sharechain_headers(work->sharechain), &id) ||
+        !header_chain_lost(sharechain_headers(work->core->sharechain), &id) ||
         (hash_equal(&id, &work->lost_header) && now.mono.ms < work->lost_header_due.ms))
         return;
     work->lost_header = id;
@@ -188,9 +180,10 @@ void work_headers_finished(void *context, const struct hash256 *tip, enum header
     struct node_work *work = context;
     work->is_fetching_headers = false;
     if (result == HEADERS_NO_ANCHOR &&
-        log_take_turn(&work->chain_log_again_at, net_loop_now(work->loop)))
-        log_event(work->log, LOG_ERROR, "work", "the daemon's chain lacks the pool's anchor header",
-                  LOG_U64("anchor_height", work->pool->anchor_height),
+        log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
+        log_event(work->core->log, LOG_ERROR, "work",
+                  "the daemon's chain lacks the pool's anchor header",
+                  LOG_U64("anchor_height", work->core->pool->anchor_height),
                   LOG_TEXT("what_to_do", "the daemon runs another chain than the one in the pool "
                                          "file; correct one of them"));
     if (result == HEADERS_NO_ANCHOR && work->mint == NULL)
@@ -215,45 +208,82 @@ void work_template_changed(void *context, struct block_template *block_template,
     block_template_release(work->block_template);
     work->block_template = block_template_hold(block_template);
     swarm_daemon_tip(work->swarm, &block_template->prev);
-    meter_template_seen(work->meter, is_new_block || is_first);
+    core_publish(work->core,
+                 &(struct event){.kind = EVENT_TEMPLATE, .is_new_block = is_new_block || is_first});
     if (!is_new_block && !is_first)
         return; // more fees; the next job includes them
+    stopwatch_template_seen(work->stopwatch);
     char prev[65];
     hash_to_display(&block_template->prev, prev);
-    log_event(work->log, LOG_INFO, "work", "new block", LOG_I64("height", block_template->height),
-              LOG_TEXT("prev", prev), LOG_U64("transactions", block_template->txs_count),
+    log_event(work->core->log, LOG_INFO, "work", "new block",
+              LOG_I64("height", block_template->height), LOG_TEXT("prev", prev),
+              LOG_U64("transactions", block_template->txs_count),
               LOG_U64("dropped", block_template->txs_dropped),
               LOG_U64("value_sats", block_template->coinbase_value));
     if (work->stale_since.ms == MONO_NEVER.ms)
-        work->stale_since = net_loop_now(work->loop).mono;
+        work->stale_since = net_loop_now(work->core->loop).mono;
     work_want(work);
 }
 
 void work_stop(struct node_work *work, const char *reason)
 {
-    const char *drained = operate_refuses_work(work->operate);
+    const char *drained = work_drain_reason(work);
     memset(&work->prev, 0, sizeof(work->prev));
     if (drained != NULL)
-        stratum_pause(work->stratum, drained, net_loop_now(work->loop));
+        stratum_pause(work->stratum, drained, net_loop_now(work->core->loop));
     else
         feeds_work_stopped(work->feeds, reason);
 }
 
-void work_send_away(struct node_work *work, const char *reason)
+const char *work_drain_reason(const struct node_work *work)
 {
+    return work->is_drained ? "drained by the operator" : NULL;
+}
+
+void work_drain(struct node_work *work)
+{
+    work->is_drained = true;
     memset(&work->prev, 0, sizeof(work->prev));
     feeds_drained(work->feeds);
-    stratum_send_away(work->stratum, reason, net_loop_now(work->loop));
+    stratum_send_away(work->stratum, work_drain_reason(work), net_loop_now(work->core->loop));
+}
+
+void work_undrain(struct node_work *work)
+{
+    work->is_drained = false;
+    work_stop(work, "preparing the first work");
+    work_want(work);
+}
+
+void work_stay_drained(struct node_work *work)
+{
+    work->is_drained = true;
+}
+
+void work_aux_template_changed(void *context, struct block_template *block_template,
+                               bool is_new_block)
+{
+    struct node_work *work = context;
+    if (merged_set_template(work->merged, block_template, is_new_block))
+        work_want(work);
+}
+
+void work_aux_unsafe(void *context, const char *reason)
+{
+    struct node_work *work = context;
+    merged_drop_template(work->merged, reason);
+    work_want(work);
 }
 
 void work_unsafe(void *context, const char *reason)
 {
     struct node_work *work = context;
-    log_event(work->log, LOG_ERROR, "work", "no valid work for miners", LOG_TEXT("reason", reason));
+    log_event(work->core->log, LOG_ERROR, "work", "no valid work for miners",
+              LOG_TEXT("reason", reason));
     block_template_release(work->block_template);
     work->block_template = NULL;
     work_stop(work, "no working coin daemon");
-    feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->config));
+    feeds_count_lost_time(work->feeds, daemons_unsafe_after_ms(work->core->config));
 }
 
 static struct node_workbase *work_new(const struct node_work *work, struct mint *mint)
@@ -281,21 +311,21 @@ static void log_mint_failure(struct node_work *work, enum mint_result result)
         return;
     if (result != work->mint_logged)
         work->mint_log_again_at = (struct mono_time){INT64_MIN};
-    if (!log_take_turn(&work->mint_log_again_at, net_loop_now(work->loop)))
+    if (!log_take_turn(&work->mint_log_again_at, net_loop_now(work->core->loop)))
         return;
     work->mint_logged = result;
-    log_event(work->log, LOG_ERROR, "work", "cannot create new work",
+    log_event(work->core->log, LOG_ERROR, "work", "cannot create new work",
               LOG_TEXT("reason", mint_result_text(result)));
 }
 
 // Stops serving work on an old block if there has been no work on the newest block for a minute.
 static void stop_if_stale(struct node_work *work, const char *reason)
 {
-    struct mono_time now = net_loop_now(work->loop).mono;
+    struct mono_time now = net_loop_now(work->core->loop).mono;
     if (hash_is_zero(&work->prev) || work->stale_since.ms == MONO_NEVER.ms ||
         now.ms - work->stale_since.ms < WORK_STALE_MAX_MS)
         return;
-    log_event(work->log, LOG_ERROR, "work", "no work on the newest block for miners",
+    log_event(work->core->log, LOG_ERROR, "work", "no work on the newest block for miners",
               LOG_TEXT("reason", reason));
     work_stop(work, reason);
 }
@@ -308,14 +338,14 @@ static struct mint *make_mint(struct node_work *work)
         .coinbase_value = block_template->coinbase_value,
         .has_witness = block_template->has_witness,
         .witness_commitment = block_template->witness_commitment,
-        .now = net_loop_now(work->loop).wall,
+        .now = net_loop_now(work->core->loop).wall,
     };
     struct aux_work aux_work;
     if (merged_work(work->merged, &aux_work))
         spec.aux_work = &aux_work;
-    memcpy(spec.node_tag, work->node_tag, sizeof(spec.node_tag));
+    memcpy(spec.node_tag, swarm_node_tag(work->swarm), sizeof(spec.node_tag));
     struct mint *mint = NULL;
-    enum mint_result result = sharechain_mint(work->sharechain, &spec, &mint);
+    enum mint_result result = sharechain_mint(work->core->sharechain, &spec, &mint);
     log_mint_failure(work, result);
     if (result == MINT_PREV_UNKNOWN && !work->is_fetching_headers) {
         work->is_fetching_headers = true;
@@ -341,7 +371,7 @@ static bool template_agrees(const struct node_work *work, const struct mint *min
 static void wait_for_template(struct node_work *work, const struct mint *mint)
 {
     const struct block_template *block_template = work->block_template;
-    struct mono_time now = net_loop_now(work->loop).mono;
+    struct mono_time now = net_loop_now(work->core->loop).mono;
     backend_refresh(work->daemons->backend);
     if (work->stale_since.ms == MONO_NEVER.ms)
         work->stale_since = now;
@@ -349,10 +379,10 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
         return;
     work_stop(work, "the daemon's template does not match the pool: check that the daemon runs the "
                     "chain named in the pool file");
-    if (!log_take_turn(&work->chain_log_again_at, net_loop_now(work->loop)))
+    if (!log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
         return;
     log_event(
-        work->log, LOG_ERROR, "work", "block template does not match the headers",
+        work->core->log, LOG_ERROR, "work", "block template does not match the headers",
         LOG_I64("height", block_template->height), LOG_I64("height_by_headers", mint->height),
         LOG_U64("bits", block_template->bits), LOG_U64("bits_by_rules", mint->header_bits),
         LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool file"));
@@ -383,7 +413,7 @@ static void serve(struct node_work *work, struct mint *mint)
         .min_time = min_time,
         .branch = block_template->branch,
         .network_target = network_target,
-        .has_toy_blocks = chain_is_toy(work->pool->chain),
+        .has_toy_blocks = chain_is_toy(work->core->pool->chain),
         .is_clean = is_new_block,
         .prefix = base->prefix.data,
         .prefix_size = base->prefix.size,
@@ -394,23 +424,24 @@ static void serve(struct node_work *work, struct mint *mint)
     work->stale_since = MONO_NEVER;
     mint_release(work->mint);
     work->mint = mint_hold(mint);
-    meter_work_made(work->meter, stratum_work.is_clean);
-    stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->loop));
+    stopwatch_work_made(work->stopwatch, stratum_work.is_clean);
+    stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->core->loop));
     feeds_work_served(work->feeds);
-    meter_work_sent(work->meter);
-    web_events_job(work->dashboard->events, mint, stratum_work.is_clean);
+    stopwatch_work_sent(work->stopwatch);
+    core_publish(work->core,
+                 &(struct event){.kind = EVENT_JOB, .job = mint, .is_new_block = is_new_block});
     // After the jobs, which must not wait for it: the parts change slowly.
-    address_parts_update(&work->parts, work->env, work->sharechain, mint);
+    address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
 // Headers also arrive from peers. Their proof of work does not show that the blocks are valid; only
 // the daemon verifies that. So a longer chain is logged and has no other effect.
 static void watch_daemon_chain(struct node_work *work)
 {
-    const struct header_chain *headers = sharechain_headers(work->sharechain);
+    const struct header_chain *headers = sharechain_headers(work->core->sharechain);
     const struct header_node *best = header_chain_best(headers);
     const struct header_node *tip = header_chain_find(headers, &work->block_template->prev);
-    struct mono_time now = net_loop_now(work->loop).mono;
+    struct mono_time now = net_loop_now(work->core->loop).mono;
     if (tip == NULL || best->height < tip->height + 2) {
         work->short_chain_since = MONO_NEVER;
         return;
@@ -418,9 +449,9 @@ static void watch_daemon_chain(struct node_work *work)
     if (work->short_chain_since.ms == MONO_NEVER.ms)
         work->short_chain_since = now;
     if (now.ms - work->short_chain_since.ms < SHORT_CHAIN_MS ||
-        !log_take_turn(&work->chain_log_again_at, net_loop_now(work->loop)))
+        !log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
         return;
-    log_event(work->log, LOG_ERROR, "work", "peers have a longer chain than the coin daemon",
+    log_event(work->core->log, LOG_ERROR, "work", "peers have a longer chain than the coin daemon",
               LOG_I64("height", tip->height), LOG_I64("longer_height", best->height),
               LOG_TEXT("what_to_do", "check the daemon's network connection and version; blocks "
                                      "found on its chain may be orphaned"));
@@ -428,11 +459,11 @@ static void watch_daemon_chain(struct node_work *work)
 
 static bool store_has_room(struct node_work *work)
 {
-    bool has_room = store_pending_bytes(work->store) < STORE_PENDING_MAX;
+    bool has_room = store_pending_bytes(work->core->store) < STORE_PENDING_MAX;
     if (!has_room && !work->is_paused_for_store) {
-        log_event(work->log, LOG_ERROR, "work",
+        log_event(work->core->log, LOG_ERROR, "work",
                   "too much data waits for the disk, no work for miners",
-                  LOG_U64("pending_bytes", store_pending_bytes(work->store)));
+                  LOG_U64("pending_bytes", store_pending_bytes(work->core->store)));
         work_stop(work, "the disk is full");
     }
     work->is_paused_for_store = !has_room;
@@ -443,13 +474,14 @@ static bool store_has_room(struct node_work *work)
 // changes.
 static bool may_mint(struct node_work *work)
 {
-    const char *refusal = clock_refuses_work(work->clock);
+    const char *refusal = clock_refuses_work(work->clock, work->block_template);
     if (refusal == NULL)
         refusal = swarm_refuses_work(work->swarm);
     if (refusal != NULL && refusal != work->refusal_logged)
-        log_event(work->log, LOG_WARN, "work", "not serving miners", LOG_TEXT("reason", refusal));
+        log_event(work->core->log, LOG_WARN, "work", "not serving miners",
+                  LOG_TEXT("reason", refusal));
     if (refusal == NULL && work->refusal_logged != NULL) {
-        log_plain(work->log, LOG_INFO, "work", "serving miners");
+        log_plain(work->core->log, LOG_INFO, "work", "serving miners");
         work_stop(work, work->block_template == NULL
                             ? "waiting for the first block template of a coin daemon"
                             : "preparing the first work");
@@ -465,16 +497,16 @@ static bool may_mint(struct node_work *work)
 void work_make(struct node_work *work)
 {
     work->is_wanted = false;
-    struct now now = net_loop_now(work->loop);
+    struct now now = net_loop_now(work->core->loop);
     net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
     fetch_lost_header(work, now);
-    const char *refusal = operate_refuses_work(work->operate);
+    const char *refusal = work_drain_reason(work);
     if (refusal != NULL) {
         work_stop(work, refusal);
         return;
     }
-    if (!may_mint(work) || work->block_template == NULL || merged_is_awaited(work->merged) ||
-        !store_has_room(work))
+    if (!may_mint(work) || work->block_template == NULL ||
+        (work->mint == NULL && merged_is_awaited(work->merged)) || !store_has_room(work))
         return;
     watch_daemon_chain(work);
     struct mint *mint = make_mint(work);
@@ -487,66 +519,4 @@ void work_make(struct node_work *work)
         wait_for_template(work, mint);
     }
     mint_release(mint);
-}
-
-// A job that proves this node's work ignores the rest of its address: a small node beside large
-// ones would wait too long for a share.
-static uint8_t choose_shift(const struct node_work *work, const struct mint *mint,
-                            const struct stratum_job_request *request, bool is_proof)
-{
-    struct grain_wish wish = {.hashrate = request->hashrate,
-                              .difficulty_min = request->difficulty_min};
-    if (!is_proof) {
-        wish.part = address_parts_get(&work->parts, &request->payee->payout);
-        wish.window_links = work->parts.window_links;
-    }
-    return grain_shift_choose(work->pool, mint, &wish);
-}
-
-struct payee work_payee(const struct node_workbase *base, const struct payee *payee)
-{
-    struct payee paid = *payee;
-    if (base->aux_template == NULL)
-        paid.aux = (struct script){0};
-    return paid;
-}
-
-void work_share_info(const struct node_workbase *base, const struct payee *payee,
-                     const struct stratum_commitment *commitment, struct share_info *info)
-{
-    const struct payee paid = work_payee(base, payee);
-    mint_share_info(base->mint, &paid, commitment->grain_shift, info);
-    if (commitment->tag != 0) {
-        struct team team = team_of_number(commitment->tag);
-        team_to_tag(&team, info->node_tag);
-    }
-}
-
-bool work_job_commitment(struct node_work *work, const struct stratum_job_request *request,
-                         struct stratum_commitment *commitment, struct buffer *own_prefix)
-{
-    const struct node_workbase *base = request->owner;
-    const struct mint *mint = base->mint;
-    struct share_info info;
-    if (base->aux_template == NULL && merged_refuses(work->merged, request->payee))
-        return false;
-    const struct payee paid = work_payee(base, request->payee);
-    if (request->is_solo) {
-        solo_commitment(base, &paid, commitment, own_prefix);
-        return !own_prefix->failed;
-    }
-    // Shares with a team tag do not identify the node, so some jobs carry the node tag as proof.
-    bool is_proof = swarm_wants_proof(work->swarm) && ++work->jobs_made % JOBS_PER_PROOF == 0;
-    commitment->tag = is_proof ? 0 : team_to_number(request->team);
-    commitment->grain_shift = choose_shift(work, mint, request, is_proof);
-    work_share_info(base, request->payee, commitment, &info);
-    share_info_hash(&info, &commitment->share_info_hash);
-    mint_grain_target(mint, commitment->grain_shift, &commitment->grain_target);
-    commitment->link_target = mint->link_target;
-    commitment->time_max = mint->header_time_max;
-    if (mint->is_solo)
-        mint_write_prefix(mint, &paid, own_prefix);
-    else if (mint->is_aux_solo)
-        mint_write_head(mint, &paid, own_prefix);
-    return !own_prefix->failed;
 }

@@ -5,19 +5,16 @@
 #define SHOAL_NODE_MINING_WORK_H
 
 #include "node/io/daemon/backend.h"
+#include "node/mining/core.h"
 #include "node/mining/grain_shift.h"
-#include "sharechain/sharechain.h"
 #include "stratum/stratum.h"
 
 struct feeds;
-struct meter;
-struct net_loop;
 struct net_timer;
 struct node_clock;
 struct node_daemons;
-struct node_dashboard;
 struct node_merged;
-struct node_operate;
+struct stopwatch;
 struct swarm;
 
 // Data shared by all jobs of one template. The jobs in the Stratum engine hold the references.
@@ -29,24 +26,15 @@ struct node_workbase {
 };
 
 struct node_work {
-    // Borrowed, set by node_join
-    const struct config *config;
-    const struct pool *pool;
-    struct net_loop *loop;
-    struct log *log;
-    const struct env *env;
-    struct store *store;
-    struct sharechain *sharechain;
+    // Borrowed
+    const struct node_core *core;
+    struct stopwatch *stopwatch;
     struct stratum *stratum;
     struct feeds *feeds;
     struct swarm *swarm;
-    struct meter *meter;
-    const struct node_dashboard *dashboard;
     struct node_daemons *daemons;
     struct node_merged *merged;
     struct node_clock *clock;
-    const struct node_operate *operate;
-    const uint8_t *node_tag;
     // State
     struct block_template *block_template; // the newest; NULL before the first
     struct hash256 new_tip;                // of the daemon, while its header is fetched; zero: none
@@ -56,6 +44,7 @@ struct node_work {
     struct hash256 prev;
     struct net_timer *timer; // next renewal or retry
     bool is_wanted;          // create new work at the end of this turn
+    bool is_drained;         // the operator has sent the miners away
     bool is_paused_for_store;
     struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;
@@ -89,22 +78,22 @@ void work_unsafe(void *context, const char *reason);
 void work_headers_arrived(void *context, const uint8_t *headers, size_t count);
 bool work_has_header(void *context, const struct hash256 *id);
 void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result);
+// The same two of the auxiliary chain.
+void work_aux_template_changed(void *context, struct block_template *block_template,
+                               bool is_new_block);
+void work_aux_unsafe(void *context, const char *reason);
 // Creates new work from the newest template and the best link, or logs why it cannot.
 void work_make(struct node_work *work);
 // Stops serving work until work_make succeeds again. Miners get the work of a fall-back pool, if
 // one is configured; else they are disconnected and fail over.
 void work_stop(struct node_work *work, const char *reason);
-// The same, but asks miners to reconnect elsewhere (client.reconnect).
-void work_send_away(struct node_work *work, const char *reason);
-// The scripts that shares of this work pay: without a template of the auxiliary chain only the own
-// one (protocol section 9).
-struct payee work_payee(const struct node_workbase *base, const struct payee *payee);
-// Fills in the share_info that the shares of a job commit to.
-void work_share_info(const struct node_workbase *base, const struct payee *payee,
-                     const struct stratum_commitment *commitment, struct share_info *info);
-// False if the miner gets no job.
-bool work_job_commitment(struct node_work *work, const struct stratum_job_request *request,
-                         struct stratum_commitment *commitment, struct buffer *own_prefix);
+// Asks miners to reconnect elsewhere (client.reconnect), and serves none until work_undrain.
+void work_drain(struct node_work *work);
+void work_undrain(struct node_work *work);
+// A drain that began in the process that this one continues.
+void work_stay_drained(struct node_work *work);
+// The drain as the reason why no miner is served; NULL if the node is not drained.
+const char *work_drain_reason(const struct node_work *work);
 void work_released(void *context, void *owner);
 // Serves a work of the process that this one continues. New jobs have it until the daemons send a
 // template.

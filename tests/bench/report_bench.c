@@ -11,10 +11,9 @@
 #include "node/books/payments/payments.h"
 #include "node/api/documents/report.h"
 #include "node/books/standings/standings.h"
-#include "node/state.h"
+#include "tests/support/idle_node.h"
 #include "tests/bench/default_pool.h"
 #include "tests/bench/report_bench_farm.h"
-#include "tests/support/idle_node.h"
 #include "tests/support/share_maker.h"
 
 #define GRAINS           340000 // the history of a default pool
@@ -41,7 +40,7 @@ struct scene {
     struct config config;
     struct pool pool;
     struct maker_random random;
-    struct node node;
+    struct idle_node node;
     struct buffer out;
     int64_t clock_s;
     uint64_t salt;
@@ -118,7 +117,7 @@ static void grow_link(struct scene *scene)
     }
     mint_release(mint);
     scene->links++;
-    while (standings_follow(scene->node.standings, false)) {
+    while (standings_follow(scene->node.books.standings, false)) {
     }
     scene->clock_s += is_early ? EARLY_S : SPACING_S;
     if (scene->links % SETTLE_LINKS == 0 && !store_settle(scene->node.store, 20000))
@@ -127,18 +126,18 @@ static void grow_link(struct scene *scene)
 
 static void mint_work(struct scene *scene)
 {
-    struct node *node = &scene->node;
+    struct idle_node *node = &scene->node;
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct mint_spec spec = {
         .prev = best->id,
         .coinbase_value = chain_subsidy(node->pool->chain, best->height + 1),
         .now = {scene->clock_s * 1000},
     };
-    mint_release(node->work.mint);
-    node->work.mint = NULL;
-    if (sharechain_mint(node->sharechain, &spec, &node->work.mint) != MINT_OK)
+    mint_release(node->mining.work.mint);
+    node->mining.work.mint = NULL;
+    if (sharechain_mint(node->sharechain, &spec, &node->mining.work.mint) != MINT_OK)
         fail("no work could be made");
-    node->work.prev = best->id;
+    node->mining.work.prev = best->id;
 }
 
 static void open_daemons(struct scene *scene)
@@ -147,11 +146,11 @@ static void open_daemons(struct scene *scene)
     struct config_list *daemons = &scene->config.daemon.urls;
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://127.0.0.1:1");
     daemons->count = 1;
-    if (!daemons_open(&scene->node.daemons, error))
+    if (!mining_open_daemons(&scene->node.mining, COIN_OWN, error))
         fail(error);
 }
 
-static void fill_miner_book(struct node *node)
+static void fill_miner_book(struct idle_node *node)
 {
     struct now now = net_loop_now(node->loop);
     for (uint64_t i = 1; i <= ADDRESSES; i++) {
@@ -160,13 +159,13 @@ static void fill_miner_book(struct node *node)
             .session = i, .worker = "rig", .kind = "bitaxe", .team = "", .payout = &payout};
         struct stratum_checked_share checked = {
             .session = i, .worker = "rig", .difficulty = (double)i, .hash_difficulty = (double)i};
-        miner_book_connected(node->miner_book, &session, now);
-        miner_book_checked(node->miner_book, &checked, now);
+        miner_book_connected(node->books.miner_book, &session, now);
+        miner_book_checked(node->books.miner_book, &checked, now);
     }
 }
 
 // A year of blocks that pay as many miners as a block can on most devices.
-static void fill_payments(struct node *node)
+static void fill_payments(struct idle_node *node)
 {
     struct coinbase_output outputs[PAYEES];
     for (uint32_t i = 0; i < PAYEES; i++)
@@ -181,7 +180,7 @@ static void fill_payments(struct node *node)
     }
 }
 
-static void fill_work_days(struct node *node)
+static void fill_work_days(struct idle_node *node)
 {
     struct now now = net_loop_now(node->loop);
     struct script payout = maker_script(1);
@@ -192,7 +191,7 @@ static void fill_work_days(struct node *node)
             snprintf(name, sizeof(name), "rack%02u-%03u", i / 50, i);
             struct stratum_checked_share share = {
                 .worker = name, .payout = &payout, .difficulty = 1000 + i};
-            work_days_add(node->work_days, &share, now);
+            work_days_add(node->books.work_days, &share, now);
         }
     }
 }
@@ -200,7 +199,7 @@ static void fill_work_days(struct node *node)
 static void scene_open(struct scene *scene, const char *folder)
 {
     char error[256];
-    struct node *node = &scene->node;
+    struct idle_node *node = &scene->node;
     const struct store_lmdb_options options = {.path = folder};
     memset(scene, 0, sizeof(*scene));
     default_pool(&scene->pool);
@@ -279,9 +278,9 @@ static void choose_questions(const struct scene *scene, struct questions *questi
     address_encode(scene->pool.chain, &script, rare);
     sharechain_link_at(scene->node.sharechain, scene->links / 2, &link);
     hash_to_hex(&link.id, link_id);
-    if (payout_book_count(scene->node.payout_book) == 0)
+    if (payout_book_count(scene->node.books.payout_book) == 0)
         fail("no link is a block");
-    hash_to_display(&payout_book_get(scene->node.payout_book, 0)->id, block_id);
+    hash_to_display(&payout_book_get(scene->node.books.payout_book, 0)->id, block_id);
     add_about(questions, "shares", "limit", "500", "shares, 500 of them");
     add_about(questions, "shares", "address", usual, "shares of one of 2 000 miners");
     add_about(questions, "shares", "address", rare, "shares of a miner with one, years ago");
@@ -319,7 +318,7 @@ static double follow_blocks(struct scene *scene)
     double worst = 0;
     for (int i = 0; i < 1000; i++) {
         double begin = bench_now_ns();
-        payout_book_follow(scene->node.payout_book);
+        payout_book_follow(scene->node.books.payout_book);
         double took = (bench_now_ns() - begin) / 1e6;
         worst = took > worst ? took : worst;
     }
@@ -345,7 +344,7 @@ static void print_times(struct bench *bench, struct questions *questions)
 // As after a first sync: nothing is saved, and all shares come from the disk by the reader thread.
 static void measure_standings(struct bench *bench, struct scene *scene)
 {
-    struct node *node = &scene->node;
+    struct idle_node *node = &scene->node;
     struct store *saved = store_memory_new();
     struct standings *standings = standings_new(&node->env, node->sharechain, saved);
     struct standings_view view = {.height = 0};
@@ -386,7 +385,7 @@ static void measure(struct bench *bench, struct scene *scene)
     for (size_t round = 0; round < bench->rounds; round++) {
         grow_link(scene);
         mint_work(scene);
-        payout_book_follow(scene->node.payout_book);
+        payout_book_follow(scene->node.books.payout_book);
         for (size_t i = 0; i < questions.count; i++)
             questions.items[i].times_ms[round] = make_document(scene, &questions.items[i]);
     }

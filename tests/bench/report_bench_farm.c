@@ -6,9 +6,8 @@
 #include "node/api/notify/watch_workers.h"
 #include "node/api/documents/report.h"
 #include "node/api/documents/report_notify.h"
-#include "node/state.h"
-#include "tests/bench/default_pool.h"
 #include "tests/support/idle_node.h"
+#include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"
 
 #define FEW         2000
@@ -26,7 +25,7 @@ struct farm {
     struct config config;
     struct pool pool;
     struct maker_random random;
-    struct node node;
+    struct idle_node node;
     struct script payout;
     char address[ADDRESS_SIZE_MAX];
     char (*names)[16];
@@ -58,7 +57,7 @@ static void connect_worker(struct farm *farm, size_t i)
                                            .kind = "antminer",
                                            .team = "",
                                            .payout = &farm->payout};
-    miner_book_connected(farm->node.miner_book, &session, net_loop_now(farm->node.loop));
+    miner_book_connected(farm->node.books.miner_book, &session, net_loop_now(farm->node.loop));
 }
 
 // As for each share of a miner (node/mining/miners.c).
@@ -70,8 +69,8 @@ static void judge(struct farm *farm, uint64_t session, const char *worker)
                                           .payout = &farm->payout,
                                           .difficulty = 1000,
                                           .hash_difficulty = 1000};
-    miner_book_checked(farm->node.miner_book, &share, now);
-    work_days_add(farm->node.work_days, &share, now);
+    miner_book_checked(farm->node.books.miner_book, &share, now);
+    work_days_add(farm->node.books.work_days, &share, now);
 }
 
 static struct farm *farm_new(size_t count)
@@ -79,7 +78,7 @@ static struct farm *farm_new(size_t count)
     struct farm *farm = calloc(1, sizeof(*farm));
     if (farm == NULL)
         fail("out of memory");
-    struct node *node = &farm->node;
+    struct idle_node *node = &farm->node;
     default_pool(&farm->pool);
     maker_env_init(&node->env, &farm->random, 5);
     node->config = &farm->config;
@@ -99,11 +98,11 @@ static struct farm *farm_new(size_t count)
         connect_worker(farm, i);
         judge(farm, i + 1, farm->names[i]);
         if (i % AWAY_EVERY == 0)
-            miner_book_gone(node->miner_book, i + 1, net_loop_now(node->loop));
+            miner_book_gone(node->books.miner_book, i + 1, net_loop_now(node->loop));
     }
     struct stratum_session_view proxy = {
         .session = PROXY, .worker = "proxy", .kind = "proxy", .team = "", .payout = &farm->payout};
-    miner_book_connected(node->miner_book, &proxy, net_loop_now(node->loop));
+    miner_book_connected(node->books.miner_book, &proxy, net_loop_now(node->loop));
     return farm;
 }
 
@@ -138,7 +137,7 @@ static double connection_ns(struct farm *farm)
     double begin = bench_cpu_ns();
     for (size_t i = 0; i < SHARES; i++) {
         size_t worker = next_worker(farm);
-        miner_book_gone(farm->node.miner_book, worker + 1, net_loop_now(farm->node.loop));
+        miner_book_gone(farm->node.books.miner_book, worker + 1, net_loop_now(farm->node.loop));
         connect_worker(farm, worker);
     }
     return (bench_cpu_ns() - begin) / SHARES;
@@ -213,7 +212,7 @@ static double save_ns(struct farm *farm)
     struct now now = net_loop_now(farm->node.loop);
     now.mono.ms += 1001;
     double begin = bench_cpu_ns();
-    miner_book_tick(farm->node.miner_book, now);
+    miner_book_tick(farm->node.books.miner_book, now);
     return bench_cpu_ns() - begin;
 }
 

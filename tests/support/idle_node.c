@@ -1,59 +1,74 @@
 #include "tests/support/idle_node.h"
 
 #include <assert.h>
-#include <stdlib.h>
-#include "node/books/standings/standings.h"
+#include "node/api/metrics/meter.h"
 #include "tests/support/share_maker.h"
 
-void idle_node_open(struct node *node)
+static void publish(void *context, const struct event *event)
 {
-    struct stratum_config config = stratum_config_default(node->pool->chain);
-    struct stratum_events events;
-    node->log = node->env.log;
-    node->loop = net_loop_new();
-    assert(node->loop != NULL);
-    node_join(node);
-    work_open(&node->work);
-    node->miners.sockets = map_new(&node->env);
-    node->miner_book = miners_open_book(&node->miners);
-    node->work_days = work_days_new(&node->env, node->store);
-    node->payout_book = payout_book_new(node->sharechain, node->store);
-    node->aux_book = aux_book_new(&node->env, node->sharechain, &node->aux_paid);
-    assert(node->miner_book != NULL && node->work_days != NULL && node->payout_book != NULL &&
-           node->aux_book != NULL);
-    node->standings = standings_new(&node->env, node->sharechain, node->store);
-    miners_fill_events(&node->miners, &events);
-    node->stratum = stratum_new(&node->env, &events, &config);
-    node->miners.stratum = node->stratum;
-    node->feeds = miners_open_feeds(&node->miners);
-    node->miners.feeds = node->feeds;
-    assert(node->standings != NULL && node->stratum != NULL && node->feeds != NULL);
-    node_join(node);
+    struct idle_node *node = context;
+    books_apply(&node->books, event);
+    if (node->meter != NULL)
+        meter_apply(node->meter, event);
 }
 
-void idle_node_close(struct node *node)
+void idle_node_open(struct idle_node *node)
 {
-    daemons_close(&node->daemons);
-    daemons_close(&node->aux_daemons);
-    miners_close(&node->miners);
-    merged_close(&node->merged);
-    work_close(&node->work);
-    miner_book_free(node->miner_book, net_loop_now(node->loop));
-    work_days_free(node->work_days);
-    payout_book_free(node->payout_book);
-    aux_book_free(node->aux_book);
-    aux_paid_clear(&node->aux_paid);
-    standings_free(node->standings);
+    node->loop = net_loop_new();
+    assert(node->loop != NULL);
+    node->core = (struct node_core){.config = node->config,
+                                    .pool = node->pool,
+                                    .loop = node->loop,
+                                    .log = node->env.log,
+                                    .env = &node->env,
+                                    .store = node->store,
+                                    .sharechain = node->sharechain,
+                                    .publish = publish,
+                                    .context = node};
+    node->books = (struct books){.env = &node->env,
+                                 .pool = node->pool,
+                                 .loop = node->loop,
+                                 .store = node->store,
+                                 .sharechain = node->sharechain};
+    mining_init(&node->mining, &node->core, &node->books);
+    node->books.standings = standings_new(&node->env, node->sharechain, node->store); // uncounted
+    books_open(&node->books);
+    node->stratum = node->mining.miners.stratum;
+    node->upgrade.mining = &node->mining;
+    node->operate = (struct node_operate){
+        .config = node->config,
+        .core = &node->core,
+        .mining = &node->mining,
+        .upgrade = &node->upgrade,
+        .sources = &node->sources,
+        .server = {&node->dashboard, dashboard_renew, dashboard_renew_certificate}};
+    node->dashboard = (struct node_dashboard){.config = node->config,
+                                              .loop = node->loop,
+                                              .log = node->env.log,
+                                              .env = &node->env,
+                                              .operate = &node->operate,
+                                              .sources = &node->sources};
+    idle_node_sources(node);
+}
+
+void idle_node_close(struct idle_node *node)
+{
+    node->meter = NULL;
+    mining_close(&node->mining);
+    books_close(&node->books);
     sharechain_free(node->sharechain);
     store_close(node->store);
     net_loop_free(node->loop);
-    free(node->blocks.items);
-    free(node->aux_blocks.items);
     maker_env_clear(&node->env);
 }
 
-struct report_sources *idle_node_sources(struct node *node)
+struct report_sources *idle_node_sources(struct idle_node *node)
 {
-    node_join(node);
+    node->core.store = node->store;
+    node->core.sharechain = node->sharechain;
+    node->sources = report_sources_of(&node->mining, &node->upgrade);
+    node->sources.access = node->access;
+    node->operate.access = node->access;
+    node->dashboard.access = node->access;
     return &node->sources;
 }

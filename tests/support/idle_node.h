@@ -1,17 +1,41 @@
-// A node without sockets, whose Stratum engine has no miners. For tests and benchmarks of its
-// status documents.
+// The parts of a node without sockets, whose Stratum engine has no miners. For tests and benchmarks
+// of single parts and of documents; tests/world has whole nodes.
 #ifndef SHOAL_TESTS_SUPPORT_IDLE_NODE_H
 #define SHOAL_TESTS_SUPPORT_IDLE_NODE_H
 
-#include "node/state.h"
+#include "node/api/actions/operate.h"
+#include "node/api/documents/report.h"
+#include "node/api/server/dashboard.h"
+#include "node/mining/mining.h"
+#include "node/mining/upgrade/upgrade.h"
 
-// Creates the missing parts of a node that has env, config, pool, store and share-chain. It has no
-// daemons.
-void idle_node_open(struct node *node);
+struct idle_node {
+    // The caller sets these before idle_node_open.
+    struct config *config;
+    const struct pool *pool;
+    struct env env;
+    struct store *store;
+    struct sharechain *sharechain;
+
+    struct net_loop *loop;
+    struct stratum *stratum;
+    struct node_core core;
+    struct books books;
+    struct mining mining;
+    struct node_upgrade upgrade;
+    struct access *access; // NULL unless a test sets it
+    struct meter *meter;   // the same; it gets the events
+    struct report_sources sources;
+    struct node_operate operate;
+    struct node_dashboard dashboard;
+};
+
+// Makes the other parts. The node has no daemons and no peers.
+void idle_node_open(struct idle_node *node);
 // Frees all parts of the node, including those created before idle_node_open.
-void idle_node_close(struct node *node);
+void idle_node_close(struct idle_node *node);
 
-// What documents and metrics read of the node, also after a test has changed a part.
-struct report_sources *idle_node_sources(struct node *node);
+// What documents, metrics and actions use of the node, also after a test has replaced a part.
+struct report_sources *idle_node_sources(struct idle_node *node);
 
 #endif

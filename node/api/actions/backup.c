@@ -96,7 +96,7 @@ static void write_files(const struct node_operate *operate, struct json_writer *
     buffer_init(&config, LIMIT_CONFIG_FILE_SIZE);
     buffer_init(&pool, LIMIT_POOL_FILE_SIZE);
     config_write_setup(operate->config, &config);
-    pool_write_text(operate->pool, &pool);
+    pool_write_text(operate->core->pool, &pool);
     json_write_u64(writer, "schema", STORE_SCHEMA);
     write_secret_text(writer, "config", &config);
     write_secret_text(writer, "pool", &pool);
@@ -136,13 +136,14 @@ bool backup_answer(struct node_operate *operate, const char *command,
     struct api_identity owner = access_local();
     if (!is_first && strcmp(command, "backup/next") != 0)
         return false;
-    struct backup_task *task = access_task_new(sizeof(*task), &owner, net_loop_now(operate->loop));
+    struct backup_task *task =
+        access_task_new(sizeof(*task), &owner, net_loop_now(operate->core->loop));
     task->task.caller = *caller;
     task->operate = operate;
     task->is_first = is_first;
     if (is_first && (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
         store_copy_end(operate->copy);
-        operate->copy = store_copy_begin(operate->store);
+        operate->copy = store_copy_begin(operate->core->store);
         operate->copy_ticket = caller->ticket;
     }
     if (operate->copy != NULL && operate->copy_ticket == caller->ticket) {

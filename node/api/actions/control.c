@@ -50,7 +50,7 @@ static void client_forget(struct control_client *client)
 static void client_is_active(struct control_client *client)
 {
     struct control *control = client->control;
-    struct now now = net_loop_now(control->operate->loop);
+    struct now now = net_loop_now(control->operate->core->loop);
     TAILQ_REMOVE(&control->clients, client, link);
     TAILQ_INSERT_HEAD(&control->clients, client, link);
     net_timer_start(client->idle, mono_after(now.mono, IDLE_MS));
@@ -209,7 +209,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     control->last_number++;
     client->number = control->last_number;
     client->connection = connection;
-    client->idle = net_timer_new(control->operate->loop, on_idle, client);
+    client->idle = net_timer_new(control->operate->core->loop, on_idle, client);
     if (control->clients_count >= CONNECTIONS_MAX)
         client_drop(TAILQ_LAST(&control->clients, control_clients));
     TAILQ_INSERT_HEAD(&control->clients, client, link);
@@ -228,11 +228,11 @@ struct control *control_new(struct node_operate *operate, char *error)
         .send_bytes_max = REPORT_SIZE_MAX + LINE_SIZE_MAX,
         .accepted = on_accepted,
         .context = control,
-        .log = operate->log,
+        .log = operate->core->log,
     };
     control->operate = operate;
     TAILQ_INIT(&control->clients);
-    control->listener = net_listener_open(operate->loop, &options, reason);
+    control->listener = net_listener_open(operate->core->loop, &options, reason);
     if (control->listener != NULL)
         return control;
     snprintf(error, NODE_ERROR_SIZE, "data: cannot open the control socket: %s", reason);

@@ -25,7 +25,7 @@ static void write_what(const struct operation *operation, char what[WHAT_SIZE])
 static void log_result(const struct operation *operation, const char *what, const char *result)
 {
     const struct api_identity *who = &operation->task.who;
-    log_event(operation->operate->log, LOG_INFO, "operate", "operator action",
+    log_event(operation->operate->core->log, LOG_INFO, "operate", "operator action",
               LOG_TEXT("action", operation->action->name), LOG_TEXT("who", who->name),
               LOG_TEXT("from", who->address), LOG_TEXT("what", what), LOG_TEXT("result", result));
 }
@@ -36,7 +36,7 @@ static void apply(struct operation *operation)
     json_writer_init(&writer, &operation->task.document);
     json_begin_object(&writer, NULL);
     json_write_text(&writer, "document", operation->action->name);
-    json_write_i64(&writer, "now", wall_seconds(net_loop_now(operation->operate->loop).wall));
+    json_write_i64(&writer, "now", wall_seconds(net_loop_now(operation->operate->core->loop).wall));
     operation->action->apply(operation, &writer);
     json_end_object(&writer);
 }
@@ -75,7 +75,7 @@ struct operation *operation_new(struct node_operate *operate, const struct opera
                                 const struct api_identity *who)
 {
     struct operation *operation =
-        access_task_new(sizeof(*operation), who, net_loop_now(operate->loop));
+        access_task_new(sizeof(*operation), who, net_loop_now(operate->core->loop));
     operation->operate = operate;
     operation->action = action;
     operation->task.check = check;
@@ -110,7 +110,7 @@ static bool answer_operation(struct node_operate *operate, const char *name, str
 static bool answer_call(const struct node_operate *operate, struct json_value line,
                         const struct access_caller *caller)
 {
-    struct access_call *call = access_call_read(line, net_loop_now(operate->loop));
+    struct access_call *call = access_call_read(line, net_loop_now(operate->core->loop));
     if (call == NULL)
         return false;
     call->task.caller = *caller;
@@ -136,7 +136,7 @@ static void on_reloaded(struct access_task *task)
 {
     const struct node_operate *operate = task->caller.context;
     if (task->change.problem.status != 0)
-        log_event(operate->log, LOG_ERROR, "config", "reload failed",
+        log_event(operate->core->log, LOG_ERROR, "config", "reload failed",
                   LOG_TEXT("reason", task->change.problem.detail));
 }
 

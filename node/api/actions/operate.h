@@ -6,47 +6,36 @@
 
 #include "node/api/accounts/access_task.h"
 #include "node/api/routing/parameter.h"
-#include "node/node.h"
+#include "node/io/certificate.h"
+#include "node/mining/mining.h"
 
 struct access;
-struct feeds;
-struct miner_book;
-struct node_daemons;
-struct node_dashboard;
-struct node_merged;
-struct node_miners;
 struct node_upgrade;
-struct node_work;
 struct notify;
 struct operation;
 struct report_sources;
-struct store;
-struct stratum;
-struct swarm;
+
+// The HTTP server, which a reload changes (node/api/server/dashboard.h).
+struct operate_server {
+    void *context;
+    bool (*renew)(void *context, const struct config *before, const struct certificate_files *files,
+                  char error[NODE_ERROR_SIZE]);
+    bool (*renew_certificate)(void *context, const struct certificate_files *files,
+                              char error[NODE_ERROR_SIZE]);
+};
 
 struct node_operate {
-    // Borrowed, set by node_join
+    // Borrowed
     struct config *config; // changed by a reload
-    const struct pool *pool;
-    struct net_loop *loop;
-    struct log *log;
-    struct store *store;
-    struct stratum *stratum;
-    struct feeds *feeds;
-    struct swarm *swarm;
-    struct miner_book *miner_book;
+    const struct node_core *core;
+    struct mining *mining;
+    struct node_upgrade *upgrade;
     struct access *access;
     struct notify *notify;
-    struct node_daemons *daemons, *aux_daemons;
-    struct node_miners *miners;
-    struct node_work *work;
-    struct node_merged *merged;
-    struct node_dashboard *dashboard;
-    struct node_upgrade *upgrade;
     const struct report_sources *sources;
+    struct operate_server server;
     // State
-    bool is_drained; // no miners are served
-    int argc;        // arguments of the program, for a reload
+    int argc; // arguments of the program, for a reload
     const char *const *argv;
     struct store_copy *copy; // of a backup; NULL: none, or a part is being read (backup.h)
     uint64_t copy_ticket;    // of the client that makes it
@@ -98,10 +87,5 @@ bool operate_answer(struct node_operate *operate, const char *line, size_t size,
 
 // Executes config/reload for SIGHUP and logs the result.
 void operate_hangup(struct node_operate *operate);
-
-// A drain that began in the process that this one continues.
-void operate_continue(struct node_operate *operate, bool is_drained);
-// Why the operator's drain stops miners from being served; NULL if not drained. Static text.
-const char *operate_refuses_work(const struct node_operate *operate);
 
 #endif

@@ -44,8 +44,7 @@ static bool read_address(struct operation *operation, struct address *address)
 static struct network *network_of(struct operation *operation)
 {
     struct swarm_view view = {.network = NULL};
-    if (operation->operate->swarm != NULL)
-        swarm_view(operation->operate->swarm, &view);
+    swarm_view(operation->operate->mining->swarm, &view);
     if (view.network == NULL)
         api_problem_set(&operation->task.change.problem, 503, NULL,
                         "The peer network has not started yet. Try again in a few seconds.");
@@ -63,18 +62,19 @@ static void ban(struct operation *operation, struct json_writer *answer)
 {
     struct node_operate *operate = operation->operate;
     bool is_for_miners = operation->action->is_for_miners;
-    struct now now = net_loop_now(operate->loop);
+    struct now now = net_loop_now(operate->core->loop);
     int64_t ms = (int64_t)operation->values[BAN_SECONDS].number * 1000;
     int64_t until_s = (now.wall.ms + ms) / 1000;
     struct address address;
     read_address(operation, &address);
     struct stratum_peer miner = bans_miner(&address);
-    bans_keep(operate->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
-    store_flush(operate->store);
+    bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
+    store_flush(operate->core->store);
     json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
     json_write_i64(answer, "until", until_s);
     if (is_for_miners)
-        json_write_u64(answer, "sessions_ended", stratum_ban(operate->stratum, &miner, ms, now));
+        json_write_u64(answer, "sessions_ended",
+                       stratum_ban(operate->mining->miners.stratum, &miner, ms, now));
     else
         json_write_u64(answer, "links_ended",
                        network_ban(network_of(operation), &address, ms, now));
@@ -91,8 +91,8 @@ static bool check_unban(struct operation *operation)
     if ((!is_for_miners && network == NULL) || !read_address(operation, &address))
         return false;
     struct stratum_peer miner = bans_miner(&address);
-    bool is_banned =
-        is_for_miners && stratum_is_banned(operate->stratum, &miner, net_loop_now(operate->loop));
+    bool is_banned = is_for_miners && stratum_is_banned(operate->mining->miners.stratum, &miner,
+                                                        net_loop_now(operate->core->loop));
     while (!is_for_miners && !is_banned &&
            peers_next_ban(network_peers(network), &cursor, &banned, &until))
         is_banned = address_is_same_host(&banned, &address);
@@ -108,13 +108,13 @@ static void unban(struct operation *operation, struct json_writer *answer)
     struct address address;
     read_address(operation, &address);
     struct stratum_peer miner = bans_miner(&address);
-    bans_forget(operate->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
-    store_flush(operate->store);
+    bans_forget(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
+    store_flush(operate->core->store);
     json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
     json_write_bool(answer, "was_banned",
-                    is_for_miners
-                        ? stratum_unban(operate->stratum, &miner, net_loop_now(operate->loop))
-                        : peers_unban(network_peers(network_of(operation)), &address));
+                    is_for_miners ? stratum_unban(operate->mining->miners.stratum, &miner,
+                                                  net_loop_now(operate->core->loop))
+                                  : peers_unban(network_peers(network_of(operation)), &address));
 }
 
 struct session_search {
@@ -132,7 +132,8 @@ static bool check_disconnect(struct operation *operation)
 {
     struct node_operate *operate = operation->operate;
     struct session_search search = {.session = operation->values[0].number};
-    stratum_each_session(operate->stratum, net_loop_now(operate->loop), find_session, &search);
+    stratum_each_session(operate->mining->miners.stratum, net_loop_now(operate->core->loop),
+                         find_session, &search);
     return search.is_found ||
            api_problem_set(&operation->task.change.problem, 404, "session",
                            "session: no connected miner has this number; \"shoal miners\" shows "
@@ -145,13 +146,14 @@ static void disconnect_miner(struct operation *operation, struct json_writer *an
     uint64_t session = operation->values[0].number;
     json_write_u64(answer, "session", session);
     json_write_bool(answer, "was_connected",
-                    stratum_disconnect(operate->stratum, session, net_loop_now(operate->loop)));
+                    stratum_disconnect(operate->mining->miners.stratum, session,
+                                       net_loop_now(operate->core->loop)));
 }
 
 static bool read_payout(struct operation *operation, struct script *payout)
 {
     const char *text = operation->values[WORKER_ADDRESS].text;
-    const struct chain_params *chain = operation->operate->pool->chain;
+    const struct chain_params *chain = operation->operate->core->pool->chain;
     struct address_typed typed;
     char why[ADDRESS_WHY_SIZE];
     address_typed_read(text, strlen(text), &typed);
@@ -190,8 +192,8 @@ static bool check_remove_worker(struct operation *operation)
     struct script payout;
     if (!read_payout(operation, &payout))
         return false;
-    miner_book_each_worker(operate->miner_book, &payout, net_loop_now(operate->loop), count_absent,
-                           &found);
+    miner_book_each_worker(operate->mining->books->miner_book, &payout,
+                           net_loop_now(operate->core->loop), count_absent, &found);
     if (found.absent > 0)
         return true;
     if (found.name == NULL)
@@ -214,8 +216,8 @@ static void remove_worker(struct operation *operation, struct json_writer *answe
     if (!read_payout(operation, &payout))
         return;
     json_write_u64(answer, "workers_removed",
-                   miner_book_remove(operate->miner_book, &payout, worker_name(operation),
-                                     net_loop_now(operate->loop)));
+                   miner_book_remove(operate->mining->books->miner_book, &payout,
+                                     worker_name(operation), net_loop_now(operate->core->loop)));
 }
 
 static void set_log_level(struct operation *operation, struct json_writer *answer)
@@ -224,7 +226,7 @@ static void set_log_level(struct operation *operation, struct json_writer *answe
     const char *text = operation->values[0].text;
     enum log_level level;
     if (log_level_from_text(text, &level)) {
-        log_set_level(operate->log, level);
+        log_set_level(operate->core->log, level);
         operate->config->log_level = level;
     }
     json_write_text(answer, "level", text);
@@ -234,7 +236,8 @@ static void set_log_level(struct operation *operation, struct json_writer *answe
 static void check_new_block(struct operation *operation, struct json_writer *answer)
 {
     const struct node_operate *operate = operation->operate;
-    struct backend *const backends[] = {operate->daemons->backend, operate->aux_daemons->backend};
+    struct backend *const backends[] = {operate->mining->daemons.backend,
+                                        operate->mining->aux_daemons.backend};
     struct hash256 hash;
     (void)answer;
     for (size_t i = 0; i < 2 && hash_from_display(&hash, operation->values[0].text); i++) {
@@ -243,47 +246,33 @@ static void check_new_block(struct operation *operation, struct json_writer *ans
     }
 }
 
-static const char drained[] = "drained by the operator";
-
-const char *operate_refuses_work(const struct node_operate *operate)
-{
-    return operate->is_drained ? drained : NULL;
-}
-
-void operate_continue(struct node_operate *operate, bool is_drained)
-{
-    operate->is_drained = is_drained;
-}
-
 static bool check_drain(struct operation *operation)
 {
-    return !operation->operate->is_drained || api_problem_set(&operation->task.change.problem, 409,
-                                                              NULL, "The node is already drained.");
+    return !operation->operate->mining->work.is_drained ||
+           api_problem_set(&operation->task.change.problem, 409, NULL,
+                           "The node is already drained.");
 }
 
 static void drain(struct operation *operation, struct json_writer *answer)
 {
     struct node_operate *operate = operation->operate;
-    struct now now = net_loop_now(operate->loop);
+    struct now now = net_loop_now(operate->core->loop);
     struct stratum_totals totals;
-    stratum_totals(operate->stratum, now, &totals);
-    operate->is_drained = true;
-    work_send_away(operate->work, drained);
+    stratum_totals(operate->mining->miners.stratum, now, &totals);
+    work_drain(&operate->mining->work);
     json_write_bool(answer, "is_drained", true);
     json_write_u64(answer, "miners_sent_away", totals.sessions);
 }
 
 static bool check_undrain(struct operation *operation)
 {
-    return operation->operate->is_drained ||
+    return operation->operate->mining->work.is_drained ||
            api_problem_set(&operation->task.change.problem, 409, NULL, "The node is not drained.");
 }
 
 static void undrain(struct operation *operation, struct json_writer *answer)
 {
-    operation->operate->is_drained = false;
-    work_stop(operation->operate->work, "preparing the first work");
-    work_want(operation->operate->work);
+    work_undrain(&operation->operate->mining->work);
     json_write_bool(answer, "is_drained", false);
 }
 

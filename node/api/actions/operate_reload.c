@@ -7,21 +7,16 @@
 #include <sys/stat.h>
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
-#include "node/mining/daemons.h"
-#include "node/api/server/dashboard.h"
-#include "node/mining/merged.h"
-#include "node/mining/miners.h"
 #include "node/api/notify/notify.h"
 #include "node/api/actions/operate.h"
 #include "node/mining/upgrade/upgrade.h"
-#include "node/mining/upstream/feeds.h"
 
 struct reload_files {
     int argc;
     const char *const *argv;
     char config_file[CONFIG_TEXT_SIZE]; // of the running configuration
     struct config fresh;
-    struct dashboard_files dashboard;
+    struct certificate_files certificate;
     struct api_problem problem;
 };
 
@@ -55,13 +50,13 @@ static void read_files(void *data, struct net_blocking_call *call)
     struct reload_files *files = data;
     (void)call;
     if (read_config(files))
-        dashboard_files_read(&files->dashboard, &files->fresh);
+        certificate_files_read(&files->certificate, &files->fresh);
 }
 
 static void free_files(void *data)
 {
     struct reload_files *files = data;
-    dashboard_files_clear(&files->dashboard);
+    certificate_files_clear(&files->certificate);
     free(files);
 }
 
@@ -104,26 +99,23 @@ static bool apply_part(const struct reload *reload, enum config_reload part,
     case CONFIG_RESTART:
         break;
     case CONFIG_AT_ONCE:
-        log_set_level(operate->log, operate->config->log_level);
-        miners_set_limits(operate->miners);
-        miners_configure_devices(operate->miners);
-        daemons_configure(operate->daemons);
-        feeds_configure(operate->feeds, operate->config);
+        log_set_level(operate->core->log, operate->config->log_level);
+        mining_configure(operate->mining);
         if (operate->notify != NULL)
             notify_configure(operate->notify, operate->config);
         break;
     case CONFIG_DAEMONS:
-        return daemons_open(operate->daemons, error);
+        return mining_open_daemons(operate->mining, COIN_OWN, error);
     case CONFIG_AUX_DAEMONS:
-        miners_set_limits(operate->miners);
-        return merged_open(operate->merged, error);
+        miners_set_limits(&operate->mining->miners);
+        return mining_open_daemons(operate->mining, COIN_AUX, error);
     case CONFIG_LISTENERS:
-        miners_set_limits(operate->miners);
-        miners_close_listeners(operate->miners);
-        return miners_listen(operate->miners, error);
+        miners_set_limits(&operate->mining->miners);
+        miners_close_listeners(&operate->mining->miners);
+        return miners_listen(&operate->mining->miners, error);
     case CONFIG_DASHBOARD:
-        return dashboard_renew(operate->dashboard, reload->before, &reload->files->dashboard,
-                               error);
+        return operate->server.renew(operate->server.context, reload->before,
+                                     &reload->files->certificate, error);
     }
     return true;
 }
@@ -145,8 +137,8 @@ static void change_part(struct reload *reload, enum config_reload part)
     config_copy_part(operate->config, reload->before, part);
     // Daemons and dashboard are unchanged; reopen the old Stratum ports.
     if (part == CONFIG_LISTENERS && !apply_part(reload, part, error))
-        log_event(operate->log, LOG_ERROR, "config", "Stratum ports closed, miners cannot connect",
-                  LOG_TEXT("reason", error));
+        log_event(operate->core->log, LOG_ERROR, "config",
+                  "Stratum ports closed, miners cannot connect", LOG_TEXT("reason", error));
 }
 
 static void write_key(const struct reload *reload, const char *key, bool needs_restart,
@@ -170,8 +162,8 @@ static void report_key(void *context, const char *key)
                                                : "changed";
     if (strcmp(key, "config") == 0)
         return;
-    log_event(reload->operate->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN, "config",
-              event, LOG_TEXT("key", key), LOG_TEXT("reason", problem));
+    log_event(reload->operate->core->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN,
+              "config", event, LOG_TEXT("key", key), LOG_TEXT("reason", problem));
     write_key(reload, key, part == CONFIG_RESTART, problem);
 }
 
@@ -193,9 +185,10 @@ static void renew_certificate(const struct reload *reload)
     struct node_operate *operate = reload->operate;
     char error[NODE_ERROR_SIZE];
     if (reload->has_news[CONFIG_DASHBOARD] ||
-        dashboard_renew_certificate(operate->dashboard, &reload->files->dashboard, error))
+        operate->server.renew_certificate(operate->server.context, &reload->files->certificate,
+                                          error))
         return;
-    log_event(operate->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
+    log_event(operate->core->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
               LOG_TEXT("reason", error));
     write_key(reload, "http-tls-cert", false, error);
 }
@@ -216,5 +209,5 @@ void operate_reload(struct operation *operation, struct json_writer *answer)
     json_end_array(answer);
     free(reload.before);
     upgrade_outdate(operate->upgrade);
-    log_plain(operate->log, LOG_INFO, "config", "configuration reloaded");
+    log_plain(operate->core->log, LOG_INFO, "config", "configuration reloaded");
 }

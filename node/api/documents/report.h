@@ -14,13 +14,12 @@
 #include "node/base/sink.h"
 #include "node/base/time.h"
 
-// What the documents show. Borrowed, set by node_join.
+// What the documents show. All is borrowed.
 struct report_sources {
     const struct config *config;
     const struct pool *pool;
     struct net_loop *loop;
-    struct now started;
-    bool is_stopping;
+    const struct node_core *core;
 
     // Engines and books
     struct store *store;
@@ -28,7 +27,7 @@ struct report_sources {
     struct standings *standings;
     struct stratum *stratum;
     struct feeds *feeds;
-    struct swarm *swarm; // NULL in tests without peers
+    struct swarm *swarm;
     const struct miner_book *miner_book;
     struct work_days *work_days;
     struct payout_book *payout_book;
@@ -37,7 +36,7 @@ struct report_sources {
     const struct access *access; // NULL in tests without accounts
     struct notify *notify;       // NULL in tests without notifications
 
-    // States of the files in node/
+    // Parts of mining
     const struct node_daemons *daemons, *aux_daemons;
     const struct node_work *work;
     const struct node_merged *merged;
@@ -45,10 +44,13 @@ struct report_sources {
     const struct node_own_shares *own_shares;
     const struct node_blocks *blocks, *aux_blocks;
     struct node_clock *clock;
-    const struct node_dashboard *dashboard;
-    const struct node_operate *operate;
+    const struct stopwatch *stopwatch;
     const struct node_upgrade *upgrade;
 };
+
+struct mining;
+// All but `access` and `notify`. Needs open books.
+struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade);
 
 static inline const struct node_blocks *report_blocks_of(const struct report_sources *sources,
                                                          enum coin coin)

@@ -4,7 +4,6 @@
 #include <string.h>
 #include "node/coin/address_typed.h"
 #include "node/api/notify/notify.h"
-#include "node/api/actions/operate.h"
 #include "node/api/documents/report_parts.h"
 
 // Confirmations after which a payment is reported; hardly any block is replaced then.
@@ -20,8 +19,8 @@ static bool is_serving(void *context)
     const struct report_sources *sources = context;
     struct stratum_totals totals;
     stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
-    return !totals.is_paused && !sources->is_stopping &&
-           operate_refuses_work(sources->operate) == NULL;
+    return !totals.is_paused && !sources->core->is_stopping &&
+           work_drain_reason(sources->work) == NULL;
 }
 
 struct worker_visit {

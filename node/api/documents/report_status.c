@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/mining/handshakes.h"
-#include "node/api/actions/operate.h"
 #include "node/coin/pow/target.h"
 #include "node/api/documents/report_parts.h"
 #include "node/mining/swarm/swarm.h"
@@ -254,7 +253,7 @@ static void write_stratum(const struct report_sources *sources, struct json_writ
     json_write_bool(writer, "is_paused", totals.is_paused);
     json_write_text(writer, "pause_reason", totals.is_paused ? totals.pause_reason : NULL);
     json_write_text(writer, "pause_effect", totals.is_paused ? report_pause_effect(sources) : NULL);
-    json_write_bool(writer, "is_drained", operate_refuses_work(sources->operate) != NULL);
+    json_write_bool(writer, "is_drained", work_drain_reason(sources->work) != NULL);
     json_begin_array(writer, "ports");
     for (size_t i = 0; i < sources->miners->listeners_count; i++) {
         if (net_listener_port(sources->miners->listeners[i]) != 0) // else a Unix socket
@@ -397,15 +396,15 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     struct backend_view daemons;
     struct clock_view clock;
     struct stratum_totals totals;
-    const char *drained = operate_refuses_work(sources->operate);
+    const char *drained = work_drain_reason(sources->work);
     backend_get_view(sources->daemons->backend, &daemons);
     bool has_begun = !is_starting(sources, &daemons);
     stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
-    if (sources->is_stopping)
+    if (sources->core->is_stopping)
         add_problem(&list, &(struct report_problem){"stopping", "warning", "the node is stopping",
                                                     "Miners switch to their backup pool.", true});
     find_store(sources, &list);
-    clock_view(sources->clock, &clock);
+    clock_view(sources->clock, sources->work->block_template, &clock);
     struct report_problem wrong_clock = {"clock", "error", clock.text, clock_advice(&clock), false};
     if (clock.is_refused)
         add_problem(&list, &wrong_clock);
@@ -426,7 +425,7 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     if (totals.is_paused && has_begun)
         add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
                                                     report_pause_effect(sources),
-                                                    drained != NULL || sources->is_stopping});
+                                                    drained != NULL || sources->core->is_stopping});
     if (miner_book_is_full(sources->miner_book, net_loop_now(sources->loop)))
         add_problem(&list,
                     &(struct report_problem){
@@ -474,7 +473,7 @@ static void report_status(const struct report_sources *sources, struct report_ca
     struct now now = net_loop_now(sources->loop);
     int64_t uptime_ms =
         now.mono.ms -
-        sources->started.mono.ms; // monotonic, because the wall clock may have been set
+        sources->core->started.mono.ms; // monotonic, because the wall clock may have been set
     json_write_text(writer, "version", SHOAL_VERSION);
     json_write_i64(writer, "started_at", (now.wall.ms - uptime_ms) / 1000);
     json_write_i64(writer, "uptime_s", uptime_ms / 1000);

@@ -121,7 +121,7 @@ void meter_write_network(const struct report_sources *sources, struct metrics_te
     struct swarm_progress progress = swarm_progress(sources->swarm);
     bool may_mint = sources->swarm != NULL && swarm_refuses_work(sources->swarm) == NULL;
     struct clock_view clock;
-    clock_view(sources->clock, &clock);
+    clock_view(sources->clock, sources->work->block_template, &clock);
     if (sources->swarm != NULL)
         swarm_view(sources->swarm, &view);
     if (view.network != NULL)

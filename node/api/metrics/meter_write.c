@@ -7,10 +7,9 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/api/server/dashboard.h"
-#include "node/api/server/web_server.h"
 #include "node/api/metrics/meter_state.h"
 #include "node/io/net/log_output.h"
+#include "node/mining/stopwatch.h"
 
 static void write_connections(struct metrics_text *text, const struct stratum_totals *totals)
 {
@@ -335,24 +334,21 @@ static void write_chain(const struct meter *meter, struct metrics_text *text)
                   (double)store_pending_bytes(sources->store));
     metrics_write(text, "shoal_store_committed_bytes_total",
                   "Data written to disk, without the overhead of database pages.",
-                  (double)meter->committed_bytes);
+                  (double)meter->sources->stopwatch->committed_bytes);
 }
 
-static void write_web(const struct node_dashboard *dashboard, struct metrics_text *text)
+static void write_web(const struct http_server_counts *http, struct metrics_text *text)
 {
-    struct http_server_counts counts = {.connections = 0};
-    if (dashboard->server != NULL)
-        web_server_counts(dashboard->server, &counts);
     metrics_write(text, "shoal_http_connections", "Connections to the dashboard and the API.",
-                  (double)counts.connections);
+                  (double)http->connections);
     metrics_write(text, "shoal_http_streams", "Connections that receive live events.",
-                  (double)counts.streams);
+                  (double)http->streams);
     metrics_write(text, "shoal_http_requests_total", "Requests to the dashboard and the API.",
-                  (double)counts.requests);
+                  (double)http->requests);
     metrics_write(text, "shoal_http_refused_total", "Connections refused because of a limit.",
-                  (double)counts.refused);
+                  (double)http->refused);
     metrics_write(text, "shoal_http_streams_dropped_total",
-                  "Event streams closed because the client was too slow.", (double)counts.dropped);
+                  "Event streams closed because the client was too slow.", (double)http->dropped);
 }
 
 // The process, with the standard names of Prometheus client libraries.
@@ -400,7 +396,7 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
                   has_limit ? (double)limit.rlim_cur : NAN);
     metrics_write(text, "process_start_time_seconds",
                   "Start time of the process, in seconds since 1970.",
-                  (double)meter->sources->started.wall.ms / 1e3);
+                  (double)meter->sources->core->started.wall.ms / 1e3);
     metrics_begin(text, "shoal_build_info", "1, with the version of the program as label.",
                   "version");
     metrics_add(text, SHOAL_VERSION, 1);
@@ -440,18 +436,19 @@ static void write_stages(const struct meter *meter, struct metrics_text *text)
     for (size_t i = 0; i < STAGES_COUNT; i++) {
         if (stages[i].name != NULL)
             metrics_begin_histogram(text, stages[i].name, stages[i].help, stages[i].label);
-        metrics_add_histogram(text, stages[i].value, &meter->stages[i]);
+        metrics_add_histogram(text, stages[i].value, &meter->sources->stopwatch->stages[i]);
     }
 }
 
-void meter_write(const struct meter *meter, struct buffer *out)
+void meter_write(const struct meter *meter, const struct http_server_counts *http,
+                 struct buffer *out)
 {
     struct metrics_text text = {.out = out};
     write_miners(meter->sources, &text);
     write_work(meter, &text);
     write_chain(meter, &text);
     meter_write_network(meter->sources, &text);
-    write_web(meter->sources->dashboard, &text);
+    write_web(http, &text);
     write_process(meter, &text);
     write_stages(meter, &text);
     if (meter->sources->pool->aux_chain != NULL)

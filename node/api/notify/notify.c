@@ -163,13 +163,18 @@ static void on_event(void *context, const struct notify_event *event)
     }
 }
 
-void notify_chain_changed(struct notify *notify, const char *kind, uint64_t links_left)
+void notify_apply(struct notify *notify, const struct event *event)
 {
-    const struct notify_fact fact = {.links_left = links_left};
-    const struct notify_event event = {
-        .kind = kind, .at = now_of(notify).wall, .facts = &fact, .count = 1};
+    if (event->kind != EVENT_CHAIN_REPLACED && event->kind != EVENT_DEEP_FORK)
+        return;
+    const struct notify_fact fact = {.links_left = event->links_left};
+    const struct notify_event news = {
+        .kind = event->kind == EVENT_DEEP_FORK ? "deep_fork" : "chain_replaced",
+        .at = now_of(notify).wall,
+        .facts = &fact,
+        .count = 1};
     if (notify->to_count > 0)
-        on_event(notify, &event);
+        on_event(notify, &news);
 }
 
 static void save_state(struct notify *notify)

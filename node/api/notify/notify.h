@@ -13,6 +13,7 @@
 #define SHOAL_NODE_API_NOTIFY_NOTIFY_H
 
 #include "node/base/json.h"
+#include "node/books/event.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "node/api/notify/event.h"
@@ -50,8 +51,8 @@ bool notify_has(const struct notify *notify, const char *id);
 // recognised; -1: no receiver has this id.
 int64_t notify_test(struct notify *notify, const char *id);
 
-// Sends "chain_replaced" or "deep_fork" to the operator's receivers.
-void notify_chain_changed(struct notify *notify, const char *kind, uint64_t links_left);
+// Sends a replaced chain or a deep fork to the operator's receivers.
+void notify_apply(struct notify *notify, const struct event *event);
 
 // Writes an object for each receiver, without secrets.
 void notify_write(const struct notify *notify, struct json_writer *writer);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/actions/operate.h"
 #include "node/base/memory.h"
 #include "node/api/server/web_actions.h"
 #include "node/api/server/web_login.h"
@@ -18,28 +19,12 @@ struct dashboard_renewal {
     struct net_timer *timer;
 };
 
-void dashboard_files_read(struct dashboard_files *files, const struct config *config)
-{
-    char reason[TLS_ERROR_SIZE];
-    // Miners use them as well, so http-listen does not matter.
-    if (config->http_tls_cert[0] == '\0' || config->http_tls_key[0] == '\0')
-        return;
-    files->identity = tls_identity_open(config->http_tls_cert, config->http_tls_key, reason);
-    if (files->identity == NULL)
-        snprintf(files->error, sizeof(files->error), "%s", reason);
-}
-
-void dashboard_files_clear(struct dashboard_files *files)
-{
-    tls_identity_unref(files->identity);
-    *files = (struct dashboard_files){.identity = NULL};
-}
-
 static void set_identity(struct node_dashboard *dashboard, struct tls_identity *identity)
 {
     struct tls_identity *old = dashboard->identity;
     dashboard->identity = identity == NULL ? NULL : tls_identity_ref(identity);
     tls_identity_unref(old);
+    miners_set_certificate(&dashboard->operate->mining->miners, identity);
 }
 
 static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE])
@@ -56,13 +41,13 @@ static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_
 
 bool dashboard_open(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE])
 {
-    struct dashboard_files files = {.identity = NULL};
-    dashboard_files_read(&files, dashboard->config);
+    struct certificate_files files = {.identity = NULL};
+    certificate_files_read(&files, dashboard->config);
     set_identity(dashboard, files.identity);
     bool is_right = files.error[0] == '\0';
     if (!is_right)
         snprintf(error, NODE_ERROR_SIZE, "%s", files.error);
-    dashboard_files_clear(&files);
+    certificate_files_clear(&files);
     return is_right && open_server(dashboard, error);
 }
 
@@ -141,9 +126,10 @@ static bool is_port_free(struct node_dashboard *dashboard, const struct config *
     return listener != NULL;
 }
 
-bool dashboard_renew(struct node_dashboard *dashboard, const struct config *before,
-                     const struct dashboard_files *files, char error[NODE_ERROR_SIZE])
+bool dashboard_renew(void *context, const struct config *before,
+                     const struct certificate_files *files, char error[NODE_ERROR_SIZE])
 {
+    struct node_dashboard *dashboard = context;
     const struct config *running =
         dashboard->renewal == NULL ? before : &dashboard->renewal->before;
     snprintf(error, NODE_ERROR_SIZE, "%s", files->error);
@@ -165,9 +151,10 @@ bool dashboard_renew(struct node_dashboard *dashboard, const struct config *befo
     return true;
 }
 
-bool dashboard_renew_certificate(struct node_dashboard *dashboard,
-                                 const struct dashboard_files *files, char error[NODE_ERROR_SIZE])
+bool dashboard_renew_certificate(void *context, const struct certificate_files *files,
+                                 char error[NODE_ERROR_SIZE])
 {
+    struct node_dashboard *dashboard = context;
     snprintf(error, NODE_ERROR_SIZE, "%s", files->error);
     if (files->error[0] != '\0')
         return false;

@@ -1,16 +1,10 @@
 // Starts and stops the dashboard, and replaces it when a reload changes its configuration: browsers
-// reconnect by themselves, and sessions stay valid. Called by node.c and operate_reload.c.
+// reconnect by themselves, and sessions stay valid. Made by node.c.
 #ifndef SHOAL_NODE_API_SERVER_DASHBOARD_H
 #define SHOAL_NODE_API_SERVER_DASHBOARD_H
 
-#include "node/io/net/tls.h"
-#include "node/node.h"
-
-// Certificate and key. A reload reads them on another thread.
-struct dashboard_files {
-    struct tls_identity *identity; // NULL without TLS, or with an error
-    char error[NODE_ERROR_SIZE];   // empty if there is none
-};
+#include "node/io/certificate.h"
+#include "node/io/net/loop.h"
 
 struct access;
 struct meter;
@@ -18,7 +12,7 @@ struct node_operate;
 struct report_sources;
 
 struct node_dashboard {
-    // Borrowed, set by node_join
+    // Borrowed
     struct config *config; // changed if the dashboard cannot start after a reload
     struct net_loop *loop;
     struct log *log;
@@ -40,16 +34,16 @@ struct node_dashboard {
 bool dashboard_open(struct node_dashboard *dashboard, char error[NODE_ERROR_SIZE]);
 void dashboard_close(struct node_dashboard *dashboard);
 
-void dashboard_files_read(struct dashboard_files *files, const struct config *config);
-void dashboard_files_clear(struct dashboard_files *files);
+// The functions of struct operate_server; the context is the dashboard.
+
 // Schedules a dashboard with the current configuration; if it cannot start, the one of `before`
 // returns. False with a sentence if the new configuration is known to fail: the dashboard then
 // keeps running.
-bool dashboard_renew(struct node_dashboard *dashboard, const struct config *before,
-                     const struct dashboard_files *files, char error[NODE_ERROR_SIZE]);
+bool dashboard_renew(void *context, const struct config *before,
+                     const struct certificate_files *files, char error[NODE_ERROR_SIZE]);
 // Uses the certificate for new connections of the running dashboard. False with a sentence, and the
 // old one stays.
-bool dashboard_renew_certificate(struct node_dashboard *dashboard,
-                                 const struct dashboard_files *files, char error[NODE_ERROR_SIZE]);
+bool dashboard_renew_certificate(void *context, const struct certificate_files *files,
+                                 char error[NODE_ERROR_SIZE]);
 
 #endif

@@ -25,15 +25,6 @@ struct stream_wish {
     uint32_t kinds;
 };
 
-// A share that became valid in this turn of the loop, or a link that became the tip.
-struct chain_event {
-    enum api_event_kind kind; // API_EVENT_GRAIN or API_EVENT_LINK
-    struct hash256 id;
-    bool is_own;
-    uint8_t node_tag[SHARE_NODE_TAG_SIZE]; // of a grain
-    bool is_reorganisation;                // of a link
-};
-
 struct event_stream {
     uint64_t ticket; // 0: free entry
     struct api_identity who;
@@ -45,8 +36,6 @@ struct web_events {
     struct api_events *events;
     struct api_route route;
     struct net_timer *timer;
-    struct chain_event *queue; // until the end of the turn
-    size_t queue_count, queue_capacity;
     struct stream_wish wish;
     uint64_t opening; // ticket of the stream that receives the missed events
     struct net_timer *access_timer;
@@ -61,10 +50,10 @@ static struct now time_of(const struct web_events *events)
     return net_loop_now(events->dashboard->loop);
 }
 
-// False without an API, or over the rate limit of the kind.
+// False over the rate limit of the kind.
 static bool is_wanted(const struct web_events *events, enum api_event_kind kind)
 {
-    return events != NULL && api_events_wanted(events->events, kind, time_of(events));
+    return api_events_wanted(events->events, kind, time_of(events));
 }
 
 // NULL if the event is not to be sent.
@@ -82,7 +71,7 @@ static void write_address(const struct web_events *events, const struct script *
     json_write_text(writer, "address", has_address ? address : NULL);
 }
 
-void web_events_share(struct web_events *events, const struct stratum_checked_share *checked)
+static void write_share(struct web_events *events, const struct stratum_checked_share *checked)
 {
     struct json_writer *writer = begin(events, API_EVENT_SHARE);
     if (writer == NULL)
@@ -94,7 +83,7 @@ void web_events_share(struct web_events *events, const struct stratum_checked_sh
     api_event_end(events->events);
 }
 
-static void write_grain(struct web_events *events, const struct chain_event *grain)
+static void write_grain(struct web_events *events, const struct new_share *grain)
 {
     struct share_view view;
     struct team team;
@@ -102,7 +91,7 @@ static void write_grain(struct web_events *events, const struct chain_event *gra
         !sharechain_share(events->dashboard->sources->sharechain, &grain->id, &view))
         return;
     struct json_writer *writer = api_event_begin(events->events, API_EVENT_GRAIN, time_of(events));
-    bool has_team = team_from_tag(grain->node_tag, &team);
+    bool has_team = team_from_tag(grain->share->info.node_tag, &team);
     report_write_id(writer, "id", &grain->id);
     write_address(events, &view.payout_script, writer);
     report_write_u256(writer, "weight", &view.weight);
@@ -112,7 +101,7 @@ static void write_grain(struct web_events *events, const struct chain_event *gra
     api_event_end(events->events);
 }
 
-static void write_link(struct web_events *events, const struct chain_event *link)
+static void write_link(struct web_events *events, const struct new_tip *link)
 {
     struct link_view view;
     if (!is_wanted(events, API_EVENT_LINK) ||
@@ -125,52 +114,12 @@ static void write_link(struct web_events *events, const struct chain_event *link
     json_write_u64(writer, "grains", view.grains_count);
     report_write_u256(writer, "credits", &view.credits);
     json_write_bool(writer, "is_own", link->is_own);
-    json_write_bool(writer, "is_reorganisation", link->is_reorganisation);
+    json_write_bool(writer, "is_reorganisation", link->depth > 0 || link->is_replaced);
     api_event_end(events->events);
 }
 
-static void queue_event(struct web_events *events, const struct chain_event *event)
+static void write_block(struct web_events *events, const struct found_block *block)
 {
-    if (events == NULL)
-        return;
-    events->queue = memory_grow(events->queue, events->queue_count, &events->queue_capacity,
-                                sizeof(*events->queue));
-    events->queue[events->queue_count++] = *event;
-}
-
-void web_events_grain(struct web_events *events, const struct new_share *share)
-{
-    struct chain_event grain = {.kind = API_EVENT_GRAIN, .id = share->id, .is_own = share->is_own};
-    memcpy(grain.node_tag, share->share->info.node_tag, sizeof(grain.node_tag));
-    queue_event(events, &grain);
-}
-
-void web_events_link(struct web_events *events, const struct new_tip *tip)
-{
-    queue_event(events,
-                &(struct chain_event){.kind = API_EVENT_LINK,
-                                      .id = tip->id,
-                                      .is_own = tip->is_own,
-                                      .is_reorganisation = tip->depth > 0 || tip->is_replaced});
-}
-
-void web_events_turn_ended(struct web_events *events)
-{
-    if (events == NULL)
-        return;
-    for (size_t i = 0; i < events->queue_count; i++) {
-        if (events->queue[i].kind == API_EVENT_LINK)
-            write_link(events, &events->queue[i]);
-        else
-            write_grain(events, &events->queue[i]);
-    }
-    events->queue_count = 0;
-}
-
-void web_events_block(struct web_events *events, const struct found_block *block)
-{
-    if (block == NULL)
-        return;
     struct json_writer *writer =
         begin(events, block->coin == COIN_AUX ? API_EVENT_AUX_BLOCK : API_EVENT_BLOCK);
     if (writer == NULL)
@@ -185,9 +134,8 @@ void web_events_block(struct web_events *events, const struct found_block *block
     api_event_end(events->events);
 }
 
-void web_events_job(struct web_events *events, const struct mint *mint, bool is_new_block)
+static void write_job(struct web_events *events, const struct mint *mint, bool is_new_block)
 {
-    web_events_turn_ended(events); // a link comes before the job that builds on it
     struct json_writer *writer = begin(events, API_EVENT_JOB);
     if (writer == NULL)
         return;
@@ -199,8 +147,8 @@ void web_events_job(struct web_events *events, const struct mint *mint, bool is_
     api_event_end(events->events);
 }
 
-void web_events_miner(struct web_events *events, const struct stratum_session_view *session,
-                      const char *reason)
+static void write_miner(struct web_events *events, const struct stratum_session_view *session,
+                        const char *reason)
 {
     enum api_event_kind kind = reason == NULL ? API_EVENT_MINER_UP : API_EVENT_MINER_DOWN;
     struct json_writer *writer = begin(events, kind);
@@ -215,8 +163,8 @@ void web_events_miner(struct web_events *events, const struct stratum_session_vi
     api_event_end(events->events);
 }
 
-void web_events_peer(struct web_events *events, const struct hash256 *id, bool is_inbound,
-                     const char *reason)
+static void write_peer(struct web_events *events, const struct hash256 *id, bool is_inbound,
+                       const char *reason)
 {
     enum api_event_kind kind = reason == NULL ? API_EVENT_PEER_UP : API_EVENT_PEER_DOWN;
     struct json_writer *writer = begin(events, kind);
@@ -227,6 +175,40 @@ void web_events_peer(struct web_events *events, const struct hash256 *id, bool i
     if (reason != NULL)
         json_write_text(writer, "reason", reason);
     api_event_end(events->events);
+}
+
+void web_events_apply(struct web_events *events, const struct event *event)
+{
+    switch (event->kind) {
+    case EVENT_SHARE:
+        write_share(events, event->share);
+        break;
+    case EVENT_GRAIN:
+        write_grain(events, event->grain);
+        break;
+    case EVENT_LINK:
+        write_link(events, event->link);
+        break;
+    case EVENT_JOB:
+        write_job(events, event->job, event->is_new_block);
+        break;
+    case EVENT_BLOCK:
+        write_block(events, event->block);
+        break;
+    case EVENT_MINER_UP:
+    case EVENT_MINER_DOWN:
+        if (event->kind == EVENT_MINER_UP || event->miner->is_authorized)
+            write_miner(events, event->miner, event->reason);
+        break;
+    case EVENT_PEER_UP:
+    case EVENT_PEER_DOWN:
+        write_peer(events, event->peer.id, event->peer.is_inbound, event->reason);
+        break;
+    case EVENT_TEMPLATE:
+    case EVENT_CHAIN_REPLACED:
+    case EVENT_DEEP_FORK:
+        break;
+    }
 }
 
 static void send_daemons(struct web_events *events, const struct backend_view *view)
@@ -474,6 +456,5 @@ void web_events_free(struct web_events *events)
     net_timer_free(events->timer);
     net_timer_free(events->access_timer);
     api_events_free(events->events);
-    free(events->queue);
     free(events);
 }

@@ -170,6 +170,13 @@ static struct http_body *workers_metrics(struct web_server *web)
     return web->workers == NULL ? NULL : http_body_ref(web->workers);
 }
 
+static void write_metrics(const struct web_server *web, struct buffer *out)
+{
+    struct http_server_counts counts;
+    http_server_counts(web->http, &counts);
+    meter_write(web->dashboard->meter, &counts, out);
+}
+
 static void answer_metrics(struct web_server *web, const struct http_request *request,
                            struct http_reply *reply)
 {
@@ -180,7 +187,7 @@ static void answer_metrics(struct web_server *web, const struct http_request *re
         return;
     reply->content_type = METER_CONTENT_TYPE;
     if (strcmp(request->path, "/metrics") == 0) {
-        meter_write(web->dashboard->meter, reply->text);
+        write_metrics(web, reply->text);
         return;
     }
     reply->body = workers_metrics(web);
@@ -337,9 +344,4 @@ void web_server_add(struct web_server *web, const struct api_route *routes, size
 const struct api_route *web_server_route(const struct web_server *web, size_t i)
 {
     return api_router_get(web->router, i);
-}
-
-void web_server_counts(const struct web_server *web, struct http_server_counts *counts)
-{
-    http_server_counts(web->http, counts);
 }

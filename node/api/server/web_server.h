@@ -36,6 +36,4 @@ void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
 // The i-th route of the API; NULL past the end.
 const struct api_route *web_server_route(const struct web_server *web, size_t i);
 
-void web_server_counts(const struct web_server *web, struct http_server_counts *counts);
-
 #endif

@@ -8,7 +8,7 @@
 #include "node/base/memory.h"
 #include "node/cli/pool/pool_file.h"
 #include "node/config/config_table.h"
-#include "node/api/server/dashboard.h"
+#include "node/io/certificate.h"
 #include "node/api/server/web_files.h"
 #include "node/io/http/http_server.h"
 #include "node/io/net/log_output.h"
@@ -223,13 +223,13 @@ static bool listen_at(struct setup *setup, const char *code)
     size_t row = config_row_index(config_row_find("http-listen"));
     bool is_default = config->given[row] == CONFIG_LAYER_DEFAULT || config->http_listen[0] == '\0';
     const char *address = is_default ? SETUP_LISTEN : config->http_listen;
-    struct dashboard_files files = {.identity = NULL};
-    dashboard_files_read(&files, config);
+    struct certificate_files files = {.identity = NULL};
+    certificate_files_read(&files, config);
     bool is_secure = files.identity != NULL;
     snprintf(reason, sizeof(reason), "%.255s", files.error);
     if (files.error[0] == '\0')
         setup->http = open_server(setup, address, files.identity, reason);
-    dashboard_files_clear(&files);
+    certificate_files_clear(&files);
     if (setup->http == NULL) {
         log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", reason));
         return false;

@@ -4,14 +4,8 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/mining/clock.h"
-#include "node/mining/daemons.h"
-#include "node/api/server/dashboard.h"
-#include "node/api/server/web_events.h"
-#include "node/mining/merged.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm_state.h"
-#include "node/mining/work.h"
 
 #define STRANGERS_LOG_MS 60000 // between two log lines about refused connections
 
@@ -20,14 +14,14 @@ static const char saved_key[] = "network";
 static void on_save(void *context, const uint8_t *data, size_t size)
 {
     struct swarm *swarm = context;
-    store_put(swarm->parts->store, STORE_META, saved_key, sizeof(saved_key) - 1, data, size);
+    store_put(swarm->core->store, STORE_META, saved_key, sizeof(saved_key) - 1, data, size);
 }
 
 // Loads the known peers of the last run. Always initialises the buffer.
 static bool load_saved(const struct swarm *swarm, struct buffer *saved)
 {
     buffer_init(saved, DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + 4096);
-    return store_get(swarm->parts->store, STORE_META, saved_key, sizeof(saved_key) - 1, saved);
+    return store_get(swarm->core->store, STORE_META, saved_key, sizeof(saved_key) - 1, saved);
 }
 
 static struct swarm_peer *find_peer(struct swarm *swarm, uint32_t number)
@@ -53,7 +47,7 @@ static void log_peer(struct swarm *swarm, uint32_t number, const char *event, co
     char address[ENDPOINT_TEXT_SIZE] = "-";
     if (peer != NULL)
         endpoint_to_text(&peer->endpoint, address);
-    log_event(swarm->parts->log, LOG_INFO, "network", event, LOG_U64("peer", number),
+    log_event(swarm->core->log, LOG_INFO, "network", event, LOG_U64("peer", number),
               LOG_TEXT("address", address),
               LOG_TEXT("way", peer == NULL || peer->is_inbound ? "inbound" : "outbound"),
               LOG_TEXT("reason", reason));
@@ -68,7 +62,10 @@ static void publish_peer(struct swarm *swarm, struct swarm_peer *peer, const cha
         if (view.peer.connection.peer == peer->number)
             peer->id = view.peer.connection.id.hash;
     }
-    web_events_peer(swarm->parts->dashboard->events, &peer->id, peer->is_inbound, reason);
+    core_publish(swarm->core,
+                 &(struct event){.kind = reason == NULL ? EVENT_PEER_UP : EVENT_PEER_DOWN,
+                                 .peer = {&peer->id, peer->is_inbound},
+                                 .reason = reason});
 }
 
 static void on_peer_opened(void *context, uint32_t peer, struct now now)
@@ -77,14 +74,14 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
     (void)now;
     swarm->has_had_peers = true;
     swarm->is_alone = false;
-    struct swarm_peer *place = find_peer(swarm, 0);
+    struct swarm_peer *slot = find_peer(swarm, 0);
     const struct swarm_stream *stream = swarm_stream_find(swarm, peer);
-    if (place != NULL && stream != NULL)
-        *place = (struct swarm_peer){
+    if (slot != NULL && stream != NULL)
+        *slot = (struct swarm_peer){
             .number = peer, .endpoint = stream->endpoint, .is_inbound = stream->is_inbound};
     log_peer(swarm, peer, "peer connected", "");
-    if (place != NULL)
-        publish_peer(swarm, place, NULL);
+    if (slot != NULL)
+        publish_peer(swarm, slot, NULL);
 }
 
 static void on_peer_closed(void *context, uint32_t peer, const char *reason, struct now now)
@@ -92,11 +89,11 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
     struct swarm *swarm = context;
     (void)now;
     log_peer(swarm, peer, "peer disconnected", reason);
-    struct swarm_peer *place = find_peer(swarm, peer);
-    if (place == NULL)
+    struct swarm_peer *slot = find_peer(swarm, peer);
+    if (slot == NULL)
         return;
-    publish_peer(swarm, place, reason);
-    place->number = 0;
+    publish_peer(swarm, slot, reason);
+    slot->number = 0;
     // Seeds are the way back when all peers are lost; look up their addresses again, as they may
     // have changed.
     if (!has_peers(swarm) && !swarm->is_stopping)
@@ -120,7 +117,7 @@ static void on_inbound_refused(void *context, const struct endpoint *from, const
         now.mono.ms - swarm->refusals_logged.ms < STRANGERS_LOG_MS)
         return;
     endpoint_to_text(from, address);
-    log_event(swarm->parts->log, LOG_INFO, "network", "inbound connections refused",
+    log_event(swarm->core->log, LOG_INFO, "network", "inbound connections refused",
               LOG_U64("count", swarm->refusals), LOG_TEXT("last", address),
               LOG_TEXT("reason", reason));
     swarm->refusals = 0;
@@ -131,9 +128,9 @@ static void on_sync_changed(void *context, enum sync_phase phase, struct now now
 {
     struct swarm *swarm = context;
     (void)now;
-    log_event(swarm->parts->log, LOG_INFO, "network", "sync",
+    log_event(swarm->core->log, LOG_INFO, "network", "sync",
               LOG_TEXT("phase", sync_phase_text(phase)));
-    work_want(swarm->parts->work);
+    swarm->events.changed(swarm->events.context);
 }
 
 static void on_alone(void *context, struct now now)
@@ -141,10 +138,10 @@ static void on_alone(void *context, struct now now)
     struct swarm *swarm = context;
     (void)now;
     swarm->is_alone = true;
-    work_want(swarm->parts->work);
+    swarm->events.changed(swarm->events.context);
     struct swarm_problem problem = swarm_problem(swarm);
     if (problem.text != NULL)
-        log_event(swarm->parts->log, LOG_ERROR, "network", problem.text,
+        log_event(swarm->core->log, LOG_ERROR, "network", problem.text,
                   LOG_U64("seconds", NETWORK_ALONE_MS / 1000),
                   LOG_TEXT("what_to_do", problem.advice));
 }
@@ -152,12 +149,8 @@ static void on_alone(void *context, struct now now)
 static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)
 {
     const struct swarm *swarm = context;
-    struct clock_view clock;
     (void)now;
-    clock_view(swarm->parts->clock, &clock);
-    log_event(swarm->parts->log, LOG_ERROR, "network", clock.text,
-              LOG_I64("seconds_ahead", ahead_ms / 1000),
-              LOG_TEXT("what_to_do", clock_advice(&clock)));
+    swarm->events.clock_wrong(swarm->events.context, ahead_ms);
 }
 
 static void on_address_learned(void *context, const struct endpoint *endpoint, bool is_reachable,
@@ -168,10 +161,10 @@ static void on_address_learned(void *context, const struct endpoint *endpoint, b
     char text[ENDPOINT_TEXT_SIZE];
     endpoint_to_text(endpoint, text);
     if (is_reachable)
-        log_event(swarm->parts->log, LOG_INFO, "network", "public address is reachable",
+        log_event(swarm->core->log, LOG_INFO, "network", "public address is reachable",
                   LOG_TEXT("address", text));
     else
-        log_event(swarm->parts->log, LOG_WARN, "network", "public address is not reachable",
+        log_event(swarm->core->log, LOG_WARN, "network", "public address is not reachable",
                   LOG_TEXT("address", text),
                   LOG_TEXT("what_to_do", "none needed: mining continues; to accept connections of "
                                          "other nodes, forward the port of peer-listen, TCP and "
@@ -182,18 +175,8 @@ static void on_block_arrived(void *context, const struct hash256 *id,
                              const struct chain_block *block)
 {
     struct swarm *swarm = context;
-    if (block->coin == COIN_AUX) {
-        merged_block_arrived(swarm->parts->merged, id, block);
-        return;
-    }
-    char hash[65];
-    hash_to_display(id, hash);
-    log_event(swarm->parts->log, LOG_INFO, "network",
-              "block received from peer, submitting to daemons", LOG_TEXT("hash", hash),
-              LOG_U64("bytes", block->size));
-    swarm->blocks_arrived++;
-    if (swarm->parts->daemons->backend != NULL)
-        daemons_submit_block(swarm->parts->daemons, id, block->data, block->size);
+    swarm->blocks_arrived += block->coin == COIN_OWN ? 1 : 0;
+    swarm->events.block_arrived(swarm->events.context, id, block);
 }
 
 static void log_begin(struct swarm *swarm)
@@ -201,18 +184,18 @@ static void log_begin(struct swarm *swarm)
     char text[SWARM_SEED_TEXT_SIZE];
     swarm_seed_text(swarm, text);
     if (swarm->listen_port != 0)
-        log_event(swarm->parts->log, LOG_INFO, "network", "seed address of this node",
+        log_event(swarm->core->log, LOG_INFO, "network", "seed address of this node",
                   LOG_TEXT("seed", text));
-    log_event(swarm->parts->log, LOG_INFO, "network", "connecting to the pool",
+    log_event(swarm->core->log, LOG_INFO, "network", "connecting to the pool",
               LOG_U64("seeds", swarm->resolved_count),
-              LOG_BOOL("found", swarm->parts->config->found),
+              LOG_BOOL("found", swarm->core->config->found),
               LOG_BOOL("private", swarm->membership.is_private));
 }
 
 static void begin(struct swarm *swarm)
 {
-    const struct config *config = swarm->parts->config;
-    struct now now = net_loop_now(swarm->parts->loop);
+    const struct config *config = swarm->core->config;
+    struct now now = net_loop_now(swarm->core->loop);
     struct network_config network = {
         .identity = &swarm->identity,
         .membership = &swarm->membership,
@@ -249,16 +232,16 @@ static void begin(struct swarm *swarm)
         network.saved_size = saved.size;
     }
     swarm_fill_io(swarm, &network.events);
-    swarm->network = network_new(swarm->parts->env, &network, now);
+    swarm->network = network_new(swarm->core->env, &network, now);
     buffer_clear(&saved);
     struct network_stats stats;
     network_stats(swarm->network, &stats);
     swarm->begun = now.mono;
     swarm->knew_peers = stats.book > 0;
-    bans_restore_nodes(swarm->parts->store, swarm->network, now);
+    bans_restore_nodes(swarm->core->store, swarm->network, now);
     if (swarm->mapped.address.family != ADDRESS_NONE)
         network_set_endpoint(swarm->network, &swarm->mapped, now);
-    work_want(swarm->parts->work);
+    swarm->events.changed(swarm->events.context);
     log_begin(swarm);
 }
 
@@ -267,11 +250,11 @@ void swarm_begin_if_ready(struct swarm *swarm)
     if (swarm->network != NULL || swarm->is_stopping || !swarm->has_identity ||
         swarm->seeds_pending > 0)
         return;
-    bool has_way = swarm->resolved_count > 0 || swarm->has_saved || swarm->parts->config->found;
+    bool has_way = swarm->resolved_count > 0 || swarm->has_saved || swarm->core->config->found;
     if (has_way)
         begin(swarm);
     else
-        log_plain(swarm->parts->log, LOG_ERROR, "network",
+        log_plain(swarm->core->log, LOG_ERROR, "network",
                   "no seed host name could be resolved; next attempt in 15 s");
 }
 
@@ -301,32 +284,32 @@ static void on_mapped(void *context, const struct net_address *outside)
     bool is_public = address_is_public(&endpoint.address);
     snprintf(swarm->mapping, sizeof(swarm->mapping), "%s is forwarded to this machine%s", text,
              is_public ? "" : ", but is not public: the router is behind another one");
-    log_event(swarm->parts->log, is_public ? LOG_INFO : LOG_WARN, "network",
+    log_event(swarm->core->log, is_public ? LOG_INFO : LOG_WARN, "network",
               "port mapped by the router", LOG_TEXT("mapping", swarm->mapping));
     swarm->mapped = is_public ? endpoint : (struct endpoint){.port = 0};
     if (is_public && swarm->network != NULL)
-        network_set_endpoint(swarm->network, &endpoint, net_loop_now(swarm->parts->loop));
+        network_set_endpoint(swarm->network, &endpoint, net_loop_now(swarm->core->loop));
 }
 
 static void on_unmapped(void *context, const char *reason)
 {
     struct swarm *swarm = context;
     snprintf(swarm->mapping, sizeof(swarm->mapping), "%s", reason);
-    log_event(swarm->parts->log, LOG_INFO, "network", "UPnP port mapping failed",
+    log_event(swarm->core->log, LOG_INFO, "network", "UPnP port mapping failed",
               LOG_TEXT("reason", reason),
               LOG_TEXT("what_to_do", "none needed if this machine has a public address; otherwise "
                                      "forward the port manually, or set upnp = 0"));
     bool was_mapped = swarm->mapped.address.family != ADDRESS_NONE;
     swarm->mapped = (struct endpoint){.port = 0};
     if (was_mapped && swarm->network != NULL)
-        network_set_endpoint(swarm->network, &swarm->mapped, net_loop_now(swarm->parts->loop));
+        network_set_endpoint(swarm->network, &swarm->mapped, net_loop_now(swarm->core->loop));
 }
 
 // Not needed if the node accepts no connections or has a configured public address.
 static bool wants_mapping(const struct swarm *swarm)
 {
     static const uint8_t loopback = 127;
-    const struct config *config = swarm->parts->config;
+    const struct config *config = swarm->core->config;
     bool is_open = false;
     for (size_t i = 0; i < config->peer_listen.count; i++) {
         struct endpoint endpoint;
@@ -339,7 +322,7 @@ static bool wants_mapping(const struct swarm *swarm)
 
 static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    const struct config_list *list = &swarm->parts->config->peer_public;
+    const struct config_list *list = &swarm->core->config->peer_public;
     for (size_t i = 0; i < list->count; i++) {
         struct endpoint endpoint;
         if (!swarm_parse_endpoint(list->items[i], swarm->listen_port, &endpoint) ||
@@ -357,12 +340,12 @@ static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 
 static void read_membership(struct swarm *swarm)
 {
-    const struct pool *pool = swarm->parts->pool;
+    const struct pool *pool = swarm->core->pool;
     struct membership *membership = &swarm->membership;
     membership->pool_id = pool->id;
     membership->puzzle_bits =
         chain_is_toy(pool->chain) ? IDENTITY_PUZZLE_BITS_TEST : IDENTITY_PUZZLE_BITS;
-    membership->is_private = config_parse_secret(swarm->parts->config->secret, membership->secret);
+    membership->is_private = config_parse_secret(swarm->core->config->secret, membership->secret);
     if (!membership->is_private)
         memset(membership->secret, 0, sizeof(membership->secret));
 }
@@ -373,7 +356,7 @@ static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     struct buffer saved;
     swarm->has_saved = load_saved(swarm, &saved);
     buffer_clear(&saved);
-    if (swarm->has_saved || swarm->seeds_count > 0 || swarm->parts->config->found)
+    if (swarm->has_saved || swarm->seeds_count > 0 || swarm->core->config->found)
         return true;
     snprintf(error, NODE_ERROR_SIZE,
              "seed: missing; give --seed HOST:PORT/KEY (run \"shoal dht\" on a node of the pool to "
@@ -383,10 +366,10 @@ static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 
 static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    swarm->streams = map_new(swarm->parts->env);
-    swarm->timer = net_timer_new(swarm->parts->loop, on_timer, swarm);
-    swarm->seeds_timer = net_timer_new(swarm->parts->loop, on_seeds_timer, swarm);
-    swarm->port = chain_port_new(swarm->parts->env, swarm->parts->sharechain);
+    swarm->streams = map_new(swarm->core->env);
+    swarm->timer = net_timer_new(swarm->core->loop, on_timer, swarm);
+    swarm->seeds_timer = net_timer_new(swarm->core->loop, on_seeds_timer, swarm);
+    swarm->port = chain_port_new(swarm->core->env, swarm->core->sharechain);
     chain_port_table(swarm->port, &swarm->chain);
     swarm_hasher_open(swarm);
     read_membership(swarm);
@@ -402,32 +385,48 @@ static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         .events = {.context = swarm, .mapped = on_mapped, .failed = on_unmapped},
     };
     snprintf(error, NODE_ERROR_SIZE, "the system provides no thread for UPnP");
-    swarm->port_map = net_port_map_new(swarm->parts->loop, &options);
+    swarm->port_map = net_port_map_new(swarm->core->loop, &options);
     return swarm->port_map != NULL;
 }
 
-struct swarm *swarm_new(const struct swarm_parts *parts, char error[NODE_ERROR_SIZE])
+struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
+                        const struct swarm_events *events)
 {
     struct swarm *swarm = memory_new(1, sizeof(*swarm));
-    swarm->parts = parts;
-    if (!open_parts(swarm, error)) {
-        swarm_free(swarm);
-        return NULL;
-    }
+    swarm->core = core;
+    swarm->stopwatch = stopwatch;
+    swarm->events = *events;
+    return swarm;
+}
+
+bool swarm_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
+{
+    if (!open_parts(swarm, error))
+        return false;
     swarm_seeds_resolve(swarm);
     swarm_begin_if_ready(swarm);
-    return swarm;
+    return true;
+}
+
+void swarm_continue(struct swarm *swarm, struct mono_time until)
+{
+    swarm->synced_until = until;
+}
+
+const uint8_t *swarm_node_tag(const struct swarm *swarm)
+{
+    return swarm->node_tag;
 }
 
 void swarm_stop(struct swarm *swarm)
 {
-    if (swarm == NULL || swarm->is_stopping)
+    if (swarm->is_stopping)
         return;
     swarm->is_stopping = true;
     swarm_close_listeners(swarm);
     net_port_map_stop(swarm->port_map);
     if (swarm->network != NULL)
-        network_stop(swarm->network, net_loop_now(swarm->parts->loop));
+        network_stop(swarm->network, net_loop_now(swarm->core->loop));
 }
 
 void swarm_free(struct swarm *swarm)
@@ -450,8 +449,6 @@ void swarm_free(struct swarm *swarm)
 
 void swarm_turn_ended(struct swarm *swarm, struct now now)
 {
-    if (swarm == NULL)
-        return;
     if (swarm->network == NULL) { // old headers of the daemon are freed meanwhile
         net_timer_start(swarm->timer, chain_port_next_deadline(swarm->port));
         return;
@@ -460,7 +457,7 @@ void swarm_turn_ended(struct swarm *swarm, struct now now)
     int64_t jumped_ms = clock_ms - swarm->clock_ms;
     swarm->clock_ms = clock_ms;
     if (jumped_ms <= -DHT_CLOCK_JUMP_MS || jumped_ms >= DHT_CLOCK_JUMP_MS) {
-        work_want(swarm->parts->work);
+        swarm->events.changed(swarm->events.context);
         network_clock_was_set(swarm->network, now);
     }
     swarm_chain_turn(swarm, now);
@@ -476,7 +473,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         .identity = &swarm->identity,
         .port = swarm->port,
         .is_private = swarm->membership.is_private,
-        .is_found = swarm->parts->config->found,
+        .is_found = swarm->core->config->found,
         .has_had_peers = swarm->has_had_peers,
         .is_alone = swarm->is_alone,
         .is_first = swarm_is_first(swarm),
@@ -485,7 +482,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
     };
     if (swarm->network != NULL)
         view->clock_ahead_ms =
-            network_clock_ahead_ms(swarm->network, net_loop_now(swarm->parts->loop));
+            network_clock_ahead_ms(swarm->network, net_loop_now(swarm->core->loop));
     snprintf(view->mapping, sizeof(view->mapping), "%s", swarm->mapping);
     struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
     const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};

@@ -3,8 +3,8 @@
 // saved peers. Decides with the engine whether mining may start (docs/protocol.md, section 9).
 //
 // Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_identity.c
-// (keys), swarm_chain.c (share-chain), swarm_problem.c (problems and advice). node.c calls it;
-// report_network.c shows its state.
+// (keys), swarm_chain.c (share-chain), swarm_problem.c (problems and advice). mining.c connects it
+// with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
 
@@ -12,43 +12,41 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/network.h"
+#include "node/io/net/tcp.h"
 #include "node/mining/chain_port/chain_port.h"
 #include "node/io/net/udp.h"
-#include "node/node.h"
+#include "node/mining/core.h"
 
-struct node_clock;
-struct node_daemons;
-struct node_dashboard;
-struct node_merged;
-struct node_miners;
-struct node_upgrade;
-struct node_work;
+struct stopwatch;
 struct swarm;
 
-// What the swarm uses of the node. Borrowed, set by node_join.
-struct swarm_parts {
-    const struct config *config;
-    const struct pool *pool;
-    struct net_loop *loop;
-    struct log *log;
-    const struct env *env;
-    struct store *store;
-    struct sharechain *sharechain;
-    struct meter *meter;
-    struct node_work *work;
-    struct node_merged *merged;
-    const struct node_daemons *daemons;
-    struct node_clock *clock;
-    const struct node_dashboard *dashboard;
-    struct node_miners *miners; // gets inbound connections of miners
-    const struct node_upgrade *upgrade;
-    uint8_t *node_tag; // of new shares, SHARE_NODE_TAG_SIZE bytes; set by swarm_new
+struct swarm_events {
+    void *context;
+    // swarm_refuses_work may have another answer, or this machine's clock was set.
+    void (*changed)(void *context);
+    // Most peers have another time.
+    void (*clock_wrong)(void *context, int64_t ahead_ms);
+    // A block of a peer, of either coin. `share` is the share that proves it.
+    void (*block_arrived)(void *context, const struct hash256 *share,
+                          const struct chain_block *block);
+    // An inbound connection is that of a miner (stratum-public) and begins with these bytes. The
+    // receiver takes it over.
+    void (*miner_arrived)(void *context, struct net_connection *connection, const uint8_t *data,
+                          size_t size);
 };
 
-// Opens the ports, reads or creates the identity, and sets the node tag of new shares. Needs an
-// open store and share-chain. The network engine starts later, when identity and seeds are ready.
-// NULL with an error message.
-struct swarm *swarm_new(const struct swarm_parts *parts, char error[NODE_ERROR_SIZE]);
+// Until it is open, the swarm has no peers and refuses no work.
+struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
+                        const struct swarm_events *events);
+// Opens the ports, and reads or creates the identity. Needs a loaded share-chain. The network
+// engine starts later, when identity and seeds are ready. After a failure the swarm can only be
+// freed.
+bool swarm_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
+// Before swarm_open: this process continues one that was synced. It counts as synced until that
+// time, so that its peers can connect again.
+void swarm_continue(struct swarm *swarm, struct mono_time until);
+// The tag of this node in new shares, SHARE_NODE_TAG_SIZE bytes.
+const uint8_t *swarm_node_tag(const struct swarm *swarm);
 // Sends BYE to all peers. The loop must keep running until the queued data is sent.
 void swarm_stop(struct swarm *swarm);
 void swarm_free(struct swarm *swarm);
@@ -78,7 +76,6 @@ struct swarm_progress {
     // Since the start; see struct chain_port_stats.
     uint64_t replacements, deep_forks, links_left;
 };
-// `swarm` may be NULL.
 struct swarm_progress swarm_progress(const struct swarm *swarm);
 struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
 
@@ -87,7 +84,7 @@ struct swarm_progress swarm_progress_of(const struct sync_stats *sync);
 // there is none.
 bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port);
 
-// Events of the share-chain. `swarm` may be NULL, for a node without peers.
+// Events of the share-chain.
 
 void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share);
 // Whether the next share should prove that this node mines: one with the whole node_tag and without
@@ -114,7 +111,7 @@ struct swarm_view {
     uint16_t listen_port;   // 0: no listener
     struct net_udp_stats datagrams;
     char mapping[200];       // state of the port mapping; "" if upnp = 0
-    uint64_t blocks_arrived; // blocks from peers, submitted to our daemons
+    uint64_t blocks_arrived; // from peers, of the pool's own coin
 };
 void swarm_view(struct swarm *swarm, struct swarm_view *view);
 

@@ -1,7 +1,7 @@
 // Connects the share-chain and the network engine: relays new valid shares, and proves by a
 // credited share that this node mines.
 #include <string.h>
-#include "node/api/metrics/meter.h"
+#include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define TOPIC_BLOCKS 144 // topic keys change at these heights (docs/p2p.md, Records)
@@ -13,13 +13,13 @@
 
 void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share)
 {
-    if (swarm == NULL)
+    if (swarm->port == NULL)
         return;
-    struct now now = net_loop_now(swarm->parts->loop);
+    struct now now = net_loop_now(swarm->core->loop);
     swarm->has_own_share |= share->is_own;
     // A share with the tag of a team proves nothing.
     if (share->is_own &&
-        memcmp(share->share->info.node_tag, swarm->parts->node_tag, SHARE_NODE_TAG_SIZE) == 0) {
+        memcmp(share->share->info.node_tag, swarm->node_tag, SHARE_NODE_TAG_SIZE) == 0) {
         swarm->own[swarm->own_count++ % SWARM_OWN_MAX] = share->id;
         swarm->proof_due.ms = now.mono.ms + PROOF_EVERY_MS;
     }
@@ -29,12 +29,12 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
 
 bool swarm_wants_proof(const struct swarm *swarm)
 {
-    return swarm != NULL && net_loop_now(swarm->parts->loop).mono.ms >= swarm->proof_due.ms;
+    return swarm->port != NULL && net_loop_now(swarm->core->loop).mono.ms >= swarm->proof_due.ms;
 }
 
 void swarm_tip_changed(struct swarm *swarm)
 {
-    if (swarm == NULL)
+    if (swarm->port == NULL)
         return;
     swarm->has_tip_moved = true;
     if (swarm->network != NULL)
@@ -43,13 +43,13 @@ void swarm_tip_changed(struct swarm *swarm)
 
 void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id)
 {
-    if (swarm != NULL)
+    if (swarm->port != NULL)
         chain_port_set_daemon_tip(swarm->port, id);
 }
 
 void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
 {
-    if (swarm != NULL)
+    if (swarm->port != NULL)
         chain_port_add_aux_tip(swarm->port, id, bits);
 }
 
@@ -59,11 +59,10 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
     uint8_t bytes[SHARE_SIZE_MAX];
     struct buffer share;
     buffer_init_fixed(&share, bytes, sizeof(bytes));
-    if (swarm == NULL || swarm->network == NULL ||
-        !sharechain_share_bytes(swarm->parts->sharechain, id, &share))
+    if (swarm->network == NULL || !sharechain_share_bytes(swarm->core->sharechain, id, &share))
         return;
     struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
-    network_block_found(swarm->network, &found, block, net_loop_now(swarm->parts->loop));
+    network_block_found(swarm->network, &found, block, net_loop_now(swarm->core->loop));
 }
 
 static void hash_for_port(void *context, uint64_t token, const uint8_t header[HEADER_SIZE])
@@ -79,10 +78,10 @@ static void on_hashed(void *context, uint64_t token, const struct hash256 *pow, 
 
 void swarm_hasher_open(struct swarm *swarm)
 {
-    enum pow_kind pow = swarm->parts->pool->chain->pow;
+    enum pow_kind pow = swarm->core->pool->chain->pow;
     if (!pow_algorithm(pow)->is_slow)
         return;
-    swarm->hasher = hasher_new(swarm->parts->loop, pow, on_hashed, swarm->port);
+    swarm->hasher = hasher_new(swarm->core->loop, pow, on_hashed, swarm->port);
     chain_port_set_hasher(swarm->port, &(struct chain_port_hasher){swarm->hasher, hash_for_port});
 }
 
@@ -90,7 +89,7 @@ void swarm_hasher_open(struct swarm *swarm)
 // short chain the pool's anchor header.
 static void follow_headers(struct swarm *swarm)
 {
-    struct header_chain *headers = sharechain_headers(swarm->parts->sharechain);
+    struct header_chain *headers = sharechain_headers(swarm->core->sharechain);
     const struct header_node *best = header_chain_best(headers);
     if (best == swarm->best)
         return;
@@ -118,7 +117,7 @@ static void name_work(struct swarm *swarm, struct now now)
     for (size_t i = 1; i <= count && !is_credited; i++) {
         found = swarm->own[(swarm->own_count - i) % SWARM_OWN_MAX];
         is_credited =
-            sharechain_is_credited(swarm->parts->sharechain, &found, CHAIN_PORT_WORK_LINKS);
+            sharechain_is_credited(swarm->core->sharechain, &found, CHAIN_PORT_WORK_LINKS);
     }
     if (!is_credited)
         return;
@@ -130,7 +129,7 @@ static void name_work(struct swarm *swarm, struct now now)
 static void follow_waiting(struct swarm *swarm)
 {
     struct sharechain_counts counts;
-    sharechain_counts(swarm->parts->sharechain, &counts);
+    sharechain_counts(swarm->core->sharechain, &counts);
     if (counts.waiting == swarm->waiting && counts.waiting_bytes == swarm->waiting_bytes)
         return;
     swarm->waiting = counts.waiting;
@@ -148,17 +147,17 @@ static void measure_relay(struct swarm *swarm)
         if (stream != NULL)
             owed[count++] = &stream->shares_owed;
     }
-    meter_share_relayed(swarm->parts->meter, owed, count);
+    stopwatch_share_relayed(swarm->stopwatch, owed, count);
 }
 
 void swarm_flush(struct swarm *swarm)
 {
-    if (swarm == NULL || swarm->network == NULL)
+    if (swarm->network == NULL)
         return;
     if (swarm->has_own_share)
         measure_relay(swarm);
     swarm->has_own_share = false;
-    network_flush(swarm->network, net_loop_now(swarm->parts->loop));
+    network_flush(swarm->network, net_loop_now(swarm->core->loop));
 }
 
 void swarm_chain_turn(struct swarm *swarm, struct now now)

@@ -59,7 +59,7 @@ static void saving_free(void *data)
 
 static void log_not_saved(const struct swarm *swarm, const char *reason)
 {
-    log_event(swarm->parts->log, LOG_ERROR, "network",
+    log_event(swarm->core->log, LOG_ERROR, "network",
               "node identity not saved: the next start creates another one",
               LOG_TEXT("reason", reason));
 }
@@ -73,7 +73,7 @@ static void on_saved(void *context, void *data)
     else if (!saving->is_done)
         log_not_saved(swarm, saving->error);
     else
-        log_plain(swarm->parts->log, LOG_INFO, "network", "node identity created");
+        log_plain(swarm->core->log, LOG_INFO, "network", "node identity created");
     if (saving != NULL)
         saving_free(saving);
 }
@@ -81,14 +81,14 @@ static void on_saved(void *context, void *data)
 static void save_identity(struct swarm *swarm)
 {
     struct identity_save *saving = memory_new(1, sizeof(*saving));
-    swarm->identity_file = net_blocking_new(swarm->parts->loop);
+    swarm->identity_file = net_blocking_new(swarm->core->loop);
     const struct net_blocking_job job = {.run = saving_run,
                                          .done = on_saved,
                                          .free_data = saving_free,
                                          .context = swarm,
                                          .data = saving,
                                          .wait_ms = SAVE_MS};
-    memcpy(saving->data, swarm->parts->config->data, sizeof(saving->data));
+    memcpy(saving->data, swarm->core->config->data, sizeof(saving->data));
     saving->identity = swarm->identity;
     if (swarm->identity_file != NULL && net_blocking_start(swarm->identity_file, &job))
         return;
@@ -120,8 +120,8 @@ static bool make_identity(struct swarm *swarm)
     struct identity_maker *maker = memory_new(1, sizeof(*maker));
     maker->swarm = swarm;
     maker->puzzle_bits = swarm->membership.puzzle_bits;
-    maker->worker = net_worker_new(swarm->parts->loop, 1);
-    identity_begin(&maker->identity, swarm->parts->env);
+    maker->worker = net_worker_new(swarm->core->loop, 1);
+    identity_begin(&maker->identity, swarm->core->env);
     // The keys are final; only the nonce is still searched.
     swarm->identity = maker->identity;
     if (!net_worker_submit(maker->worker, maker_run, maker_done, maker)) {
@@ -129,7 +129,7 @@ static bool make_identity(struct swarm *swarm)
         return false;
     }
     swarm->maker = maker;
-    log_event(swarm->parts->log, LOG_INFO, "network",
+    log_event(swarm->core->log, LOG_INFO, "network",
               "creating the node identity, only at the first start",
               LOG_U64("puzzle_bits", maker->puzzle_bits));
     return true;
@@ -140,21 +140,21 @@ static bool make_identity(struct swarm *swarm)
 static void set_node_tag(struct swarm *swarm)
 {
     static const char key[] = "work_salt";
-    const struct swarm_parts *parts = swarm->parts;
+    const struct node_core *core = swarm->core;
     struct buffer value;
     buffer_init_fixed(&value, swarm->work_salt, sizeof(swarm->work_salt));
-    if (!store_get(parts->store, STORE_META, key, sizeof(key) - 1, &value) ||
+    if (!store_get(core->store, STORE_META, key, sizeof(key) - 1, &value) ||
         value.size != sizeof(swarm->work_salt)) {
-        env_random_bytes(parts->env, swarm->work_salt, sizeof(swarm->work_salt));
-        store_put(parts->store, STORE_META, key, sizeof(key) - 1, swarm->work_salt,
+        env_random_bytes(core->env, swarm->work_salt, sizeof(swarm->work_salt));
+        store_put(core->store, STORE_META, key, sizeof(key) - 1, swarm->work_salt,
                   sizeof(swarm->work_salt));
     }
-    record_node_tag(&swarm->identity.sign_key, swarm->work_salt, parts->node_tag);
+    record_node_tag(&swarm->identity.sign_key, swarm->work_salt, swarm->node_tag);
 }
 
 bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    switch (identity_file_read(swarm->parts->config->data, swarm->membership.puzzle_bits,
+    switch (identity_file_read(swarm->core->config->data, swarm->membership.puzzle_bits,
                                &swarm->identity, error)) {
     case IDENTITY_FILE_READ:
         swarm->has_identity = true;

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include "node/base/hex.h"
 #include "node/mining/swarm/swarm_state.h"
-#include "node/mining/upgrade/upgrade.h"
 
 #define POOL_ID_SHOWN  4     // bytes of the pool id, enough to compare by eye
 #define KNOWN_PEERS_MS 10000 // a first node mines without its known peers after this time
@@ -14,7 +13,7 @@ void swarm_problem_init(struct swarm *swarm)
 {
     char id[2 * POOL_ID_SHOWN + 1];
     const char *upgraded =
-        swarm->parts->pool->version < POOL_VERSION_MAX
+        swarm->core->pool->version < POOL_VERSION_MAX
             ? " This file has an old version: the pool may have moved to a successor."
             : "";
     bool is_private = swarm->membership.is_private;
@@ -54,7 +53,7 @@ struct swarm_progress swarm_progress(const struct swarm *swarm)
 {
     struct network_stats stats = {.book = 0};
     struct chain_port_stats port = {.held = 0};
-    if (swarm != NULL && swarm->network != NULL) {
+    if (swarm->network != NULL) {
         network_stats(swarm->network, &stats);
         chain_port_stats(swarm->port, &port);
     }
@@ -69,10 +68,10 @@ bool swarm_lacks_many_links(const struct swarm *swarm)
 {
     struct network_stats stats;
     struct link_view tip;
-    if (swarm == NULL || swarm->network == NULL)
+    if (swarm->network == NULL)
         return false;
     network_stats(swarm->network, &stats);
-    sharechain_tip(swarm->parts->sharechain, &tip);
+    sharechain_tip(swarm->core->sharechain, &tip);
     // The estimate also covers another chain, whose heights say nothing about the own ones.
     return stats.sync.target_height > (uint64_t)tip.height + LINKS_MANY ||
            (stats.sync.is_behind && stats.sync.remaining_ms > SYNC_LONG_MS);
@@ -82,7 +81,7 @@ static struct swarm_problem find_no_peer(const struct swarm *swarm,
                                          const struct network_stats *stats)
 {
     struct link_view tip;
-    sharechain_tip(swarm->parts->sharechain, &tip);
+    sharechain_tip(swarm->core->sharechain, &tip);
     if (swarm->has_had_peers || tip.height > 0) // the pool file is correct
         return (struct swarm_problem){
             "no peer is connected, so the latest shares of the pool are missing", lost_advice,
@@ -100,7 +99,7 @@ bool swarm_is_first(const struct swarm *swarm)
     struct network_stats stats = {.book = 0};
     if (swarm->network != NULL)
         network_stats(swarm->network, &stats);
-    return swarm->parts->config->found && swarm->seeds_count == 0 && !swarm->has_had_peers &&
+    return swarm->core->config->found && swarm->seeds_count == 0 && !swarm->has_had_peers &&
            stats.book == 0;
 }
 
@@ -109,14 +108,14 @@ bool swarm_is_first(const struct swarm *swarm)
 static bool awaits_known_peers(const struct swarm *swarm, const struct network_stats *stats)
 {
     struct mono_time until = mono_after(swarm->begun, KNOWN_PEERS_MS);
-    return swarm->parts->config->found && swarm->knew_peers && stats->sync.phase != SYNC_DONE &&
-           !mono_is_due(until, net_loop_now(swarm->parts->loop));
+    return swarm->core->config->found && swarm->knew_peers && stats->sync.phase != SYNC_DONE &&
+           !mono_is_due(until, net_loop_now(swarm->core->loop));
 }
 
 struct swarm_problem swarm_problem(const struct swarm *swarm)
 {
     struct network_stats stats;
-    if (swarm == NULL)
+    if (swarm->port == NULL)
         return (struct swarm_problem){.text = NULL};
     if (!swarm->has_identity)
         return (struct swarm_problem){"the node identity is being created",
@@ -155,12 +154,12 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
 
 bool swarm_is_continued(const struct swarm *swarm)
 {
-    return !mono_is_due(swarm->parts->upgrade->synced_until, net_loop_now(swarm->parts->loop));
+    return !mono_is_due(swarm->synced_until, net_loop_now(swarm->core->loop));
 }
 
 const char *swarm_refuses_work(const struct swarm *swarm)
 {
-    if (swarm == NULL || swarm_is_continued(swarm))
+    if (swarm->port == NULL || swarm_is_continued(swarm))
         return NULL;
     struct swarm_problem problem = swarm_problem(swarm);
     return problem.stops_work ? problem.text : NULL;

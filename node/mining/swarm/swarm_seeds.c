@@ -9,7 +9,7 @@
 
 bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    const struct config_list *list = &swarm->parts->config->seed;
+    const struct config_list *list = &swarm->core->config->seed;
     const char *wrong;
     for (size_t i = 0; i < list->count; i++) {
         swarm->seeds[i].swarm = swarm;
@@ -31,7 +31,7 @@ static void add_address(struct swarm *swarm, const struct net_address *address,
     bool is_own = memcmp(key, swarm->identity.dht_key.bytes, sizeof(seed.key.bytes)) == 0;
     swarm->is_own_seed = swarm->is_own_seed || is_own;
     if (!is_own && swarm->network != NULL)
-        network_add_seed(swarm->network, &seed, net_loop_now(swarm->parts->loop));
+        network_add_seed(swarm->network, &seed, net_loop_now(swarm->core->loop));
     if (is_own || swarm->resolved_count == SWARM_SEEDS_MAX)
         return;
     for (size_t i = 0; i < swarm->resolved_count; i++) {
@@ -48,7 +48,7 @@ static void log_failure(struct swarm_seed *seed, const char *reason)
     if (seed->failure == reason)
         return;
     seed->failure = reason;
-    log_event(seed->swarm->parts->log, LOG_WARN, "network", "seed host name not resolved",
+    log_event(seed->swarm->core->log, LOG_WARN, "network", "seed host name not resolved",
               LOG_TEXT("host", seed->name.host), LOG_TEXT("reason", reason));
 }
 
@@ -70,13 +70,13 @@ static void on_resolved(void *context, const struct net_address *addresses, size
 
 void swarm_seeds_resolve(struct swarm *swarm)
 {
-    struct now now = net_loop_now(swarm->parts->loop);
+    struct now now = net_loop_now(swarm->core->loop);
     net_timer_start(swarm->seeds_timer, mono_after(now.mono, LOOK_UP_AGAIN_MS));
     for (size_t i = 0; i < swarm->seeds_count; i++) {
         struct swarm_seed *seed = &swarm->seeds[i];
         if (seed->resolve != NULL)
             continue;
-        seed->resolve = net_resolve_begin(swarm->parts->loop, seed->name.host, seed->name.port,
+        seed->resolve = net_resolve_begin(swarm->core->loop, seed->name.host, seed->name.port,
                                           on_resolved, seed);
         if (seed->resolve == NULL)
             log_failure(seed, "not a valid host name");
@@ -108,7 +108,7 @@ static struct endpoint own_endpoint(struct swarm *swarm)
         network_stats(swarm->network, &stats);
         own = has_host(&stats.own_ipv4) ? stats.own_ipv4 : stats.own_ipv6;
     }
-    const struct config_list *listen = &swarm->parts->config->peer_listen;
+    const struct config_list *listen = &swarm->core->config->peer_listen;
     for (size_t i = 0; i < listen->count && !has_host(&own); i++) {
         static const uint8_t any[16] = {0};
         if (!swarm_parse_endpoint(listen->items[i], 0, &own) ||

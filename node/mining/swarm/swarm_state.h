@@ -22,7 +22,7 @@ struct swarm_stream {
     struct endpoint endpoint;
     bool is_inbound;
     bool has_received;
-    uint32_t shares_owed; // for the meter: shares of ours since the last write, one bit each
+    uint32_t shares_owed; // for the stopwatch: shares of ours since the last write, one bit each
 };
 
 // A connected peer, kept for the log: its stream may be closed before the reason is reported.
@@ -43,7 +43,10 @@ struct swarm_seed {
 struct identity_maker;
 
 struct swarm {
-    const struct swarm_parts *parts;
+    const struct node_core *core;
+    struct stopwatch *stopwatch;
+    struct swarm_events events;
+    struct mono_time synced_until; // see swarm_continue
     struct membership membership;
     struct identity identity;
     bool has_identity;
@@ -51,7 +54,7 @@ struct swarm {
     struct net_blocking *identity_file; // being written; NULL unless the identity is new
     struct network *network;            // NULL until it has started
     struct network_chain chain;
-    struct chain_port *port;
+    struct chain_port *port;       // NULL until the swarm is open
     struct hasher *hasher;         // for the port; NULL if the proof of work is fast
     struct net_timer *timer;       // deadline of the engine
     struct net_timer *seeds_timer; // next lookup of host names
@@ -86,6 +89,7 @@ struct swarm {
     bool has_saved;
     // The share-chain
     uint8_t work_salt[RECORD_SALT_SIZE];
+    uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     struct hash256 own[SWARM_OWN_MAX]; // shares that may prove our work
     size_t own_count;                  // total; new entries overwrite the oldest
     bool has_own_share;                // since the last swarm_flush
@@ -120,7 +124,7 @@ void swarm_identity_close(struct swarm *swarm);
 
 // swarm_problem.c.
 void swarm_problem_init(struct swarm *swarm);
-// True for a while after an upgrade (node_upgrade.synced_until).
+// True for a while after an upgrade (swarm_continue).
 bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);

@@ -6,8 +6,7 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/api/metrics/meter.h"
-#include "node/mining/miners.h"
+#include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define DIAL_TIMEOUT_MS 6000
@@ -63,7 +62,7 @@ static void forget(struct swarm_stream *stream)
     struct hash256 key = stream_key(stream->number);
     map_remove(stream->swarm->streams, &key);
     stream->number = 0;
-    meter_stream_gone(stream->swarm->parts->meter, &stream->shares_owed);
+    stopwatch_stream_gone(stream->swarm->stopwatch, &stream->shares_owed);
 }
 
 static void remember(struct swarm_stream *stream, uint32_t number)
@@ -79,14 +78,14 @@ static void on_connected(void *context, struct net_connection *connection)
     struct swarm *swarm = stream->swarm;
     (void)connection;
     if (stream->number != 0)
-        network_connected(swarm->network, stream->number, net_loop_now(swarm->parts->loop));
+        network_connected(swarm->network, stream->number, net_loop_now(swarm->core->loop));
 }
 
 // A miner of a node without work (docs/wire.md, Miners). A peer begins with random bytes.
 static bool is_miner(const struct swarm_stream *stream, const uint8_t *data, size_t size)
 {
     static const char begin[] = "{\"id\":";
-    return stream->swarm->parts->config->stratum_public && stream->is_inbound &&
+    return stream->swarm->core->config->stratum_public && stream->is_inbound &&
            !stream->has_received && stream->number != 0 && size >= sizeof(begin) - 1 &&
            memcmp(data, begin, sizeof(begin) - 1) == 0;
 }
@@ -98,8 +97,8 @@ static void pass_to_miners(struct swarm_stream *stream, const uint8_t *data, siz
     uint32_t number = stream->number;
     forget(stream);
     free(stream);
-    network_closed(swarm->network, number, net_loop_now(swarm->parts->loop));
-    miners_adopt(swarm->parts->miners, connection, data, size);
+    network_closed(swarm->network, number, net_loop_now(swarm->core->loop));
+    swarm->events.miner_arrived(swarm->events.context, connection, data, size);
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -115,7 +114,7 @@ static void on_received(void *context, struct net_connection *connection, const 
     stream->has_received = true;
     if (stream->number != 0)
         network_received(swarm->network, stream->number, data, size,
-                         net_loop_now(swarm->parts->loop));
+                         net_loop_now(swarm->core->loop));
 }
 
 static void on_drained(void *context, struct net_connection *connection)
@@ -124,7 +123,7 @@ static void on_drained(void *context, struct net_connection *connection)
     struct swarm *swarm = stream->swarm;
     (void)connection;
     if (stream->number != 0)
-        network_drained(swarm->network, stream->number, net_loop_now(swarm->parts->loop));
+        network_drained(swarm->network, stream->number, net_loop_now(swarm->core->loop));
 }
 
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
@@ -136,7 +135,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     if (number != 0) { // the swarm still exists
         struct swarm *swarm = stream->swarm;
         forget(stream);
-        network_closed(swarm->network, number, net_loop_now(swarm->parts->loop));
+        network_closed(swarm->network, number, net_loop_now(swarm->core->loop));
     }
     free(stream);
 }
@@ -154,7 +153,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     struct endpoint from = swarm_endpoint(net_connection_peer(connection));
     uint32_t number = 0;
     if (swarm->network != NULL && !swarm->is_stopping)
-        number = network_accepted(swarm->network, &from, net_loop_now(swarm->parts->loop));
+        number = network_accepted(swarm->network, &from, net_loop_now(swarm->core->loop));
     if (number == 0) {
         net_connection_reset(connection);
         return;
@@ -169,7 +168,7 @@ static void on_accepted(void *context, struct net_connection *connection)
 bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t *port)
 {
     struct endpoint endpoint;
-    struct now now = net_loop_now(swarm->parts->loop);
+    struct now now = net_loop_now(swarm->core->loop);
     if (swarm->network == NULL || !peers_find_server(network_peers(swarm->network), now, &endpoint))
         return false;
     inet_ntop(endpoint.address.family == ADDRESS_IPV6 ? AF_INET6 : AF_INET, endpoint.address.bytes,
@@ -190,7 +189,7 @@ static void on_connect(void *context, uint32_t number, const struct endpoint *to
                                           .send_bytes_max = SEND_BYTES_MAX};
     struct swarm_stream *stream = memory_new(1, sizeof(*stream));
     *stream = (struct swarm_stream){.swarm = swarm, .endpoint = *to};
-    stream->connection = net_connect(swarm->parts->loop, &options, &stream_events, stream);
+    stream->connection = net_connect(swarm->core->loop, &options, &stream_events, stream);
     remember(stream, number);
 }
 
@@ -200,7 +199,7 @@ static size_t on_write(void *context, uint32_t number, const uint8_t *data, size
     if (stream == NULL)
         return 0;
     size_t queued = net_connection_write(stream->connection, data, size);
-    meter_stream_written(stream->swarm->parts->meter, &stream->shares_owed);
+    stopwatch_stream_written(stream->swarm->stopwatch, &stream->shares_owed);
     return queued;
 }
 
@@ -243,13 +242,13 @@ static void on_datagram(void *context, const struct net_address *from, const uin
     struct swarm *swarm = context;
     struct endpoint endpoint = swarm_endpoint(from);
     if (swarm->network != NULL && !swarm->is_stopping)
-        network_datagram(swarm->network, &endpoint, data, size, net_loop_now(swarm->parts->loop));
+        network_datagram(swarm->network, &endpoint, data, size, net_loop_now(swarm->core->loop));
 }
 
 static bool open_udp(struct swarm *swarm, const char *address, char error[NET_ERROR_SIZE])
 {
     bool is_ipv6 = address[0] == '[';
-    struct net_udp *udp = net_udp_open(swarm->parts->loop, address, on_datagram, swarm, error);
+    struct net_udp *udp = net_udp_open(swarm->core->loop, address, on_datagram, swarm, error);
     if (udp != NULL && is_ipv6)
         swarm->udp_ipv6[swarm->udp_ipv6_count++] = udp;
     else if (udp != NULL)
@@ -259,7 +258,7 @@ static bool open_udp(struct swarm *swarm, const char *address, char error[NET_ER
 
 static bool open_listener(struct swarm *swarm, const char *address, char error[NET_ERROR_SIZE])
 {
-    const struct config *config = swarm->parts->config;
+    const struct config *config = swarm->core->config;
     size_t miners_max = config->stratum_public ? config->stratum_connections : 0;
     struct net_listen_options options = {
         .address = address,
@@ -268,14 +267,14 @@ static bool open_listener(struct swarm *swarm, const char *address, char error[N
         .send_bytes_max = SEND_BYTES_MAX,
         .accepted = on_accepted,
         .context = swarm,
-        .log = swarm->parts->log,
+        .log = swarm->core->log,
     };
-    struct net_listener *listener = net_listener_open(swarm->parts->loop, &options, error);
+    struct net_listener *listener = net_listener_open(swarm->core->loop, &options, error);
     if (listener == NULL)
         return false;
     swarm->listeners[swarm->listeners_count] = listener;
     swarm->listeners_count++;
-    log_event(swarm->parts->log, LOG_INFO, "network", "listening for peers",
+    log_event(swarm->core->log, LOG_INFO, "network", "listening for peers",
               LOG_TEXT("address", address));
     return open_udp(swarm, address, error);
 }
@@ -296,10 +295,10 @@ static bool set_listen_port(struct swarm *swarm, const char *address, char error
 
 bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    const struct config_list *list = &swarm->parts->config->peer_listen;
+    const struct config_list *list = &swarm->core->config->peer_listen;
     char reason[NET_ERROR_SIZE];
     // A machine without IPv6 starts all the same, if it has IPv4.
-    struct net_udp *probe = net_udp_open(swarm->parts->loop, "[::]:0", on_datagram, swarm, reason);
+    struct net_udp *probe = net_udp_open(swarm->core->loop, "[::]:0", on_datagram, swarm, reason);
     bool has_v6 = probe != NULL;
     net_udp_close(probe);
     for (size_t i = 0; i < list->count; i++) {
@@ -307,7 +306,7 @@ bool swarm_listen(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         if (!set_listen_port(swarm, address, error))
             return false;
         if (address[0] == '[' && !has_v6 && list->count > 1) {
-            log_event(swarm->parts->log, LOG_INFO, "network",
+            log_event(swarm->core->log, LOG_INFO, "network",
                       "not listening on IPv6: this machine has none", LOG_TEXT("address", address));
             continue;
         }

@@ -4,11 +4,9 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/mining/merged.h"
 #include "node/io/net/inherited.h"
 #include "node/io/net/successor.h"
-#include "node/api/actions/operate.h"
-#include "node/books/miners/miner_book.h"
+#include "node/mining/mining.h"
 #include "node/mining/upgrade/state.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "node/mining/upstream/feeds.h"
@@ -127,6 +125,7 @@ static bool receive_state(struct takeover *takeover)
 bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
                    char error[NODE_ERROR_SIZE])
 {
+    struct node_core *core = upgrade->mining->core;
     if (takeover == NULL)
         return true;
     snprintf(error, NODE_ERROR_SIZE,
@@ -134,21 +133,22 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
              "limit of open files (ulimit -n, LimitNOFILE)");
     if (!send_text(takeover, UPGRADE_LOADED) || !receive_state(takeover))
         return false;
-    net_loop_renew_now(upgrade->loop);
-    *upgrade->started = takeover->facts.started;
-    operate_continue(upgrade->operate, takeover->facts.is_drained);
+    net_loop_renew_now(core->loop);
+    core->started = takeover->facts.started;
+    if (takeover->facts.is_drained)
+        work_stay_drained(&upgrade->mining->work);
     upgrade->is_idle = takeover->facts.is_idle;
     if (upgrade->is_idle)
-        feeds_expect_none(upgrade->feeds);
+        feeds_expect_none(upgrade->mining->miners.feeds);
     if (takeover->facts.is_synced)
-        upgrade->synced_until = mono_after(net_loop_now(upgrade->loop).mono, PEERS_MS);
+        swarm_continue(upgrade->mining->swarm, mono_after(net_loop_now(core->loop).mono, PEERS_MS));
     snprintf(error, NODE_ERROR_SIZE, "the share-chain changed too much meanwhile: try again");
-    if (!store_reread(upgrade->store) || !sharechain_load_newer(upgrade->sharechain))
+    if (!store_reread(core->store) || !sharechain_load_newer(core->sharechain))
         return false;
     struct link_view tip;
-    sharechain_tip(upgrade->sharechain, &tip);
+    sharechain_tip(core->sharechain, &tip);
     return hash_equal(&tip.id, &takeover->facts.tip) &&
-           sharechain_root_height(upgrade->sharechain) == takeover->facts.root;
+           sharechain_root_height(core->sharechain) == takeover->facts.root;
 }
 
 // Restores the owner of a work of the Stratum engine. The first one is the current work of the
@@ -161,7 +161,7 @@ static void *restore_work(void *context, struct reader fields)
     buffer_init(&work->prefix, 0); // the engine has its copy
     while (field_next(&fields, &field)) {
         if (field_is(&field, "mint") && work->mint == NULL)
-            work->mint = sharechain_mint_restore(upgrade->sharechain, field.value);
+            work->mint = sharechain_mint_restore(upgrade->mining->core->sharechain, field.value);
         else if (field_is(&field, "template") && work->block_template == NULL)
             work->block_template = block_template_restore(field.value);
         else if (field_is(&field, "aux_template") && work->aux_template == NULL)
@@ -171,9 +171,9 @@ static void *restore_work(void *context, struct reader fields)
         work_released(NULL, work);
         return NULL;
     }
-    if (upgrade->work->mint == NULL && !upgrade->is_idle) {
-        work_continue(upgrade->work, work);
-        merged_continue(upgrade->merged, work->aux_template);
+    if (upgrade->mining->work.mint == NULL && !upgrade->is_idle) {
+        work_continue(&upgrade->mining->work, work);
+        merged_continue(&upgrade->mining->merged, work->aux_template);
     }
     return work;
 }
@@ -186,14 +186,14 @@ static bool restore(struct takeover *takeover, struct node_upgrade *upgrade)
     bool is_restored = true;
     while (is_restored && field_next(&state, &field)) {
         if (field_is(&field, "stratum"))
-            is_restored = stratum_restore(upgrade->stratum, &restorer, field.value,
-                                          net_loop_now(upgrade->loop));
+            is_restored = stratum_restore(upgrade->mining->miners.stratum, &restorer, field.value,
+                                          net_loop_now(upgrade->mining->core->loop));
         if (!field_is(&field, "connection"))
             continue;
         struct miners_connection connection = {.session = 0};
         read_members(field.value, &upgrade_connection, &connection);
         connection.descriptor = takeover->files[takeover->files_taken++];
-        is_restored = is_restored && miners_take_over(upgrade->miners, &connection);
+        is_restored = is_restored && miners_take_over(&upgrade->mining->miners, &connection);
     }
     return is_restored && !state.failed;
 }
@@ -201,29 +201,32 @@ static bool restore(struct takeover *takeover, struct node_upgrade *upgrade)
 static void note_session(void *context, const struct stratum_session_view *session)
 {
     struct node_upgrade *upgrade = context;
-    miner_book_connected(upgrade->miner_book, session, net_loop_now(upgrade->loop));
+    miner_book_connected(upgrade->mining->books->miner_book, session,
+                         net_loop_now(upgrade->mining->core->loop));
 }
 
 bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade,
                      char error[NODE_ERROR_SIZE])
 {
+    struct node_core *core = upgrade->mining->core;
     struct net_message message;
     if (takeover == NULL)
         return true;
     snprintf(error, NODE_ERROR_SIZE, "the state of the running process is not usable");
     if (!restore(takeover, upgrade))
         return false;
-    stratum_each_session(upgrade->stratum, net_loop_now(upgrade->loop), note_session, upgrade);
+    stratum_each_session(upgrade->mining->miners.stratum, net_loop_now(core->loop), note_session,
+                         upgrade);
     net_inherited_close();
     snprintf(error, NODE_ERROR_SIZE, "the running process has ended");
     if (!send_text(takeover, UPGRADE_READY) ||
         net_message_receive(takeover->predecessor.socket, GO_MS, &message) != NET_MESSAGE_ARRIVED)
         return false;
-    (void)store_hold(upgrade->store, false);
+    (void)store_hold(core->store, false);
     upgrade->state = UPGRADE_DONE;
     upgrade->silence_ms = ((int64_t)net_clock_ns() - takeover->facts.frozen_ns) / 1000000;
     snprintf(upgrade->before, sizeof(upgrade->before), "%s", takeover->facts.version);
-    log_event(upgrade->log, LOG_INFO, "upgrade", "took over from the running process",
+    log_event(core->log, LOG_INFO, "upgrade", "took over from the running process",
               LOG_TEXT("version", SHOAL_VERSION), LOG_TEXT("before", upgrade->before),
               LOG_U64("connections", takeover->files_count),
               LOG_I64("silence_ms", upgrade->silence_ms));

@@ -4,7 +4,8 @@
 #ifndef SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 #define SHOAL_NODE_MINING_UPGRADE_TAKEOVER_H
 
-#include "node/node.h"
+#include <stdbool.h>
+#include "node/base/limits.h"
 
 struct node_upgrade;
 struct takeover;

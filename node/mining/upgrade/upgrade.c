@@ -4,14 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/api/accounts/access_task.h"
 #include "node/base/memory.h"
 #include "node/io/net/service.h"
 #include "node/io/net/successor.h"
-#include "node/api/actions/operate.h"
-#include "node/books/miners/miner_book.h"
-#include "node/books/miners/work_days.h"
-#include "node/mining/swarm/swarm.h"
+#include "node/mining/mining.h"
 #include "node/mining/upgrade/state.h"
 #include "stratum/save.h"
 
@@ -42,9 +38,9 @@ static void end_attempt(struct node_upgrade *upgrade, struct buffer *errors)
 {
     struct attempt *attempt = upgrade->attempt;
     net_successor_end(&attempt->successor, errors);
-    store_hold(upgrade->store, false);
-    sharechain_keep_root(upgrade->sharechain, false);
-    miners_pause(upgrade->miners, false);
+    store_hold(upgrade->mining->core->store, false);
+    sharechain_keep_root(upgrade->mining->core->sharechain, false);
+    miners_pause(&upgrade->mining->miners, false);
     net_timer_free(attempt->timer);
     free(attempt);
     upgrade->attempt = NULL;
@@ -68,8 +64,8 @@ static void fail(struct node_upgrade *upgrade, const char *reason)
                  (const char *)errors.data + begin);
     buffer_clear(&errors);
     upgrade->state = UPGRADE_FAILED;
-    log_event(upgrade->log, LOG_ERROR, "upgrade", "upgrade failed, this version continues",
-              LOG_TEXT("reason", upgrade->problem));
+    log_event(upgrade->mining->core->log, LOG_ERROR, "upgrade",
+              "upgrade failed, this version continues", LOG_TEXT("reason", upgrade->problem));
 }
 
 // Why the new program does not send the message that this process expects.
@@ -107,7 +103,7 @@ static bool pass_on(void *context, uint64_t session)
 {
     struct passing *passing = context;
     return passing->count < SOCKETS_MAX &&
-           miners_pass_on(passing->upgrade->miners, session,
+           miners_pass_on(&passing->upgrade->mining->miners, session,
                           &passing->connections[passing->count]) &&
            ++passing->count > 0;
 }
@@ -135,15 +131,17 @@ static void save_work(void *context, void *owner, struct buffer *out)
 
 static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, struct buffer *out)
 {
+    struct node_core *core = upgrade->mining->core;
     struct link_view tip;
-    sharechain_tip(upgrade->sharechain, &tip);
-    const struct upgrade_facts facts = {.started = *upgrade->started,
+    sharechain_tip(core->sharechain, &tip);
+    const struct upgrade_facts facts = {.started = core->started,
                                         .frozen_ns = (int64_t)frozen_ns,
                                         .tip = tip.id,
-                                        .root = sharechain_root_height(upgrade->sharechain),
-                                        .is_synced = swarm_refuses_work(upgrade->swarm) == NULL,
-                                        .is_drained = upgrade->operate->is_drained,
-                                        .is_idle = upgrade->work->block_template == NULL,
+                                        .root = sharechain_root_height(core->sharechain),
+                                        .is_synced =
+                                            swarm_refuses_work(upgrade->mining->swarm) == NULL,
+                                        .is_drained = upgrade->mining->work.is_drained,
+                                        .is_idle = upgrade->mining->work.block_template == NULL,
                                         .version = SHOAL_VERSION};
     size_t place = field_begin(out, "node");
     write_members(out, &upgrade_facts, &facts);
@@ -156,7 +154,7 @@ static void save_all(struct passing *passing, uint64_t frozen_ns, struct buffer 
         .context = passing, .save_owner = save_work, .is_passed_on = pass_on};
     save_facts(passing->upgrade, frozen_ns, out);
     size_t place = field_begin(out, "stratum");
-    stratum_save(passing->upgrade->stratum, &saver, out);
+    stratum_save(passing->upgrade->mining->miners.stratum, &saver, out);
     field_end(out, place);
     for (size_t i = 0; i < passing->count; i++) {
         place = field_begin(out, "connection");
@@ -204,13 +202,6 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
 
 // The switch. Nothing else happens in this process meanwhile.
 
-static void save_books(struct node_upgrade *upgrade)
-{
-    miners_count_shares(upgrade->miners);
-    miner_book_save(upgrade->miner_book, net_loop_now(upgrade->loop));
-    work_days_save(upgrade->work_days);
-}
-
 // The step of a compaction or migration may follow the last commit.
 static bool settle_and_hold(struct store *store)
 {
@@ -220,17 +211,19 @@ static bool settle_and_hold(struct store *store)
 
 static void switch_over(struct node_upgrade *upgrade)
 {
+    struct node_core *core = upgrade->mining->core;
     struct net_successor *successor = &upgrade->attempt->successor;
     struct net_message message = {.files_count = 0};
     uint64_t frozen_ns = net_clock_ns();
-    swarm_flush(upgrade->swarm); // the new process announces no old shares
-    save_books(upgrade);
+    swarm_flush(upgrade->mining->swarm); // the new process announces no old shares
+    books_save(upgrade->mining->books);
     // Held, because sending the answers can close connections, which changes records.
-    if (!settle_and_hold(upgrade->store)) {
+    if (!settle_and_hold(core->store)) {
         fail(upgrade, "the disk is too slow: try again when it has less to do");
         return;
     }
-    stratum_release(upgrade->stratum, store_durable(upgrade->store), net_loop_now(upgrade->loop));
+    stratum_release(upgrade->mining->miners.stratum, store_durable(core->store),
+                    net_loop_now(core->loop));
     if (!send_all(upgrade, frozen_ns) ||
         net_message_receive(successor->socket, READY_MS, &message) != NET_MESSAGE_ARRIVED ||
         strcmp(message.text, UPGRADE_READY) != 0) {
@@ -244,33 +237,34 @@ static void switch_over(struct node_upgrade *upgrade)
     }
     // Last, as systemd accepts messages of the main process only.
     net_service_pass_on(successor->pid);
-    upgrade->replaced(upgrade->replaced_context); // does not return
+    upgrade->host.replaced(upgrade->host.context); // does not return
 }
 
 static void look_again(struct attempt *attempt, int64_t ms)
 {
-    struct mono_time now = net_loop_now(attempt->upgrade->loop).mono;
+    struct mono_time now = net_loop_now(attempt->upgrade->mining->core->loop).mono;
     net_timer_start(attempt->timer, mono_after(now, ms));
 }
 
 static void begin_step(struct attempt *attempt, enum step step, int64_t limit_ms)
 {
     attempt->step = step;
-    attempt->until = mono_after(net_loop_now(attempt->upgrade->loop).mono, limit_ms);
+    attempt->until = mono_after(net_loop_now(attempt->upgrade->mining->core->loop).mono, limit_ms);
     look_again(attempt, 0);
 }
 
 static void hold_store(struct attempt *attempt)
 {
     struct node_upgrade *upgrade = attempt->upgrade;
+    struct node_core *core = upgrade->mining->core;
     if (attempt->flushed == 0) // the new process loads these puts while miners still work
-        attempt->flushed = store_flush(upgrade->store);
-    if (store_durable(upgrade->store) < attempt->flushed || !store_hold(upgrade->store, true)) {
+        attempt->flushed = store_flush(core->store);
+    if (store_durable(core->store) < attempt->flushed || !store_hold(core->store, true)) {
         look_again(attempt, LOOK_MS);
         return;
     }
-    if (net_successor_start(&attempt->successor, store_lmdb_lock(upgrade->store),
-                            access_lock(upgrade->access)))
+    if (net_successor_start(&attempt->successor, store_lmdb_lock(core->store),
+                            upgrade->host.accounts_lock(upgrade->host.context)))
         begin_step(attempt, STEP_LOAD, LOAD_MS);
     else
         fail(upgrade, "the installed program cannot be started");
@@ -294,10 +288,10 @@ static void await_load(struct attempt *attempt)
         fail(upgrade, reason_of(&message));
         return;
     }
-    store_hold(upgrade->store, false);
-    save_books(upgrade); // so that little is left to save during the switch
-    store_flush(upgrade->store);
-    miners_pause(upgrade->miners, true);
+    store_hold(upgrade->mining->core->store, false);
+    books_save(upgrade->mining->books); // so that little is left to save during the switch
+    store_flush(upgrade->mining->core->store);
+    miners_pause(&upgrade->mining->miners, true);
     begin_step(attempt, STEP_HASHES, HASHES_MS);
 }
 
@@ -305,8 +299,9 @@ static void await_hashes(struct attempt *attempt)
 {
     struct stratum_totals totals;
     struct node_upgrade *upgrade = attempt->upgrade;
-    stratum_totals(upgrade->stratum, net_loop_now(upgrade->loop), &totals);
-    if (totals.hashes_pending > 0 || access_is_busy(upgrade->access))
+    stratum_totals(upgrade->mining->miners.stratum, net_loop_now(upgrade->mining->core->loop),
+                   &totals);
+    if (totals.hashes_pending > 0 || upgrade->host.is_busy(upgrade->host.context))
         look_again(attempt, 1);
     else
         switch_over(upgrade);
@@ -336,9 +331,9 @@ const char *upgrade_refusal(const struct node_upgrade *upgrade)
 {
     if (upgrade->attempt != NULL)
         return "An upgrade is in progress.";
-    if (upgrade->is_stopping)
+    if (upgrade->mining->core->is_stopping)
         return "The node is stopping.";
-    if (upgrade->replaced == NULL)
+    if (upgrade->host.replaced == NULL)
         return "This program cannot be replaced.";
     if (getpid() == 1)
         return "The node is the first process of a container, which ends with it: start a "
@@ -348,15 +343,16 @@ const char *upgrade_refusal(const struct node_upgrade *upgrade)
 
 void upgrade_begin(struct node_upgrade *upgrade)
 {
+    struct node_core *core = upgrade->mining->core;
     struct attempt *attempt = memory_new(1, sizeof(*attempt));
-    attempt->timer = net_timer_new(upgrade->loop, on_timer, attempt);
+    attempt->timer = net_timer_new(core->loop, on_timer, attempt);
     attempt->upgrade = upgrade;
     attempt->successor = (struct net_successor){.socket = -1, .errors = -1};
     upgrade->attempt = attempt;
     upgrade->state = UPGRADE_LOADING;
     upgrade->problem[0] = '\0';
-    log_plain(upgrade->log, LOG_INFO, "upgrade", "starting the installed version");
-    sharechain_keep_root(upgrade->sharechain, true);
+    log_plain(core->log, LOG_INFO, "upgrade", "starting the installed version");
+    sharechain_keep_root(core->sharechain, true);
     begin_step(attempt, STEP_HOLD, LOAD_MS);
 }
 

@@ -17,8 +17,8 @@
 #define SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 
 #include "node/base/json.h"
+#include "node/base/limits.h"
 #include "node/base/time.h"
-#include "node/node.h"
 
 #define UPGRADE_PROBLEM_SIZE 1024
 #define UPGRADE_VERSION_SIZE 32
@@ -30,50 +30,30 @@ enum upgrade_state {
     UPGRADE_DONE,    // this process has taken over
 };
 
-struct access;
 struct attempt;
-struct feeds;
-struct miner_book;
-struct node_merged;
-struct node_miners;
-struct node_operate;
-struct node_work;
-struct sharechain;
-struct store;
-struct stratum;
-struct swarm;
-struct work_days;
+struct mining;
+
+// What an upgrade needs of the program around mining.
+struct upgrade_host {
+    void *context;
+    // The lock of the accounts, which passes to the new process.
+    int (*accounts_lock)(void *context);
+    // True while an action of an operator is being saved.
+    bool (*is_busy)(void *context);
+    // Ends this process at once, without closing anything. NULL: it cannot be replaced.
+    void (*replaced)(void *context);
+};
 
 struct node_upgrade {
-    // Borrowed, set by node_join
-    struct net_loop *loop;
-    struct log *log;
-    struct store *store;
-    struct sharechain *sharechain;
-    struct stratum *stratum;
-    struct feeds *feeds;
-    struct swarm *swarm;
-    struct miner_book *miner_book;
-    struct work_days *work_days;
-    struct access *access;
-    struct node_miners *miners;
-    struct node_work *work;
-    struct node_merged *merged;
-    struct node_operate *operate;
-    struct now *started; // of the node; a process that takes over continues it
-    bool is_stopping;    // the node
+    struct mining *mining; // borrowed
+    struct upgrade_host host;
     // State
     enum upgrade_state state;           // of the last attempt
     char problem[UPGRADE_PROBLEM_SIZE]; // why it failed
     char before[UPGRADE_VERSION_SIZE];  // the version that this process has replaced
     bool is_idle;                       // the replaced process had no work of its own
     int64_t silence_ms;                 // time in which neither process answered miners
-    // Until then, the node counts as synced: the one that it replaced was, and peers connect again.
-    struct mono_time synced_until;
-    struct attempt *attempt; // in progress, or NULL
-    // Ends this process at once, without closing anything. NULL: it cannot be replaced.
-    void (*replaced)(void *context);
-    void *replaced_context;
+    struct attempt *attempt;            // in progress, or NULL
 };
 
 // Why no attempt can begin now: a sentence, or NULL.

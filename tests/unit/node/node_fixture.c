@@ -17,26 +17,18 @@ static void open_daemons(struct node_fixture *fixture)
     struct config_list *daemons = &fixture->config.daemon.urls;
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
     daemons->count = 1;
-    assert_true(daemons_open(&fixture->node.daemons, fixture->error));
-}
-
-// As node.c has it.
-static void on_tip_changed(void *context, const struct new_tip *tip)
-{
-    struct node *node = context;
-    (void)tip;
-    work_want(&node->work);
+    assert_true(mining_open_daemons(&fixture->node.mining, COIN_OWN, fixture->error));
 }
 
 static void open_node(struct node_fixture *fixture)
 {
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     maker_env_init(&node->env, &fixture->random, 7);
     fixture->clock_s = fixture->pool.genesis_time + 10;
     node->config = &fixture->config;
     node->pool = &fixture->pool;
     node->store = store_memory_new();
-    const struct sharechain_events events = {.context = node, .tip_changed = on_tip_changed};
+    const struct sharechain_events events = mining_chain_events(&node->mining);
     node->sharechain = sharechain_new(&node->env, node->pool, node->store, &events);
     assert_non_null(node->sharechain);
     idle_node_open(node);
@@ -173,13 +165,13 @@ void node_fixture_grow(struct node_fixture *fixture, uint32_t links, uint32_t li
         if (i % links_per_block == 0)
             add_block(fixture);
     }
-    while (standings_follow(fixture->node.standings, false)) {
+    while (standings_follow(fixture->node.books.standings, false)) {
     }
 }
 
 struct hash256 node_fixture_find_block(struct node_fixture *fixture)
 {
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     int64_t height = header_chain_best(sharechain_headers(node->sharechain))->height + 1;
     enum verdict verdict = VERDICT_INVALID;
     struct made_share made = {0};
@@ -199,14 +191,14 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
         .is_link = true,
     };
     snprintf(block.user, sizeof(block.user), "somebody.rig%lld", (long long)height);
-    blocks_add(&node->blocks, &block);
+    blocks_add(&node->mining.blocks, &block);
     made_share_clear(&made);
     return block.id;
 }
 
 void node_fixture_mint(struct node_fixture *fixture)
 {
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct mint_spec spec = {
         .prev = best->id,
@@ -214,13 +206,13 @@ void node_fixture_mint(struct node_fixture *fixture)
         .aux_work = aux_work_of(fixture),
         .now = {fixture->clock_s * 1000},
     };
-    mint_release(node->work.mint);
-    node->work.mint = NULL;
-    assert_int_equal(sharechain_mint(node->sharechain, &spec, &node->work.mint), MINT_OK);
-    node->work.prev = best->id;
+    mint_release(node->mining.work.mint);
+    node->mining.work.mint = NULL;
+    assert_int_equal(sharechain_mint(node->sharechain, &spec, &node->mining.work.mint), MINT_OK);
+    node->mining.work.prev = best->id;
 }
 
-void node_fixture_serve(struct node *node)
+void node_fixture_serve(struct idle_node *node)
 {
     static const uint8_t prefix[50]; // with an empty scriptSig
     struct stratum_work work = {

@@ -3,7 +3,6 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_NODE_FIXTURE_H
 #define SHOAL_TESTS_UNIT_NODE_NODE_FIXTURE_H
 
-#include "node/state.h"
 #include "tests/support/idle_node.h"
 #include "tests/support/share_maker.h"
 
@@ -12,7 +11,7 @@ struct node_fixture {
     struct pool pool;
     struct aux_chain aux_chain; // of a merged pool
     struct maker_random random;
-    struct node node;
+    struct idle_node node;
     struct aux_work aux_work; // of new shares of a merged pool; height 0: no auxiliary daemon
     uint64_t salt;
     int64_t clock_s;
@@ -40,7 +39,7 @@ void node_fixture_add_blocks(struct node_fixture *fixture, uint32_t count);
 // script 1.
 struct hash256 node_fixture_find_block(struct node_fixture *fixture);
 // A job for whoever connects: without one, miners are turned away.
-void node_fixture_serve(struct node *node);
+void node_fixture_serve(struct idle_node *node);
 // The template of a daemon of either chain, without transactions. The caller releases it.
 #define NODE_FIXTURE_BITS 0x207fffffu
 struct block_template *node_fixture_template(const struct chain_params *params,

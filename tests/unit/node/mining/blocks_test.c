@@ -11,9 +11,9 @@ static const uint8_t bytes[] = "the whole block";
 static struct found_block *keep_block(struct node_fixture *fixture)
 {
     struct hash256 id = node_fixture_find_block(fixture);
-    struct found_block *block = blocks_find(&fixture->node.blocks, &id);
+    struct found_block *block = blocks_find(&fixture->node.mining.blocks, &id);
     assert_non_null(block);
-    blocks_keep(&fixture->node.blocks, block, bytes, sizeof(bytes));
+    blocks_keep(&fixture->node.mining.blocks, block, bytes, sizeof(bytes));
     return block;
 }
 
@@ -22,13 +22,13 @@ static void judge(struct node_fixture *fixture, const struct found_block *block,
 {
     const struct block_report report = {
         .hash = block->id, .fate = fate, .reason = "", .is_final_for_all = is_final_for_all};
-    blocks_result(&fixture->node.blocks, &report);
+    blocks_result(&fixture->node.mining.blocks, &report);
 }
 
 static size_t submissions(struct node_fixture *fixture)
 {
     struct backend_view view;
-    backend_get_view(fixture->node.daemons.backend, &view);
+    backend_get_view(fixture->node.mining.daemons.backend, &view);
     return view.submissions_count;
 }
 
@@ -50,9 +50,9 @@ static void taken_block_is_kept_until_it_is_mature(void **state)
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, false);
     judge(fixture, block, BLOCK_REJECTED, true); // a daemon on a fork
-    blocks_moved(&fixture->node.blocks, &block->id, BLOCK_PLACE_IN_CHAIN, 1);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_IN_CHAIN, 1);
     assert_true(block->is_kept);
-    blocks_moved(&fixture->node.blocks, &block->id, BLOCK_PLACE_MATURE, 100);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_MATURE, 100);
     assert_false(block->is_kept);
 }
 
@@ -62,10 +62,10 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, true);
     assert_int_equal(submissions(fixture), 0);
-    blocks_missing(&fixture->node.blocks, &block->id);
+    blocks_missing(&fixture->node.mining.blocks, &block->id);
     assert_int_equal(submissions(fixture), 1);
     const struct hash256 of_another_node = {.bytes = {1}};
-    blocks_missing(&fixture->node.blocks, &of_another_node);
+    blocks_missing(&fixture->node.mining.blocks, &of_another_node);
     assert_int_equal(submissions(fixture), 1);
 }
 
@@ -76,10 +76,10 @@ static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **
     judge(fixture, keep_block(fixture), BLOCK_REJECTED, false);
     judge(fixture, keep_block(fixture), BLOCK_REJECTED, true);
     keep_block(fixture);
-    struct node *node = &fixture->node;
-    node->blocks.count = 0;
-    assert_true(blocks_load(&node->blocks));
-    assert_int_equal(node->blocks.count, 4);
+    struct idle_node *node = &fixture->node;
+    node->mining.blocks.count = 0;
+    assert_true(blocks_load(&node->mining.blocks));
+    assert_int_equal(node->mining.blocks.count, 4);
     assert_int_equal(submissions(fixture), 2);
 }
 
@@ -88,14 +88,14 @@ static void bytes_of_an_old_orphan_go_with_a_later_find(void **state)
     struct node_fixture *fixture = *state;
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, true);
-    blocks_moved(&fixture->node.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
     struct found_block later = *block;
     later.height += 100;
-    blocks_add(&fixture->node.blocks, &later);
-    assert_true(fixture->node.blocks.items[0].is_kept);
+    blocks_add(&fixture->node.mining.blocks, &later);
+    assert_true(fixture->node.mining.blocks.items[0].is_kept);
     later.height++;
-    blocks_add(&fixture->node.blocks, &later);
-    assert_false(fixture->node.blocks.items[0].is_kept);
+    blocks_add(&fixture->node.mining.blocks, &later);
+    assert_false(fixture->node.mining.blocks.items[0].is_kept);
 }
 
 // After a restart it is watched, too, and no daemon has it in its chain.
@@ -104,7 +104,7 @@ static void refused_block_is_not_told_as_an_orphan(void **state)
     struct node_fixture *fixture = *state;
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_REJECTED, true);
-    blocks_moved(&fixture->node.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
     assert_int_not_equal(block->place, BLOCK_PLACE_ORPHANED);
     assert_int_equal(block->fate, BLOCK_REJECTED);
 }
@@ -115,7 +115,7 @@ static void block_that_others_delivered_is_known(void **state)
     struct node_fixture *fixture = *state;
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_UNREACHABLE, false);
-    blocks_moved(&fixture->node.blocks, &block->id, BLOCK_PLACE_IN_CHAIN, 3);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_IN_CHAIN, 3);
     assert_int_equal(block->fate, BLOCK_KNOWN);
 }
 

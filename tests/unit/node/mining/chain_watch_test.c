@@ -10,6 +10,8 @@
 #include "node/base/log.h"
 
 struct lines {
+    struct event event; // the last one
+    size_t events_count;
     char last[512];
     size_t count;
 };
@@ -28,6 +30,13 @@ static struct wall_time log_time(void *context)
     return (struct wall_time){0};
 }
 
+static void note_event(void *context, const struct event *event)
+{
+    struct lines *lines = context;
+    lines->event = *event;
+    lines->events_count++;
+}
+
 static void look(struct chain_watch *watch, struct swarm_progress progress, int64_t seconds)
 {
     chain_watch_look(watch, &progress, (struct now){.mono = {1000 * seconds}});
@@ -37,8 +46,10 @@ static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state
 {
     (void)state;
     struct lines lines = {.count = 0};
-    struct chain_watch watch = {.log =
-                                    log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines)};
+    struct node_core core = {.log = log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines),
+                             .publish = note_event,
+                             .context = &lines};
+    struct chain_watch watch = {.core = &core};
     struct swarm_progress behind = {.is_behind = true, .done_percent = 42, .remaining_s = 90};
     look(&watch, behind, 1);
     look(&watch, (struct swarm_progress){.is_behind = false}, 2);
@@ -49,24 +60,32 @@ static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state
     assert_non_null(strstr(lines.last, "done_percent=42 remaining_s=90"));
     look(&watch, (struct swarm_progress){.is_behind = false}, 130);
     assert_non_null(strstr(lines.last, "catching up has ended"));
-    log_free(watch.log);
+    log_free(core.log);
 }
 
 static void each_deep_fork_is_reported_once(void **state)
 {
     (void)state;
     struct lines lines = {.count = 0};
-    struct chain_watch watch = {.log =
-                                    log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines)};
+    struct node_core core = {.log = log_new(LOG_INFO, LOG_FORM_TEXT, note_line, log_time, &lines),
+                             .publish = note_event,
+                             .context = &lines};
+    struct chain_watch watch = {.core = &core};
     struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);
     assert_int_equal(lines.count, 1);
     assert_non_null(strstr(lines.last, "deep fork links_left=500"));
+    assert_int_equal(lines.events_count, 1);
+    assert_true(lines.event.kind == EVENT_DEEP_FORK && lines.event.links_left == 500);
     progress.deep_forks = 2;
     look(&watch, progress, 3);
     assert_int_equal(lines.count, 2);
-    log_free(watch.log);
+    progress.replacements = 1;
+    look(&watch, progress, 4);
+    assert_int_equal(lines.events_count, 3);
+    assert_int_equal(lines.event.kind, EVENT_CHAIN_REPLACED);
+    log_free(core.log);
 }
 
 int main(void)

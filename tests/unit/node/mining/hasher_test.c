@@ -11,14 +11,14 @@
 #include "node/base/env.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/hasher.h"
-#include "node/state.h"
+#include "tests/support/idle_node.h"
 #include "tests/support/deaf_stratum.h"
 
 #define SHARES 300
 #define USER   "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
 
 struct test {
-    struct node node;
+    struct idle_node node;
     struct pool pool;
     struct pow_memory *memory;
     double expected[SHARES]; // difficulties of the hashes
@@ -52,7 +52,7 @@ static void on_hash_wanted(void *context, uint64_t token, const uint8_t header[H
     assert_true(test->expected_count < SHARES);
     test->expected[test->expected_count++] =
         target_to_difficulty(&value, pow_algorithm(POW_SCRYPT));
-    hasher_add(test->node.miners.hasher, token, header);
+    hasher_add(test->node.mining.miners.hasher, token, header);
 }
 
 static void on_share_checked(void *context, const struct stratum_checked_share *checked)
@@ -67,7 +67,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
 static void open_node(struct test *test)
 {
     static const uint8_t prefix[50]; // with an empty scriptSig
-    struct node *node = &test->node;
+    struct idle_node *node = &test->node;
     struct stratum_events events = deaf_stratum_events();
     events.context = test;
     events.job_commitment = on_job_commitment;
@@ -80,15 +80,16 @@ static void open_node(struct test *test)
     node->loop = net_loop_new();
     struct stratum_config config = stratum_config_default(test->pool.chain);
     node->stratum = stratum_new(&node->env, &events, &config);
-    node->miners.stratum = node->stratum;
-    node->miners.hasher = hasher_new(node->loop, POW_SCRYPT, miners_hashed, &node->miners);
+    node->mining.miners.stratum = node->stratum;
+    node->mining.miners.hasher =
+        hasher_new(node->loop, POW_SCRYPT, miners_hashed, &node->mining.miners);
     struct stratum_work work = {.height = 5, .prefix = prefix, .prefix_size = sizeof(prefix)};
     stratum_set_work(node->stratum, &work, net_loop_now(node->loop));
 }
 
 static void close_node(struct test *test)
 {
-    hasher_free(test->node.miners.hasher);
+    hasher_free(test->node.mining.miners.hasher);
     stratum_free(test->node.stratum);
     net_loop_free(test->node.loop);
     log_free(test->node.env.log);
@@ -101,7 +102,7 @@ static void send_burst(struct test *test)
     static const char hello[] = "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}\n"
                                 "{\"id\":2,\"method\":\"mining.authorize\",\"params\":"
                                 "[\"" USER "\",\"x\"]}\n";
-    struct node *node = &test->node;
+    struct idle_node *node = &test->node;
     const struct stratum_peer peer = {.family = 4, .bytes = {127, 0, 0, 1}};
     struct now now = net_loop_now(node->loop);
     uint64_t session;

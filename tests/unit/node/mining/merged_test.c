@@ -10,28 +10,29 @@
 #include "node/coin/aux_check.h"
 #include "node/mining/chain_port/chain_port.h"
 #include "node/coin/pow/target.h"
+#include "node/mining/jobs.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define EASY_BITS NODE_FIXTURE_BITS
 
 static void bring_own_template(struct node_fixture *fixture)
 {
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct block_template *made =
         node_fixture_template(fixture->pool.chain, &best->id, best->height + 1, 5000000000);
-    work_template_changed(&node->work, made, true);
+    work_template_changed(&node->mining.work, made, true);
     block_template_release(made);
 }
 
 static void bring_aux_template(struct node_fixture *fixture, uint8_t tip, uint64_t fees)
 {
     const struct hash256 id = {{tip}};
-    struct node_merged *merged = &fixture->node.merged;
+    struct node_merged *merged = &fixture->node.mining.merged;
     struct block_template *made = node_fixture_template(&fixture->pool.aux_chain->params, &id,
                                                         100 + tip, 1000000000000 + fees);
     bool is_new = merged->block_template == NULL || !hash_equal(&merged->block_template->prev, &id);
-    merged_template_changed(&fixture->node.merged, made, is_new);
+    work_aux_template_changed(&fixture->node.mining.work, made, is_new);
     block_template_release(made);
 }
 
@@ -43,7 +44,7 @@ static int set_up(void **state)
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
     daemons->count = 1;
     fixture->config.aux_required = true;
-    assert_true(merged_open(&fixture->node.merged, fixture->error));
+    assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, fixture->error));
     bring_own_template(fixture);
     *state = fixture;
     return 0;
@@ -52,13 +53,13 @@ static int set_up(void **state)
 static void every_job_has_the_newest_auxiliary_template(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
-    work_make(&node->work);
-    assert_null(node->work.mint); // the first template is on its way
+    struct idle_node *node = &fixture->node;
+    work_make(&node->mining.work);
+    assert_null(node->mining.work.mint); // the first template is on its way
     bring_aux_template(fixture, 1, 7);
-    assert_true(node->work.is_wanted);
-    work_make(&node->work);
-    const struct aux_work *aux = &node->work.mint->aux_work;
+    assert_true(node->mining.work.is_wanted);
+    work_make(&node->mining.work);
+    const struct aux_work *aux = &node->mining.work.mint->aux_work;
     assert_int_equal(aux->version, 0x00620104);
     assert_int_equal(aux->prev.bytes[0], 1);
     assert_int_equal(aux->time, 1700000020);
@@ -67,24 +68,24 @@ static void every_job_has_the_newest_auxiliary_template(void **state)
     assert_int_equal(aux->value, 1000000000007);
 
     bring_aux_template(fixture, 1, 8); // more fees
-    assert_false(node->work.is_wanted);
+    assert_false(node->mining.work.is_wanted);
     bring_aux_template(fixture, 2, 0);
-    assert_true(node->work.is_wanted);
+    assert_true(node->mining.work.is_wanted);
 }
 
 static void new_auxiliary_tip_is_new_once(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct stratum_work work = {.height = 0};
     bring_aux_template(fixture, 1, 0);
-    merged_serve(&node->merged, node->merged.block_template, &work);
+    merged_serve(&node->mining.merged, node->mining.merged.block_template, &work);
     assert_true(work.is_new_aux_block);
     assert_false(u256_is_zero(&work.aux_target));
-    merged_serve(&node->merged, node->merged.block_template, &work);
+    merged_serve(&node->mining.merged, node->mining.merged.block_template, &work);
     assert_false(work.is_new_aux_block);
     bring_aux_template(fixture, 2, 0);
-    merged_serve(&node->merged, node->merged.block_template, &work);
+    merged_serve(&node->mining.merged, node->mining.merged.block_template, &work);
     assert_true(work.is_new_aux_block);
 }
 
@@ -93,14 +94,14 @@ static const struct payee payee_of_both = {
     .aux = {.size = 25, .bytes = {0x76, 0xa9, 0x14, [23] = 0x88, [24] = 0xac}},
 };
 
-static void work_init(const struct node *node, struct node_workbase *work)
+static void work_init(const struct idle_node *node, struct node_workbase *work)
 {
-    *work = (struct node_workbase){.mint = node->work.mint,
-                                   .block_template = node->work.block_template,
-                                   .aux_template = node->merged.block_template};
+    *work = (struct node_workbase){.mint = node->mining.work.mint,
+                                   .block_template = node->mining.work.block_template,
+                                   .aux_template = node->mining.merged.block_template};
 }
 
-static bool gets_job(struct node *node, const struct payee *payee, struct share_info *info)
+static bool gets_job(struct idle_node *node, const struct payee *payee, struct share_info *info)
 {
     struct node_workbase work;
     work_init(node, &work);
@@ -110,9 +111,9 @@ static bool gets_job(struct node *node, const struct payee *payee, struct share_
     struct stratum_commitment commitment;
     struct buffer own_prefix;
     buffer_init(&own_prefix, STRATUM_OWN_PREFIX_MAX);
-    bool has_job = work_job_commitment(&node->work, &request, &commitment, &own_prefix);
+    bool has_job = jobs_commitment(&node->mining.work, &request, &commitment, &own_prefix);
     if (has_job)
-        work_share_info(&work, payee, &commitment, info);
+        jobs_share_info(&work, payee, &commitment, info);
     buffer_clear(&own_prefix);
     return has_job;
 }
@@ -120,22 +121,23 @@ static bool gets_job(struct node *node, const struct payee *payee, struct share_
 static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct payee payee_of_one = {.payout = payee_of_both.payout};
     struct share_info info;
     bring_aux_template(fixture, 1, 0);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_true(gets_job(node, &payee_of_both, &info));
     assert_true(script_equal(&info.aux_script, &payee_of_both.aux));
 
-    node->work.is_wanted = false;
-    merged_unsafe(&node->merged, "no answer");
-    assert_true(node->work.is_wanted);
-    work_make(&node->work);
+    node->mining.work.is_wanted = false;
+    work_aux_unsafe(&node->mining.work, "no answer");
+    assert_true(node->mining.work.is_wanted);
+    work_make(&node->mining.work);
     assert_true(gets_job(node, &payee_of_both, &info)); // the node has just started
-    node->merged.awaited_until.ms = 0;
-    assert_int_equal(node->work.mint->aux_work.height, 0);
-    assert_int_equal(node->work.mint->aux_work.value, fixture->pool.aux_chain->nominal_value);
+    node->mining.merged.awaited_until.ms = 0;
+    assert_int_equal(node->mining.work.mint->aux_work.height, 0);
+    assert_int_equal(node->mining.work.mint->aux_work.value,
+                     fixture->pool.aux_chain->nominal_value);
     assert_false(gets_job(node, &payee_of_both, &info));
     assert_true(gets_job(node, &payee_of_one, &info));
 
@@ -147,34 +149,34 @@ static void miner_fails_over_without_a_template_unless_the_operator_forbids_it(v
 static void daemon_without_an_auxiliary_chain_is_refused(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     fixture->pool.aux_chain = NULL;
-    assert_false(merged_open(&node->merged, fixture->error));
+    assert_false(mining_open_daemons(&node->mining, COIN_AUX, fixture->error));
     assert_non_null(strstr(fixture->error, "aux-daemon: this pool has no auxiliary chain"));
     fixture->config.aux_daemon.urls.count = 0;
-    assert_true(merged_open(&node->merged, fixture->error));
+    assert_true(mining_open_daemons(&node->mining, COIN_AUX, fixture->error));
 }
 
 static void pool_mines_without_an_auxiliary_daemon(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_aux_template(fixture, 1, 0);
     fixture->config.aux_daemon.urls.count = 0;
-    assert_true(merged_open(&node->merged, fixture->error)); // a reload
-    assert_null(node->aux_daemons.backend);
+    assert_true(mining_open_daemons(&node->mining, COIN_AUX, fixture->error)); // a reload
+    assert_null(node->mining.aux_daemons.backend);
     struct share_info info;
-    work_make(&node->work);
-    assert_int_equal(node->work.mint->aux_work.height, 0);
+    work_make(&node->mining.work);
+    assert_int_equal(node->mining.work.mint->aux_work.height, 0);
     assert_true(gets_job(node, &payee_of_both, &info));
     assert_int_equal(info.aux_script.size, 0);
 }
 
 // Searches the nonce; the first links of a pool are as easy as the blocks of both chains.
-static void mine_header(const struct node *node, const struct hash256 *merkle_root,
+static void mine_header(const struct idle_node *node, const struct hash256 *merkle_root,
                         struct stratum_share *found)
 {
-    const struct mint *mint = node->work.mint;
+    const struct mint *mint = node->mining.work.mint;
     struct header header = {.version = 0x20000000,
                             .prev = mint->prev,
                             .merkle_root = *merkle_root,
@@ -190,7 +192,7 @@ static void mine_header(const struct node *node, const struct hash256 *merkle_ro
 }
 
 // A miner's share for the work in use; its id.
-static struct hash256 find_aux_block(struct node *node, uint8_t salt)
+static struct hash256 find_aux_block(struct idle_node *node, uint8_t salt)
 {
     struct node_workbase work;
     struct share_info info;
@@ -207,26 +209,26 @@ static struct hash256 find_aux_block(struct node *node, uint8_t salt)
                                   .is_link = true,
                                   .is_grain = true};
     work_init(node, &work);
-    work_share_info(&work, &payee_of_both, &commitment, &info);
+    jobs_share_info(&work, &payee_of_both, &commitment, &info);
     share_info_hash(&info, &commitment.share_info_hash);
     buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
-    mint_write_prefix(node->work.mint, &payee_of_both, &bytes);
+    mint_write_prefix(node->mining.work.mint, &payee_of_both, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
     const struct coinbase_end end = {&commitment.share_info_hash, found.extranonce,
-                                     node->work.mint->height};
+                                     node->mining.work.mint->height};
     struct hash256 txid, id;
     coinbase_txid(&prefix, &end, &txid);
     mine_header(node, &txid, &found);
-    own_share_found(&node->own_shares, &found);
+    own_share_found(&node->mining.own_shares, &found);
     buffer_clear(&bytes);
     header_id(found.header, &id);
     return id;
 }
 
-static size_t submissions(struct node *node)
+static size_t submissions(struct idle_node *node)
 {
     struct backend_view view;
-    backend_get_view(node->aux_daemons.backend, &view);
+    backend_get_view(node->mining.aux_daemons.backend, &view);
     return view.submissions_count;
 }
 
@@ -250,14 +252,14 @@ static bool visit_kept(void *context, const void *key, size_t key_size, const vo
 static void found_block_goes_to_the_auxiliary_daemons(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_aux_template(fixture, 1, 5);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     find_aux_block(node, 1);
     assert_int_equal(submissions(node), 1);
-    assert_int_equal(node->blocks.count, 0);
-    assert_int_equal(node->aux_blocks.count, 1);
-    const struct found_block *block = &node->aux_blocks.items[0];
+    assert_int_equal(node->mining.blocks.count, 0);
+    assert_int_equal(node->mining.aux_blocks.count, 1);
+    const struct found_block *block = &node->mining.aux_blocks.items[0];
     assert_int_equal(block->height, 101);
     assert_int_equal(block->coinbase_value, 1000000000005);
     assert_string_equal(block->user, "ana.rig");
@@ -267,50 +269,50 @@ static void found_block_goes_to_the_auxiliary_daemons(void **state)
 
     find_aux_block(node, 2); // another proof of the same block
     assert_int_equal(submissions(node), 1);
-    assert_int_equal(node->aux_blocks.count, 1);
+    assert_int_equal(node->mining.aux_blocks.count, 1);
 }
 
 static void second_proof_is_submitted_after_a_refusal(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_aux_template(fixture, 1, 0);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     find_aux_block(node, 1);
-    const struct block_report refused = {.hash = node->aux_blocks.items[0].id,
+    const struct block_report refused = {.hash = node->mining.aux_blocks.items[0].id,
                                          .fate = BLOCK_REJECTED,
                                          .reason = "high-hash",
                                          .is_final_for_all = true};
-    blocks_result(&node->aux_blocks, &refused);
-    assert_false(node->aux_blocks.items[0].is_kept);
+    blocks_result(&node->mining.aux_blocks, &refused);
+    assert_false(node->mining.aux_blocks.items[0].is_kept);
     find_aux_block(node, 2);
     assert_int_equal(submissions(node), 2);
-    assert_int_equal(node->aux_blocks.count, 1);
-    assert_true(node->aux_blocks.items[0].is_kept);
+    assert_int_equal(node->mining.aux_blocks.count, 1);
+    assert_true(node->mining.aux_blocks.items[0].is_kept);
 }
 
 static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct found_block own = {.id = {{9}}, .height = 5, .payout_script = payee_of_both.payout};
     bring_aux_template(fixture, 1, 0);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     find_aux_block(node, 1);
-    assert_non_null(blocks_add(&node->blocks, &own));
-    struct found_block found = node->aux_blocks.items[0];
-    node->blocks.count = 0;
-    node->aux_blocks.count = 0;
-    assert_true(blocks_load(&node->blocks) && blocks_load(&node->aux_blocks));
-    assert_int_equal(node->blocks.count, 1);
-    assert_int_equal(node->aux_blocks.count, 1);
-    const struct found_block *loaded = &node->aux_blocks.items[0];
+    assert_non_null(blocks_add(&node->mining.blocks, &own));
+    struct found_block found = node->mining.aux_blocks.items[0];
+    node->mining.blocks.count = 0;
+    node->mining.aux_blocks.count = 0;
+    assert_true(blocks_load(&node->mining.blocks) && blocks_load(&node->mining.aux_blocks));
+    assert_int_equal(node->mining.blocks.count, 1);
+    assert_int_equal(node->mining.aux_blocks.count, 1);
+    const struct found_block *loaded = &node->mining.aux_blocks.items[0];
     assert_int_equal(loaded->number, 1);
     assert_true(loaded->is_kept);
     assert_true(hash_equal(&loaded->id, &found.id));
     assert_true(hash_equal(&loaded->share, &found.share));
-    assert_true(blocks_find(&node->aux_blocks, &found.id) == loaded);
-    assert_null(blocks_find(&node->blocks, &found.id));
+    assert_true(blocks_find(&node->mining.aux_blocks, &found.id) == loaded);
+    assert_null(blocks_find(&node->mining.blocks, &found.id));
     assert_int_equal(submissions(node), 2); // no daemon has accepted it yet
 }
 
@@ -322,12 +324,12 @@ static bool is_awaited(const struct network_chain *table, const struct hash256 *
 static void block_of_a_peer_needs_a_tip_that_the_daemon_knows(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct network_chain table;
     struct chain_port *port = chain_port_new(&node->env, node->sharechain);
     chain_port_table(port, &table);
     bring_aux_template(fixture, 1, 0);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     struct hash256 share = find_aux_block(node, 1);
     const struct hash256 tip = {{1}}, other_tip = {{2}};
     assert_false(is_awaited(&table, &share));
@@ -345,12 +347,12 @@ static void block_of_a_peer_needs_a_tip_that_the_daemon_knows(void **state)
 static void block_of_a_peer_is_made_from_its_share(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct network_chain table;
     struct chain_port *port = chain_port_new(&node->env, node->sharechain);
     chain_port_table(port, &table);
     bring_aux_template(fixture, 1, 0);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     struct hash256 share = find_aux_block(node, 1);
     const struct hash256 tip = {{1}};
     chain_port_add_aux_tip(port, &tip, EASY_BITS);
@@ -367,11 +369,11 @@ static void block_of_a_peer_is_made_from_its_share(void **state)
     assert_null(aux_block_fault(whole.data, whole.size, &pow));
     struct hash256 id;
     header_id(whole.data, &id);
-    assert_non_null(blocks_find(&node->aux_blocks, &id)); // the finder made the same block
+    assert_non_null(blocks_find(&node->mining.aux_blocks, &id)); // the finder made the same block
     buffer_clear(&whole);
-    merged_block_arrived(&node->merged, &share, &block);
+    merged_block_arrived(&node->mining.merged, &share, &block);
     assert_int_equal(submissions(node), 2);
-    assert_int_equal(node->merged.blocks_arrived, 1);
+    assert_int_equal(node->mining.merged.blocks_arrived, 1);
     chain_port_free(port);
 }
 

@@ -60,7 +60,7 @@ static void on_late(void *context, struct now now)
 }
 
 // Work that nobody authorizes for: enough for connections to be taken.
-static void serve_work(struct node *node)
+static void serve_work(struct idle_node *node)
 {
     static const uint8_t prefix[50]; // with an empty scriptSig
     struct stratum_work work = {.prefix = prefix,
@@ -75,7 +75,7 @@ static int set_up(void **state)
     struct test *test = calloc(1, sizeof(*test));
     char error[NODE_ERROR_SIZE];
     node_fixture_open(&test->node);
-    struct node *node = &test->node.node;
+    struct idle_node *node = &test->node.node;
     snprintf(test->folder, sizeof(test->folder), "/tmp/shoal-miners-XXXXXX");
     assert_non_null(mkdtemp(test->folder));
     struct config *config = &test->node.config;
@@ -84,7 +84,7 @@ static int set_up(void **state)
     snprintf(config->stratum_listen.items[0], CONFIG_TEXT_SIZE, "unix:%s/s", test->folder);
     config->stratum_listen_proxied.count = 1;
     snprintf(config->stratum_listen_proxied.items[0], CONFIG_TEXT_SIZE, "unix:%s/p", test->folder);
-    assert_true(miners_listen(&node->miners, error));
+    assert_true(miners_listen(&node->mining.miners, error));
     serve_work(node);
     buffer_init(&test->heard, 4096);
     test->patience = net_timer_new(node->loop, on_late, test);
@@ -97,8 +97,8 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->node.node;
-    miners_close_listeners(&node->miners);
+    struct idle_node *node = &test->node.node;
+    miners_close_listeners(&node->mining.miners);
     stratum_pause(node->stratum, "the test is over", net_loop_now(node->loop));
     net_timer_free(test->patience);
     node_fixture_close(&test->node);
@@ -163,7 +163,7 @@ static void one_bad_miner_behind_a_load_balancer_is_banned_alone(void **state)
 }
 
 struct crowd {
-    struct node *node;
+    struct idle_node *node;
     int clients[CROWD];
     size_t connected; // after the last turn of the loop
     size_t most;      // connections that a turn has opened or closed
@@ -180,7 +180,7 @@ static bool has_answer(int client)
 static void on_turn(void *context, struct now now)
 {
     struct crowd *crowd = context;
-    size_t connected = net_listener_connections(crowd->node->miners.listeners[0]);
+    size_t connected = net_listener_connections(crowd->node->mining.miners.listeners[0]);
     size_t before = crowd->connected;
     size_t moved = connected > before ? connected - before : before - connected;
     (void)now;
@@ -257,11 +257,10 @@ static void share_is_answered_before_the_logins_of_a_crowd(void **state)
     struct stratum_events events;
     struct stratum_checked_share share = {.worker = "", .verdict = STRATUM_ACCEPTED};
     connect_crowd(&crowd, *state);
-    struct node *node = crowd.node;
+    struct idle_node *node = crowd.node;
     stratum_each_session(node->stratum, net_loop_now(node->loop), find_first, &share.session);
-    miners_fill_events(&node->miners, &events);
-    events.share_checked(&node->miners, &share); // the first client mines
-    miners_count_shares(&node->miners);
+    miners_fill_events(&node->mining.miners, &events);
+    events.share_checked(&node->mining.miners, &share); // the first client mines
     for (size_t i = CROWD; i-- > 0;)
         assert_int_equal(send(crowd.clients[i], SUBSCRIBE, strlen(SUBSCRIBE), 0),
                          strlen(SUBSCRIBE));
@@ -302,7 +301,7 @@ static void flood_leaves_the_turn_to_others(void **state)
 static void last_share_before_a_disconnect_is_counted(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->node.node;
+    struct idle_node *node = &test->node.node;
     const struct script payout = {.size = 22, .bytes = {0, 20, 1}};
     const struct stratum_session_view session = {.session = 7,
                                                  .address = "192.0.2.7",
@@ -319,11 +318,11 @@ static void last_share_before_a_disconnect_is_counted(void **state)
                                                 .difficulty = 1000};
     struct stratum_events events;
     struct worker_view worker;
-    miners_fill_events(&node->miners, &events);
-    events.session_authorized(&node->miners, &session);
-    events.share_checked(&node->miners, &share);
-    events.session_closed(&node->miners, &session, STRATUM_CLOSE_DISCONNECTED);
-    assert_true(miner_book_find_worker(node->miner_book, &payout, "worker",
+    miners_fill_events(&node->mining.miners, &events);
+    events.session_authorized(&node->mining.miners, &session);
+    events.share_checked(&node->mining.miners, &share);
+    events.session_closed(&node->mining.miners, &session, STRATUM_CLOSE_DISCONNECTED);
+    assert_true(miner_book_find_worker(node->books.miner_book, &payout, "worker",
                                        net_loop_now(node->loop), &worker));
     assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 1);
 }
@@ -342,12 +341,12 @@ static size_t read_file(const char *path, char text[4096])
 static void certificate_for_miners_is_made_once(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->node.node;
+    struct idle_node *node = &test->node.node;
     char path[CONFIG_TEXT_SIZE], made[4096], found[4096];
     snprintf(test->node.config.data, sizeof(test->node.config.data), "%s", test->folder);
     snprintf(path, sizeof(path), "%s/%s", test->folder, MINERS_TLS_FILE_NAME);
     for (int i = 0; i < 2; i++) {
-        struct miners_tls *tls = miners_tls_new(node->loop, node->log, node->config->data);
+        struct miners_tls *tls = miners_tls_new(node->loop, node->core.log, node->config->data);
         assert_non_null(tls);
         miners_tls_free(tls);
         assert_true(read_file(path, i == 0 ? made : found) > 0);
@@ -355,7 +354,7 @@ static void certificate_for_miners_is_made_once(void **state)
     assert_string_equal(found, made);
     // A damaged file stays for its owner to repair; miners are served meanwhile.
     assert_int_equal(truncate(path, 100), 0);
-    struct miners_tls *tls = miners_tls_new(node->loop, node->log, node->config->data);
+    struct miners_tls *tls = miners_tls_new(node->loop, node->core.log, node->config->data);
     assert_non_null(tls);
     miners_tls_free(tls);
     assert_int_equal(read_file(path, found), 100);

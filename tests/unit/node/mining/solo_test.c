@@ -9,6 +9,7 @@
 #include <cmocka.h>
 #include "node/coin/aux_check.h"
 #include "node/coin/pow/target.h"
+#include "node/mining/jobs.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define VALUE     5000012345
@@ -28,22 +29,22 @@ static int set_up(void **state)
     struct config_list *daemons = &fixture->config.aux_daemon.urls;
     snprintf(daemons->items[0], sizeof(daemons->items[0]), "http://ana:secret@127.0.0.1:1");
     daemons->count = 1;
-    assert_true(merged_open(&fixture->node.merged, fixture->error));
+    assert_true(mining_open_daemons(&fixture->node.mining, COIN_AUX, fixture->error));
     node_fixture_grow(fixture, 30, 3);
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     struct block_template *own =
         node_fixture_template(node->pool->chain, &best->id, best->height + 1, VALUE);
     struct block_template *aux =
         node_fixture_template(&node->pool->aux_chain->params, &aux_tip, 101, AUX_VALUE);
     own->time = (uint32_t)wall_seconds(net_loop_now(node->loop).wall);
-    merged_template_changed(&node->merged, aux, true);
-    work_template_changed(&node->work, own, true);
+    work_aux_template_changed(&node->mining.work, aux, true);
+    work_template_changed(&node->mining.work, own, true);
     block_template_release(own);
     block_template_release(aux);
-    work_make(&node->work);
-    assert_non_null(node->work.mint);
-    assert_false(node->work.mint->is_solo);
+    work_make(&node->mining.work);
+    assert_non_null(node->mining.work.mint);
+    assert_false(node->mining.work.mint->is_solo);
     *state = fixture;
     return 0;
 }
@@ -55,26 +56,26 @@ struct solo_job {
     struct buffer prefix;
 };
 
-static void job_init(struct solo_job *job, struct node *node, const struct payee *payee)
+static void job_init(struct solo_job *job, struct idle_node *node, const struct payee *payee)
 {
     static const struct team team;
-    *job = (struct solo_job){.work = {.mint = node->work.mint,
-                                      .block_template = node->work.block_template,
-                                      .aux_template = node->merged.block_template},
+    *job = (struct solo_job){.work = {.mint = node->mining.work.mint,
+                                      .block_template = node->mining.work.block_template,
+                                      .aux_template = node->mining.merged.block_template},
                              .payee = payee};
     const struct stratum_job_request request = {
         .owner = &job->work, .payee = payee, .team = &team, .is_solo = true, .hashrate = 1};
     buffer_init(&job->prefix, STRATUM_OWN_PREFIX_MAX);
-    assert_true(work_job_commitment(&node->work, &request, &job->commitment, &job->prefix));
+    assert_true(jobs_commitment(&node->mining.work, &request, &job->commitment, &job->prefix));
     assert_true(job->commitment.is_solo);
     assert_true(u256_is_zero(&job->commitment.grain_target));
     assert_true(u256_is_zero(&job->commitment.link_target));
 }
 
 // Finds a hash for the job that meets the bits of both chains, and reports it. Its id.
-static struct hash256 find(struct node *node, struct solo_job *job, bool is_aux_block)
+static struct hash256 find(struct idle_node *node, struct solo_job *job, bool is_aux_block)
 {
-    const struct mint *mint = node->work.mint;
+    const struct mint *mint = node->mining.work.mint;
     struct coinbase_prefix prefix;
     struct stratum_share found = {.user = "ana.rig",
                                   .owner = &job->work,
@@ -102,7 +103,7 @@ static struct hash256 find(struct node *node, struct solo_job *job, bool is_aux_
         pow_hash(memory, found.header, &found.hash);
     } while (!target_is_met(&found.hash, &target));
     pow_memory_free(memory);
-    own_share_found(&node->own_shares, &found);
+    own_share_found(&node->mining.own_shares, &found);
     header_id(found.header, &id);
     return id;
 }
@@ -135,30 +136,31 @@ static void coinbase_pays_the_miner_alone_and_does_not_name_the_pool(void **stat
 static void solo_block_goes_to_the_daemons_and_not_into_the_pool(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct sharechain_counts before, after;
     struct solo_job job;
-    size_t paid = (payout_book_follow(node->payout_book), payout_book_count(node->payout_book));
+    size_t paid =
+        (payout_book_follow(node->books.payout_book), payout_book_count(node->books.payout_book));
     sharechain_counts(node->sharechain, &before);
     job_init(&job, node, &ana);
     struct hash256 id = find(node, &job, false);
     buffer_clear(&job.prefix);
-    const struct found_block *block = blocks_find(&node->blocks, &id);
+    const struct found_block *block = blocks_find(&node->mining.blocks, &id);
     assert_non_null(block);
     assert_true(block->is_solo && block->is_kept);
     assert_int_equal(block->coinbase_value, VALUE);
     struct backend_view view;
-    backend_get_view(node->daemons.backend, &view);
+    backend_get_view(node->mining.daemons.backend, &view);
     assert_int_equal(view.submissions_count, 1);
     // Every node has its header sooner or later, and no share that would make it a pool block.
     assert_true(hash_equal(&header_chain_best(sharechain_headers(node->sharechain))->id, &id));
-    payout_book_follow(node->payout_book);
-    assert_int_equal(payout_book_count(node->payout_book), paid);
+    payout_book_follow(node->books.payout_book);
+    assert_int_equal(payout_book_count(node->books.payout_book), paid);
     assert_false(sharechain_has_share(node->sharechain, &id));
     sharechain_counts(node->sharechain, &after);
     assert_int_equal(after.shares, before.shares);
     assert_int_equal(after.waiting, before.waiting);
-    assert_int_equal(node->own_shares.count, 0);
+    assert_int_equal(node->mining.own_shares.count, 0);
 }
 
 // The whole block as it is stored for the daemons; its coinbase is the first transaction.
@@ -174,7 +176,7 @@ static bool read_kept(void *context, const void *key, size_t key_size, const voi
 static void auxiliary_block_pays_the_miner_alone(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct solo_job job;
     struct buffer kept;
     uint8_t output[8 + 1 + SCRIPT_SIZE_MAX];
@@ -182,14 +184,14 @@ static void auxiliary_block_pays_the_miner_alone(void **state)
     job_init(&job, node, &ana);
     find(node, &job, true);
     buffer_clear(&job.prefix);
-    assert_int_equal(node->aux_blocks.count, 1);
-    struct found_block block = node->aux_blocks.items[0];
+    assert_int_equal(node->mining.aux_blocks.count, 1);
+    struct found_block block = node->mining.aux_blocks.items[0];
     assert_true(block.is_solo);
     assert_int_equal(block.coinbase_value, AUX_VALUE);
     assert_true(script_equal(blocks_solo_script(&block), &ana.aux));
 
     buffer_init(&kept, 100000);
-    node->blocks.count = 0;
+    node->mining.blocks.count = 0;
     store_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
     const struct hash256 pow = {{0}};
     size_t at = kept.size; // the auxiliary block comes last
@@ -204,12 +206,12 @@ static void auxiliary_block_pays_the_miner_alone(void **state)
     assert_false(contains(&kept, "shoal", 5));
     buffer_clear(&kept);
 
-    node->aux_blocks.count = 0;
-    assert_true(blocks_load(&node->blocks) && blocks_load(&node->aux_blocks));
-    assert_int_equal(node->aux_blocks.count, 1);
-    assert_true(node->aux_blocks.items[0].is_solo);
-    assert_true(script_equal(&node->aux_blocks.items[0].aux_script, &ana.aux));
-    assert_true(node->blocks.items[0].is_solo);
+    node->mining.aux_blocks.count = 0;
+    assert_true(blocks_load(&node->mining.blocks) && blocks_load(&node->mining.aux_blocks));
+    assert_int_equal(node->mining.aux_blocks.count, 1);
+    assert_true(node->mining.aux_blocks.items[0].is_solo);
+    assert_true(script_equal(&node->mining.aux_blocks.items[0].aux_script, &ana.aux));
+    assert_true(node->mining.blocks.items[0].is_solo);
 }
 
 static void miner_that_declines_auxiliary_coins_commits_to_no_auxiliary_block(void **state)

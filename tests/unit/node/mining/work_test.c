@@ -8,11 +8,12 @@
 #include <cmocka.h>
 #include "node/base/json.h"
 #include "node/coin/pow/target.h"
+#include "node/mining/jobs.h"
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/stratum_era.h"
 
-static const struct header_node *best_header(const struct node *node)
+static const struct header_node *best_header(const struct idle_node *node)
 {
     return header_chain_best(sharechain_headers(node->sharechain));
 }
@@ -20,7 +21,7 @@ static const struct header_node *best_header(const struct node *node)
 // A template without transactions at the next height, as the daemon would give it now.
 static void bring_template_on(struct node_fixture *fixture, const struct hash256 *id, uint32_t bits)
 {
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct header_node *best = best_header(node);
     char prev[65];
     char text[512];
@@ -38,8 +39,8 @@ static void bring_template_on(struct node_fixture *fixture, const struct hash256
         block_template_parse(fixture->pool.chain, json_root(json), &needs, &made, &field);
     json_free(json);
     assert_int_equal(result, TEMPLATE_OK);
-    const struct block_template *before = node->work.block_template;
-    work_template_changed(&node->work, made, before == NULL || before->is_provisional);
+    const struct block_template *before = node->mining.work.block_template;
+    work_template_changed(&node->mining.work, made, before == NULL || before->is_provisional);
     block_template_release(made);
 }
 
@@ -55,126 +56,126 @@ static int set_up(void **state)
     return 0;
 }
 
-static bool is_served(const struct node *node)
+static bool is_served(const struct idle_node *node)
 {
-    return !hash_is_zero(&node->work.prev);
+    return !hash_is_zero(&node->mining.work.prev);
 }
 
 static void work_outlives_a_template_that_is_out_of_date_for_a_moment(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     uint32_t bits = header_chain_best(sharechain_headers(node->sharechain))->bits;
     bring_template(fixture, bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_true(is_served(node));
 
     bring_template(fixture, bits - 1); // as the bits of testnet4 change
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_true(is_served(node));
     bring_template(fixture, bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_true(is_served(node));
-    assert_int_equal(node->work.stale_since.ms, MONO_NEVER.ms);
+    assert_int_equal(node->mining.work.stale_since.ms, MONO_NEVER.ms);
 
     bring_template(fixture, bits - 1);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_true(is_served(node));
-    node->work.stale_since.ms -= 10000; // it stays so
-    work_make(&node->work);
+    node->mining.work.stale_since.ms -= 10000; // it stays so
+    work_make(&node->mining.work);
     assert_false(is_served(node));
 }
 
 static void new_tip_has_empty_work_until_its_template_arrives(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     uint64_t era = stratum_era(node->stratum);
     node_fixture_add_blocks(fixture, 1);
     const struct header_node *tip = best_header(node);
-    work_tip_changed(&node->work, &tip->id);
-    assert_true(node->work.is_wanted);
-    work_make(&node->work);
+    work_tip_changed(&node->mining.work, &tip->id);
+    assert_true(node->mining.work.is_wanted);
+    work_make(&node->mining.work);
     assert_int_equal(stratum_era(node->stratum), era + 1);
-    assert_true(hash_equal(&node->work.prev, &tip->id));
-    assert_int_equal(node->work.mint->coinbase_value,
+    assert_true(hash_equal(&node->mining.work.prev, &tip->id));
+    assert_int_equal(node->mining.work.mint->coinbase_value,
                      chain_subsidy(node->pool->chain, tip->height + 1));
 
     // Its template arrives: shares of the empty block stay valid.
     bring_template(fixture, tip->bits);
-    assert_true(node->work.is_wanted);
-    node->work.block_template->coinbase_value += 1000;
-    work_make(&node->work);
+    assert_true(node->mining.work.is_wanted);
+    node->mining.work.block_template->coinbase_value += 1000;
+    work_make(&node->mining.work);
     assert_int_equal(stratum_era(node->stratum), era + 1);
-    assert_int_equal(node->work.mint->coinbase_value,
+    assert_int_equal(node->mining.work.mint->coinbase_value,
                      chain_subsidy(node->pool->chain, tip->height + 1) + 1000);
 
-    work_tip_changed(&node->work, &tip->id);
-    work_tip_changed(&node->work, &tip->parent->id);
-    assert_false(node->work.is_wanted);
+    work_tip_changed(&node->mining.work, &tip->id);
+    work_tip_changed(&node->mining.work, &tip->parent->id);
+    assert_false(node->mining.work.is_wanted);
 }
 
 static void header_of_a_new_tip_is_fetched_first(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct hash256 unknown = {.bytes = {7}};
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
-    work_tip_changed(&node->work, &unknown);
-    assert_true(node->work.is_fetching_headers);
-    assert_false(node->work.is_wanted);
-    work_headers_finished(&node->work, &unknown, HEADERS_NO_TIP);
-    assert_false(node->work.is_wanted);
+    work_make(&node->mining.work);
+    work_tip_changed(&node->mining.work, &unknown);
+    assert_true(node->mining.work.is_fetching_headers);
+    assert_false(node->mining.work.is_wanted);
+    work_headers_finished(&node->mining.work, &unknown, HEADERS_NO_TIP);
+    assert_false(node->mining.work.is_wanted);
 
     node_fixture_add_blocks(fixture, 1);
-    node->work.new_tip = best_header(node)->id; // as if it had just arrived
-    work_headers_finished(&node->work, &best_header(node)->id, HEADERS_DONE);
-    assert_true(node->work.is_wanted);
-    work_make(&node->work);
-    assert_true(hash_equal(&node->work.prev, &best_header(node)->id));
+    node->mining.work.new_tip = best_header(node)->id; // as if it had just arrived
+    work_headers_finished(&node->mining.work, &best_header(node)->id, HEADERS_DONE);
+    assert_true(node->mining.work.is_wanted);
+    work_make(&node->mining.work);
+    assert_true(hash_equal(&node->mining.work.prev, &best_header(node)->id));
 }
 
 static void daemon_that_stays_behind_the_other_nodes_is_told(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
     node_fixture_grow(fixture, 1, 1); // a block that it may not have yet
-    work_make(&node->work);
-    assert_int_equal(node->work.short_chain_since.ms, MONO_NEVER.ms);
+    work_make(&node->mining.work);
+    assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
     node_fixture_grow(fixture, 1, 1);
-    work_make(&node->work);
-    assert_int_equal(node->work.chain_log_again_at.ms, 0);
-    node->work.short_chain_since.ms -= 600000;
-    work_make(&node->work);
-    assert_true(node->work.chain_log_again_at.ms > 0);
+    work_make(&node->mining.work);
+    assert_int_equal(node->mining.work.chain_log_again_at.ms, 0);
+    node->mining.work.short_chain_since.ms -= 600000;
+    work_make(&node->mining.work);
+    assert_true(node->mining.work.chain_log_again_at.ms > 0);
     assert_true(is_served(node));
     bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
-    work_make(&node->work);
-    assert_int_equal(node->work.short_chain_since.ms, MONO_NEVER.ms);
+    work_make(&node->mining.work);
+    assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
 }
 
 // Miners come back with what they found meanwhile, and only a new block makes that worthless.
 static void work_after_a_pause_is_of_the_same_block(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     uint64_t era = stratum_era(node->stratum);
-    work_stop(&node->work, "the disk is full");
+    work_stop(&node->mining.work, "the disk is full");
     assert_false(is_served(node));
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_true(is_served(node));
     assert_int_equal(stratum_era(node->stratum), era);
 
-    work_stop(&node->work, "the disk is full");
+    work_stop(&node->mining.work, "the disk is full");
     node_fixture_grow(fixture, 1, 1);
     bring_template(fixture, header_chain_best(sharechain_headers(node->sharechain))->bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     assert_int_equal(stratum_era(node->stratum), era + 1);
 }
 
@@ -182,36 +183,36 @@ static void work_after_a_pause_is_of_the_same_block(void **state)
 static void header_that_does_not_come_is_asked_for_once_a_second(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct hash256 missing = {.bytes = {7}};
     bring_template_on(fixture, &missing, best_header(node)->bits);
-    work_make(&node->work);
-    assert_true(node->work.is_fetching_headers);
-    work_headers_finished(&node->work, &missing, HEADERS_DONE);
-    assert_false(node->work.is_fetching_headers);
-    assert_false(node->work.is_wanted); // work_make has set the timer
-    work_headers_finished(&node->work, &missing, HEADERS_NO_TIP);
-    assert_false(node->work.is_wanted);
+    work_make(&node->mining.work);
+    assert_true(node->mining.work.is_fetching_headers);
+    work_headers_finished(&node->mining.work, &missing, HEADERS_DONE);
+    assert_false(node->mining.work.is_fetching_headers);
+    assert_false(node->mining.work.is_wanted); // work_make has set the timer
+    work_headers_finished(&node->mining.work, &missing, HEADERS_NO_TIP);
+    assert_false(node->mining.work.is_wanted);
     // That of an earlier template came: the one that is needed now is asked for at once.
-    work_headers_finished(&node->work, &best_header(node)->id, HEADERS_DONE);
-    assert_true(node->work.is_wanted);
+    work_headers_finished(&node->mining.work, &best_header(node)->id, HEADERS_DONE);
+    assert_true(node->mining.work.is_wanted);
 }
 
 // Of a miner, for the work that is served.
-static void find_block(struct node *node, uint64_t salt)
+static void find_block(struct idle_node *node, uint64_t salt)
 {
     const struct maker_spec spec = {.script = maker_script(1), .salt = salt, .want = MAKER_LINK};
-    struct node_workbase work = {.mint = node->work.mint,
-                                 .block_template = node->work.block_template};
+    struct node_workbase work = {.mint = node->mining.work.mint,
+                                 .block_template = node->mining.work.block_template};
     struct made_share made;
     struct share share;
     const struct payee payee = {.payout = spec.script};
     struct buffer bytes;
     struct coinbase_prefix prefix;
     buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
-    mint_write_prefix(node->work.mint, &payee, &bytes);
+    mint_write_prefix(node->mining.work.mint, &payee, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
-    assert_true(maker_share_of(node->work.mint, &spec, &made));
+    assert_true(maker_share_of(node->mining.work.mint, &spec, &made));
     assert_true(share_decode(node->pool, made.bytes, made.size, &share));
     struct stratum_commitment commitment = {.grain_shift = 0};
     share_info_hash(&share.info, &commitment.share_info_hash);
@@ -226,14 +227,14 @@ static void find_block(struct node *node, uint64_t salt)
                                   .is_grain = true};
     memcpy(found.header, share.header, HEADER_SIZE);
     memcpy(found.extranonce, share.extranonce, sizeof(found.extranonce));
-    uint64_t links = node->own_shares.links;
-    own_share_found(&node->own_shares, &found);
-    assert_int_equal(node->own_shares.links, links + 1);
+    uint64_t links = node->mining.own_shares.links;
+    own_share_found(&node->mining.own_shares, &found);
+    assert_int_equal(node->mining.own_shares.links, links + 1);
     buffer_clear(&bytes);
     made_share_clear(&made);
 }
 
-static uint32_t tip_height(const struct node *node)
+static uint32_t tip_height(const struct idle_node *node)
 {
     struct link_view tip;
     sharechain_tip(node->sharechain, &tip);
@@ -244,34 +245,34 @@ static uint32_t tip_height(const struct node *node)
 static void link_that_is_a_block_brings_no_new_work(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     uint32_t height = tip_height(node);
     find_block(node, 1);
     assert_int_equal(tip_height(node), height + 1);
-    assert_false(node->work.is_wanted);
-    node->work.is_wanted = true; // a template came in the same turn
+    assert_false(node->mining.work.is_wanted);
+    node->mining.work.is_wanted = true; // a template came in the same turn
     find_block(node, 2);
-    assert_true(node->work.is_wanted);
+    assert_true(node->mining.work.is_wanted);
 }
 
 static void daemon_whose_clock_is_hours_ahead_does_not_date_the_jobs(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     bring_template(fixture, best_header(node)->bits);
-    node->work.block_template->time += 3 * 3600;
-    work_make(&node->work);
+    node->mining.work.block_template->time += 3 * 3600;
+    work_make(&node->mining.work);
     assert_true(is_served(node));
-    assert_int_equal(stratum_header_time(node->stratum), node->work.mint->info.time);
+    assert_int_equal(stratum_header_time(node->stratum), node->mining.work.mint->info.time);
 }
 
 // Of a slow miner's job; its difficulty is left in *difficulty.
-static uint8_t grain_shift(struct node *node, double difficulty_min, double *difficulty)
+static uint8_t grain_shift(struct idle_node *node, double difficulty_min, double *difficulty)
 {
-    struct node_workbase work = {.mint = node->work.mint,
-                                 .block_template = node->work.block_template};
+    struct node_workbase work = {.mint = node->mining.work.mint,
+                                 .block_template = node->mining.work.block_template};
     const struct payee payee = {.payout = maker_script(1)};
     const struct team team = {.name = ""};
     const struct stratum_job_request request = {.owner = &work,
@@ -282,7 +283,7 @@ static uint8_t grain_shift(struct node *node, double difficulty_min, double *dif
     struct stratum_commitment commitment;
     struct buffer own_prefix;
     buffer_init(&own_prefix, STRATUM_OWN_PREFIX_MAX);
-    assert_true(work_job_commitment(&node->work, &request, &commitment, &own_prefix));
+    assert_true(jobs_commitment(&node->mining.work, &request, &commitment, &own_prefix));
     buffer_clear(&own_prefix);
     const struct pow_algorithm *algorithm = pow_algorithm(node->pool->chain->pow);
     *difficulty = target_to_difficulty(&commitment.grain_target, algorithm);
@@ -292,11 +293,11 @@ static uint8_t grain_shift(struct node *node, double difficulty_min, double *dif
 static void grains_are_as_hard_as_a_miners_least_difficulty(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 60, 20); // until links are a few times harder than grains
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
-    uint8_t shift_max = node->work.mint->grain_shift_max;
+    work_make(&node->mining.work);
+    uint8_t shift_max = node->mining.work.mint->grain_shift_max;
     double easiest, harder, hardest;
     assert_true(shift_max >= 2);
     assert_int_equal(grain_shift(node, 0, &easiest), 0);
@@ -305,8 +306,8 @@ static void grains_are_as_hard_as_a_miners_least_difficulty(void **state)
     assert_true(harder >= 1.5 * easiest);
     // No grain is harder than a link.
     assert_int_equal(grain_shift(node, 1e9, &hardest), shift_max);
-    double link =
-        target_to_difficulty(&node->work.mint->link_target, pow_algorithm(node->pool->chain->pow));
+    double link = target_to_difficulty(&node->mining.work.mint->link_target,
+                                       pow_algorithm(node->pool->chain->pow));
     assert_true(hardest > link / 2 && hardest <= link);
 }
 
@@ -317,10 +318,10 @@ static double link_hashes(const struct mint *mint)
 }
 
 // The grains that an address with this part finds per link.
-static double grains_per_link(const struct node *node, double part, struct grain_wish wish)
+static double grains_per_link(const struct idle_node *node, double part, struct grain_wish wish)
 {
     struct u256 target;
-    const struct mint *mint = node->work.mint;
+    const struct mint *mint = node->mining.work.mint;
     mint_grain_target(mint, grain_shift_choose(node->pool, mint, &wish), &target);
     struct u256 work = target_work(&target);
     return part * link_hashes(mint) / u256_to_double(&work);
@@ -329,11 +330,11 @@ static double grains_per_link(const struct node *node, double part, struct grain
 static void address_gets_a_grain_in_twenty_links_once_the_window_is_long(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 60, 20);
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
-    const struct mint *mint = node->work.mint;
+    work_make(&node->mining.work);
+    const struct mint *mint = node->mining.work.mint;
     const struct grain_wish many_devices = {.part = 0.045, .window_links = 20000, .hashrate = 1e-9};
     assert_true(grain_shift_choose(node->pool, mint, &many_devices) > 0);
     double grains = grains_per_link(node, 0.045, many_devices);
@@ -357,24 +358,24 @@ static void address_gets_a_grain_in_twenty_links_once_the_window_is_long(void **
 static void jobs_follow_the_part_of_their_address(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     const struct script miner = maker_script(1), stranger = maker_script(9);
     double difficulty;
     fixture->pool.window_multiple = UINT32_MAX; // the window holds all links
     node_fixture_grow(fixture, 60, 20);
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
+    work_make(&node->mining.work);
     // No credit is in the window yet, but the newest links show the part.
-    assert_true(node->work.mint->is_solo);
-    assert_float_equal(address_parts_get(&node->work.parts, &miner), 1.0 / 3, 0.05);
+    assert_true(node->mining.work.mint->is_solo);
+    assert_float_equal(address_parts_get(&node->mining.work.parts, &miner), 1.0 / 3, 0.05);
     assert_int_equal(grain_shift(node, 0, &difficulty), 0);
 
     node_fixture_grow(fixture, 300, 20);
     bring_template(fixture, best_header(node)->bits);
-    work_make(&node->work);
-    assert_true(node->work.parts.window_links > 200);
-    assert_float_equal(address_parts_get(&node->work.parts, &miner), 1.0 / 3, 0.05);
-    assert_true(address_parts_get(&node->work.parts, &stranger) == 0);
+    work_make(&node->mining.work);
+    assert_true(node->mining.work.parts.window_links > 200);
+    assert_float_equal(address_parts_get(&node->mining.work.parts, &miner), 1.0 / 3, 0.05);
+    assert_true(address_parts_get(&node->mining.work.parts, &stranger) == 0);
     assert_true(grain_shift(node, 0, &difficulty) > 0);
 }
 

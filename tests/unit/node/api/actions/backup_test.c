@@ -36,7 +36,7 @@ static int set_up(void **state)
     char error[API_PROBLEM_SIZE];
     assert_non_null(test);
     node_fixture_open(&test->fixture);
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     test->data = store_folder_new();
     test->chain = store_folder_new();
     node->access = access_open(test->data.path, &node->env, error);
@@ -48,7 +48,7 @@ static int set_up(void **state)
     for (uint32_t i = 0; i < RECORDS; i++)
         store_put(node->store, STORE_SHARES, &i, sizeof(i), record, sizeof(record));
     assert_true(store_settle(node->store, 60000));
-    node_join(node);
+    idle_node_sources(node);
     test->copy = store_memory_new();
     buffer_init(&test->answer, ANSWER_MAX);
     *state = test;
@@ -58,12 +58,12 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     char path[300];
     store_copy_end(node->operate.copy);
     store_close(node->store);
     node->store = test->store;
-    node_join(node);
+    idle_node_sources(node);
     access_close(node->access);
     unlink(store_folder_file(&test->data, "accounts.lock", path));
     unlink(store_folder_file(&test->data, "audit.log", path));
@@ -160,7 +160,7 @@ static bool is_refused(struct test *test, const char *command, uint64_t client)
 static void backup_ends_with_its_client(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     assert_true(is_refused(test, "backup/next", 1));
     assert_false(is_refused(test, "backup/begin", 1));
     assert_true(is_refused(test, "backup/begin", 2));

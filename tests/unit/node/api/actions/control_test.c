@@ -256,7 +256,7 @@ static void clients_that_hang_give_way_to_new_ones(void **state)
 static void data_directory_that_is_not_there_is_named(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->node.node;
+    struct idle_node *node = &test->node.node;
     struct config other = {.data = "/nowhere/at/all"};
     char error[NODE_ERROR_SIZE];
     node->operate.config = &other;

@@ -46,7 +46,7 @@ static void set_listen(struct test *test, const char *name)
 static int set_up(void **state)
 {
     struct test *test = calloc(1, sizeof(*test));
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     struct config_error error;
     node_fixture_open(&test->fixture);
     snprintf(test->fixture.config.data, sizeof(test->fixture.config.data),
@@ -80,7 +80,7 @@ static int tear_down(void **state)
     struct test *test = *state;
     static const char *const names[] = {"accounts.json", "accounts.lock", "audit.log",
                                         "shoal.conf"};
-    miners_close_listeners(&test->fixture.node.miners);
+    miners_close_listeners(&test->fixture.node.mining.miners);
     access_close(test->fixture.node.access);
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
         char path[CONFIG_TEXT_SIZE + 32];
@@ -108,7 +108,7 @@ static const char *ask(struct test *test, const char *line)
 {
     const struct access_caller caller = {.answer = take_answer, .context = test};
     buffer_reset(&test->out);
-    node_join(&test->fixture.node);
+    idle_node_sources(&test->fixture.node);
     if (!operate_answer(&test->fixture.node.operate, line, strlen(line), &caller))
         return NULL;
     write_u8(&test->out, '\0');
@@ -139,17 +139,17 @@ static void other_commands_are_left_to_others(void **state)
 static void drained_node_makes_no_work_until_it_is_undrained(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     struct stratum_totals totals;
-    assert_null(operate_refuses_work(&node->operate));
+    assert_null(work_drain_reason(&node->mining.work));
     assert_answers(test, "{\"command\":\"drain\"}", "\"is_drained\":true");
-    assert_non_null(operate_refuses_work(&node->operate));
+    assert_non_null(work_drain_reason(&node->mining.work));
     stratum_totals(node->stratum, net_loop_now(node->loop), &totals);
-    assert_string_equal(totals.pause_reason, operate_refuses_work(&node->operate));
+    assert_string_equal(totals.pause_reason, work_drain_reason(&node->mining.work));
     assert_answers(test, "{\"command\":\"drain\"}", "\"error\":\"The node is already drained");
     assert_answers(test, "{\"command\":\"undrain\"}", "\"is_drained\":false");
-    assert_null(operate_refuses_work(&node->operate));
-    assert_true(node->work.is_wanted);
+    assert_null(work_drain_reason(&node->mining.work));
+    assert_true(node->mining.work.is_wanted);
     assert_answers(test, "{\"command\":\"undrain\"}", "\"error\":");
     assert_true(is_logged(test, "\"who\":\"local\",\"token\":null,\"from\":\"this machine\","
                                 "\"action\":\"drain\",\"what\":\"\",\"result\":\"done\""));
@@ -169,7 +169,7 @@ static void members_are_checked_before_anything_is_done(void **state)
     assert_answers(test, "{\"command\":\"peers/ban\",\"address\":\"1.2.3.4\"}", "not started yet");
     assert_answers(test, "{\"command\":\"miners/disconnect\",\"session\":77}",
                    "no connected miner");
-    assert_null(operate_refuses_work(&test->fixture.node.operate));
+    assert_null(work_drain_reason(&test->fixture.node.mining.work));
 }
 
 static void new_block_is_reported_without_a_line_in_the_log(void **state)
@@ -186,7 +186,7 @@ static void new_block_is_reported_without_a_line_in_the_log(void **state)
 static void only_absent_workers_are_removed(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     struct now now = net_loop_now(node->loop);
     struct script payout = maker_script(1);
     struct stratum_session_view view = {
@@ -198,10 +198,10 @@ static void only_absent_workers_are_removed(void **state)
     snprintf(remove, sizeof(remove),
              "{\"command\":\"workers/remove\",\"address\":\"%s\",\"name\":\"rig\"}", address);
     assert_answers(test, remove, "has no worker");
-    miner_book_connected(node->miner_book, &view, now);
-    miner_book_checked(node->miner_book, &checked, now);
+    miner_book_connected(node->books.miner_book, &view, now);
+    miner_book_checked(node->books.miner_book, &checked, now);
     assert_answers(test, remove, "is connected");
-    miner_book_gone(node->miner_book, 7, now);
+    miner_book_gone(node->books.miner_book, 7, now);
     assert_answers(test, remove, "\"workers_removed\":1");
     assert_answers(test, "{\"command\":\"workers/remove\",\"address\":\"x\"}", "address");
 }
@@ -209,7 +209,7 @@ static void only_absent_workers_are_removed(void **state)
 static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     const struct stratum_peer peer = {.family = 4, .bytes = {127, 0, 0, 1}, .text = "127.0.0.1:9"};
     struct now now = net_loop_now(node->loop);
     uint64_t session;
@@ -259,7 +259,7 @@ static void reload_does_not_wait_for_a_pipe(void **state)
 static void reload_changes_how_many_miners_may_connect(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 77}, .text = "192.0.2.77:4711"};
     struct now now = net_loop_now(node->loop);
     uint64_t session;
@@ -276,21 +276,21 @@ static void reload_changes_how_many_miners_may_connect(void **state)
 static void reload_changes_the_daemons_and_keeps_those_left_for_blocks(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
-    struct backend *old = node->daemons.backend;
+    struct idle_node *node = &test->fixture.node;
+    struct backend *old = node->mining.daemons.backend;
     struct backend_view view;
     write_config(test, "[daemon]\nuser = somebody\npassword = new\n");
     assert_answers(test, "{\"command\":\"config/reload\"}",
                    "\"name\":\"daemon-password\",\"needs_restart\":false,\"problem\":null}");
-    assert_true(node->daemons.backend != old);
-    assert_int_equal(node->daemons.left_count, 1);
-    assert_true(node->daemons.left[0].backend == old);
+    assert_true(node->mining.daemons.backend != old);
+    assert_int_equal(node->mining.daemons.left_count, 1);
+    assert_true(node->mining.daemons.left[0].backend == old);
     const struct hash256 id = {.bytes = {1}};
     const uint8_t block[HEADER_SIZE + 1] = {0};
-    daemons_submit_block(&node->daemons, &id, block, sizeof(block));
+    daemons_submit_block(&node->mining.daemons, &id, block, sizeof(block));
     backend_get_view(old, &view);
     assert_int_equal(view.submissions_count, 1);
-    backend_get_view(node->daemons.backend, &view);
+    backend_get_view(node->mining.daemons.backend, &view);
     assert_int_equal(view.submissions_count, 1);
     // Too many changes at once are refused, and nothing is lost.
     for (int i = 1; i < NODE_DAEMONS_LEFT_MAX; i++) {
@@ -299,17 +299,17 @@ static void reload_changes_the_daemons_and_keeps_those_left_for_blocks(void **st
         write_config(test, text);
         assert_answers(test, "{\"command\":\"config/reload\"}", "\"problem\":null");
     }
-    old = node->daemons.backend;
+    old = node->mining.daemons.backend;
     write_config(test, "");
     assert_answers(test, "{\"command\":\"config/reload\"}", "wait ten minutes");
-    assert_true(node->daemons.backend == old);
+    assert_true(node->mining.daemons.backend == old);
     assert_string_equal(node->config->daemon.password, "7");
 }
 
 static void port_that_is_taken_leaves_the_miners_where_they_are(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     char path[CONFIG_TEXT_SIZE + 64];
     snprintf(path, sizeof(path), "%s/others", node->config->data);
     set_listen(test, "others");
@@ -319,13 +319,13 @@ static void port_that_is_taken_leaves_the_miners_where_they_are(void **state)
     set_listen(test, "nowhere/at/all");
     assert_answers(test, "{\"command\":\"config/reload\"}", "cannot listen on unix:");
     assert_int_equal(access(path, F_OK), 0);
-    assert_int_equal(node->miners.listeners_count, 1);
+    assert_int_equal(node->mining.miners.listeners_count, 1);
 }
 
 static void dashboard_that_cannot_be_is_refused_at_once(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     char text[2 * CONFIG_TEXT_SIZE + 128];
     snprintf(text, sizeof(text), "[http]\ntls-cert = %s\ntls-key = %s\n", test->file, test->file);
     write_config(test, text);
@@ -360,8 +360,8 @@ static void nothing_is_done_without_its_line(void **state)
     struct test *test = *state;
     struct rlimit old, none;
     bool is_told_done = false;
-    struct log *silent = test->fixture.node.log;
-    test->fixture.node.log =
+    struct log *silent = test->fixture.node.core.log;
+    test->fixture.node.core.log =
         log_new(LOG_INFO, LOG_FORM_TEXT, note_done, net_wall_clock, &is_told_done);
     signal(SIGXFSZ, SIG_IGN);
     assert_int_equal(getrlimit(RLIMIT_FSIZE, &old), 0);
@@ -369,12 +369,12 @@ static void nothing_is_done_without_its_line(void **state)
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &none), 0);
     const char *answer = ask(test, "{\"command\":\"drain\"}");
     bool is_refused = strstr(answer, "audit.log") != NULL;
-    bool is_drained = test->fixture.node.operate.is_drained;
+    bool is_drained = test->fixture.node.mining.work.is_drained;
     answer = ask(test, "{\"command\":\"log-level\",\"level\":\"error\"}");
     is_refused = is_refused && strstr(answer, "\"error\":\"Nothing was changed") != NULL;
     assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);
-    log_free(test->fixture.node.log);
-    test->fixture.node.log = silent;
+    log_free(test->fixture.node.core.log);
+    test->fixture.node.core.log = silent;
     assert_true(is_refused);
     assert_false(is_drained || is_told_done);
     assert_int_equal(test->fixture.node.config->log_level, LOG_INFO);

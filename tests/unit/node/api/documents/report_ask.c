@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include "tests/support/idle_node.h"
 
-void ask(struct node *node, struct answer *answer, const char *request)
+void ask(struct idle_node *node, struct answer *answer, const char *request)
 {
     buffer_init(&answer->text, REPORT_SIZE_MAX);
     report_answer(idle_node_sources(node), request, strlen(request), &answer->text);

@@ -6,7 +6,7 @@
 #include "node/base/u256.h"
 #include "node/api/documents/report.h"
 
-struct node;
+struct idle_node;
 
 // An answer, kept with its text.
 struct answer {
@@ -16,7 +16,7 @@ struct answer {
 };
 
 // Asks as over the control socket; what comes back must be JSON.
-void ask(struct node *node, struct answer *answer, const char *request);
+void ask(struct idle_node *node, struct answer *answer, const char *request);
 void answer_clear(struct answer *answer);
 
 // Members that must be there.

@@ -306,7 +306,7 @@ static void every_weight_of_a_miner_is_in_the_window_or_pending(void **state)
     struct u256 after = u256_subtract(&tip.credits_to, &epoch.credits_to);
     assert_int_equal(u256_compare(&after, &pending_sum), 0);
     assert_false(u256_is_zero(&after));
-    assert_true(llabs((long long)(expected - fixture->node.work.mint->coinbase_value)) <= 3);
+    assert_true(llabs((long long)(expected - fixture->node.mining.work.mint->coinbase_value)) <= 3);
     answer_clear(&payouts);
 }
 
@@ -317,7 +317,7 @@ static void miners_of_a_new_pool_expect_a_whole_block_together(void **state)
     uint64_t expected = 0;
     node_fixture_grow(fixture, 9, 3);
     node_fixture_mint(fixture);
-    assert_true(fixture->node.work.mint->is_solo);
+    assert_true(fixture->node.mining.work.mint->is_solo);
     for (uint32_t script = 1; script <= 3; script++) {
         struct answer answer;
         ask_address(fixture, script, &answer);
@@ -326,7 +326,7 @@ static void miners_of_a_new_pool_expect_a_whole_block_together(void **state)
         expected += u256_low_u64(&sats);
         answer_clear(&answer);
     }
-    assert_true(llabs((long long)(expected - fixture->node.work.mint->coinbase_value)) <= 3);
+    assert_true(llabs((long long)(expected - fixture->node.mining.work.mint->coinbase_value)) <= 3);
 }
 
 // While the pool sleeps, a block pays only who finds it, whatever the window holds.
@@ -337,7 +337,7 @@ static void nobody_expects_coins_of_a_detached_block(void **state)
     node_fixture_grow(fixture, 60, 3);
     node_fixture_add_blocks(fixture, 6);
     node_fixture_mint(fixture);
-    assert_true(fixture->node.work.mint->is_detached);
+    assert_true(fixture->node.mining.work.mint->is_detached);
     ask(&fixture->node, &answer, "{\"command\":\"payouts\"}");
     struct json_value window = json_get(json_get(answer.root, "next_block"), "window");
     struct json_value payees = json_get(window, "payees");
@@ -363,7 +363,7 @@ static void explanation_says_what_is_exact_and_what_is_drawn(void **state)
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
-    struct mint *mint = fixture->node.work.mint;
+    struct mint *mint = fixture->node.mining.work.mint;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct payout_weight weights[4];
         struct answer answer;
@@ -406,16 +406,16 @@ static void follow_all(struct node_fixture *fixture)
     struct hanging_store hanging;
     hanging_store_hang(&hanging, fixture->node.store);
     for (int i = 0; i < 200; i++)
-        payout_book_follow(fixture->node.payout_book);
+        payout_book_follow(fixture->node.books.payout_book);
     hanging_store_respond(&hanging, fixture->node.store);
     for (int i = 0; i < 200; i++)
-        payout_book_follow(fixture->node.payout_book);
+        payout_book_follow(fixture->node.books.payout_book);
 }
 
 static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct hash256 ids[3];
     node_fixture_grow(fixture, 60, 3);
     for (size_t i = 0; i < 3; i++) {
@@ -425,7 +425,7 @@ static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
     follow_all(fixture);
     struct u256 before = u256_from_u64(0);
     for (size_t i = 0; i < 3; i++) {
-        const struct paid_block *paid = payout_book_find(node->payout_book, &ids[i]);
+        const struct paid_block *paid = payout_book_find(node->books.payout_book, &ids[i]);
         struct pool_block block;
         assert_non_null(paid);
         assert_true(sharechain_block(node->sharechain, &ids[i], &block));
@@ -441,15 +441,15 @@ static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
         assert_int_equal(paid->outputs_count, 3);
     }
     // What the chain forgets stays: the book is read from the store alone.
-    size_t count = payout_book_count(node->payout_book);
-    payout_book_free(node->payout_book);
-    node->payout_book = payout_book_new(node->sharechain, node->store);
-    assert_int_equal(payout_book_count(node->payout_book), count);
-    const struct paid_block *again = payout_book_find(node->payout_book, &ids[1]);
+    size_t count = payout_book_count(node->books.payout_book);
+    payout_book_free(node->books.payout_book);
+    node->books.payout_book = payout_book_new(node->sharechain, node->store);
+    assert_int_equal(payout_book_count(node->books.payout_book), count);
+    const struct paid_block *again = payout_book_find(node->books.payout_book, &ids[1]);
     assert_non_null(again);
     assert_int_equal(again->outputs_count, 3);
     follow_all(fixture);
-    assert_int_equal(payout_book_count(node->payout_book), count); // nothing twice
+    assert_int_equal(payout_book_count(node->books.payout_book), count); // nothing twice
 }
 
 static void payments_of_all_miners_are_the_outputs_of_all_blocks(void **state)
@@ -494,7 +494,7 @@ static void block_above_the_chain_that_is_worked_on_is_no_orphan(void **state)
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
     node_fixture_find_block(fixture);
-    fixture->node.blocks.count = 0; // nobody of this node found it
+    fixture->node.mining.blocks.count = 0; // nobody of this node found it
     follow_all(fixture);
     ask(&fixture->node, &answer, "{\"command\":\"payouts_history\",\"limit\":1}");
     assert_true(json_is_null(json_get(json_first(json_get(answer.root, "blocks")), "place")));
@@ -533,7 +533,7 @@ static void pages_of_payouts_hold_every_block_once(void **state)
         is_last = !json_to_u64(json_get(answer.root, "next"), &from);
         answer_clear(&answer);
     }
-    assert_int_equal(count, payout_book_count(fixture->node.payout_book));
+    assert_int_equal(count, payout_book_count(fixture->node.books.payout_book));
     assert_true(count >= 12);
 }
 

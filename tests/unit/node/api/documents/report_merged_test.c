@@ -40,7 +40,7 @@ static void payouts_list_both_coins(void **state)
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
-    const struct mint *mint = fixture->node.work.mint;
+    const struct mint *mint = fixture->node.mining.work.mint;
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"payouts\"}");
     struct json_value own = json_get(answer.root, "next_block");
@@ -69,7 +69,7 @@ static void auxiliary_payees_have_addresses_of_their_chain(void **state)
     node_fixture_mint(fixture);
     const struct chain_params *params = &fixture->pool.aux_chain->params;
     struct coinbase_output *outputs = calloc(COINBASE_OUTPUTS_MAX, sizeof(*outputs));
-    mint_outputs(fixture->node.work.mint, COIN_AUX, NULL, outputs);
+    mint_outputs(fixture->node.mining.work.mint, COIN_AUX, NULL, outputs);
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"payouts\"}");
     struct json_value block = json_get(json_get(answer.root, "aux"), "next_block");
@@ -159,7 +159,7 @@ static void inserted_auxiliary_address_stands_beside_the_payout_address(void **s
     struct answer answer;
     node_fixture_grow(fixture, 90, 3);
     node_fixture_mint(fixture);
-    follow(fixture->node.aux_book);
+    follow(fixture->node.books.aux_book);
     ask_address(fixture, 1, &answer);
     struct json_value beside = json_get(json_get(answer.root, "aux"), "addresses");
     assert_int_equal(json_size(beside), 1);
@@ -184,7 +184,7 @@ static void miner_without_auxiliary_address_is_told_what_to_do(void **state)
     struct node_fixture *fixture = *state;
     struct answer answer;
     node_fixture_grow(fixture, 60, 3);
-    follow(fixture->node.aux_book);
+    follow(fixture->node.books.aux_book);
     ask_address(fixture, 3, &answer);
     struct json_value aux = json_get(answer.root, "aux");
     assert_int_equal(json_size(json_get(aux, "addresses")), 0);
@@ -210,24 +210,24 @@ static uint64_t count_shares(const struct aux_book *book, double *work)
 static void followed_book_equals_a_new_one(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     double work, work_anew;
     uint64_t shares = 0;
     for (unsigned i = 0; i < 60; i++) { // much longer than the window
         struct hanging_store hanging;
         node_fixture_grow(fixture, 5, 3);
         hanging_store_hang(&hanging, node->store); // makes no difference
-        aux_book_follow(node->aux_book, NULL);
+        aux_book_follow(node->books.aux_book, NULL);
         hanging_store_respond(&hanging, node->store);
-        aux_book_follow(node->aux_book, NULL);
+        aux_book_follow(node->books.aux_book, NULL);
     }
-    follow(node->aux_book);
+    follow(node->books.aux_book);
     struct aux_paid paid = {0};
     struct aux_book *anew = aux_book_new(&node->env, node->sharechain, &paid);
     follow(anew);
     shares = count_shares(anew, &work_anew);
     assert_true(shares > 0);
-    assert_int_equal(count_shares(node->aux_book, &work), shares);
+    assert_int_equal(count_shares(node->books.aux_book, &work), shares);
     assert_true(work >= work_anew && work <= work_anew);
     struct link_view tip;
     sharechain_tip(node->sharechain, &tip);
@@ -239,18 +239,19 @@ static void followed_book_equals_a_new_one(void **state)
 static void block_that_the_daemon_never_received_is_told_by_payout_address(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct answer answer;
     node_fixture_grow(fixture, 60, 3);
     fixture->aux_work.height++; // another block
     node_fixture_grow(fixture, 6, 3);
-    follow(node->aux_book);
-    assert_true(node->aux_paid.count > 1);
-    const struct aux_paid_block *missing = &node->aux_paid.blocks[0], *seen = missing + 1;
+    follow(node->books.aux_book);
+    assert_true(node->books.aux_paid.count > 1);
+    const struct aux_paid_block *missing = &node->books.aux_paid.blocks[0], *seen = missing + 1;
     struct script finder = missing->payout_script;
-    blocks_missing(&node->aux_blocks, &missing->id); // three times, then it counts as orphaned
-    blocks_moved(&node->aux_blocks, &missing->id, BLOCK_PLACE_ORPHANED, -1);
-    blocks_moved(&node->aux_blocks, &seen->id, BLOCK_PLACE_IN_CHAIN, 12);
+    blocks_missing(&node->mining.aux_blocks,
+                   &missing->id); // three times, then it counts as orphaned
+    blocks_moved(&node->mining.aux_blocks, &missing->id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&node->mining.aux_blocks, &seen->id, BLOCK_PLACE_IN_CHAIN, 12);
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value unseen = json_get(json_get(answer.root, "aux"), "unseen");
     assert_int_equal(json_size(unseen), 1);
@@ -262,12 +263,13 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
 static void payouts_of_auxiliary_blocks_are_listed_with_their_state(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct answer answer;
     node_fixture_grow(fixture, 90, 3);
-    follow(node->aux_book);
-    const struct aux_paid_block *newest = &node->aux_paid.blocks[node->aux_paid.count - 1];
-    blocks_moved(&node->aux_blocks, &newest->id, BLOCK_PLACE_IN_CHAIN, 12);
+    follow(node->books.aux_book);
+    const struct aux_paid_block *newest =
+        &node->books.aux_paid.blocks[node->books.aux_paid.count - 1];
+    blocks_moved(&node->mining.aux_blocks, &newest->id, BLOCK_PLACE_IN_CHAIN, 12);
     ask_address(fixture, 1, &answer);
     struct json_value paid = json_first(json_get(json_get(answer.root, "aux"), "paid"));
     struct u256 amount = get_u256(paid, "amount_sats");
@@ -300,7 +302,7 @@ static void assert_fraction(struct json_value object, const char *name, double l
 static void work_on_a_false_auxiliary_tip_is_told(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct aux_book *book = fixture->node.aux_book;
+    struct aux_book *book = fixture->node.books.aux_book;
     const struct hash256 own_tip = fixture->aux_work.prev;
     struct answer answer;
     node_fixture_grow(fixture, 30, 3);

@@ -17,7 +17,7 @@ static void pages_of_blocks_hold_every_block_once(void **state)
     for (uint32_t i = 1; i <= 1234; i++) {
         block.id.bytes[0] = (uint8_t)i;
         block.id.bytes[1] = (uint8_t)(i >> 8);
-        assert_non_null(blocks_add(&fixture->node.blocks, &block));
+        assert_non_null(blocks_add(&fixture->node.mining.blocks, &block));
     }
     uint64_t from = 0, number = 1235;
     size_t pages = 0;
@@ -41,7 +41,7 @@ static void pages_of_blocks_hold_every_block_once(void **state)
 static void pages_of_miners_hold_every_connection_once(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct now now = net_loop_now(node->loop);
     uint64_t from = 0, last = 0;
     size_t count = 0;
@@ -74,7 +74,7 @@ static void pages_of_miners_hold_every_connection_once(void **state)
 static void workers_away_are_counted_on_all_pages(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct miner_book *book = fixture->node.miner_book;
+    struct miner_book *book = fixture->node.books.miner_book;
     struct now now = net_loop_now(fixture->node.loop);
     for (uint32_t i = 0; i < 30; i++) {
         struct script payout = maker_script(i);
@@ -102,7 +102,7 @@ static void workers_away_are_counted_on_all_pages(void **state)
 static void addresses_of_miners_are_not_for_the_public(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 77}, .text = "192.0.2.77:4711"};
     const struct stratum_peer banned = {.family = 4, .bytes = {192, 0, 2, 78}};
     struct now now = net_loop_now(node->loop);

@@ -21,7 +21,7 @@
 // As at the end of many turns of the event loop. The daemon is on the best chain.
 static void record_all(struct node_fixture *fixture)
 {
-    struct payout_book *book = fixture->node.payout_book;
+    struct payout_book *book = fixture->node.books.payout_book;
     struct hash256 tip = header_chain_best(sharechain_headers(fixture->node.sharechain))->id;
     for (int i = 0; i < TURNS; i++) {
         payout_book_follow(book);
@@ -90,12 +90,12 @@ static struct made_share find_block_without_share(struct node_fixture *fixture)
     return made;
 }
 
-static void connect_miner(struct node *node, uint32_t script)
+static void connect_miner(struct idle_node *node, uint32_t script)
 {
     struct script payout = maker_script(script);
     struct stratum_session_view view = {
         .session = script, .worker = "rig", .kind = "", .team = "", .payout = &payout};
-    miner_book_connected(node->miner_book, &view, net_loop_now(node->loop));
+    miner_book_connected(node->books.miner_book, &view, net_loop_now(node->loop));
 }
 
 static void count_payment(void *visitor, const struct notify_payment *payment)
@@ -108,7 +108,7 @@ static void count_payment(void *visitor, const struct notify_payment *payment)
 static void block_is_paid_although_its_share_arrives_many_headers_later(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct notify_source source = report_notify_source(idle_node_sources(node));
     size_t payments = 0;
     connect_miner(node, 1);
@@ -117,13 +117,13 @@ static void block_is_paid_although_its_share_arrives_many_headers_later(void **s
     struct made_share made = find_block_without_share(fixture);
     node_fixture_add_blocks(fixture, 100);
     record_all(fixture);
-    assert_null(payout_book_find(node->payout_book, &made.id));
+    assert_null(payout_book_find(node->books.payout_book, &made.id));
     assert_int_equal(
         source.each_payment(source.context, COIN_OWN, before, count_payment, &payments), before);
     assert_int_equal(maker_add(node->sharechain, &made, SHARECHAIN_OWN), VERDICT_VALID);
     node_fixture_add_link(fixture);
     record_all(fixture);
-    assert_non_null(payout_book_find(node->payout_book, &made.id));
+    assert_non_null(payout_book_find(node->books.payout_book, &made.id));
     assert_true(source.each_payment(source.context, COIN_OWN, before, count_payment, &payments) >
                 before);
     assert_int_equal(payments, 1);
@@ -147,7 +147,7 @@ static void payments_are_the_outputs_of_accepted_blocks(void **state)
         node_fixture_grow(fixture, 5, 3);
     }
     record_all(fixture);
-    const struct payout_book *book = fixture->node.payout_book;
+    const struct payout_book *book = fixture->node.books.payout_book;
     for (size_t i = 0; i < payout_book_count(book); i++)
         outputs += payout_book_get(book, i)->value_sats;
     for (uint32_t script = 1; script <= 3; script++) {
@@ -174,10 +174,10 @@ static void block_above_the_daemons_tip_pays_nothing_yet(void **state)
     struct payment_list before = read_payments(fixture, 1);
     struct hash256 id = node_fixture_find_block(fixture);
     for (int i = 0; i < TURNS; i++) {
-        payout_book_follow(fixture->node.payout_book);
-        payout_book_record(fixture->node.payout_book, &tip);
+        payout_book_follow(fixture->node.books.payout_book);
+        payout_book_record(fixture->node.books.payout_book, &tip);
     }
-    assert_non_null(payout_book_find(fixture->node.payout_book, &id));
+    assert_non_null(payout_book_find(fixture->node.books.payout_book, &id));
     struct payment_list waiting = read_payments(fixture, 1);
     assert_int_equal(waiting.count, before.count);
     record_all(fixture);
@@ -208,7 +208,7 @@ static void replace_tip(struct node_fixture *fixture)
 static void payments_leave_with_an_orphaned_block(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 60, 3);
     record_all(fixture);
     struct payment_list before = read_payments(fixture, 1);
@@ -218,10 +218,10 @@ static void payments_leave_with_an_orphaned_block(void **state)
     assert_int_equal(with.count, before.count + 1);
     replace_tip(fixture);
     // The node was restarted meanwhile.
-    payout_book_free(node->payout_book);
-    node->payout_book = payout_book_new(node->sharechain, node->store);
+    payout_book_free(node->books.payout_book);
+    node->books.payout_book = payout_book_new(node->sharechain, node->store);
     record_all(fixture);
-    assert_non_null(payout_book_find(node->payout_book, &id));
+    assert_non_null(payout_book_find(node->books.payout_book, &id));
     struct payment_list without = read_payments(fixture, 1);
     assert_int_equal(without.count, before.count);
     free(before.items);
@@ -233,15 +233,15 @@ static void payments_leave_with_an_orphaned_block(void **state)
 static void payments_of_stored_blocks_are_recorded_after_an_upgrade(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 60, 3);
     node_fixture_find_block(fixture);
     for (int i = 0; i < TURNS; i++)
-        payout_book_follow(node->payout_book);
+        payout_book_follow(node->books.payout_book);
     struct payment_list none = read_payments(fixture, 1);
     assert_int_equal(none.count, 0);
-    payout_book_free(node->payout_book);
-    node->payout_book = payout_book_new(node->sharechain, node->store);
+    payout_book_free(node->books.payout_book);
+    node->books.payout_book = payout_book_new(node->sharechain, node->store);
     record_all(fixture);
     struct payment_list all = read_payments(fixture, 1);
     assert_true(all.count > 0);

@@ -40,7 +40,7 @@ static void on_tick(void *context, struct now now)
     net_loop_stop(context);
 }
 
-static void run(struct node *node, int64_t ms)
+static void run(struct idle_node *node, int64_t ms)
 {
     struct net_timer *tick = net_timer_new(node->loop, on_tick, node->loop);
     net_timer_start(tick, mono_after(net_loop_now(node->loop).mono, ms));
@@ -48,16 +48,16 @@ static void run(struct node *node, int64_t ms)
     net_timer_free(tick);
 }
 
-static void mine(struct node *node, const struct script *payout)
+static void mine(struct idle_node *node, const struct script *payout)
 {
     struct stratum_session_view view = {
         .session = 1, .worker = "garage", .kind = "bitaxe", .team = "", .payout = payout};
     struct stratum_checked_share checked = {
         .session = 1, .worker = "garage", .verdict = STRATUM_ACCEPTED, .difficulty = 1e3};
-    miner_book_connected(node->miner_book, &view, net_loop_now(node->loop));
+    miner_book_connected(node->books.miner_book, &view, net_loop_now(node->loop));
     for (int i = 0; i < 3; i++) {
         run(node, 5);
-        miner_book_checked(node->miner_book, &checked, net_loop_now(node->loop));
+        miner_book_checked(node->books.miner_book, &checked, net_loop_now(node->loop));
     }
 }
 
@@ -68,7 +68,7 @@ static double number_of(struct json_value object, const char *name)
     return number;
 }
 
-static void ask_power(struct node *node, const struct script *payout, struct answer *answer)
+static void ask_power(struct idle_node *node, const struct script *payout, struct answer *answer)
 {
     char address[ADDRESS_SIZE_MAX], request[160];
     assert_true(address_encode(node->pool->chain, payout, address));
@@ -76,7 +76,7 @@ static void ask_power(struct node *node, const struct script *payout, struct ans
     ask(node, answer, request);
 }
 
-static bool sees_power(struct node *node, const struct script *payout, enum api_role role)
+static bool sees_power(struct idle_node *node, const struct script *payout, enum api_role role)
 {
     char address[ADDRESS_SIZE_MAX];
     struct report_call call;
@@ -95,7 +95,7 @@ static bool sees_power(struct node *node, const struct script *payout, enum api_
     return has_workers;
 }
 
-static void expect_strangers_see_power_without_accounts_only(struct node *node,
+static void expect_strangers_see_power_without_accounts_only(struct idle_node *node,
                                                              const struct script *payout)
 {
     void *state;
@@ -113,7 +113,7 @@ static void expect_strangers_see_power_without_accounts_only(struct node *node,
 static void margin_follows_from_power_hashrate_and_prices(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct script payout = maker_script(1);
     struct mint *mint = calloc(1, sizeof(*mint));
     struct answer answer;
@@ -132,11 +132,11 @@ static void margin_follows_from_power_hashrate_and_prices(void **state)
     assert_non_null(mint);
     mint->header_bits = 0x17034219;
     mint->coinbase_value = 312500000;
-    node->work.mint = mint;
-    node->miners.devices = devices_new(&options);
+    node->mining.work.mint = mint;
+    node->mining.miners.devices = devices_new(&options);
     mine(node, &payout);
-    while (
-        !devices_find(node->miners.devices, &payout, "garage", net_loop_now(node->loop), &figures))
+    while (!devices_find(node->mining.miners.devices, &payout, "garage", net_loop_now(node->loop),
+                         &figures))
         run(node, 2);
     ask_power(node, &payout, &answer);
     struct json_value worker = json_first(json_get(answer.root, "workers"));
@@ -148,9 +148,9 @@ static void margin_follows_from_power_hashrate_and_prices(void **state)
     assert_true(fabs(number_of(answer.root, "margin_per_day") - income + 0.126) < 1e-3 * income);
     answer_clear(&answer);
     expect_strangers_see_power_without_accounts_only(node, &payout);
-    devices_free(node->miners.devices);
-    node->miners.devices = NULL;
-    node->work.mint = NULL;
+    devices_free(node->mining.miners.devices);
+    node->mining.miners.devices = NULL;
+    node->mining.work.mint = NULL;
     free(mint);
     fake_http_free(device);
 }

@@ -24,7 +24,7 @@ static void ask_address(struct node_fixture *fixture, const char *command, struc
 }
 
 // A worker with an hour of shares.
-static void mine(struct node *node, const char *name, unsigned solo_percent, uint64_t session)
+static void mine(struct idle_node *node, const char *name, unsigned solo_percent, uint64_t session)
 {
     struct script payout = maker_script(SCRIPT);
     struct now now = net_loop_now(node->loop);
@@ -36,18 +36,18 @@ static void mine(struct node *node, const char *name, unsigned solo_percent, uin
                                               .solo_percent = solo_percent};
     const struct stratum_checked_share checked = {
         .session = session, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
-    miner_book_connected(node->miner_book, &view, now);
+    miner_book_connected(node->books.miner_book, &view, now);
     for (int i = 0; i < 60; i++) {
         now.mono.ms += 60000;
         now.wall.ms += 60000;
-        miner_book_checked(node->miner_book, &checked, now);
+        miner_book_checked(node->books.miner_book, &checked, now);
     }
 }
 
 // A header of the coin's chain that no share of the pool explains.
 static struct found_block *find_solo_block(struct node_fixture *fixture)
 {
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_add_blocks(fixture, 1);
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
     const struct found_block block = {.id = best->id,
@@ -59,8 +59,8 @@ static struct found_block *find_solo_block(struct node_fixture *fixture)
                                       .is_solo = true,
                                       .has_fate = true,
                                       .fate = BLOCK_ACCEPTED};
-    struct found_block *added = blocks_add(&node->blocks, &block);
-    blocks_moved(&node->blocks, &added->id, BLOCK_PLACE_IN_CHAIN, 1);
+    struct found_block *added = blocks_add(&node->mining.blocks, &block);
+    blocks_moved(&node->mining.blocks, &added->id, BLOCK_PLACE_IN_CHAIN, 1);
     return added;
 }
 
@@ -82,7 +82,7 @@ static void assert_one_payment(struct json_value payments)
 static void solo_block_is_a_payment_of_its_miner(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct answer answer;
     node_fixture_mint(fixture);
     const struct found_block *block = find_solo_block(fixture);
@@ -102,7 +102,7 @@ static void solo_block_is_a_payment_of_its_miner(void **state)
     assert_int_equal(json_size(json_get(answer.root, "outputs")), 1);
     answer_clear(&answer);
 
-    blocks_moved(&node->blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&node->mining.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
     ask_address(fixture, "payments", &answer);
     assert_int_equal(json_size(json_get(answer.root, "payments")), 0);
     answer_clear(&answer);
@@ -173,7 +173,7 @@ static void note_payment(void *visitor, const struct notify_payment *payment)
 static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct notify_source source = report_notify_source(idle_node_sources(node));
     struct told found = {0}, paid = {0};
     const struct found_block *block = find_solo_block(fixture);
@@ -184,7 +184,7 @@ static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state
     assert_int_equal(paid.count, 0);
     node_fixture_grow(fixture, 30, 3);
     for (int i = 0; i < 100; i++)
-        payout_book_follow(node->payout_book);
+        payout_book_follow(node->books.payout_book);
     source.each_payment(source.context, COIN_OWN, height - 1, note_payment, &paid);
     assert_int_equal(paid.count, 1);
     assert_int_equal(paid.sats, VALUE);

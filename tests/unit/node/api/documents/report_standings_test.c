@@ -63,7 +63,7 @@ static void assert_list(struct node_fixture *fixture, const char *request, const
 {
     struct answer answer;
     size_t count, i = 0;
-    struct standings_entry *entries = standings_rank(fixture->node.standings, query, &count);
+    struct standings_entry *entries = standings_rank(fixture->node.books.standings, query, &count);
     ask(&fixture->node, &answer, request);
     struct json_value list = json_get(answer.root, name);
     assert_true(count > 0);
@@ -177,7 +177,7 @@ static void milestones_come_newest_first_and_by_address(void **state)
     node_fixture_grow(fixture, 30, 5);
     size_t all, sum = 0, kept = 0;
     struct milestone milestone;
-    while (standings_milestone(fixture->node.standings, kept, &milestone))
+    while (standings_milestone(fixture->node.books.standings, kept, &milestone))
         kept++;
     assert_int_equal(walk_milestones(fixture, NULL, &all), 1);
     assert_int_equal(all, kept);

@@ -186,10 +186,10 @@ static void names_that_begin_alike_are_a_group(void **state)
 static void mine_four_days(struct node_fixture *fixture, int64_t today)
 {
     for (int64_t day = today - 3; day <= today; day++) {
-        add(fixture->node.work_days, 1, "ana-1", 60, time_of(day, 0));
-        add(fixture->node.work_days, 1, "ana-2", 40, time_of(day, 1));
+        add(fixture->node.books.work_days, 1, "ana-1", 60, time_of(day, 0));
+        add(fixture->node.books.work_days, 1, "ana-2", 40, time_of(day, 1));
         if (day >= today - 1)
-            add(fixture->node.work_days, 1, "ben-1", 100, time_of(day, 2));
+            add(fixture->node.books.work_days, 1, "ben-1", 100, time_of(day, 2));
     }
 }
 
@@ -262,7 +262,7 @@ static int write_three_years(struct node_fixture *fixture, enum api_role role)
 static void visitors_cannot_keep_the_node_busy_with_statements(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct work_days *days = fixture->node.work_days;
+    struct work_days *days = fixture->node.books.work_days;
     int written = 0;
     while (written < 100 && write_three_years(fixture, API_PUBLIC) == 200)
         written++;

@@ -22,7 +22,7 @@ static void status_tells_a_new_pool_from_one_without_links_for_long(void **state
         struct answer answer;
         node_fixture_add_blocks(fixture, 6);
         node_fixture_mint(fixture);
-        assert_true(fixture->node.work.mint->is_detached);
+        assert_true(fixture->node.mining.work.mint->is_detached);
         ask(&fixture->node, &answer, "{\"command\":\"status\"}");
         assert_text_has(json_get(answer.root, "job"), "explanation", sentences[i]);
         answer_clear(&answer);
@@ -62,7 +62,7 @@ static void banner_is_the_reason_for_the_pause_as_a_sentence(void **state)
     struct answer answer;
     node_fixture_grow(fixture, 3, 1);
     fixture->pool.genesis_time = UINT32_MAX; // before any clock of today
-    work_make(&fixture->node.work);
+    work_make(&fixture->node.mining.work);
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     struct json_value banner = json_get(answer.root, "banner");
     struct json_value stratum = json_get(answer.root, "stratum");
@@ -73,7 +73,7 @@ static void banner_is_the_reason_for_the_pause_as_a_sentence(void **state)
     answer_clear(&answer);
 }
 
-static void assert_pause_effect(struct node *node, const char *text)
+static void assert_pause_effect(struct idle_node *node, const char *text)
 {
     struct answer answer;
     ask(node, &answer, "{\"command\":\"status\"}");
@@ -84,13 +84,13 @@ static void assert_pause_effect(struct node *node, const char *text)
 static void miners_without_work_wait_only_for_a_fall_back_pool(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct config_list *pools = &fixture->config.upstream_url;
-    work_stop(&node->work, "no working coin daemon");
+    work_stop(&node->mining.work, "no working coin daemon");
     assert_pause_effect(node, "switch to their backup pool");
     snprintf(pools->items[0], sizeof(pools->items[0]), "stratum+tcp://127.0.0.1:1");
     pools->count = 1;
-    feeds_configure(node->feeds, node->config);
+    feeds_configure(node->mining.miners.feeds, node->config);
     const struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 1}, .text = "192.0.2.1:7"};
     uint64_t session;
     struct now now = net_loop_now(node->loop);
@@ -144,7 +144,7 @@ static void income_follows_from_difficulty_and_value_of_a_block(void **state)
     struct json_value income = json_get(answer.root, "income");
     double hashes = 2; // per block, at the easiest bits
     double block_s = hashes / get_double(answer.root, "pool_hashrate");
-    double value = (double)fixture->node.work.mint->coinbase_value;
+    double value = (double)fixture->node.mining.work.mint->coinbase_value;
     assert_near(get_double(answer.root, "network_difficulty"), 0xffff / (0x7fffff * 0x1p24));
     assert_near(get_double(income, "hashrate"), 1e6);
     assert_near(get_double(income, "sats_per_day"), value * 1e6 * 86400 / hashes);
@@ -155,7 +155,7 @@ static void income_follows_from_difficulty_and_value_of_a_block(void **state)
 
 static void connect_miner(struct node_fixture *fixture, const struct script *payout)
 {
-    struct miner_book *book = fixture->node.miner_book;
+    struct miner_book *book = fixture->node.books.miner_book;
     struct now now = net_loop_now(fixture->node.loop);
     struct stratum_session_view view = {
         .session = 1, .worker = "ana", .kind = "bitaxe", .team = "", .payout = payout};
@@ -182,7 +182,7 @@ static void only_miner_of_a_new_pool_expects_the_whole_block(void **state)
     snprintf(request, sizeof(request), "{\"command\":\"address\",\"address\":\"%s\"}", address);
     ask(&fixture->node, &answer, request);
     struct u256 expected = get_u256(answer.root, "expected_sats");
-    assert_int_equal(u256_low_u64(&expected), fixture->node.work.mint->coinbase_value);
+    assert_int_equal(u256_low_u64(&expected), fixture->node.mining.work.mint->coinbase_value);
     struct json_value earnings = json_get(answer.root, "earnings");
     double hashrate = get_double(earnings, "hashrate");
     assert_true(hashrate > 0);

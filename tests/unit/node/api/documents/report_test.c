@@ -215,7 +215,7 @@ static void payouts_are_those_of_the_work_that_is_served(void **state)
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t count = mint_outputs(fixture->node.work.mint, COIN_OWN, NULL, outputs), i = 0;
+    size_t count = mint_outputs(fixture->node.mining.work.mint, COIN_OWN, NULL, outputs), i = 0;
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"payouts\"}");
     struct json_value block = json_get(answer.root, "next_block");
@@ -316,12 +316,12 @@ static void status_says_how_long_blocks_pay_their_finder_alone(void **state)
         assert_text_has(job, "explanation", "Shared payouts start in about");
         assert_true(json_to_i64(json_get(job, "solo_blocks_left"), &told));
         assert_int_equal(told, left);
-        assert_true(fixture->node.work.mint->is_solo);
+        assert_true(fixture->node.mining.work.mint->is_solo);
         answer_clear(&answer);
     }
     node_fixture_grow(fixture, 1, 1);
     node_fixture_mint(fixture);
-    assert_false(fixture->node.work.mint->is_solo);
+    assert_false(fixture->node.mining.work.mint->is_solo);
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     assert_text_has(json_get(answer.root, "job"), "explanation", "The next block pays 3 addresses");
     answer_clear(&answer);
@@ -359,7 +359,7 @@ static void block_tells_whom_it_paid_and_how_deep_it_lies(void **state)
 static void block_beside_the_best_chain_has_no_confirmations(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 6, 3);
     const struct header_node *fork = header_chain_best(sharechain_headers(node->sharechain));
     struct hash256 id = node_fixture_find_block(fixture);
@@ -371,7 +371,7 @@ static void block_beside_the_best_chain_has_no_confirmations(void **state)
         header_id(header, &on_top);
         fork = header_chain_find(sharechain_headers(node->sharechain), &on_top);
     }
-    blocks_moved(&node->blocks, &id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&node->mining.blocks, &id, BLOCK_PLACE_ORPHANED, -1);
     struct answer answer;
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value block = json_first(json_get(answer.root, "blocks"));
@@ -380,7 +380,7 @@ static void block_beside_the_best_chain_has_no_confirmations(void **state)
     answer_clear(&answer);
 }
 
-static size_t kept_bytes(struct node *node, uint8_t number, uint8_t first)
+static size_t kept_bytes(struct idle_node *node, uint8_t number, uint8_t first)
 {
     const uint8_t key[9] = {0, 0, 0, 0, 0, 0, 0, number, 0};
     struct buffer bytes;
@@ -394,63 +394,64 @@ static size_t kept_bytes(struct node *node, uint8_t number, uint8_t first)
 static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 6, 3);
     struct hash256 first = node_fixture_find_block(fixture);
     struct hash256 second = node_fixture_find_block(fixture);
     uint8_t bytes[700] = {'b'};
-    blocks_keep(&node->blocks, blocks_find(&node->blocks, &first), bytes, 500);
-    blocks_keep(&node->blocks, blocks_find(&node->blocks, &second), bytes, sizeof(bytes));
-    node->blocks.count = 0;
-    assert_true(blocks_load(&node->blocks)); // the node was killed
-    assert_int_equal(node->blocks.count, 2);
-    assert_true(node->blocks.items[0].is_kept && node->blocks.items[1].is_kept);
+    blocks_keep(&node->mining.blocks, blocks_find(&node->mining.blocks, &first), bytes, 500);
+    blocks_keep(&node->mining.blocks, blocks_find(&node->mining.blocks, &second), bytes,
+                sizeof(bytes));
+    node->mining.blocks.count = 0;
+    assert_true(blocks_load(&node->mining.blocks)); // the node was killed
+    assert_int_equal(node->mining.blocks.count, 2);
+    assert_true(node->mining.blocks.items[0].is_kept && node->mining.blocks.items[1].is_kept);
     assert_int_equal(kept_bytes(node, 2, 'b'), sizeof(bytes));
     struct block_report report = {
         .hash = first, .daemon = 0, .fate = BLOCK_UNREACHABLE, .reason = "away"};
-    blocks_result(&node->blocks, &report);
+    blocks_result(&node->mining.blocks, &report);
     assert_int_equal(kept_bytes(node, 1, 'b'), 500);
     report.fate = BLOCK_STALE;
     report.is_final_for_all = true;
-    blocks_result(&node->blocks, &report);
+    blocks_result(&node->mining.blocks, &report);
     assert_int_equal(kept_bytes(node, 1, 'b'), 0);
-    blocks_moved(&node->blocks, &second, BLOCK_PLACE_IN_CHAIN, 1); // the answer was lost
+    blocks_moved(&node->mining.blocks, &second, BLOCK_PLACE_IN_CHAIN, 1); // the answer was lost
     assert_int_equal(kept_bytes(node, 2, 'b'), sizeof(bytes));
-    blocks_moved(&node->blocks, &second, BLOCK_PLACE_MATURE, 100);
+    blocks_moved(&node->mining.blocks, &second, BLOCK_PLACE_MATURE, 100);
     assert_int_equal(kept_bytes(node, 2, 'b'), 0);
-    assert_int_equal(node->blocks.items[1].fate, BLOCK_KNOWN);
-    node->blocks.count = 0;
-    assert_true(blocks_load(&node->blocks));
-    assert_false(node->blocks.items[0].is_kept || node->blocks.items[1].is_kept);
+    assert_int_equal(node->mining.blocks.items[1].fate, BLOCK_KNOWN);
+    node->mining.blocks.count = 0;
+    assert_true(blocks_load(&node->mining.blocks));
+    assert_false(node->mining.blocks.items[0].is_kept || node->mining.blocks.items[1].is_kept);
 }
 
 static void ledger_is_read_back_from_the_store(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 6, 3);
     struct hash256 id = node_fixture_find_block(fixture);
     struct block_report report = {
         .hash = id, .daemon = 0, .fate = BLOCK_REJECTED, .reason = "high-hash"};
-    blocks_result(&node->blocks, &report);
+    blocks_result(&node->mining.blocks, &report);
     report.fate = BLOCK_ACCEPTED;
     report.reason = "";
-    blocks_result(&node->blocks, &report); // the better answer of another daemon
+    blocks_result(&node->mining.blocks, &report); // the better answer of another daemon
     report.fate = BLOCK_STALE;
-    blocks_result(&node->blocks, &report); // a worse one changes nothing
-    blocks_moved(&node->blocks, &id, BLOCK_PLACE_IN_CHAIN, 1);
-    struct found_block before = node->blocks.items[0];
-    node->blocks.count = 0;
-    assert_true(blocks_load(&node->blocks));
-    assert_int_equal(node->blocks.count, 1);
-    assert_memory_equal(&node->blocks.items[0].id, &before.id, sizeof(before.id));
-    assert_int_equal(node->blocks.items[0].number, 1);
-    assert_int_equal(node->blocks.items[0].fate, BLOCK_ACCEPTED);
-    assert_int_equal(node->blocks.items[0].height, before.height);
-    assert_int_equal(node->blocks.items[0].coinbase_value, before.coinbase_value);
-    assert_string_equal(node->blocks.items[0].user, before.user);
-    assert_true(node->blocks.items[0].is_link);
-    assert_true(script_equal(&node->blocks.items[0].payout_script, &before.payout_script));
+    blocks_result(&node->mining.blocks, &report); // a worse one changes nothing
+    blocks_moved(&node->mining.blocks, &id, BLOCK_PLACE_IN_CHAIN, 1);
+    struct found_block before = node->mining.blocks.items[0];
+    node->mining.blocks.count = 0;
+    assert_true(blocks_load(&node->mining.blocks));
+    assert_int_equal(node->mining.blocks.count, 1);
+    assert_memory_equal(&node->mining.blocks.items[0].id, &before.id, sizeof(before.id));
+    assert_int_equal(node->mining.blocks.items[0].number, 1);
+    assert_int_equal(node->mining.blocks.items[0].fate, BLOCK_ACCEPTED);
+    assert_int_equal(node->mining.blocks.items[0].height, before.height);
+    assert_int_equal(node->mining.blocks.items[0].coinbase_value, before.coinbase_value);
+    assert_string_equal(node->mining.blocks.items[0].user, before.user);
+    assert_true(node->mining.blocks.items[0].is_link);
+    assert_true(script_equal(&node->mining.blocks.items[0].payout_script, &before.payout_script));
 }
 
 static void daemons_are_told_without_their_secrets(void **state)
@@ -469,7 +470,7 @@ static void clock_that_was_set_does_not_change_for_how_long_a_node_runs(void **s
 {
     struct node_fixture *fixture = *state;
     struct now now = net_loop_now(fixture->node.loop);
-    fixture->node.started = (struct now){{now.mono.ms - 90000}, {0}};
+    fixture->node.core.started = (struct now){{now.mono.ms - 90000}, {0}};
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     assert_in_range(get_u64(answer.root, "uptime_s"), 90, 100);

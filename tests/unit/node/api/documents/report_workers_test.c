@@ -15,7 +15,7 @@
 static void add_worker(struct node_fixture *fixture, const char *name, bool is_away)
 {
     static uint64_t session = 1000;
-    struct miner_book *book = fixture->node.miner_book;
+    struct miner_book *book = fixture->node.books.miner_book;
     struct now now = net_loop_now(fixture->node.loop);
     struct script payout = maker_script(1);
     struct stratum_session_view view = {
@@ -125,15 +125,16 @@ static void assert_farm_is_listed(struct node_fixture *fixture)
 static void all_workers_of_a_large_farm_are_listed_also_after_a_restart(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     for (uint32_t i = 0; i < FARM; i++) {
         char name[64];
         snprintf(name, sizeof(name), "s19-%u", i * 7 % FARM); // in no order
         add_worker(fixture, name, i % 2 == 0);
     }
     assert_farm_is_listed(fixture);
-    miner_book_free(node->miner_book, net_loop_now(node->loop));
-    node->miner_book = miners_open_book(&node->miners);
+    books_close(&node->books);
+    books_open_standings(&node->books);
+    books_open(&node->books);
     assert_farm_is_listed(fixture);
 }
 

@@ -32,6 +32,7 @@ static void pass(uint64_t ns)
 struct test {
     struct node_fixture fixture;
     struct meter *meter;
+    struct stopwatch *watch;
     struct buffer text;
 };
 
@@ -40,10 +41,12 @@ static int set_up_with(void **state, void (*open)(struct node_fixture *fixture))
     struct test *test = calloc(1, sizeof(*test));
     open(&test->fixture);
     *clock_ns() = 7 * MS;
-    test->meter = meter_new(idle_node_sources(&test->fixture.node), NULL, read_clock);
+    test->meter = meter_new(idle_node_sources(&test->fixture.node), NULL);
     assert_non_null(test->meter);
     test->fixture.node.meter = test->meter;
-    node_join(&test->fixture.node);
+    test->watch = &test->fixture.node.mining.stopwatch;
+    test->watch->clock = read_clock;
+    idle_node_sources(&test->fixture.node);
     buffer_init(&test->text, METER_SIZE_MAX);
     *state = test;
     return 0;
@@ -72,8 +75,8 @@ static int tear_down(void **state)
 static const char *write_all(struct test *test)
 {
     buffer_reset(&test->text);
-    node_join(&test->fixture.node);
-    meter_write(test->meter, &test->text);
+    idle_node_sources(&test->fixture.node);
+    meter_write(test->meter, &(struct http_server_counts){.connections = 0}, &test->text);
     write_u8(&test->text, 0);
     assert_false(test->text.failed);
     return (const char *)test->text.data;
@@ -100,7 +103,7 @@ static void assert_value(struct test *test, const char *series, double wanted)
 static void what_engines_count_is_read_when_asked(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     assert_value(test, "shoal_chain_height", 0);
     assert_true(isnan(value_of(test, "shoal_chain_tip_age_seconds")));
     node_fixture_grow(&test->fixture, 70, 10);
@@ -131,7 +134,7 @@ static void what_engines_count_is_read_when_asked(void **state)
 static void blocks_are_counted_by_fate_and_place(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     node_fixture_grow(&test->fixture, 70, 10);
     for (size_t i = 0; i < 5; i++)
         node_fixture_find_block(&test->fixture);
@@ -139,11 +142,12 @@ static void blocks_are_counted_by_fate_and_place(void **state)
                                             BLOCK_INCONCLUSIVE};
     for (size_t i = 0; i < 4; i++) {
         struct block_report report = {
-            .hash = node->blocks.items[i].id, .fate = given[i], .reason = ""};
-        blocks_result(&node->blocks, &report);
+            .hash = node->mining.blocks.items[i].id, .fate = given[i], .reason = ""};
+        blocks_result(&node->mining.blocks, &report);
     }
-    blocks_moved(&node->blocks, &node->blocks.items[1].id, BLOCK_PLACE_ORPHANED, 0);
-    blocks_moved(&node->blocks, &node->blocks.items[3].id, BLOCK_PLACE_ORPHANED, 0); // lost at once
+    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[1].id, BLOCK_PLACE_ORPHANED, 0);
+    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[3].id, BLOCK_PLACE_ORPHANED,
+                 0); // lost at once
     assert_value(test, "shoal_blocks_found_total", 5);
     assert_value(test, "shoal_blocks{fate=\"accepted\"}", 1);
     assert_value(test, "shoal_blocks{fate=\"known\"}", 1);
@@ -157,10 +161,13 @@ static void blocks_are_counted_by_fate_and_place(void **state)
 static void tip_changes_that_leave_links_are_reorganisations(void **state)
 {
     struct test *test = *state;
-    meter_tip_changed(test->meter, 0);
+    meter_apply(test->meter,
+                &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 0}});
     assert_value(test, "shoal_chain_reorganisations_total", 0);
-    meter_tip_changed(test->meter, 3);
-    meter_tip_changed(test->meter, 1);
+    meter_apply(test->meter,
+                &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 3}});
+    meter_apply(test->meter,
+                &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 1}});
     assert_value(test, "shoal_chain_reorganisations_total", 2);
     assert_value(test, "shoal_chain_links_left_total", 4);
 }
@@ -168,33 +175,33 @@ static void tip_changes_that_leave_links_are_reorganisations(void **state)
 static void answer_is_measured_from_the_first_read_of_its_turn_to_the_write(void **state)
 {
     struct test *test = *state;
-    meter_received(test->meter);
+    stopwatch_received(test->watch);
     pass(MS);
-    meter_received(test->meter); // another miner in the same turn
-    uint64_t mark = meter_submit_arrived(test->meter);
+    stopwatch_received(test->watch); // another miner in the same turn
+    uint64_t mark = stopwatch_submit_arrived(test->watch);
     pass(MS);
-    meter_submit_answered(test->meter, mark);
+    stopwatch_submit_answered(test->watch, mark);
     assert_value(test, "shoal_submit_answer_seconds_count", 0);
     pass(MS);
-    meter_sent(test->meter);
+    stopwatch_sent(test->watch);
     assert_value(test, "shoal_submit_answer_seconds_count", 1);
     assert_value(test, "shoal_submit_answer_seconds_sum", 0.003);
     assert_value(test, "shoal_submit_answer_seconds_bucket{le=\"0.0025\"}", 0);
     assert_value(test, "shoal_submit_answer_seconds_bucket{le=\"0.005\"}", 1);
-    meter_sent(test->meter); // a job: nothing waits
+    stopwatch_sent(test->watch); // a job: nothing waits
     assert_value(test, "shoal_submit_answer_seconds_count", 1);
 }
 
 static void time_as_long_as_a_bound_belongs_to_its_bucket(void **state)
 {
     struct test *test = *state;
-    meter_turn_ended(test->meter);
+    stopwatch_turn_ended(test->watch, 0);
     pass(25 * MS);
-    meter_turn_ended(test->meter);
+    stopwatch_turn_ended(test->watch, 0);
     pass(25 * MS + 1);
-    meter_turn_ended(test->meter);
+    stopwatch_turn_ended(test->watch, 0);
     pass(11000 * MS);
-    meter_turn_ended(test->meter);
+    stopwatch_turn_ended(test->watch, 0);
     assert_value(test, "shoal_loop_turn_seconds_bucket{le=\"0.01\"}", 0);
     assert_value(test, "shoal_loop_turn_seconds_bucket{le=\"0.025\"}", 1);
     assert_value(test, "shoal_loop_turn_seconds_bucket{le=\"0.05\"}", 2);
@@ -205,24 +212,38 @@ static void time_as_long_as_a_bound_belongs_to_its_bucket(void **state)
 static void answer_that_waits_for_the_disk_is_measured_over_turns(void **state)
 {
     struct test *test = *state;
-    meter_received(test->meter);
-    uint64_t mark = meter_submit_arrived(test->meter);
-    meter_turn_ended(test->meter);
+    stopwatch_received(test->watch);
+    uint64_t mark = stopwatch_submit_arrived(test->watch);
+    stopwatch_turn_ended(test->watch, 0);
     pass(20 * MS);
-    meter_received(test->meter);
-    meter_submit_answered(test->meter, mark);
-    meter_sent(test->meter);
+    stopwatch_received(test->watch);
+    stopwatch_submit_answered(test->watch, mark);
+    stopwatch_sent(test->watch);
     assert_value(test, "shoal_submit_answer_seconds_sum", 0.02);
 }
 
 static void more_answers_in_one_write_than_are_kept_are_counted_all(void **state)
 {
     struct test *test = *state;
-    meter_received(test->meter);
+    stopwatch_received(test->watch);
     for (size_t i = 0; i < 1000; i++)
-        meter_submit_answered(test->meter, meter_submit_arrived(test->meter));
-    meter_sent(test->meter);
+        stopwatch_submit_answered(test->watch, stopwatch_submit_arrived(test->watch));
+    stopwatch_sent(test->watch);
     assert_value(test, "shoal_submit_answer_seconds_count", 1000);
+}
+
+// As work.c does it.
+static void see_template(struct test *test, bool is_new_block)
+{
+    meter_apply(test->meter, &(struct event){.kind = EVENT_TEMPLATE, .is_new_block = is_new_block});
+    if (is_new_block)
+        stopwatch_template_seen(test->watch);
+}
+
+static void make_work(struct test *test, bool is_new_block)
+{
+    stopwatch_work_made(test->watch, is_new_block);
+    meter_apply(test->meter, &(struct event){.kind = EVENT_JOB, .is_new_block = is_new_block});
 }
 
 #define NEW_BLOCK(stage) "shoal_new_block_seconds_" stage
@@ -230,20 +251,20 @@ static void more_answers_in_one_write_than_are_kept_are_counted_all(void **state
 static void new_block_is_measured_from_its_report_to_the_last_miner(void **state)
 {
     struct test *test = *state;
-    meter_tip_seen(test->meter);
+    stopwatch_tip_seen(test->watch);
     pass(MS);
-    meter_template_seen(test->meter, true);
+    see_template(test, true);
     pass(MS);
-    meter_template_seen(test->meter, false); // more fees
+    see_template(test, false); // more fees
     pass(MS);
-    meter_work_made(test->meter, true);
+    make_work(test, true);
     for (size_t i = 0; i < 3; i++) {
         pass(MS);
-        meter_sent(test->meter);
+        stopwatch_sent(test->watch);
     }
-    meter_work_sent(test->meter);
+    stopwatch_work_sent(test->watch);
     pass(MS);
-    meter_sent(test->meter); // later jobs are no part of it
+    stopwatch_sent(test->watch); // later jobs are no part of it
     assert_value(test, NEW_BLOCK("sum{stage=\"work_made\"}"), 0.003);
     assert_value(test, NEW_BLOCK("sum{stage=\"first_notified\"}"), 0.004);
     assert_value(test, NEW_BLOCK("sum{stage=\"last_notified\"}"), 0.006);
@@ -255,13 +276,13 @@ static void new_block_is_measured_from_its_report_to_the_last_miner(void **state
 static void work_on_the_same_block_is_not_measured(void **state)
 {
     struct test *test = *state;
-    meter_template_seen(test->meter, true); // miners have an empty block already
-    meter_work_made(test->meter, false);
-    meter_sent(test->meter);
-    meter_work_sent(test->meter);
-    meter_work_made(test->meter, true); // of a pause that ended: its template is long known
-    meter_sent(test->meter);
-    meter_work_sent(test->meter);
+    see_template(test, true); // miners have an empty block already
+    make_work(test, false);
+    stopwatch_sent(test->watch);
+    stopwatch_work_sent(test->watch);
+    make_work(test, true); // of a pause that ended: its template is long known
+    stopwatch_sent(test->watch);
+    stopwatch_work_sent(test->watch);
     assert_value(test, NEW_BLOCK("count{stage=\"work_made\"}"), 0);
     assert_value(test, NEW_BLOCK("count{stage=\"first_notified\"}"), 0);
     assert_value(test, NEW_BLOCK("count{stage=\"last_notified\"}"), 0);
@@ -270,10 +291,10 @@ static void work_on_the_same_block_is_not_measured(void **state)
 static void new_block_without_miners_has_no_miner_notified(void **state)
 {
     struct test *test = *state;
-    meter_template_seen(test->meter, true);
-    meter_work_made(test->meter, true);
-    meter_work_sent(test->meter);
-    meter_sent(test->meter);
+    see_template(test, true);
+    make_work(test, true);
+    stopwatch_work_sent(test->watch);
+    stopwatch_sent(test->watch);
     assert_value(test, NEW_BLOCK("count{stage=\"work_made\"}"), 1);
     assert_value(test, NEW_BLOCK("count{stage=\"first_notified\"}"), 0);
     assert_value(test, NEW_BLOCK("count{stage=\"last_notified\"}"), 0);
@@ -288,8 +309,8 @@ struct peers {
 static void tell_share(struct test *test, struct peers *peers)
 {
     uint32_t *const owed[PEERS] = {&peers->owed[0], &peers->owed[1], &peers->owed[2]};
-    test->fixture.node.own_shares.last_ns = read_clock();
-    meter_share_relayed(test->meter, owed, PEERS);
+    test->fixture.node.mining.stopwatch.found_ns = read_clock();
+    stopwatch_share_relayed(test->watch, owed, PEERS);
 }
 
 #define RELAY(stage) "shoal_share_relay_seconds_" stage
@@ -298,12 +319,12 @@ static void share_is_measured_to_the_first_and_the_last_peer(void **state)
 {
     struct test *test = *state;
     struct peers peers = {0};
-    meter_stream_written(test->meter, &peers.owed[0]); // something else, before
+    stopwatch_stream_written(test->watch, &peers.owed[0]); // something else, before
     tell_share(test, &peers);
     for (size_t i = 0; i < PEERS; i++) {
         pass(MS);
-        meter_stream_written(test->meter, &peers.owed[i]);
-        meter_stream_written(test->meter, &peers.owed[i]);
+        stopwatch_stream_written(test->watch, &peers.owed[i]);
+        stopwatch_stream_written(test->watch, &peers.owed[i]);
     }
     assert_value(test, RELAY("count{stage=\"first_peer\"}"), 1);
     assert_value(test, RELAY("sum{stage=\"first_peer\"}"), 0.001);
@@ -317,11 +338,11 @@ static void shares_overtake_each_other_in_one_write(void **state)
     struct peers peers = {0};
     tell_share(test, &peers);
     pass(MS);
-    meter_stream_written(test->meter, &peers.owed[0]);
+    stopwatch_stream_written(test->watch, &peers.owed[0]);
     tell_share(test, &peers);
     pass(MS);
     for (size_t i = 0; i < PEERS; i++) // both shares to the last two
-        meter_stream_written(test->meter, &peers.owed[i]);
+        stopwatch_stream_written(test->watch, &peers.owed[i]);
     assert_value(test, RELAY("sum{stage=\"first_peer\"}"), 0.001 + 0.001);
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 2);
     assert_value(test, RELAY("sum{stage=\"last_peer\"}"), 0.002 + 0.001);
@@ -333,14 +354,14 @@ static void peer_that_goes_is_not_waited_for(void **state)
     struct peers peers = {0};
     tell_share(test, &peers);
     pass(MS);
-    meter_stream_gone(test->meter, &peers.owed[1]);
-    meter_stream_written(test->meter, &peers.owed[0]);
+    stopwatch_stream_gone(test->watch, &peers.owed[1]);
+    stopwatch_stream_written(test->watch, &peers.owed[0]);
     pass(MS);
-    meter_stream_written(test->meter, &peers.owed[2]);
+    stopwatch_stream_written(test->watch, &peers.owed[2]);
     assert_value(test, RELAY("sum{stage=\"last_peer\"}"), 0.002);
     tell_share(test, &peers);
     for (size_t i = 0; i < PEERS; i++)
-        meter_stream_gone(test->meter, &peers.owed[i]);
+        stopwatch_stream_gone(test->watch, &peers.owed[i]);
     assert_value(test, RELAY("count{stage=\"first_peer\"}"), 1);
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 1);
 }
@@ -353,18 +374,18 @@ static void shares_that_nobody_takes_do_not_pile_up(void **state)
     for (size_t i = 0; i < 100; i++)
         tell_share(test, &peers);
     for (size_t i = 0; i < PEERS; i++)
-        meter_stream_written(test->meter, &peers.owed[i]);
+        stopwatch_stream_written(test->watch, &peers.owed[i]);
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 32);
     tell_share(test, &peers);
     for (size_t i = 0; i < PEERS; i++)
-        meter_stream_written(test->meter, &peers.owed[i]);
+        stopwatch_stream_written(test->watch, &peers.owed[i]);
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 33);
 }
 
 static void share_without_peers_is_not_measured(void **state)
 {
     struct test *test = *state;
-    meter_share_relayed(test->meter, NULL, 0);
+    stopwatch_share_relayed(test->watch, NULL, 0);
     assert_value(test, RELAY("count{stage=\"first_peer\"}"), 0);
     assert_value(test, RELAY("count{stage=\"last_peer\"}"), 0);
 }
@@ -372,24 +393,24 @@ static void share_without_peers_is_not_measured(void **state)
 static void block_is_measured_to_the_first_answer(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     node_fixture_grow(&test->fixture, 70, 10);
     for (size_t i = 0; i < 3; i++)
         node_fixture_find_block(&test->fixture);
-    node->blocks.items[0].found_ns = read_clock();
-    node->blocks.items[1].found_ns = read_clock();
+    node->mining.blocks.items[0].found_ns = read_clock();
+    node->mining.blocks.items[1].found_ns = read_clock();
     pass(40 * MS);
     struct block_report report = {
-        .hash = node->blocks.items[0].id, .fate = BLOCK_ACCEPTED, .reason = ""};
-    blocks_result(&node->blocks, &report);
+        .hash = node->mining.blocks.items[0].id, .fate = BLOCK_ACCEPTED, .reason = ""};
+    blocks_result(&node->mining.blocks, &report);
     pass(MS);
-    blocks_result(&node->blocks, &report); // a second daemon
-    report.hash = node->blocks.items[1].id;
+    blocks_result(&node->mining.blocks, &report); // a second daemon
+    report.hash = node->mining.blocks.items[1].id;
     report.fate = BLOCK_UNREACHABLE; // nobody answered
-    blocks_result(&node->blocks, &report);
-    report.hash = node->blocks.items[2].id; // of an earlier life
+    blocks_result(&node->mining.blocks, &report);
+    report.hash = node->mining.blocks.items[2].id; // of an earlier life
     report.fate = BLOCK_ACCEPTED;
-    blocks_result(&node->blocks, &report);
+    blocks_result(&node->mining.blocks, &report);
     assert_value(test, "shoal_block_answer_seconds_count", 1);
     assert_value(test, "shoal_block_answer_seconds_sum", 0.04);
 }
@@ -407,13 +428,13 @@ static bool next_commit(struct store *store, struct store_commit *commit)
 static void commits_are_counted_when_the_store_rings(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     struct store *real = node->store;
     const struct store_kind kind = {.next_commit = next_commit};
     struct store told = {.kind = &kind};
     node->store = &told;
-    node_join(node);
-    meter_store_woken(test->meter);
+    idle_node_sources(node);
+    stopwatch_store_woken(test->watch, test->fixture.node.store);
     node->store = real;
     assert_value(test, "shoal_store_commit_seconds_count", 2);
     assert_value(test, "shoal_store_commit_seconds_sum", 0.003);
@@ -423,10 +444,10 @@ static void commits_are_counted_when_the_store_rings(void **state)
 static void turn_is_measured_from_the_end_of_the_last(void **state)
 {
     struct test *test = *state;
-    meter_turn_ended(test->meter); // nobody knows when the first began
+    stopwatch_turn_ended(test->watch, 0); // nobody knows when the first began
     assert_value(test, "shoal_loop_turn_seconds_count", 0);
     pass(30 * MS);
-    meter_turn_ended(test->meter);
+    stopwatch_turn_ended(test->watch, 0);
     assert_value(test, "shoal_loop_turn_seconds_count", 1);
     assert_value(test, "shoal_loop_turn_seconds_sum", 0.03);
 }
@@ -434,12 +455,12 @@ static void turn_is_measured_from_the_end_of_the_last(void **state)
 static void pool_with_an_odd_name_is_one_series(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     meter_free(test->meter);
     snprintf(test->fixture.pool.name, sizeof(test->fixture.pool.name), "a\"b\\");
-    test->meter = meter_new(idle_node_sources(node), NULL, read_clock);
+    test->meter = meter_new(idle_node_sources(node), NULL);
     node->meter = test->meter;
-    node_join(node);
+    idle_node_sources(node);
     assert_value(test, "shoal_pool_info{pool=\"a\\\"b\\\\\"}", 1);
 }
 
@@ -456,7 +477,7 @@ static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
 {
     struct test *test = *state;
     const struct found_block block = {.coin = COIN_AUX, .id = {{7}}, .height = 5};
-    assert_non_null(blocks_add(&test->fixture.node.aux_blocks, &block));
+    assert_non_null(blocks_add(&test->fixture.node.mining.aux_blocks, &block));
     assert_true(value_of(test, "shoal_aux_blocks_found_total") > 0);
     assert_true(value_of(test, "shoal_aux_blocks{fate=\"open\"}") > 0);
     assert_false(value_of(test, "shoal_blocks_found_total") > 0);

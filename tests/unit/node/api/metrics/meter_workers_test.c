@@ -11,7 +11,7 @@
 #include "tests/unit/node/node_fixture.h"
 
 // A worker with one accepted and one rejected share; it leaves if is_away.
-static void add_worker(struct node *node, uint64_t session, const char *name, bool is_away)
+static void add_worker(struct idle_node *node, uint64_t session, const char *name, bool is_away)
 {
     struct now now = net_loop_now(node->loop);
     struct script payout = maker_script(1);
@@ -19,15 +19,15 @@ static void add_worker(struct node *node, uint64_t session, const char *name, bo
         .session = session, .worker = name, .kind = "bitaxe", .team = "", .payout = &payout};
     struct stratum_checked_share checked = {
         .session = session, .worker = name, .verdict = STRATUM_ACCEPTED, .difficulty = 1};
-    miner_book_connected(node->miner_book, &view, now);
-    miner_book_checked(node->miner_book, &checked, now);
+    miner_book_connected(node->books.miner_book, &view, now);
+    miner_book_checked(node->books.miner_book, &checked, now);
     checked.verdict = STRATUM_STALE;
-    miner_book_checked(node->miner_book, &checked, now);
+    miner_book_checked(node->books.miner_book, &checked, now);
     if (is_away)
-        miner_book_gone(node->miner_book, session, now);
+        miner_book_gone(node->books.miner_book, session, now);
 }
 
-static void assert_line(const struct buffer *text, const struct node *node, const char *form)
+static void assert_line(const struct buffer *text, const struct idle_node *node, const char *form)
 {
     char address[ADDRESS_SIZE_MAX], line[256];
     struct script payout = maker_script(1);
@@ -42,7 +42,7 @@ static void assert_line(const struct buffer *text, const struct node *node, cons
 static void workers_have_series_of_their_own(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct buffer text;
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "a\"b\\", false);
@@ -57,22 +57,17 @@ static void workers_have_series_of_their_own(void **state)
     buffer_clear(&text);
 }
 
-static uint64_t no_clock(void)
-{
-    return 0;
-}
-
 static void metrics_of_the_node_count_workers_by_state(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct node *node = &fixture->node;
+    struct idle_node *node = &fixture->node;
     struct buffer text;
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "garage", false);
     buffer_init(&text, METER_SIZE_MAX);
-    struct meter *meter = meter_new(idle_node_sources(node), NULL, no_clock);
+    struct meter *meter = meter_new(idle_node_sources(node), NULL);
     assert_non_null(meter);
-    meter_write(meter, &text);
+    meter_write(meter, &(struct http_server_counts){.connections = 0}, &text);
     write_u8(&text, 0);
     assert_non_null(strstr((const char *)text.data, "\nshoal_workers{state=\"away\"} 1\n"));
     assert_non_null(strstr((const char *)text.data, "\nshoal_workers{state=\"mining\"} 1\n"));

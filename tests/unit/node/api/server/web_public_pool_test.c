@@ -69,7 +69,7 @@ static void path_of_script(const struct node_fixture *fixture, int number, char 
 // "garage" mines, "attic" has gone.
 static void add_workers(struct node_fixture *fixture)
 {
-    struct miner_book *book = fixture->node.miner_book;
+    struct miner_book *book = fixture->node.books.miner_book;
     struct now now = net_loop_now(fixture->node.loop);
     struct script payout = maker_script(1);
     static const char *const names[] = {"garage", "attic"};
@@ -137,7 +137,7 @@ static void pool_lists_its_blocks(void **state)
     char path[128];
     node_fixture_grow(fixture, 70, 10);
     node_fixture_find_block(fixture);
-    payout_book_follow(fixture->node.payout_book);
+    payout_book_follow(fixture->node.books.payout_book);
     node_fixture_mint(fixture);
     get(fixture, "pool", &answer);
     assert_int_equal(answer.reply.status, 200);
@@ -163,9 +163,9 @@ static void network_has_the_numbers_of_the_daemon(void **state)
     get(fixture, "network", &answer);
     assert_int_equal(answer.reply.status, 503);
     clear(&answer);
-    fixture->node.work.block_template = &work;
+    fixture->node.mining.work.block_template = &work;
     get(fixture, "network", &answer);
-    fixture->node.work.block_template = NULL;
+    fixture->node.mining.work.block_template = NULL;
     assert_number(answer.root, "blocks", 840000);
     assert_number(answer.root, "difficulty", 86388558925171.02);
     double hashrate;

@@ -13,6 +13,7 @@
 #include <cmocka.h>
 #include "node/base/hex.h"
 #include "node/config/config_check.h"
+#include "node/mining/jobs.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm_state.h"
@@ -53,7 +54,6 @@ static int tear_down(void **state)
     struct test *test = *state;
     char path[CONFIG_TEXT_SIZE + 32];
     snprintf(path, sizeof(path), "%s/" IDENTITY_FILE_NAME, test->fixture.config.data);
-    swarm_free(test->fixture.node.swarm);
     net_timer_free(test->guard);
     node_fixture_close(&test->fixture);
     unlink(path);
@@ -62,13 +62,23 @@ static int tear_down(void **state)
     return 0;
 }
 
+// Each time with new parts of mining, as after a restart.
+static bool try_open(struct test *test)
+{
+    struct idle_node *node = &test->fixture.node;
+    mining_close(&node->mining);
+    mining_init(&node->mining, &node->core, &node->books);
+    node->stratum = node->mining.miners.stratum;
+    idle_node_sources(node);
+    assert_true(mining_open_daemons(&node->mining, COIN_OWN, test->error));
+    return swarm_open(node->mining.swarm, test->error);
+}
+
 static struct swarm *open_swarm(struct test *test)
 {
-    test->fixture.node.swarm = swarm_new(&test->fixture.node.swarm_parts, test->error);
-    if (test->fixture.node.swarm == NULL)
+    if (!try_open(test))
         fail_msg("%s", test->error);
-    node_join(&test->fixture.node);
-    return test->fixture.node.swarm;
+    return test->fixture.node.mining.swarm;
 }
 
 static void add_text(struct config_list *list, const char *text)
@@ -82,7 +92,7 @@ static void on_turn(void *context, struct now now)
     (void)now;
     struct test *test = context;
     struct swarm_view view;
-    swarm_view(test->fixture.node.swarm, &view);
+    swarm_view(test->fixture.node.mining.swarm, &view);
     if (view.network != NULL)
         net_loop_stop(test->fixture.node.loop);
 }
@@ -96,14 +106,14 @@ static void run_until_begun(struct test *test)
     net_loop_run(loop);
     net_loop_each_turn(loop, NULL, NULL);
     struct swarm_view view;
-    swarm_view(test->fixture.node.swarm, &view);
+    swarm_view(test->fixture.node.mining.swarm, &view);
     assert_non_null(view.network);
 }
 
 static void node_that_knows_nobody_is_told_what_to_give(void **state)
 {
     struct test *test = *state;
-    assert_null(swarm_new(&test->fixture.node.swarm_parts, test->error));
+    assert_false(try_open(test));
     assert_non_null(strstr(test->error, "seed: missing; give --seed HOST:PORT/KEY"));
     assert_non_null(strstr(test->error, "--first-node"));
 }
@@ -146,7 +156,7 @@ static void tick_later(struct test *test, int64_t ms)
 {
     struct now later = net_loop_now(test->fixture.node.loop);
     later.mono.ms += ms;
-    network_tick(test->fixture.node.swarm->network, later);
+    network_tick(test->fixture.node.mining.swarm->network, later);
 }
 
 static void first_node_of_a_new_pool_misses_nobody(void **state)
@@ -198,29 +208,27 @@ static void seed_with_another_address_is_found_while_there_is_no_peer(void **sta
 static void identity_and_mark_are_the_same_after_a_restart(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     struct swarm_view view;
     struct node_id id;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
     test->fixture.config.found = true;
     open_swarm(test);
     run_until_begun(test);
-    swarm_view(node->swarm, &view);
+    swarm_view(node->mining.swarm, &view);
     id = view.identity->id;
-    memcpy(tag, node->node_tag, sizeof(tag));
-    swarm_free(node->swarm);
-    memset(node->node_tag, 0, sizeof(node->node_tag));
+    memcpy(tag, swarm_node_tag(node->mining.swarm), sizeof(tag));
     open_swarm(test);
-    swarm_view(node->swarm, &view);
+    swarm_view(node->mining.swarm, &view);
     assert_non_null(view.network); // the identity was not created again
     assert_memory_equal(&view.identity->id, &id, sizeof(id));
-    assert_memory_equal(node->node_tag, tag, sizeof(tag));
+    assert_memory_equal(swarm_node_tag(node->mining.swarm), tag, sizeof(tag));
     uint8_t salt[RECORD_SALT_SIZE], expected[16];
     struct buffer value;
     buffer_init_fixed(&value, salt, sizeof(salt));
     assert_true(store_get(node->store, STORE_META, "work_salt", 9, &value));
     record_node_tag(&view.identity->sign_key, salt, expected);
-    assert_memory_equal(node->node_tag, expected, sizeof(expected));
+    assert_memory_equal(swarm_node_tag(node->mining.swarm), expected, sizeof(expected));
 }
 
 static void damaged_identity_is_no_start(void **state)
@@ -234,7 +242,7 @@ static void damaged_identity_is_no_start(void **state)
     fclose(file);
     chmod(path, 0600);
     test->fixture.config.found = true;
-    assert_null(swarm_new(&test->fixture.node.swarm_parts, test->error));
+    assert_false(try_open(test));
     assert_non_null(strstr(test->error, path));
 }
 
@@ -258,9 +266,8 @@ static void seed_line_names_the_best_address_that_is_known(void **state)
     const char *wrong;
     assert_true(seed_name_parse(text, &seed, &wrong)); // can be used as a seed
     struct swarm_view view;
-    swarm_view(test->fixture.node.swarm, &view);
+    swarm_view(test->fixture.node.mining.swarm, &view);
     assert_memory_equal(seed.key, view.identity->dht_key.bytes, 32);
-    swarm_free(test->fixture.node.swarm);
     add_text(&config->peer_public, "203.0.113.5");
     swarm_seed_text(open_swarm(test), text);
     snprintf(expected, sizeof(expected), "203.0.113.5:%u/", port);
@@ -272,14 +279,14 @@ static void public_address_needs_a_port(void **state)
     struct test *test = *state;
     test->fixture.config.found = true;
     add_text(&test->fixture.config.peer_public, "203.0.113.5");
-    assert_null(swarm_new(&test->fixture.node.swarm_parts, test->error));
+    assert_false(try_open(test));
     assert_non_null(strstr(test->error, "peer-public: \"203.0.113.5\" has no port"));
 }
 
 static bool is_banned(struct test *test, const struct address *address)
 {
     struct swarm_view view;
-    swarm_view(test->fixture.node.swarm, &view);
+    swarm_view(test->fixture.node.mining.swarm, &view);
     return peers_is_banned(network_peers(view.network), address,
                            net_loop_now(test->fixture.node.loop));
 }
@@ -298,7 +305,7 @@ static bool count_ban(void *context, const void *key, size_t key_size, const voi
 static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     const struct address banned = address_ipv4((const uint8_t[4]){192, 0, 2, 1});
     const struct address over = address_ipv4((const uint8_t[4]){192, 0, 2, 2});
     int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
@@ -313,7 +320,6 @@ static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **stat
     store_each(node->store, STORE_META, "ban", 3, count_ban, &count);
     assert_int_equal(count, 1);
     bans_forget(node->store, BANS_NODES, &banned);
-    swarm_free(node->swarm);
     open_swarm(test);
     assert_false(is_banned(test, &banned));
 }
@@ -321,7 +327,7 @@ static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **stat
 static void neighbours_in_ipv6_are_banned_and_forgotten_one_by_one(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     const struct address first = address_ipv6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 1});
     const struct address second =
         address_ipv6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 2});
@@ -379,15 +385,15 @@ static void tell_own_grain(struct test *test, const uint8_t tag[SHARE_NODE_TAG_S
     news.share = &share;
     news.bytes = bytes.data;
     news.size = bytes.size;
-    swarm_share_became_valid(test->fixture.node.swarm, &news);
+    swarm_share_became_valid(test->fixture.node.mining.swarm, &news);
     buffer_clear(&bytes);
 }
 
 // Whether the next job of a miner of team "reef" names that team.
 static bool job_is_of_team(struct test *test)
 {
-    struct node *node = &test->fixture.node;
-    struct node_workbase work = {.mint = node->work.mint};
+    struct idle_node *node = &test->fixture.node;
+    struct node_workbase work = {.mint = node->mining.work.mint};
     struct payee payee = {.payout = maker_script(1)};
     struct team team = {.name = "reef"}, read;
     struct stratum_job_request request = {
@@ -397,14 +403,15 @@ static bool job_is_of_team(struct test *test)
     struct hash256 hash;
     struct buffer prefix;
     buffer_init(&prefix, 4096);
-    assert_true(work_job_commitment(&node->work, &request, &commitment, &prefix));
+    assert_true(jobs_commitment(&node->mining.work, &request, &commitment, &prefix));
     buffer_clear(&prefix);
-    work_share_info(&work, &payee, &commitment, &info);
+    jobs_share_info(&work, &payee, &commitment, &info);
     share_info_hash(&info, &hash);
     assert_true(hash_equal(&hash, &commitment.share_info_hash));
-    assert_memory_equal(info.node_tag, node->work.mint->info.node_tag, TEAM_TAG_OWN);
+    assert_memory_equal(info.node_tag, node->mining.work.mint->info.node_tag, TEAM_TAG_OWN);
     if (!team_from_tag(info.node_tag, &read)) {
-        assert_memory_equal(info.node_tag, node->work.mint->info.node_tag, SHARE_NODE_TAG_SIZE);
+        assert_memory_equal(info.node_tag, node->mining.work.mint->info.node_tag,
+                            SHARE_NODE_TAG_SIZE);
         return false;
     }
     assert_string_equal(read.name, "reef");
@@ -414,25 +421,25 @@ static bool job_is_of_team(struct test *test)
 static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(void **state)
 {
     struct test *test = *state;
-    struct node *node = &test->fixture.node;
+    struct idle_node *node = &test->fixture.node;
     test->fixture.config.found = true;
     node_fixture_grow(&test->fixture, 80, 7);
     node_fixture_mint(&test->fixture);
     assert_true(job_is_of_team(test)); // without peers, no proof is needed
-    open_swarm(test);
+    assert_true(swarm_open(node->mining.swarm, test->error));
     run_until_begun(test);
     uint8_t of_team[SHARE_NODE_TAG_SIZE];
     struct team team = {.name = "reef"};
-    memcpy(of_team, node->node_tag, sizeof(of_team));
+    memcpy(of_team, swarm_node_tag(node->mining.swarm), sizeof(of_team));
     team_to_tag(&team, of_team);
     tell_own_grain(test, of_team);
-    assert_true(swarm_wants_proof(node->swarm));
+    assert_true(swarm_wants_proof(node->mining.swarm));
     size_t of_none = 0;
     for (size_t i = 0; i < 80; i++)
         of_none += job_is_of_team(test) ? 0 : 1;
     assert_int_equal(of_none, 10);
-    tell_own_grain(test, node->node_tag);
-    assert_false(swarm_wants_proof(node->swarm));
+    tell_own_grain(test, swarm_node_tag(node->mining.swarm));
+    assert_false(swarm_wants_proof(node->mining.swarm));
     for (size_t i = 0; i < 80; i++)
         assert_true(job_is_of_team(test));
 }

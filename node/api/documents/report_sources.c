@@ -1,0 +1,36 @@
+#include "node/api/documents/report.h"
+#include "node/mining/mining.h"
+
+struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade)
+{
+    const struct node_core *core = mining->core;
+    struct books *books = mining->books;
+    return (struct report_sources){
+        .config = core->config,
+        .pool = core->pool,
+        .loop = core->loop,
+        .core = core,
+        .store = core->store,
+        .sharechain = core->sharechain,
+        .standings = books->standings,
+        .miner_book = books->miner_book,
+        .work_days = books->work_days,
+        .payout_book = books->payout_book,
+        .aux_book = books->aux_book,
+        .aux_paid = &books->aux_paid,
+        .stratum = mining->miners.stratum,
+        .feeds = mining->miners.feeds,
+        .swarm = mining->swarm,
+        .daemons = &mining->daemons,
+        .aux_daemons = &mining->aux_daemons,
+        .work = &mining->work,
+        .merged = &mining->merged,
+        .miners = &mining->miners,
+        .own_shares = &mining->own_shares,
+        .blocks = &mining->blocks,
+        .aux_blocks = &mining->aux_blocks,
+        .clock = &mining->clock,
+        .stopwatch = &mining->stopwatch,
+        .upgrade = upgrade,
+    };
+}

@@ -1,0 +1,53 @@
+// The books of a node: what it records about miners and payments. They learn from the events of
+// mining and from the share-chain. Documents read them; consensus does not depend on them.
+#ifndef SHOAL_NODE_BOOKS_BOOKS_H
+#define SHOAL_NODE_BOOKS_BOOKS_H
+
+#include "node/books/event.h"
+#include "node/books/miners/miner_book.h"
+#include "node/books/miners/work_days.h"
+#include "node/books/payments/aux_book.h"
+#include "node/books/payments/payout_book.h"
+#include "node/books/standings/standings.h"
+#include "node/io/net/loop.h"
+
+struct books {
+    // Borrowed
+    const struct env *env;
+    const struct pool *pool;
+    struct net_loop *loop;
+    struct store *store;
+    struct sharechain *sharechain;
+    // The books
+    struct standings *standings;
+    struct miner_book *miner_book;
+    struct work_days *work_days;
+    struct payout_book *payout_book;
+    struct aux_book *aux_book;
+    struct aux_paid aux_paid;
+    // State
+    struct net_timer *timer;          // causes a turn of the loop while a book has more to read
+    struct mono_time standings_pause; // its end
+};
+
+// Opens the standings, which may take long and need only the share-chain.
+void books_open_standings(struct books *books);
+// Opens the others, which need the latest records of the store.
+void books_open(struct books *books);
+// Saves and frees those that are open.
+void books_close(struct books *books);
+// Puts into the store what is otherwise saved once a minute.
+void books_save(struct books *books);
+
+void books_apply(struct books *books, const struct event *event);
+
+// Where mining stands.
+struct books_tips {
+    bool is_behind;                 // the node catches up with its pool
+    const struct hash256 *prev;     // the block that its work builds on; NULL: none
+    const struct hash256 *aux_prev; // the same on the auxiliary chain
+};
+// At the end of a turn of the loop: each book takes one short step. True if aux_paid has changed.
+bool books_follow(struct books *books, const struct books_tips *tips, struct now now);
+
+#endif

@@ -1,0 +1,53 @@
+// What mining publishes. node.c passes each event at once to the books, the metrics, the
+// notifications and the pages. It is declared here because the books are the lowest of them.
+//
+// A subscriber borrows the event, may read the node, and must not change what mining does.
+#ifndef SHOAL_NODE_BOOKS_EVENT_H
+#define SHOAL_NODE_BOOKS_EVENT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct found_block;
+struct hash256;
+struct mint;
+struct new_share;
+struct new_tip;
+struct stratum_checked_share;
+struct stratum_session_view;
+
+enum event_kind {
+    EVENT_SHARE,          // a miner of this node has submitted one, and it has a verdict
+    EVENT_GRAIN,          // a share of any node is valid
+    EVENT_LINK,           // the share-chain has a new tip
+    EVENT_TEMPLATE,       // a daemon of the pool's own coin has sent one
+    EVENT_JOB,            // miners have new work
+    EVENT_BLOCK,          // found here, of either coin: it is new, or its fate or state is
+    EVENT_MINER_UP,       // a miner has signed in
+    EVENT_MINER_DOWN,     // a session has ended, also one that has not signed in
+    EVENT_PEER_UP,        // a peer has connected
+    EVENT_PEER_DOWN,      // its connection has ended
+    EVENT_CHAIN_REPLACED, // another chain has replaced the own one
+    EVENT_DEEP_FORK,      // the own chain has switched to a branch from long ago
+};
+
+struct event {
+    enum event_kind kind;
+    union {
+        const struct stratum_checked_share *share;
+        const struct new_share *grain;
+        const struct new_tip *link;
+        const struct mint *job;
+        const struct found_block *block;
+        const struct stratum_session_view *miner;
+        struct {
+            const struct hash256 *id;
+            bool is_inbound;
+        } peer;
+        uint64_t links_left; // of a replaced chain or a deep fork
+    };
+    bool is_new_block;  // of a template or job: it builds on another block than the last one
+    const char *reason; // why a miner or peer is down
+};
+
+#endif

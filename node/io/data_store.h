@@ -1,0 +1,35 @@
+// The store in the data directory of a node: opens it with messages for the operator, and logs what
+// happens to its disk. sharechain/store.h has its records.
+#ifndef SHOAL_NODE_IO_DATA_STORE_H
+#define SHOAL_NODE_IO_DATA_STORE_H
+
+#include "node/base/limits.h"
+#include "node/io/net/loop.h"
+#include "sharechain/store.h"
+
+struct data_store {
+    struct log *log; // borrowed
+    struct store *store;
+    struct net_wake *wake;
+    enum store_health health; // as last logged
+};
+
+struct data_store_options {
+    struct net_loop *loop;
+    struct log *log;
+    const char *folder;    // is created if it is missing
+    int lock;              // see store_lmdb_options
+    net_wake_woken *woken; // on the loop, after each commit
+    void *context;
+};
+
+// Call data_store_close also after a failure.
+bool data_store_open(struct data_store *data, const struct data_store_options *options,
+                     char error[NODE_ERROR_SIZE]);
+void data_store_close(struct data_store *data);
+// Logs when writes begin to fail, and when they succeed again.
+void data_store_log_health(struct data_store *data);
+// Logs repairs, migrations and compactions.
+void data_store_log_notices(struct data_store *data);
+
+#endif

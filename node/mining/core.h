@@ -1,0 +1,32 @@
+// What all parts of mining use. node.c fills it before it makes any of them.
+#ifndef SHOAL_NODE_MINING_CORE_H
+#define SHOAL_NODE_MINING_CORE_H
+
+#include "node/base/limits.h"
+#include "node/base/log.h"
+#include "node/books/event.h"
+#include "node/config/config.h"
+#include "node/io/net/loop.h"
+#include "sharechain/sharechain.h"
+
+struct node_core {
+    const struct config *config; // a reload changes some keys
+    const struct pool *pool;
+    struct net_loop *loop;
+    struct log *log;
+    const struct env *env;
+    struct store *store;
+    struct sharechain *sharechain;
+    void (*publish)(void *context, const struct event *event);
+    void *context;
+
+    struct now started; // a process that takes over continues it
+    bool is_stopping;
+};
+
+static inline void core_publish(const struct node_core *core, const struct event *event)
+{
+    core->publish(core->context, event);
+}
+
+#endif

@@ -1,0 +1,254 @@
+#include "node/mining/mining.h"
+#include "node/mining/upstream/feeds.h"
+
+static void on_share_became_valid(void *context, const struct new_share *news)
+{
+    struct mining *mining = context;
+    if (log_wants(mining->core->log, LOG_DEBUG)) {
+        char text[65];
+        hash_to_hex(&news->id, text);
+        log_event(mining->core->log, LOG_DEBUG, "sharechain",
+                  news->is_announced ? "share became a link" : "new share", LOG_TEXT("id", text));
+    }
+    swarm_share_became_valid(mining->swarm, news);
+    if (!news->is_announced)
+        core_publish(mining->core, &(struct event){.kind = EVENT_GRAIN, .grain = news});
+}
+
+static void on_tip_changed(void *context, const struct new_tip *tip)
+{
+    struct mining *mining = context;
+    enum log_level level = tip->depth > 0 ? LOG_INFO : LOG_DEBUG;
+    if (log_wants(mining->core->log, level)) {
+        struct link_view link;
+        char text[65];
+        sharechain_tip(mining->core->sharechain, &link);
+        hash_to_hex(&tip->id, text);
+        log_event(mining->core->log, level, "sharechain",
+                  tip->depth > 0 ? "switched to a heavier branch" : "new link",
+                  LOG_U64("height", link.height), LOG_TEXT("id", text),
+                  LOG_U64("grains", link.grains_count), LOG_U64("links_left", tip->depth));
+    }
+    swarm_tip_changed(mining->swarm);
+    core_publish(mining->core, &(struct event){.kind = EVENT_LINK, .link = tip});
+    work_want(&mining->work);
+}
+
+struct sharechain_events mining_chain_events(struct mining *mining)
+{
+    return (struct sharechain_events){.context = mining,
+                                      .share_became_valid = on_share_became_valid,
+                                      .tip_changed = on_tip_changed};
+}
+
+static void on_swarm_changed(void *context)
+{
+    struct mining *mining = context;
+    work_want(&mining->work);
+}
+
+static void on_clock_wrong(void *context, int64_t ahead_ms)
+{
+    struct mining *mining = context;
+    struct clock_view clock;
+    clock_view(&mining->clock, mining->work.block_template, &clock);
+    log_event(mining->core->log, LOG_ERROR, "network", clock.text,
+              LOG_I64("seconds_ahead", ahead_ms / 1000),
+              LOG_TEXT("what_to_do", clock_advice(&clock)));
+}
+
+static void on_block_arrived(void *context, const struct hash256 *share,
+                             const struct chain_block *block)
+{
+    struct mining *mining = context;
+    if (block->coin == COIN_AUX) {
+        merged_block_arrived(&mining->merged, share, block);
+        return;
+    }
+    char hash[65];
+    hash_to_display(share, hash);
+    log_event(mining->core->log, LOG_INFO, "network",
+              "block received from peer, submitting to daemons", LOG_TEXT("hash", hash),
+              LOG_U64("bytes", block->size));
+    daemons_submit_block(&mining->daemons, share, block->data, block->size);
+}
+
+static void on_miner_arrived(void *context, struct net_connection *connection, const uint8_t *data,
+                             size_t size)
+{
+    struct mining *mining = context;
+    miners_adopt(&mining->miners, connection, data, size);
+}
+
+// Templates go to the work, and results of blocks to the list of their coin.
+static struct backend_events daemon_events(struct mining *mining, enum coin coin)
+{
+    bool is_aux = coin == COIN_AUX;
+    struct backend_events events = {
+        .context = &mining->work,
+        .template_changed = is_aux ? work_aux_template_changed : work_template_changed,
+        .work_unsafe = is_aux ? work_aux_unsafe : work_unsafe,
+        .blocks_context = is_aux ? &mining->aux_blocks : &mining->blocks,
+        .block_result = blocks_result,
+        .block_moved = blocks_moved,
+        .block_missing = blocks_missing,
+    };
+    if (is_aux)
+        return events;
+    // With MWEB no block can be made without a template.
+    events.tip_changed = mining->core->pool->chain->has_mweb ? NULL : work_tip_changed;
+    events.headers_arrived = work_headers_arrived;
+    events.has_header = work_has_header;
+    events.headers_finished = work_headers_finished;
+    return events;
+}
+
+static void init_coin(struct mining *mining, enum coin coin, struct node_daemons *daemons,
+                      struct node_blocks *blocks)
+{
+    *daemons = (struct node_daemons){
+        .core = mining->core, .coin = coin, .events = daemon_events(mining, coin)};
+    *blocks = (struct node_blocks){.core = mining->core,
+                                   .stopwatch = &mining->stopwatch,
+                                   .daemons = daemons,
+                                   .aux_paid = coin == COIN_AUX ? &mining->books->aux_paid : NULL,
+                                   .coin = coin};
+}
+
+void mining_init(struct mining *mining, struct node_core *core, struct books *books)
+{
+    *mining = (struct mining){.core = core, .books = books, .stopwatch = {.clock = net_clock_ns}};
+    struct stopwatch *stopwatch = &mining->stopwatch;
+    init_coin(mining, COIN_OWN, &mining->daemons, &mining->blocks);
+    init_coin(mining, COIN_AUX, &mining->aux_daemons, &mining->aux_blocks);
+    const struct swarm_events events = {.context = mining,
+                                        .changed = on_swarm_changed,
+                                        .clock_wrong = on_clock_wrong,
+                                        .block_arrived = on_block_arrived,
+                                        .miner_arrived = on_miner_arrived};
+    struct swarm *swarm = swarm_new(core, stopwatch, &events);
+    mining->swarm = swarm;
+    mining->chain_watch = (struct chain_watch){.core = core};
+    mining->clock = (struct node_clock){.core = core, .swarm = swarm};
+    mining->merged =
+        (struct node_merged){.core = core, .swarm = swarm, .daemons = &mining->aux_daemons};
+    mining->own_shares = (struct node_own_shares){.core = core,
+                                                  .stopwatch = stopwatch,
+                                                  .swarm = swarm,
+                                                  .daemons = &mining->daemons,
+                                                  .aux_daemons = &mining->aux_daemons,
+                                                  .blocks = &mining->blocks,
+                                                  .aux_blocks = &mining->aux_blocks,
+                                                  .work = &mining->work};
+    mining->miners = (struct node_miners){.core = core,
+                                          .stopwatch = stopwatch,
+                                          .swarm = swarm,
+                                          .books = books,
+                                          .work = &mining->work,
+                                          .own_shares = &mining->own_shares};
+    miners_init(&mining->miners); // makes the engine that gets the work
+    mining->work = (struct node_work){.core = core,
+                                      .stopwatch = stopwatch,
+                                      .stratum = mining->miners.stratum,
+                                      .feeds = mining->miners.feeds,
+                                      .swarm = swarm,
+                                      .daemons = &mining->daemons,
+                                      .merged = &mining->merged,
+                                      .clock = &mining->clock};
+    work_open(&mining->work);
+}
+
+bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_ERROR_SIZE])
+{
+    if (coin == COIN_AUX) {
+        if (!merged_open(&mining->merged, error))
+            return false;
+        blocks_resume(&mining->aux_blocks);
+        if (mining->core->pool->aux_chain != NULL && mining->aux_daemons.backend == NULL)
+            work_want(&mining->work); // without the template of the former daemon
+        return true;
+    }
+    bool is_change = mining->daemons.backend != NULL;
+    if (!daemons_open(&mining->daemons, error))
+        return false;
+    if (is_change)
+        work_daemons_changed(&mining->work);
+    blocks_resume(&mining->blocks);
+    return true;
+}
+
+bool mining_open(struct mining *mining, char error[NODE_ERROR_SIZE])
+{
+    return miners_open(&mining->miners, error) && mining_open_daemons(mining, COIN_OWN, error) &&
+           mining_open_daemons(mining, COIN_AUX, error);
+}
+
+bool mining_load_blocks(struct mining *mining)
+{
+    return blocks_load(&mining->blocks) && blocks_load(&mining->aux_blocks);
+}
+
+void mining_configure(struct mining *mining)
+{
+    miners_set_limits(&mining->miners);
+    miners_configure_devices(&mining->miners);
+    daemons_configure(&mining->daemons);
+    feeds_configure(mining->miners.feeds, mining->core->config);
+}
+
+static void follow_books(struct mining *mining, struct now now)
+{
+    const struct mint *mint = mining->work.mint;
+    const struct block_template *aux = mining->merged.block_template;
+    const struct books_tips tips = {.is_behind = mining->chain_watch.seen.is_behind,
+                                    .prev = mint == NULL ? NULL : &mint->prev,
+                                    .aux_prev = aux == NULL ? NULL : &aux->prev};
+    if (!books_follow(mining->books, &tips, now))
+        return;
+    blocks_place_aux(&mining->aux_blocks);
+    aux_paid_record(&mining->books->aux_paid, mining->core->store);
+    aux_paid_watch(&mining->books->aux_paid, mining->aux_daemons.backend);
+}
+
+void mining_turn_ended(struct mining *mining, struct now now)
+{
+    if (mining->work.is_wanted && !mining->core->is_stopping)
+        work_make(&mining->work);
+    chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
+    miners_deadline(&mining->miners);
+    follow_books(mining, now);
+    blocks_turn_ended(&mining->blocks);
+    blocks_turn_ended(&mining->aux_blocks);
+    daemons_turn_ended(&mining->daemons, now);
+    daemons_turn_ended(&mining->aux_daemons, now);
+    swarm_turn_ended(mining->swarm, now);
+    stopwatch_turn_ended(&mining->stopwatch, net_loop_idle_ns(mining->core->loop));
+}
+
+void mining_store_woken(struct mining *mining)
+{
+    const struct node_core *core = mining->core;
+    stopwatch_store_woken(&mining->stopwatch, core->store);
+    stratum_release(mining->miners.stratum, store_durable(core->store), net_loop_now(core->loop));
+    if (mining->work.is_paused_for_store)
+        work_want(&mining->work);
+}
+
+void mining_stop(struct mining *mining)
+{
+    stratum_drain(mining->miners.stratum, net_loop_now(mining->core->loop));
+    miners_close_listeners(&mining->miners);
+    swarm_stop(mining->swarm);
+}
+
+void mining_close(struct mining *mining)
+{
+    swarm_free(mining->swarm);
+    daemons_close(&mining->daemons);
+    daemons_close(&mining->aux_daemons);
+    miners_close(&mining->miners);
+    merged_close(&mining->merged);
+    work_close(&mining->work);
+    blocks_clear(&mining->blocks);
+    blocks_clear(&mining->aux_blocks);
+}

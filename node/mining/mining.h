@@ -1,0 +1,58 @@
+// All that a node needs to mine, and how its parts are connected. Each part uses only those before
+// it in the struct; what flows the other way arrives by the callbacks in mining.c.
+//
+// Whatever is above learns what happens from the events (node/books/event.h). It may read the
+// parts, and changes them through their functions only.
+#ifndef SHOAL_NODE_MINING_MINING_H
+#define SHOAL_NODE_MINING_MINING_H
+
+#include "node/books/books.h"
+#include "node/mining/blocks.h"
+#include "node/mining/chain_watch.h"
+#include "node/mining/clock.h"
+#include "node/mining/daemons.h"
+#include "node/mining/merged.h"
+#include "node/mining/miners.h"
+#include "node/mining/own_shares.h"
+#include "node/mining/stopwatch.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/mining/work.h"
+
+struct mining {
+    struct node_core *core; // borrowed
+    struct books *books;    // borrowed
+    struct stopwatch stopwatch;
+    struct node_daemons daemons, aux_daemons;
+    struct node_blocks blocks, aux_blocks;
+    struct swarm *swarm;
+    struct chain_watch chain_watch;
+    struct node_clock clock;
+    struct node_merged merged;
+    struct node_work work;
+    struct node_own_shares own_shares;
+    struct node_miners miners;
+};
+
+// For sharechain_new. Call mining_init before the share-chain gets objects.
+struct sharechain_events mining_chain_events(struct mining *mining);
+// Makes the parts, without sockets or files. The struct must not move afterwards.
+void mining_init(struct mining *mining, struct node_core *core, struct books *books);
+// Listens for miners and starts polling the daemons. swarm_open connects to peers.
+bool mining_open(struct mining *mining, char error[NODE_ERROR_SIZE]);
+// Opens the configured daemons of a coin, in place of those in use; if it fails, they stay.
+bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_ERROR_SIZE]);
+// Reads the found blocks of earlier runs. Needs open books.
+bool mining_load_blocks(struct mining *mining);
+// Applies the keys of the configuration that take effect at once.
+void mining_configure(struct mining *mining);
+
+// Call at the end of each turn of the loop. The events of one turn lead to one new job at most.
+void mining_turn_ended(struct mining *mining, struct now now);
+// Call when the store has committed: answers the shares that are on disk now.
+void mining_store_woken(struct mining *mining);
+
+// Asks miners to reconnect and says goodbye to peers. The loop must run on until that is sent.
+void mining_stop(struct mining *mining);
+void mining_close(struct mining *mining);
+
+#endif
