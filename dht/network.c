@@ -45,7 +45,7 @@ static bool load(struct network *network, struct now now)
     const uint8_t *dht = read_view(&reader, dht_size);
     size_t peers_size = read_u32(&reader);
     const uint8_t *peers = read_view(&reader, peers_size);
-    struct address own[2] = {{.family = ADDRESS_NONE}, {.family = ADDRESS_NONE}};
+    struct ip own[2] = {{.family = IP_NONE}, {.family = IP_NONE}};
     if (version == SAVED_VERSION)
         network_read_addresses(&reader, own);
     if (memcmp(sum, config->saved + size, sizeof sum) != 0 || version == 0 ||
@@ -381,8 +381,7 @@ void network_closed(struct network *network, uint32_t stream, struct now now)
     settle(network, now);
 }
 
-size_t network_ban(struct network *network, const struct address *address, int64_t ms,
-                   struct now now)
+size_t network_ban(struct network *network, const struct ip *address, int64_t ms, struct now now)
 {
     size_t count = 0;
     if (network->is_stopped)

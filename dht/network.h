@@ -147,8 +147,7 @@ void network_set_endpoint(struct network *network, const struct endpoint *endpoi
 
 // Bans an address on behalf of the operator and closes its connections. Returns how many were
 // closed. peers_unban lifts the ban.
-size_t network_ban(struct network *network, const struct address *address, int64_t ms,
-                   struct now now);
+size_t network_ban(struct network *network, const struct ip *address, int64_t ms, struct now now);
 
 // Whether mining may start as far as peers are concerned (docs/protocol.md, section 9, Synced).
 bool network_is_synced(const struct network *network);

@@ -10,6 +10,7 @@
 // time only. False times from peers can therefore cause a false alarm at most.
 #include <stdlib.h>
 #include "dht/network_state.h"
+#include "node/base/backoff.h"
 
 #define VOTE_MS          1200000 // lifetime of a vote
 #define VOTERS_MIN       3
@@ -21,17 +22,17 @@
 #define CLAIM_MS         1000    // the answer may arrive before the connection it reports
 #define CHECK_MS         1800000 // between checks, if no other connection arrives
 #define RETRY_FIRST_MS   60000   // after a failed check, doubling up to:
-#define RETRY_MAX_MS     3600000
+#define RETRY_MAX_MS     3840000
 #define CALLED_MIN       3 // with this many outbound votes, inbound peers have none
 
-static struct own_address *address_of(struct network *network, enum address_family family)
+static struct own_address *address_of(struct network *network, enum ip_family family)
 {
     switch (family) {
-    case ADDRESS_NONE:
+    case IP_NONE:
         return NULL;
-    case ADDRESS_IPV4:
+    case IP_V4:
         return &network->addresses[0];
-    case ADDRESS_IPV6:
+    case IP_V6:
         return &network->addresses[1];
     }
     return NULL;
@@ -39,7 +40,7 @@ static struct own_address *address_of(struct network *network, enum address_fami
 
 static bool is_set(const struct endpoint *endpoint)
 {
-    return endpoint->address.family != ADDRESS_NONE;
+    return endpoint->address.family != IP_NONE;
 }
 
 void network_fix_endpoint(struct network *network, const struct endpoint *endpoint, struct now now)
@@ -77,25 +78,25 @@ void network_write_addresses(const struct network *network, struct buffer *out)
     for (unsigned i = 0; i < 2; i++) {
         const struct own_address *own = &network->addresses[i];
         bool is_kept = is_set(&own->current) && !own->is_fixed;
-        write_u8(out, is_kept ? (uint8_t)own->current.address.family : ADDRESS_NONE);
+        write_u8(out, is_kept ? (uint8_t)own->current.address.family : IP_NONE);
         write_bytes(out, own->current.address.bytes, sizeof own->current.address.bytes);
     }
 }
 
-void network_read_addresses(struct reader *reader, struct address own[2])
+void network_read_addresses(struct reader *reader, struct ip own[2])
 {
     for (unsigned i = 0; i < 2; i++) {
-        bool is_kept = read_u8(reader) != ADDRESS_NONE;
-        own[i].family = !is_kept ? ADDRESS_NONE : i == 0 ? ADDRESS_IPV4 : ADDRESS_IPV6;
+        bool is_kept = read_u8(reader) != IP_NONE;
+        own[i].family = !is_kept ? IP_NONE : i == 0 ? IP_V4 : IP_V6;
         read_bytes(reader, own[i].bytes, sizeof own[i].bytes);
     }
 }
 
-void network_restore_addresses(struct network *network, const struct address own[2], struct now now)
+void network_restore_addresses(struct network *network, const struct ip own[2], struct now now)
 {
     for (unsigned i = 0; i < 2; i++) {
         struct own_address *at = &network->addresses[i];
-        if (own[i].family == ADDRESS_NONE || at->is_fixed || network->config.port == 0)
+        if (own[i].family == IP_NONE || at->is_fixed || network->config.port == 0)
             continue;
         at->current = (struct endpoint){own[i], network->config.port};
         at->check_at.ms = now.mono.ms + RETRY_FIRST_MS;
@@ -125,12 +126,11 @@ static void keep_vote(struct own_address *own, const struct address_vote *vote)
     own->votes[own->votes_count < VOTES_MAX ? own->votes_count++ : oldest] = *vote;
 }
 
-static unsigned count_votes(const struct own_address *own, const struct address *address,
-                            struct now now)
+static unsigned count_votes(const struct own_address *own, const struct ip *address, struct now now)
 {
     unsigned count = 0;
     for (size_t i = 0; i < own->votes_count; i++)
-        count += address_equal(&own->votes[i].address, address) &&
+        count += ip_equal(&own->votes[i].address, address) &&
                  own->votes[i].at.ms + VOTE_MS > now.mono.ms;
     return count;
 }
@@ -139,14 +139,14 @@ static unsigned count_votes(const struct own_address *own, const struct address 
 // Fewer are enough if no other node could be asked for a while, or if all nodes share one network
 // anyway.
 static bool has_won(const struct network *network, const struct own_address *own,
-                    const struct address *address, struct now now)
+                    const struct ip *address, struct now now)
 {
     bool is_few = network->config.is_crowded || now.mono.ms >= own->first_vote.ms + YOUNG_MS;
     unsigned count = count_votes(own, address, now);
     unsigned rivals = 0;
     for (size_t i = 0; i < own->votes_count; i++) {
-        const struct address *other = &own->votes[i].address;
-        unsigned others = address_equal(other, address) ? 0 : count_votes(own, other, now);
+        const struct ip *other = &own->votes[i].address;
+        unsigned others = ip_equal(other, address) ? 0 : count_votes(own, other, now);
         rivals = others > rivals ? others : rivals;
     }
     if (count >= VOTERS_MIN)
@@ -161,7 +161,7 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     struct own_address *own = address_of(network, own_endpoint->address.family);
     const struct endpoint candidate = {own_endpoint->address, network->config.port};
     if (own == NULL || own->is_fixed || candidate.port == 0 ||
-        !(network->config.is_crowded || address_is_public(&candidate.address)))
+        !(network->config.is_crowded || ip_is_public(&candidate.address)))
         return;
     if (own->votes_count == 0)
         own->first_vote = now.mono;
@@ -210,7 +210,6 @@ static void give_up(struct network *network, struct own_address *own, struct now
 
 static void fail(struct network *network, struct own_address *own, struct now now)
 {
-    int64_t wait_ms = RETRY_FIRST_MS;
     if (network->check.refused < REFUSED_MIN && network->check.refused < network->check.asked) {
         own->check_at.ms =
             now.mono.ms + RETRY_FIRST_MS; // no node answered, so the check proves nothing
@@ -219,19 +218,18 @@ static void fail(struct network *network, struct own_address *own, struct now no
     own->failures++;
     if (is_set(&own->current) && !is_set(&own->candidate) && own->failures >= FAILURES_MAX)
         give_up(network, own, now);
-    for (unsigned i = 1; i < own->failures && wait_ms < RETRY_MAX_MS; i++)
-        wait_ms *= 2;
-    own->check_at.ms = now.mono.ms + wait_ms;
+    own->check_at =
+        mono_after(now.mono, backoff_after(own->failures, RETRY_FIRST_MS, RETRY_MAX_MS));
     if (is_set(&own->candidate))
         network->events.address_learned(network->events.context, &own->candidate, false, now);
 }
 
 // The family to check next. A node can only dial the address that the request came from. If both
 // families need a check, they alternate, unreached ones first.
-static enum address_family family_to_check(const struct network *network, struct now now)
+static enum ip_family family_to_check(const struct network *network, struct now now)
 {
-    static const enum address_family families[2] = {ADDRESS_IPV4, ADDRESS_IPV6};
-    enum address_family reached = ADDRESS_NONE;
+    static const enum ip_family families[2] = {IP_V4, IP_V6};
+    enum ip_family reached = IP_NONE;
     for (unsigned i = 0; i < 2; i++) {
         unsigned turn = (network->check.asked + i) % 2;
         const struct own_address *own = &network->addresses[turn];
@@ -281,7 +279,7 @@ void network_reached(struct network *network, const struct endpoint *from, struc
 {
     struct own_address *own = address_of(network, from->address.family);
     // A connection from our own network does not prove that the address is public.
-    if (own == NULL || !(network->config.is_crowded || address_is_public(&from->address)))
+    if (own == NULL || !(network->config.is_crowded || ip_is_public(&from->address)))
         return;
     own->reached = now.mono;
     if (network->check.is_running && network->check.is_claimed)

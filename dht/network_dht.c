@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <string.h>
 #include "dht/network_state.h"
+#include "node/base/backoff.h"
 
 #define DISCOVER_FIRST_MS 5000    // between the first rounds; doubles up to one of:
 #define DISCOVER_ALONE_MS 15000   // without a peer
@@ -20,7 +21,7 @@ static void on_joined(void *context, struct now now)
 {
     struct network *network = context;
     network->has_joined = true;
-    network->discovery = (struct discovery){.at = now.mono, .wait_ms = DISCOVER_FIRST_MS};
+    network->discovery = (struct discovery){.at = now.mono};
 }
 
 // Free slot for the id of another search, or NULL.
@@ -100,7 +101,7 @@ static void on_dial_back_requested(void *context, uint64_t ticket, const struct 
                                    struct now now)
 {
     struct network *network = context;
-    bool is_usable = network->config.is_crowded || address_is_public(&to->address);
+    bool is_usable = network->config.is_crowded || ip_is_public(&to->address);
     struct stream *stream =
         is_usable ? network_stream_new(network, STREAM_DIAL_BACK, to, now) : NULL;
     if (stream == NULL) {
@@ -168,7 +169,7 @@ static int64_t longest_wait_ms(const struct network *network)
 void network_discover_soon(struct network *network, struct now now)
 {
     struct discovery *discovery = &network->discovery;
-    discovery->wait_ms = DISCOVER_FIRST_MS;
+    discovery->wait_ms = 0;
     if (network->has_joined && discovery->at.ms > now.mono.ms + DISCOVER_FIRST_MS)
         discovery->at.ms = now.mono.ms + DISCOVER_FIRST_MS;
 }
@@ -185,11 +186,9 @@ void network_dht_tick(struct network *network, struct now now)
     if (discovery->at.ms > now.mono.ms)
         return;
     discover(network, now);
-    int64_t longest_ms = longest_wait_ms(network);
-    if (discovery->wait_ms > longest_ms)
-        discovery->wait_ms = longest_ms;
-    discovery->at.ms = now.mono.ms + discovery->wait_ms;
-    discovery->wait_ms *= 2;
+    discovery->wait_ms =
+        backoff_next(discovery->wait_ms, DISCOVER_FIRST_MS, longest_wait_ms(network));
+    discovery->at = mono_after(now.mono, discovery->wait_ms);
 }
 
 struct mono_time network_dht_deadline(const struct network *network)

@@ -10,9 +10,9 @@
 // Limit for answers and for links: one object of the largest size.
 #define ARRIVING_BYTES_MAX (PEER_ANSWER_BYTES_MAX + 256)
 
-static const struct token_limit messages_allowed = {.interval_us = 500, .burst = 4000};
-static const struct token_limit verdicts_allowed = {.interval_us = 5000, .burst = 1000};
-static const struct token_limit blocks_allowed = {.interval_us = 2000000, .burst = 30};
+static const struct token_limit messages_allowed = {.count = 2000, .per_ms = 1000, .burst = 4000};
+static const struct token_limit verdicts_allowed = {.count = 200, .per_ms = 1000, .burst = 1000};
+static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 2000, .burst = 30};
 
 static unsigned *expected(struct stream *stream, enum peer_message_type answer)
 {
@@ -224,7 +224,7 @@ static void receive_share(struct stream *stream, const struct peer_message *mess
         return;
     }
     if (gossip_receive(network->gossip, stream->number, message, now) && is_counted)
-        token_bucket_give_back(&stream->verdicts, &verdicts_allowed, 1);
+        token_bucket_charge(&stream->verdicts, &verdicts_allowed, -1);
 }
 
 static void receive_answer(struct stream *stream, const struct peer_message *message,
@@ -399,10 +399,17 @@ static enum uplink judge(struct stream *const *witnesses, size_t all, struct now
     return 4 * late > 3 * all ? UPLINK_FULL : UPLINK_UNKNOWN;
 }
 
+static struct token_limit limit_of(const struct upload *upload)
+{
+    int64_t burst = upload->rate * BURST_MS / 1000;
+    return (struct token_limit){(double)upload->rate, 1000, (double)burst};
+}
+
 // The rate changes in large steps until the up-link is saturated for the first time, then in small
 // ones. With few witnesses, a single late ping is ignored: a real queue delays the next one, too.
 static void adapt(struct upload *upload, enum uplink uplink)
 {
+    const struct token_limit before = limit_of(upload);
     bool is_full = uplink == UPLINK_FULL;
     if (is_full && upload->is_late) {
         upload->rate -= upload->rate / (upload->was_full ? 4 : 2);
@@ -414,6 +421,8 @@ static void adapt(struct upload *upload, enum uplink uplink)
     upload->rate = upload->rate < RATE_MIN ? RATE_MIN : upload->rate;
     upload->rate = upload->rate > RATE_MAX ? RATE_MAX : upload->rate;
     upload->was_short = false;
+    // The bytes available now stay the same.
+    token_bucket_charge(&upload->bytes, &before, limit_of(upload).burst - before.burst);
 }
 
 static void look(struct network *network, struct now now)
@@ -443,15 +452,11 @@ static bool may_answer(struct network *network, struct now now)
 {
     struct upload *upload = &network->upload;
     look(network, now);
-    int64_t passed_ms = now.mono.ms - upload->filled.ms;
-    upload->filled = now.mono;
-    upload->bytes += upload->rate * (passed_ms < PAUSE_MS ? passed_ms : PAUSE_MS) / 1000;
-    if (upload->bytes > upload->rate * BURST_MS / 1000)
-        upload->bytes = upload->rate * BURST_MS / 1000;
-    if (upload->bytes > 0)
+    const struct token_limit limit = limit_of(upload);
+    struct mono_time when;
+    if (token_bucket_is_ready(&upload->bytes, &limit, now.mono, &when))
         return true;
     upload->was_short = true;
-    struct mono_time when = mono_after(now.mono, 1 - upload->bytes * 1000 / upload->rate);
     network->wake_at = mono_min(network->wake_at, when);
     return false;
 }
@@ -502,7 +507,9 @@ static void send_answer(struct stream *stream, enum peer_message_type type,
         !transport_send(stream->transport, lane, (uint8_t)type, out->data, out->size))
         return;
     stream->answer_size = out->size;
-    stream->network->upload.bytes -= (int64_t)out->size;
+    struct upload *upload = &stream->network->upload;
+    const struct token_limit limit = limit_of(upload);
+    token_bucket_charge(&upload->bytes, &limit, (double)out->size);
     network_count_sent(stream->network, type, out->size);
 }
 

@@ -21,7 +21,7 @@ static const struct {
     [PEER_FAULT_NO_ANSWER] = {5, "did not answer a request"},
 };
 
-static const struct token_limit records_allowed = {.interval_us = 60000000, .burst = 2};
+static const struct token_limit records_allowed = {.count = 1, .per_ms = 60000, .burst = 2};
 
 void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct now now)
 {

@@ -104,7 +104,7 @@ struct stream {
     struct stored_request *requests; // owned, oldest first
     size_t requests_count;
     size_t requests_bytes;
-    struct serve_bucket serve;
+    struct token_bucket serve;
     unsigned expected[PEER_TYPES_END - PEER_HELLO]; // outstanding answers to our requests, by type
     struct chain_tip tip;                           // from the peer's last HELLO
     int64_t ahead_ms; // how far our clock was ahead of the peer's at its last HELLO
@@ -132,7 +132,7 @@ struct relay_queue {
 
 struct address_vote {
     struct address_group voter;
-    struct address address;
+    struct ip address;
     struct mono_time at;
 };
 
@@ -161,15 +161,14 @@ struct address_check {
 
 struct discovery {
     struct mono_time at;
-    int64_t wait_ms;                    // delay after the next round
+    int64_t wait_ms;                    // after the latest round; 0: begin anew
     uint64_t searches[DISCOVERIES_MAX]; // 0: free
 };
 
 // Rate limit for answers, see network_messages.c.
 struct upload {
-    int64_t rate;  // bytes per second
-    int64_t bytes; // available now; negative after a large answer
-    struct mono_time filled;
+    int64_t rate; // bytes per second
+    struct token_bucket bytes;
     struct mono_time looked; // last evaluation of the pings
     bool is_late;            // result of the last evaluation
     bool was_full;           // the up-link has been saturated at least once
@@ -322,9 +321,8 @@ void network_fix_configured(struct network *network, struct now now);
 // Our reachable addresses, saved over a restart. They enter the record at once and are checked
 // again soon.
 void network_write_addresses(const struct network *network, struct buffer *out);
-void network_read_addresses(struct reader *reader, struct address own[2]);
-void network_restore_addresses(struct network *network, const struct address own[2],
-                               struct now now);
+void network_read_addresses(struct reader *reader, struct ip own[2]);
+void network_restore_addresses(struct network *network, const struct ip own[2], struct now now);
 
 // The network that a vote counts for. Votes count per network, as an attacker has many addresses
 // but few networks.

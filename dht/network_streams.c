@@ -4,23 +4,24 @@
 #include <string.h>
 #include "dht/network_state.h"
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 
 #define GOODBYE_SIZE 4096 // data sent before and with BYE
 
 // Address by which inbound handshakes are counted. In crowded pools many nodes share one address,
 // so it is not limited.
-static struct address stranger_of(const struct network *network, const struct endpoint *from)
+static struct ip stranger_of(const struct network *network, const struct endpoint *from)
 {
     uint8_t bytes[16] = {0xfd, (uint8_t)(from->port >> 8), (uint8_t)from->port};
     if (!network->config.is_crowded)
         return from->address;
     memcpy(bytes + 3, from->address.bytes, sizeof bytes - 3);
-    return address_ipv6(bytes);
+    return ip_v6(bytes);
 }
 
 static void leave_half_open(struct stream *stream)
 {
-    const struct address counted_as = stranger_of(stream->network, &stream->endpoint);
+    const struct ip counted_as = stranger_of(stream->network, &stream->endpoint);
     if (stream->is_half_open)
         half_open_leave(stream->network->half_open, &counted_as);
     stream->is_half_open = false;
@@ -62,19 +63,16 @@ static void on_closed(void *context, enum transport_close reason, struct now now
 static const struct transport_events transport_handlers = {
     .opened = on_opened, .received = on_received, .admits = on_admits, .closed = on_closed};
 
+static bool is_before(const void *item, const void *number)
+{
+    return ((const struct stream_place *)item)->number < *(const uint32_t *)number;
+}
+
 // Index of this stream, or where it would be inserted.
 static size_t index_of(const struct network *network, uint32_t number)
 {
-    size_t low = 0;
-    size_t high = network->streams_count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (network->places[middle].number < number)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return sorted_index(&number, network->places, network->streams_count, sizeof *network->places,
+                        is_before);
 }
 
 struct stream *network_stream(const struct network *network, uint32_t number)
@@ -111,7 +109,6 @@ struct stream *network_stream_new(struct network *network, enum stream_kind kind
     stream->endpoint = *endpoint;
     stream->since = now.mono;
     stream->unsent_since = MONO_NEVER;
-    serve_bucket_init(&stream->serve, now);
     network->places[network->streams_count++] =
         (struct stream_place){.stream = stream, .number = stream->number, .is_touched = true};
     return stream;
@@ -167,7 +164,7 @@ static bool give_place_away(struct network *network, struct now now)
 
 struct stream *network_accept(struct network *network, const struct endpoint *from, struct now now)
 {
-    const struct address counted_as = stranger_of(network, from);
+    const struct ip counted_as = stranger_of(network, from);
     network_reached(network, from, now);
     if (network->config.port == 0)
         return NULL;

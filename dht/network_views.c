@@ -43,7 +43,7 @@ bool network_next_peer(const struct network *network, uint32_t *cursor,
 
 static size_t count_bans(const struct network *network)
 {
-    struct address address;
+    struct ip address;
     struct mono_time until;
     size_t count = 0;
     for (size_t cursor = 0; peers_next_ban(network->peers, &cursor, &address, &until);)
@@ -89,8 +89,8 @@ void network_stats(const struct network *network, struct network_stats *stats)
     gossip_stats(network->gossip, &stats->gossip);
     sync_stats(network->sync, &stats->sync);
     add_streams(network, stats);
-    stats->is_reachable = stats->own_ipv4.address.family != ADDRESS_NONE ||
-                          stats->own_ipv6.address.family != ADDRESS_NONE;
+    stats->is_reachable =
+        stats->own_ipv4.address.family != IP_NONE || stats->own_ipv6.address.family != IP_NONE;
     stats->memory += network->outbox.bytes + stats->gossip.memory + stats->sync.memory;
 }
 

@@ -391,8 +391,7 @@ const struct plan_slot *window_plans(struct sharechain *chain, struct link *epoc
         made.aux_plan = window_make_plan(chain, epoch, prev, COIN_AUX);
         made.is_aux_solo = payout_plan_branch(made.aux_plan) == PAYOUT_EMPTY;
     }
-    struct plan_slot *slot = &chain->plans[chain->plan_next];
-    chain->plan_next = (chain->plan_next + 1) % PLAN_SLOTS;
+    struct plan_slot *slot = &chain->plans[ring_push(&chain->plans_ring, PLAN_SLOTS)];
     plan_slot_clear(slot);
     *slot = made;
     return slot;

@@ -1,4 +1,5 @@
 #include "sharechain/share.h"
+#include <stdlib.h>
 #include <string.h>
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
@@ -223,21 +224,14 @@ void body_id_at(const struct body *body, size_t i, struct hash256 *id)
     memcpy(id->bytes, body->ids + i * sizeof(id->bytes), sizeof(id->bytes));
 }
 
+static int compare_ids(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct hash256));
+}
+
 bool body_contains(const struct body *body, const struct hash256 *id)
 {
-    size_t low = 0;
-    size_t high = body->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        int order = memcmp(body->ids + middle * sizeof(id->bytes), id->bytes, sizeof(id->bytes));
-        if (order == 0)
-            return true;
-        if (order < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return false;
+    return body->count > 0 && bsearch(id, body->ids, body->count, sizeof(*id), compare_ids) != NULL;
 }
 
 void body_encode(const struct hash256 *ids, size_t count, struct buffer *out)

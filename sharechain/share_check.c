@@ -160,11 +160,10 @@ static const struct coinbase_prefix *prefix_find(struct sharechain *chain,
         if (slot_fits(&chain->prefixes[i], share, context))
             return &chain->prefixes[i].prefix;
     }
-    struct prefix_slot *slot = &chain->prefixes[chain->prefix_next];
+    struct prefix_slot *slot = &chain->prefixes[ring_push(&chain->prefixes_ring, PREFIX_SLOTS)];
     slot_clear(slot);
     buffer_init(&slot->bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     write_prefix(chain, share, context, &slot->bytes);
-    chain->prefix_next = (chain->prefix_next + 1) % PREFIX_SLOTS;
     slot->epoch = epoch_name(context);
     slot->prev = context->prev->id;
     slot->share = *share;

@@ -22,6 +22,7 @@
 
 #include "node/base/log.h"
 #include "node/base/map.h"
+#include "node/base/ring.h"
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/target.h"
 #include "sharechain/sharechain.h"
@@ -315,9 +316,9 @@ struct sharechain {
 
     struct window window;
     struct plan_slot plans[PLAN_SLOTS];
-    size_t plan_next;
+    struct ring plans_ring;
     struct prefix_slot prefixes[PREFIX_SLOTS];
-    size_t prefix_next;
+    struct ring prefixes_ring;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX]; // scratch
     struct buffer scratch;
 };

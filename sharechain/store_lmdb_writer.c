@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "node/base/ring.h"
 #include "sharechain/store_lmdb_thread.h"
 
 // Minimum time between the starts of two batches. Puts that arrive meanwhile share the next batch:
@@ -41,7 +42,7 @@ struct lmdb_writer {
     int trouble;
     uint64_t begun_us; // start of the commit or chore in progress; 0: none
     struct store_commit commits[STORE_COMMITS_KEPT]; // ring of commits not yet returned
-    size_t commits_first, commits_count;
+    struct ring commits_ring;
 };
 
 struct commit_batch {
@@ -136,12 +137,7 @@ static struct commit_batch take_batch(struct lmdb_writer *writer)
 
 static void note_commit(struct lmdb_writer *writer, const struct commit_batch *batch)
 {
-    if (writer->commits_count == STORE_COMMITS_KEPT)
-        writer->commits_first = (writer->commits_first + 1) % STORE_COMMITS_KEPT;
-    else
-        writer->commits_count++;
-    size_t last = writer->commits_first + writer->commits_count - 1;
-    writer->commits[last % STORE_COMMITS_KEPT] =
+    writer->commits[ring_push(&writer->commits_ring, STORE_COMMITS_KEPT)] =
         (struct store_commit){.duration_us = batch->duration_us, .bytes = batch->bytes};
 }
 
@@ -299,12 +295,9 @@ int lmdb_writer_trouble(struct lmdb_writer *writer)
 bool lmdb_writer_next_commit(struct lmdb_writer *writer, struct store_commit *commit)
 {
     pthread_mutex_lock(&writer->thread.mutex);
-    bool is_there = writer->commits_count > 0;
-    if (is_there) {
-        *commit = writer->commits[writer->commits_first];
-        writer->commits_first = (writer->commits_first + 1) % STORE_COMMITS_KEPT;
-        writer->commits_count--;
-    }
+    bool is_there = writer->commits_ring.count > 0;
+    if (is_there)
+        *commit = writer->commits[ring_pop(&writer->commits_ring, STORE_COMMITS_KEPT)];
     pthread_mutex_unlock(&writer->thread.mutex);
     return is_there;
 }

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "sharechain/state.h"
 
 static void view_link(const struct sharechain *chain, const struct link *link,
@@ -272,19 +273,17 @@ static bool browse_loose(struct browse *browse)
     return has_room;
 }
 
+static bool is_before(const void *credit, const void *script)
+{
+    return ((const struct credit *)credit)->script < *(const uint32_t *)script;
+}
+
 // Finds a script among a link's credits, which are sorted by script. NULL if it has none.
 static const struct credit *find_credit(const struct link *link, uint32_t script)
 {
-    uint32_t low = 0, high = link->credits_count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (link->credits[middle].script < script)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    bool is_there = low < link->credits_count && link->credits[low].script == script;
-    return is_there ? &link->credits[low] : NULL;
+    size_t i = sorted_index(&script, link->credits, link->credits_count, sizeof(*link->credits),
+                            is_before);
+    return i < link->credits_count && link->credits[i].script == script ? &link->credits[i] : NULL;
 }
 
 // Visits the link's own share and those in its body.

@@ -61,9 +61,9 @@ void gossip_fault(struct gossip *gossip, struct gossip_peer *peer, enum peer_fau
 
 bool gossip_charge(struct gossip *gossip, struct gossip_peer *peer, size_t tokens, struct now now)
 {
-    static const struct token_limit allowed = {.interval_us = 1000000 / GOSSIP_HAVE_RATE,
-                                               .burst = BURST};
-    bool is_allowed = token_bucket_take(&peer->charged, &allowed, (unsigned)tokens, now.mono);
+    static const struct token_limit allowed = {
+        .count = GOSSIP_HAVE_RATE, .per_ms = 1000, .burst = BURST};
+    bool is_allowed = token_bucket_take(&peer->charged, &allowed, (double)tokens, now.mono);
     if (!is_allowed)
         gossip_fault(gossip, peer, PEER_FAULT_FLOOD, now);
     return is_allowed;

@@ -188,9 +188,8 @@ void gossip_announce_keep_block(struct gossip *gossip, const struct gossip_peer 
                                 struct now now)
 {
     struct block_list *blocks = &gossip->blocks[peer_block_coin(message->type)];
-    struct gossip_block *entry = &blocks->entries[blocks->next];
+    struct gossip_block *entry = &blocks->entries[ring_push(&blocks->ring, GOSSIP_BLOCKS_MAX)];
     shared_bytes_release(entry->unsent); // three newer blocks are being sent
-    blocks->next = (blocks->next + 1) % GOSSIP_BLOCKS_MAX;
     *entry = (struct gossip_block){
         .id = *id,
         .is_used = true,

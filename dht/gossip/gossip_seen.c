@@ -5,11 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/ring.h"
 
 #define ENTRIES_FIRST 16u
 #define ENTRIES_MAX   (1u << 24)
 
-// Entries are stored in order of arrival; once the ring is full, `oldest` is the first. A hash
+// Entries are stored in order of arrival; the ring wraps around only at its full size. A hash
 // table of positions finds them: open addressing by fingerprint, at most half full.
 struct gossip_seen {
     unsigned char hash_key[crypto_shorthash_KEYBYTES];
@@ -17,8 +18,7 @@ struct gossip_seen {
     uint32_t *slots; // position of an entry plus one; 0: free
     uint32_t slots_count;
     uint32_t capacity;
-    uint32_t count;
-    uint32_t oldest;
+    struct ring ring;
     uint32_t entries_max;
 };
 
@@ -101,23 +101,20 @@ static void grow(struct gossip_seen *seen)
     free(seen->slots);
     seen->slots_count = slots_for(seen->capacity);
     seen->slots = memory_new(seen->slots_count, sizeof *seen->slots);
-    for (uint32_t i = 0; i < seen->count; i++)
+    for (uint32_t i = 0; i < seen->ring.count; i++)
         seen->slots[find_slot(seen, seen->entries[i].fingerprint)] = i + 1;
 }
 
 struct seen_entry *gossip_seen_add(struct gossip_seen *seen, const struct hash256 *id)
 {
     uint64_t fingerprint = fingerprint_of(seen, id);
-    uint32_t position = seen->count;
-    if (seen->count == seen->entries_max) {
-        position = seen->oldest;
-        seen->oldest = (seen->oldest + 1) % seen->capacity;
-        close_gap(seen, find_slot(seen, seen->entries[position].fingerprint));
-    } else {
-        if (seen->count == seen->capacity)
-            grow(seen);
-        seen->count++;
+    if (seen->ring.count == seen->entries_max) {
+        const struct seen_entry *oldest = &seen->entries[ring_pop(&seen->ring, seen->capacity)];
+        close_gap(seen, find_slot(seen, oldest->fingerprint));
+    } else if (seen->ring.count == seen->capacity) {
+        grow(seen);
     }
+    uint32_t position = (uint32_t)ring_push(&seen->ring, seen->capacity);
     seen->entries[position] = (struct seen_entry){.fingerprint = fingerprint};
     uint32_t slot = find_slot(seen, fingerprint);
     assert(seen->slots[slot] == 0);
@@ -127,7 +124,7 @@ struct seen_entry *gossip_seen_add(struct gossip_seen *seen, const struct hash25
 
 void gossip_seen_remove_peers(struct gossip_seen *seen, const struct peer_set *peers)
 {
-    for (uint32_t i = 0; i < seen->count; i++) {
+    for (uint32_t i = 0; i < seen->ring.count; i++) {
         peer_set_remove_all(&seen->entries[i].has, peers);
         peer_set_remove_all(&seen->entries[i].offered, peers);
     }

@@ -11,6 +11,7 @@
 #include "dht/gossip/gossip_seen.h"
 #include "dht/gossip/peer_set.h"
 #include "node/base/map.h"
+#include "node/base/ring.h"
 #include "node/base/token_bucket.h"
 
 #define GOSSIP_ANNOUNCED_MS  30000 // lifetime of an announced id
@@ -122,7 +123,7 @@ struct gossip {
     // By coin: auxiliary blocks are more frequent, and must not displace those of the own chain.
     struct block_list {
         struct gossip_block entries[GOSSIP_BLOCKS_MAX];
-        size_t next;
+        struct ring ring;
     } blocks[COINS_COUNT];
 };
 

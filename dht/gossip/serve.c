@@ -11,29 +11,12 @@
 
 #define AGAIN_MS 100 // until the next attempt if the disk did not respond in time
 
-void serve_bucket_init(struct serve_bucket *bucket, struct now now)
-{
-    *bucket = (struct serve_bucket){.bytes = SERVE_BURST, .filled = now.mono};
-}
+static const struct token_limit bytes_allowed = {
+    .count = SERVE_BYTES_SECOND, .per_ms = 1000, .burst = SERVE_BURST};
 
-static void fill(struct serve_bucket *bucket, struct now now)
+bool serve_is_allowed(struct token_bucket *bucket, struct now now, struct mono_time *when)
 {
-    int64_t lacking = (int64_t)SERVE_BURST - bucket->bytes;
-    int64_t passed_ms = now.mono.ms - bucket->filled.ms;
-    bucket->filled = now.mono;
-    if (passed_ms >= lacking * 1000 / SERVE_BYTES_SECOND + 1)
-        bucket->bytes = SERVE_BURST;
-    else
-        bucket->bytes += passed_ms * SERVE_BYTES_SECOND / 1000;
-}
-
-bool serve_is_allowed(struct serve_bucket *bucket, struct now now, struct mono_time *when)
-{
-    fill(bucket, now);
-    if (bucket->bytes > 0)
-        return true;
-    when->ms = now.mono.ms - bucket->bytes * 1000 / SERVE_BYTES_SECOND + 1;
-    return false;
+    return token_bucket_is_ready(bucket, &bytes_allowed, now.mono, when);
 }
 
 // Keeps as many skeletons as fit into an answer.
@@ -115,7 +98,7 @@ static bool find(const struct network_chain *chain, const struct peer_message *r
 }
 
 bool serve_answer(const struct network_chain *chain, const struct peer_message *request,
-                  struct serve_bucket *bucket, enum peer_message_type *type, struct buffer *out)
+                  struct token_bucket *bucket, enum peer_message_type *type, struct buffer *out)
 {
     struct peer_message answer = {.type = peer_message_answer(request->type),
                                   .request = request->request};
@@ -128,13 +111,14 @@ bool serve_answer(const struct network_chain *chain, const struct peer_message *
     bool is_request = find(chain, request, &answer, &items, &ids);
     bool is_late = chain_reads_refused(chain) != reads_refused;
     if (is_late) {
-        bucket->bytes = -(int64_t)SERVE_BYTES_SECOND * AGAIN_MS / 1000;
+        double left = token_bucket_left(bucket, &bytes_allowed, bucket->at);
+        token_bucket_charge(bucket, &bytes_allowed, left + SERVE_BYTES_SECOND / 1000.0 * AGAIN_MS);
     } else if (is_request) {
         answer.items = (struct bytes_view){items.data, items.size};
         answer.ids = (struct bytes_view){ids.data, ids.size};
         peer_message_encode(&answer, out);
-        bucket->bytes -= (int64_t)(COST_REQUEST + COST_ID * peer_ids_count(&request->ids) +
-                                   (out->size - before));
+        size_t cost = COST_REQUEST + COST_ID * peer_ids_count(&request->ids) + out->size - before;
+        token_bucket_charge(bucket, &bytes_allowed, (double)cost);
         *type = answer.type;
     }
     buffer_clear(&items);

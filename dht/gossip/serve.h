@@ -10,24 +10,19 @@
 #include "dht/transport/transport.h"
 #include "node/base/bytes.h"
 #include "node/base/time.h"
+#include "node/base/token_bucket.h"
 
 #define SERVE_BYTES_SECOND (16u << 20) // to one peer
 #define SERVE_BURST        (32u << 20) // after a pause
 #define SERVE_QUEUE_MAX    32          // waiting requests of one peer; more are a fault
 
-// State per peer: plain data, owned by the peer.
-struct serve_bucket {
-    int64_t bytes; // available now; negative after a large answer
-    struct mono_time filled;
-};
-void serve_bucket_init(struct serve_bucket *bucket, struct now now);
-
-// Whether an answer may be made now. If not, *when is the earliest time for it.
-bool serve_is_allowed(struct serve_bucket *bucket, struct now now, struct mono_time *when);
+// Whether an answer may be made now. If not, *when is the earliest time for it. Each peer has a
+// bucket.
+bool serve_is_allowed(struct token_bucket *bucket, struct now now, struct mono_time *when);
 // Appends the payload of the answer to *out and charges it; *type is set to the answer's type.
 // False if the message is not a GET_ request, or if the disk has not responded in time: the answer
 // may be made later (serve_is_allowed).
 bool serve_answer(const struct network_chain *chain, const struct peer_message *request,
-                  struct serve_bucket *bucket, enum peer_message_type *type, struct buffer *out);
+                  struct token_bucket *bucket, enum peer_message_type *type, struct buffer *out);
 
 #endif

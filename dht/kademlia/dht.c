@@ -37,7 +37,6 @@ struct dht *dht_new(const struct env *env, const struct dht_config *config, stru
     env_random_bytes(env, dht->rates.hash_key, sizeof dht->rates.hash_key);
     record_init(&dht->own, config->identity, config->membership, (uint64_t)wall_seconds(now.wall),
                 now.wall);
-    dht->join.wait_ms = BOOT_AGAIN_MS;
     dht->upkeep.publish_at = now.mono;
     dht->upkeep.wake_at = MONO_NEVER;
     dht->deadline = MONO_NEVER;
@@ -67,11 +66,11 @@ void dht_free(struct dht *dht)
 struct routing_table *dht_table_of(const struct dht *dht, const struct endpoint *endpoint)
 {
     switch (endpoint->address.family) {
-    case ADDRESS_NONE:
+    case IP_NONE:
         return NULL;
-    case ADDRESS_IPV4:
+    case IP_V4:
         return dht->tables[0];
-    case ADDRESS_IPV6:
+    case IP_V6:
         return dht->tables[1];
     }
     return NULL;
@@ -190,7 +189,7 @@ void dht_clock_was_set(struct dht *dht, struct now now)
 {
     if (dht->join.state != JOIN_ASKING)
         return;
-    dht->join.wait_ms = BOOT_AGAIN_MS;
+    dht->join.wait_ms = 0;
     dht->join.again_at = now.mono;
     dht_plan(dht);
 }
@@ -220,7 +219,7 @@ static void change_own(struct dht *dht, struct now now)
 
 void dht_set_endpoint(struct dht *dht, const struct endpoint *endpoint, struct now now)
 {
-    if (endpoint->address.family == ADDRESS_NONE) {
+    if (endpoint->address.family == IP_NONE) {
         dht->own.flags &= (uint8_t) ~(RECORD_HAS_IPV4 | RECORD_HAS_IPV6);
         memset(&dht->own.ipv4, 0, sizeof dht->own.ipv4);
         memset(&dht->own.ipv6, 0, sizeof dht->own.ipv6);
@@ -324,8 +323,7 @@ uint64_t dht_find(struct dht *dht, enum dht_search_kind kind, const struct hash2
     return search;
 }
 
-bool dht_request_dial_back(struct dht *dht, enum address_family family, uint16_t port,
-                           struct now now)
+bool dht_request_dial_back(struct dht *dht, enum ip_family family, uint16_t port, struct now now)
 {
     const struct endpoint of_family = {.address.family = family};
     const struct routing_table *table = dht_table_of(dht, &of_family);

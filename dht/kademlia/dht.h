@@ -128,8 +128,7 @@ void dht_query_seeds(struct dht *dht, struct now now);
 // for it. This way, connections repair a partitioned DHT.
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now);
 // Asks a known node of this family to connect to `port` at our address. False if no node is known.
-bool dht_request_dial_back(struct dht *dht, enum address_family family, uint16_t port,
-                           struct now now);
+bool dht_request_dial_back(struct dht *dht, enum ip_family family, uint16_t port, struct now now);
 // Result of the connection attempt that `dial_back_requested` requested. Late tickets are ignored.
 void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now now);
 

@@ -66,7 +66,7 @@ void dht_fill_end(struct dht *dht)
 
 static unsigned family_of(const struct hint *hint)
 {
-    return hint->endpoint.address.family == ADDRESS_IPV6;
+    return hint->endpoint.address.family == IP_V6;
 }
 
 // BUCKETS for our own id.

@@ -158,7 +158,7 @@ static void keep_usable(const struct dht *dht, struct dht_answer *answer)
     for (size_t i = 0; i < answer->nodes_count; i++) {
         const struct endpoint *endpoint = &answer->nodes[i].endpoint;
         if (dht_table_of(dht, endpoint) == NULL ||
-            !(dht->config.is_crowded || address_is_public(&endpoint->address)))
+            !(dht->config.is_crowded || ip_is_public(&endpoint->address)))
             continue;
         if (count < i)
             answer->nodes[count] = answer->nodes[i];

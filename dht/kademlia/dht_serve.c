@@ -26,8 +26,7 @@ static uint32_t count_one(struct request_rate *rate, struct now now)
 
 // Whether the rate limits allow another datagram from this address, and if `is_unknown`, another
 // unknown sender.
-static bool rate_allows(struct dht *dht, const struct address *address, bool is_unknown,
-                        struct now now)
+static bool rate_allows(struct dht *dht, const struct ip *address, bool is_unknown, struct now now)
 {
     struct rates *rates = &dht->rates;
     struct address_group host = address_group(address, 32, 56);
@@ -151,7 +150,7 @@ static enum dht_status dial_back(struct dht *dht, const struct dht_request *requ
         // One dial-back per address at a time; in crowded pools nodes may share an address.
         bool is_same = dht->config.is_crowded
                            ? endpoint_equal(&dial->requester, asked->from)
-                           : address_equal(&dial->requester.address, &asked->from->address);
+                           : ip_equal(&dial->requester.address, &asked->from->address);
         if (is_running && is_same)
             return DHT_FULL;
         if (!is_running)
@@ -205,7 +204,7 @@ static void probe(struct dht *dht, const struct contact *contact, struct now now
 
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now)
 {
-    bool is_usable = dht->config.is_crowded || address_is_public(&contact->endpoint.address);
+    bool is_usable = dht->config.is_crowded || ip_is_public(&contact->endpoint.address);
     if (is_usable && !dht_key_equal(&contact->key, &dht->config.identity->dht_key))
         probe(dht, contact, now);
     dht_plan(dht);

@@ -108,7 +108,7 @@ struct join {
     enum join_state state;
     struct mono_time since;    // when joining began
     struct mono_time again_at; // next query of the seeds if none has answered
-    int64_t wait_ms;
+    int64_t wait_ms;           // after the latest round; 0 before the first
 };
 
 struct upkeep {

@@ -1,5 +1,6 @@
 // Periodic work: joining, maintaining the routing tables, publishing the record.
 #include "dht/kademlia/dht_state.h"
+#include "node/base/backoff.h"
 
 #define BOOT_WAIT_MS      250 // for further answers after the first one
 #define BOOT_AGAIN_MAX_MS 60000
@@ -56,10 +57,8 @@ static void query_all(struct dht *dht, struct now now)
     dht->join.state = JOIN_ASKING;
     dht_fill_begin(dht);
     dht->join.since = now.mono;
-    dht->join.again_at.ms = now.mono.ms + dht->join.wait_ms;
-    dht->join.wait_ms *= 2;
-    if (dht->join.wait_ms > BOOT_AGAIN_MAX_MS)
-        dht->join.wait_ms = BOOT_AGAIN_MAX_MS;
+    dht->join.wait_ms = backoff_next(dht->join.wait_ms, BOOT_AGAIN_MS, BOOT_AGAIN_MAX_MS);
+    dht->join.again_at = mono_after(now.mono, dht->join.wait_ms);
 }
 
 static void search_own(struct dht *dht, enum search_use use, unsigned paths, struct now now)
@@ -98,7 +97,7 @@ static void join_filling(struct dht *dht, struct now now)
     }
     dht_fill_end(dht);
     dht->join.state = JOIN_DONE;
-    dht->join.wait_ms = BOOT_AGAIN_MS;
+    dht->join.wait_ms = 0;
     dht->upkeep.ping_at = now.mono;
     dht->upkeep.seeds_at.ms = now.mono.ms + SEEDS_MS;
     dht->upkeep.remember_at.ms = now.mono.ms + REMEMBER_MS;

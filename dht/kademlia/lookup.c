@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 
 #define MARKS_BITS 2048 // many times the queries of one look-up
 
@@ -130,17 +131,16 @@ static bool is_taken(const struct lookup *lookup, const struct path *own,
     return false;
 }
 
+static bool is_nearer(const void *candidate, const void *distance)
+{
+    return ((const struct lookup_candidate *)candidate)->distance < *(const uint64_t *)distance;
+}
+
 // Index of a candidate with this distance, or where to insert it.
 static size_t find_distance(const struct path *path, uint64_t distance)
 {
-    size_t at = 0;
-    for (size_t left = path->count; left > 0; left /= 2) {
-        size_t middle = at + left / 2;
-        bool is_after = path->candidates[middle].distance < distance;
-        at = is_after ? middle + 1 : at;
-        left -= is_after;
-    }
-    return at;
+    return sorted_index(&distance, path->candidates, path->count, sizeof *path->candidates,
+                        is_nearer);
 }
 
 // Whether to ignore the candidate: known, our own id, or too many from the same network.

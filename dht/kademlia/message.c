@@ -11,12 +11,12 @@
 static void write_endpoint(const struct endpoint *endpoint, struct buffer *out)
 {
     switch (endpoint->address.family) {
-    case ADDRESS_NONE:
+    case IP_NONE:
         return;
-    case ADDRESS_IPV4:
+    case IP_V4:
         write_bytes(out, endpoint->address.bytes, 4);
         break;
-    case ADDRESS_IPV6:
+    case IP_V6:
         write_bytes(out, endpoint->address.bytes, 16);
         break;
     }
@@ -37,7 +37,7 @@ void dht_request_encode(const struct dht_request *request, struct buffer *out)
 }
 
 static void pack_nodes(msgpack_packer *packer, const struct dht_answer *answer,
-                       enum address_family family)
+                       enum ip_family family)
 {
     uint8_t bytes[MESSAGE_NODES_MAX * NODE_IPV6_SIZE];
     struct buffer nodes;
@@ -67,8 +67,8 @@ static void encode_answer(const struct dht_answer *answer, struct buffer *out)
     msgpack_pack_uint64(&packer, answer->token);
     envelope_pack_bytes(&packer, requester.data, requester.size);
     envelope_pack_bytes(&packer, answer->record.data, answer->record.size);
-    pack_nodes(&packer, answer, ADDRESS_IPV4);
-    pack_nodes(&packer, answer, ADDRESS_IPV6);
+    pack_nodes(&packer, answer, IP_V4);
+    pack_nodes(&packer, answer, IP_V6);
     msgpack_pack_array(&packer, answer->values_count);
     for (size_t i = 0; i < answer->values_count; i++)
         envelope_pack_bytes(&packer, answer->values[i].data, answer->values[i].size);
@@ -152,25 +152,24 @@ bool dht_request_decode(const void *data, size_t size, struct dht_request *reque
     return envelope_read_bytes(&reader, &request->value.data, &request->value.size);
 }
 
-static struct endpoint read_endpoint(struct reader *reader, enum address_family family)
+static struct endpoint read_endpoint(struct reader *reader, enum ip_family family)
 {
     uint8_t bytes[16];
     struct endpoint endpoint;
-    if (family == ADDRESS_IPV4) {
+    if (family == IP_V4) {
         read_bytes(reader, bytes, 4);
-        endpoint.address = address_ipv4(bytes);
+        endpoint.address = ip_v4(bytes);
     } else {
         read_bytes(reader, bytes, 16);
-        endpoint.address = address_ipv6(bytes);
+        endpoint.address = ip_v6(bytes);
     }
     endpoint.port = read_u16(reader);
     return endpoint;
 }
 
-static bool read_nodes(struct reader *message, enum address_family family,
-                       struct dht_answer *answer)
+static bool read_nodes(struct reader *message, enum ip_family family, struct dht_answer *answer)
 {
-    size_t node_size = family == ADDRESS_IPV4 ? NODE_IPV4_SIZE : NODE_IPV6_SIZE;
+    size_t node_size = family == IP_V4 ? NODE_IPV4_SIZE : NODE_IPV6_SIZE;
     struct bytes_view bytes;
     if (!envelope_read_bytes(message, &bytes.data, &bytes.size) || bytes.size % node_size != 0 ||
         bytes.size / node_size > MESSAGE_NODES_MAX)
@@ -195,7 +194,7 @@ static bool read_requester(struct reader *message, struct endpoint *requester)
         return false;
     struct reader reader = reader_init(bytes.data, bytes.size);
     if (bytes.size != 0)
-        *requester = read_endpoint(&reader, bytes.size == 6 ? ADDRESS_IPV4 : ADDRESS_IPV6);
+        *requester = read_endpoint(&reader, bytes.size == 6 ? IP_V4 : IP_V6);
     return true;
 }
 
@@ -220,6 +219,6 @@ bool dht_answer_decode(const void *data, size_t size, struct dht_answer *answer)
            envelope_read_uint(&reader, UINT64_MAX, &answer->token) &&
            read_requester(&reader, &answer->requester) &&
            envelope_read_bytes(&reader, &answer->record.data, &answer->record.size) &&
-           read_nodes(&reader, ADDRESS_IPV4, answer) && read_nodes(&reader, ADDRESS_IPV6, answer) &&
+           read_nodes(&reader, IP_V4, answer) && read_nodes(&reader, IP_V6, answer) &&
            read_values(&reader, answer);
 }

@@ -35,7 +35,7 @@ struct record_put {
     uint64_t seq;
     uint32_t expiry; // seconds since 1970
     struct bytes_view record;
-    struct address requester; // the requester, whose network is charged
+    struct ip requester; // the requester, whose network is charged
 };
 
 struct record_store *record_store_new(const struct record_store_config *config);

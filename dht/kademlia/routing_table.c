@@ -70,7 +70,7 @@ static size_t slot_of(struct address_group group)
     return (size_t)((group.value * 0x9e3779b97f4a7c15u) >> (64 - GROUPS_BITS));
 }
 
-static void count_address(struct routing_table *table, const struct address *address, int change)
+static void count_address(struct routing_table *table, const struct ip *address, int change)
 {
     uint16_t *near = &table->near[slot_of(address_group_near(address))];
     uint16_t *wide = &table->wide[slot_of(address_group_wide(address))];
@@ -90,7 +90,7 @@ static void count_crowd(const struct routing_list *list, const struct node_id *i
                         struct crowd *crowd)
 {
     for (size_t i = 0; i < list->count; i++) {
-        const struct address *other = &list->nodes[i].contact.endpoint.address;
+        const struct ip *other = &list->nodes[i].contact.endpoint.address;
         if (address_group_wide(other).value != crowd->wide_group.value ||
             hash_equal(&list->nodes[i].contact.id.hash, &id->hash))
             continue;
@@ -103,7 +103,7 @@ static void count_crowd(const struct routing_list *list, const struct node_id *i
 static bool is_crowded(const struct routing_table *table, unsigned bucket,
                        const struct contact *contact)
 {
-    const struct address *address = &contact->endpoint.address;
+    const struct ip *address = &contact->endpoint.address;
     struct crowd crowd = {address_group_near(address), address_group_wide(address), 0, 0};
     size_t near_max = table->near[slot_of(crowd.near_group)];
     size_t wide_max = table->wide[slot_of(crowd.wide_group)];
@@ -500,7 +500,7 @@ size_t routing_table_bucket_count(const struct routing_table *table, unsigned bu
 
 static void encode_contact(const struct contact *contact, struct buffer *out)
 {
-    bool is_ipv4 = contact->endpoint.address.family == ADDRESS_IPV4;
+    bool is_ipv4 = contact->endpoint.address.family == IP_V4;
     write_bytes(out, contact->id.hash.bytes, sizeof contact->id.hash.bytes);
     write_bytes(out, contact->key.bytes, sizeof contact->key.bytes);
     write_u8(out, is_ipv4 ? 4 : 6);
@@ -546,7 +546,7 @@ static bool decode_contact(struct reader *reader, struct contact *contact)
     if (family != 4 && family != 6)
         return false;
     read_bytes(reader, bytes, family == 4 ? 4 : 16);
-    contact->endpoint.address = family == 4 ? address_ipv4(bytes) : address_ipv6(bytes);
+    contact->endpoint.address = family == 4 ? ip_v4(bytes) : ip_v6(bytes);
     contact->endpoint.port = read_u16(reader);
     return !reader->failed && contact->endpoint.port != 0;
 }

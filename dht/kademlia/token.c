@@ -24,7 +24,7 @@ void token_keys_rotate(struct token_keys *keys, const struct env *env, struct mo
     keys->rotate_at.ms = now.ms + TOKEN_PERIOD_MS;
 }
 
-static uint64_t make(const uint8_t key[16], const struct address *address)
+static uint64_t make(const uint8_t key[16], const struct ip *address)
 {
     uint8_t message[17];
     uint64_t token;
@@ -34,12 +34,12 @@ static uint64_t make(const uint8_t key[16], const struct address *address)
     return token == TOKEN_NONE ? 1 : token;
 }
 
-uint64_t token_make(const struct token_keys *keys, const struct address *address)
+uint64_t token_make(const struct token_keys *keys, const struct ip *address)
 {
     return make(keys->current, address);
 }
 
-bool token_is_valid(const struct token_keys *keys, const struct address *address, uint64_t token)
+bool token_is_valid(const struct token_keys *keys, const struct ip *address, uint64_t token)
 {
     return token != TOKEN_NONE &&
            (token == make(keys->current, address) || token == make(keys->previous, address));

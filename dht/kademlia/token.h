@@ -25,7 +25,7 @@ void token_keys_init(struct token_keys *keys, const struct env *env, struct mono
 // Replaces the keys when due. Call before any other use in a turn.
 void token_keys_rotate(struct token_keys *keys, const struct env *env, struct mono_time now);
 // The port is not included: behind NAT it may change with every datagram.
-uint64_t token_make(const struct token_keys *keys, const struct address *address);
-bool token_is_valid(const struct token_keys *keys, const struct address *address, uint64_t token);
+uint64_t token_make(const struct token_keys *keys, const struct ip *address);
+bool token_is_valid(const struct token_keys *keys, const struct ip *address, uint64_t token);
 
 #endif

@@ -158,14 +158,14 @@ void peers_proved_work(struct peers *peers, uint32_t peer);
 bool peers_fault(struct peers *peers, uint32_t peer, unsigned points, struct now now);
 // IPv4 addresses are compared whole, IPv6 by /64. Also called at accept, before memory is
 // allocated.
-bool peers_is_banned(const struct peers *peers, const struct address *address, struct now now);
+bool peers_is_banned(const struct peers *peers, const struct ip *address, struct now now);
 // Ban by node id or transport key; either may be NULL.
 bool peers_is_banned_node(const struct peers *peers, const struct node_id *id,
                           const struct transport_key *key, struct now now);
 // Bans an address on behalf of the operator, also in crowded pools. Does not close connections.
-void peers_ban(struct peers *peers, const struct address *address, int64_t ms, struct now now);
+void peers_ban(struct peers *peers, const struct ip *address, int64_t ms, struct now now);
 // Lifts all bans of this address and resets the length of the next one. False if there was none.
-bool peers_unban(struct peers *peers, const struct address *address);
+bool peers_unban(struct peers *peers, const struct ip *address);
 
 struct peers_view {
     struct peers_connection connection;
@@ -180,7 +180,7 @@ bool peers_view(const struct peers *peers, uint32_t peer, struct peers_view *vie
 size_t peers_count(const struct peers *peers, enum peer_way way);
 // Iterates over the bans, one per node. Start with *cursor = 0. Includes bans that have ended,
 // `until` in the past, but still count for the length of the next one.
-bool peers_next_ban(const struct peers *peers, size_t *cursor, struct address *address,
+bool peers_next_ban(const struct peers *peers, size_t *cursor, struct ip *address,
                     struct mono_time *until);
 
 #endif

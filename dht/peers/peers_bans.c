@@ -1,12 +1,13 @@
 #include <stdlib.h>
 #include "dht/peers/peers_state.h"
+#include "node/base/backoff.h"
 
 // Longer than any node runs, and small enough to avoid overflows.
 #define BAN_LONGEST_MS (INT64_C(100) * 365 * 86400 * 1000)
 
-static bool names_address(const struct ban *ban, const struct address *address)
+static bool names_address(const struct ban *ban, const struct ip *address)
 {
-    return ban->by_address && address_is_same_host(&ban->address, address);
+    return ban->by_address && ip_is_same_host(&ban->address, address);
 }
 
 static bool names_node(const struct ban *ban, const struct node_id *id,
@@ -16,7 +17,7 @@ static bool names_node(const struct ban *ban, const struct node_id *id,
            ((id != NULL && id_equal(&ban->id, id)) || (key != NULL && key_equal(&ban->key, key)));
 }
 
-bool peers_is_banned(const struct peers *peers, const struct address *address, struct now now)
+bool peers_is_banned(const struct peers *peers, const struct ip *address, struct now now)
 {
     for (size_t i = 0; i < peers->bans_count; i++) {
         const struct ban *ban = &peers->bans[i];
@@ -59,7 +60,7 @@ static struct ban *find_place(struct peers *peers, const struct ban *new)
     struct ban *first = NULL;
     for (size_t i = 0; i < peers->bans_count; i++) {
         struct ban *ban = &peers->bans[i];
-        if (ban->has_node == new->has_node && address_is_same_host(&ban->address, &new->address) &&
+        if (ban->has_node == new->has_node && ip_is_same_host(&ban->address, &new->address) &&
             (!ban->has_node || names_node(ban, &new->id, &new->key)))
             return ban;
         if (first == NULL || ban->until.ms < first->until.ms)
@@ -82,38 +83,40 @@ static void set_ban(struct peers *peers, const struct ban *ban, struct now now)
 // Twice the length of the previous ban of the node or address, unless that was long ago.
 static int64_t next_length_ms(const struct peers *peers, const struct ban *new, struct now now)
 {
-    int64_t length = PEERS_BAN_MIN_MS;
+    int64_t longest_ms = 0;
     for (size_t i = 0; i < peers->bans_count; i++) {
         const struct ban *ban = &peers->bans[i];
         bool is_same = names_node(ban, &new->id, &new->key) ||
                        (new->by_address &&names_address(ban, &new->address));
         if (is_same && ban->until.ms + PEERS_BAN_FORGET_MS > now.mono.ms &&
-            2 * ban->length_ms > length)
-            length = 2 * ban->length_ms;
+            ban->length_ms > longest_ms)
+            longest_ms = ban->length_ms;
     }
-    return length < PEERS_BAN_MAX_MS ? length : PEERS_BAN_MAX_MS;
+    int64_t length_ms = backoff_next(longest_ms, PEERS_BAN_MIN_MS, PEERS_BAN_MAX_MS);
+    return length_ms > PEERS_BAN_MIN_MS ? length_ms
+                                        : PEERS_BAN_MIN_MS; // an operator's may be short
 }
 
-void peers_ban(struct peers *peers, const struct address *address, int64_t ms, struct now now)
+void peers_ban(struct peers *peers, const struct ip *address, int64_t ms, struct now now)
 {
-    if (ms <= 0 || address->family == ADDRESS_NONE)
+    if (ms <= 0 || address->family == IP_NONE)
         return;
     struct ban ban = {.address = *address, .by_address = true};
     ban.until.ms = now.mono.ms + (ms < BAN_LONGEST_MS ? ms : BAN_LONGEST_MS);
     set_ban(peers, &ban, now);
 }
 
-bool peers_unban(struct peers *peers, const struct address *address)
+bool peers_unban(struct peers *peers, const struct ip *address)
 {
     size_t before = peers->bans_count;
     for (size_t i = before; i-- > 0;) {
-        if (address_is_same_host(&peers->bans[i].address, address))
+        if (ip_is_same_host(&peers->bans[i].address, address))
             peers->bans[i] = peers->bans[--peers->bans_count];
     }
     return peers->bans_count < before;
 }
 
-bool peers_next_ban(const struct peers *peers, size_t *cursor, struct address *address,
+bool peers_next_ban(const struct peers *peers, size_t *cursor, struct ip *address,
                     struct mono_time *until)
 {
     if (*cursor >= peers->bans_count)
@@ -165,8 +168,8 @@ void scores_restore(struct peers *peers, struct connected_peer *connection, stru
     connection->scored_at = now.mono;
     for (size_t i = peers->scores_count; i-- > 0;) {
         struct past_score *past = &peers->scores[i];
-        bool is_there = !peers->config.is_crowded &&
-                        address_is_same_host(&past->address, &is->endpoint.address);
+        bool is_there =
+            !peers->config.is_crowded && ip_is_same_host(&past->address, &is->endpoint.address);
         if (!is_there && !key_equal(&past->key, &is->key) && !id_equal(&past->id, &is->id))
             continue;
         fade(&past->score, &past->scored_at, now);

@@ -9,14 +9,14 @@
 
 static bool may_dial(const struct peers *peers, const struct endpoint *endpoint)
 {
-    if (endpoint->address.family == ADDRESS_NONE)
+    if (endpoint->address.family == IP_NONE)
         return false;
-    return peers->config.is_crowded || address_is_public(&endpoint->address);
+    return peers->config.is_crowded || ip_is_public(&endpoint->address);
 }
 
 static const struct endpoint *first_endpoint(const struct book_record *record)
 {
-    return record->ipv4.address.family != ADDRESS_NONE ? &record->ipv4 : &record->ipv6;
+    return record->ipv4.address.family != IP_NONE ? &record->ipv4 : &record->ipv6;
 }
 
 static bool is_second_due(const struct book_node *node)
@@ -58,8 +58,7 @@ bool book_make_node(const struct peers *peers, const struct node_record *record,
         .expiry = record->expiry,
         .is_public = entry->ipv4.address.family == record->ipv4.address.family &&
                      entry->ipv6.address.family == record->ipv6.address.family,
-        .has_both = entry->ipv4.address.family != ADDRESS_NONE &&
-                    entry->ipv6.address.family != ADDRESS_NONE,
+        .has_both = entry->ipv4.address.family != IP_NONE && entry->ipv6.address.family != IP_NONE,
         .key_start = key_start(entry->key.bytes),
     };
     return true;
@@ -67,7 +66,7 @@ bool book_make_node(const struct peers *peers, const struct node_record *record,
 
 static bool has_endpoint(const struct book_node *node)
 {
-    return first_endpoint(node->record)->address.family != ADDRESS_NONE;
+    return first_endpoint(node->record)->address.family != IP_NONE;
 }
 
 bool book_is_terrible(const struct book_node *node)
@@ -150,9 +149,8 @@ void book_remove_banned(struct peers *peers, const struct ban *ban)
         const struct book_record *record = peers->book[i].record;
         bool is_node = ban->has_node &&
                        (id_equal(&record->id, &ban->id) || key_equal(&record->key, &ban->key));
-        bool is_host =
-            ban->by_address && (address_is_same_host(&record->ipv4.address, &ban->address) ||
-                                address_is_same_host(&record->ipv6.address, &ban->address));
+        bool is_host = ban->by_address && (ip_is_same_host(&record->ipv4.address, &ban->address) ||
+                                           ip_is_same_host(&record->ipv6.address, &ban->address));
         if (is_node || is_host)
             book_remove(peers, &peers->book[i]);
     }

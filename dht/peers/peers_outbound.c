@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <string.h>
 #include "dht/peers/peers_state.h"
+#include "node/base/backoff.h"
 
 #define TRIED_AT_ONCE      4
 #define OTHER_FAMILY_MS    1000
@@ -214,19 +215,10 @@ static size_t draw(const struct peers *peers, const struct dial_choice *found)
     return found->unreached[env_random_below(peers->env, unreached)];
 }
 
-// 30 s after the first failure, doubling up to an hour.
-static int64_t retry_ms(unsigned failures)
-{
-    int64_t ms = PEERS_RETRY_MIN_MS;
-    for (unsigned i = 1; i < failures && ms < PEERS_RETRY_MAX_MS; i++)
-        ms *= 2;
-    return ms < PEERS_RETRY_MAX_MS ? ms : PEERS_RETRY_MAX_MS;
-}
-
 bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
                      const struct transport_key *key)
 {
-    if (peers->fixed_count == PEERS_FIXED_MAX || endpoint->address.family == ADDRESS_NONE)
+    if (peers->fixed_count == PEERS_FIXED_MAX || endpoint->address.family == IP_NONE)
         return false;
     if (is_fixed(peers, key))
         return true;
@@ -396,7 +388,8 @@ static void node_failed(struct peers *peers, const struct node_id *id, struct no
         peers->failures_max = node->failures;
     node->kept_rank = 0;
     peers->expiry_min = 0; // no connection keeps its expired record any more
-    node->next_dial.ms = now.mono.ms + retry_ms(node->failures);
+    int64_t wait_ms = backoff_after(node->failures, PEERS_RETRY_MIN_MS, PEERS_RETRY_MAX_MS);
+    node->next_dial = mono_after(now.mono, wait_ms);
 }
 
 static void fixed_failed(struct peers *peers, const struct transport_key *key, struct now now)
@@ -407,8 +400,8 @@ static void fixed_failed(struct peers *peers, const struct transport_key *key, s
             continue;
         if (fixed->failures < UINT8_MAX)
             fixed->failures++;
-        int64_t ms = retry_ms(fixed->failures);
-        fixed->next_dial.ms = now.mono.ms + (ms < FIXED_RETRY_MAX_MS ? ms : FIXED_RETRY_MAX_MS);
+        int64_t wait_ms = backoff_after(fixed->failures, PEERS_RETRY_MIN_MS, FIXED_RETRY_MAX_MS);
+        fixed->next_dial = mono_after(now.mono, wait_ms);
     }
 }
 

@@ -94,7 +94,7 @@ struct fixed_peer {
 };
 
 struct ban {
-    struct address address;
+    struct ip address;
     struct node_id id; // zeros, like the next, if only the address is banned
     struct transport_key key;
     struct mono_time until;
@@ -105,7 +105,7 @@ struct ban {
 
 // Score of a closed connection.
 struct past_score {
-    struct address address;
+    struct ip address;
     struct node_id id;
     struct transport_key key;
     unsigned score;

@@ -7,8 +7,6 @@
 
 _Static_assert(SYNC_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
 
-#define CLAIM_RETRY_MS 10000 // after an unproven claim; doubles
-
 const char *sync_phase_text(enum sync_phase phase)
 {
     switch (phase) {
@@ -211,7 +209,6 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
         *peer = (struct sync_peer){
             .number = number,
             .better_since = MONO_NEVER,
-            .retry_ms = CLAIM_RETRY_MS,
             .answered_at = {INT64_MIN},
             .blamed = {INT64_MIN},
             .silent_until = {INT64_MIN},

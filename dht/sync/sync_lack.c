@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/base/memory.h"
 
 // Requests objects that others in the share-chain wait for. The peer that sent the waiting object
@@ -109,8 +110,7 @@ static void update_kind(struct sync *sync, enum missing_kind kind, struct now no
                               .source = sources[i],
                               .is_beside = is_beside,
                               .is_listed = true,
-                              .retry_at = now.mono,
-                              .retry_ms = SYNC_LACK_RETRY_MS};
+                              .retry_at = now.mono};
         // Headers usually come from our own daemon, so give it time.
         if (kind == MISSING_HEADER)
             lack->retry_at = mono_after(now.mono, SYNC_LACK_RETRY_MS);
@@ -259,10 +259,8 @@ void sync_lack_give_up(struct sync *sync, uint32_t peer, enum missing_kind kind,
             continue;
         lack->requested = 0;
         lack->attempts++;
+        lack->retry_ms = backoff_next(lack->retry_ms, SYNC_LACK_RETRY_MS, SYNC_LACK_RETRY_MAX_MS);
         lack->retry_at = mono_after(now.mono, lack->retry_ms);
-        lack->retry_ms *= 2;
-        if (lack->retry_ms > SYNC_LACK_RETRY_MAX_MS)
-            lack->retry_ms = SYNC_LACK_RETRY_MAX_MS;
     }
 }
 

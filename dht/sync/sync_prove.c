@@ -2,14 +2,15 @@
 
 #include <assert.h>
 #include <string.h>
+#include "node/base/backoff.h"
 
 // Follows the best claim: asks one peer at a time for skeletons, the highest claim first. Only
 // proven work counts, and a false claim costs the peer points and delays its next one. Outbound
 // peers come first, then those waiting longest, then the highest claims; so attackers that claim,
 // stay silent and reconnect cannot block honest peers.
 
-#define SETTLE_MS           2000 // gossip delivers one or two links sooner than a proof
-#define RETRY_MIN_MS        10000
+#define SETTLE_MS           2000  // gossip delivers one or two links sooner than a proof
+#define RETRY_MIN_MS        10000 // after an unproven claim
 #define RETRY_MAX_MS        3600000
 #define POLICY_REFUSED_MS   60000
 #define MOVES_MAX           3
@@ -24,8 +25,7 @@
 
 void sync_prove_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until)
 {
-    sync->refused[sync->refused_next] = (struct refused_tip){*id, until};
-    sync->refused_next = (sync->refused_next + 1) % REFUSED_MAX;
+    sync->refused[ring_push(&sync->refused_ring, REFUSED_MAX)] = (struct refused_tip){*id, until};
 }
 
 static bool is_refused(const struct sync *sync, const struct hash256 *id, struct now now)
@@ -134,8 +134,8 @@ static void delay(struct sync *sync, uint32_t number, struct now now)
     if (peer == NULL)
         return;
     peer->better_since = now.mono;
+    peer->retry_ms = backoff_next(peer->retry_ms, RETRY_MIN_MS, RETRY_MAX_MS);
     peer->retry_at = mono_after(now.mono, peer->retry_ms);
-    peer->retry_ms = peer->retry_ms * 2 < RETRY_MAX_MS ? peer->retry_ms * 2 : RETRY_MAX_MS;
 }
 
 static void give_up(struct sync *sync, struct now now)
@@ -154,7 +154,7 @@ void sync_prove_pause(struct sync *sync, struct now now)
     }
     // A long proof meets many late answers. Only silence without progress makes the delay grow.
     if (proving->answers > ANSWERS_OF_PROGRESS)
-        peer->retry_ms = RETRY_MIN_MS;
+        peer->retry_ms = 0;
     delay(sync, proving->peer, now);
     buffer_clear(&proving->rest);
     buffer_clear(&proving->headers);
@@ -233,7 +233,7 @@ static void finish(struct sync *sync, struct now now)
     if (sync->fetching.proof == NULL && (!is_overtaken || sync->own.is_damaged))
         delay(sync, peer->number, now);
     else
-        peer->retry_ms = RETRY_MIN_MS;
+        peer->retry_ms = 0;
     sync_prove_clear(sync);
 }
 

@@ -8,6 +8,7 @@
 
 #include "dht/gossip/peer_set.h"
 #include "dht/sync/sync.h"
+#include "node/base/ring.h"
 
 #define REQUESTS_PEER_MAX 24 // for batches, a proof, and one of each kind of missing object
 #define BATCHES_MAX       64 // started, not yet added to the share-chain
@@ -236,7 +237,7 @@ struct sync {
     struct mono_time doubt_until; // then unproven claims no longer count; MONO_NEVER: not started
     struct proving proving;
     struct refused_tip refused[REFUSED_MAX];
-    size_t refused_next;
+    struct ring refused_ring;
     struct loose loose;
     size_t loose_place;          // slot of the next peer to ask
     struct mono_time done_since; // when the phase became SYNC_DONE

@@ -10,10 +10,10 @@
 #define RATE_SETS 256
 #define RATE_WAYS 4
 
-static const struct token_limit all_allowed = {.interval_us = 1000000 / HALF_OPEN_ACCEPTS_SECOND,
-                                               .burst = 2 * HALF_OPEN_ACCEPTS_SECOND};
-static const struct token_limit address_allowed = {.interval_us = 1000 * HALF_OPEN_ADDRESS_MS,
-                                                   .burst = HALF_OPEN_ADDRESS_BURST};
+static const struct token_limit all_allowed = {
+    .count = HALF_OPEN_ACCEPTS_SECOND, .per_ms = 1000, .burst = 2 * HALF_OPEN_ACCEPTS_SECOND};
+static const struct token_limit address_allowed = {
+    .count = 1, .per_ms = HALF_OPEN_ADDRESS_MS, .burst = HALF_OPEN_ADDRESS_BURST};
 
 struct neighbourhood {
     struct address_group group;
@@ -84,7 +84,8 @@ static void enter_neighbourhood(struct half_open *table, struct neighbourhood *p
 }
 
 // The rate of this group, or the entry of its set to replace: the one that is full first.
-static struct handshake_rate *find_rate(struct half_open *table, struct address_group group)
+static struct handshake_rate *find_rate(struct half_open *table, struct address_group group,
+                                        struct mono_time now)
 {
     uint8_t hash[crypto_shorthash_BYTES];
     crypto_shorthash(hash, (const uint8_t *)&group.value, sizeof group.value, table->hash_key);
@@ -93,13 +94,14 @@ static struct handshake_rate *find_rate(struct half_open *table, struct address_
     for (size_t i = 0; i < RATE_WAYS; i++) {
         if (set[i].group.value == group.value)
             return &set[i];
-        if (set[i].bucket.full_us < oldest->bucket.full_us)
+        if (token_bucket_left(&set[i].bucket, &address_allowed, now) >
+            token_bucket_left(&oldest->bucket, &address_allowed, now))
             oldest = &set[i];
     }
     return oldest;
 }
 
-enum half_open_verdict half_open_enter(struct half_open *table, const struct address *address,
+enum half_open_verdict half_open_enter(struct half_open *table, const struct ip *address,
                                        struct mono_time now)
 {
     struct address_group near = address_group_near(address);
@@ -110,7 +112,7 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct add
         return HALF_OPEN_GROUP_FULL;
 
     struct address_group group = address_group(address, 32, 56);
-    struct handshake_rate *rate = find_rate(table, group);
+    struct handshake_rate *rate = find_rate(table, group, now);
     struct handshake_rate next = {.group = group};
     if (rate->group.value == group.value)
         next.bucket = rate->bucket;
@@ -125,7 +127,7 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct add
     return HALF_OPEN_ADMITTED;
 }
 
-void half_open_leave(struct half_open *table, const struct address *address)
+void half_open_leave(struct half_open *table, const struct ip *address)
 {
     struct neighbourhood *place = find_neighbourhood(table, address_group_near(address));
     assert(place != NULL);

@@ -32,9 +32,9 @@ struct half_open *half_open_new(const struct env *env);
 void half_open_free(struct half_open *table);
 // Registers an accepted connection. If it is admitted, call half_open_leave with the same address
 // when the handshake or the connection has ended.
-enum half_open_verdict half_open_enter(struct half_open *table, const struct address *address,
+enum half_open_verdict half_open_enter(struct half_open *table, const struct ip *address,
                                        struct mono_time now);
-void half_open_leave(struct half_open *table, const struct address *address);
+void half_open_leave(struct half_open *table, const struct ip *address);
 size_t half_open_count(const struct half_open *table);
 
 #endif

@@ -23,13 +23,13 @@ void record_init(struct node_record *record, const struct identity *identity,
 void record_set_endpoint(struct node_record *record, const struct endpoint *endpoint)
 {
     switch (endpoint->address.family) {
-    case ADDRESS_NONE:
+    case IP_NONE:
         return;
-    case ADDRESS_IPV4:
+    case IP_V4:
         record->ipv4 = *endpoint;
         record->flags |= RECORD_HAS_IPV4;
         break;
-    case ADDRESS_IPV6:
+    case IP_V6:
         record->ipv6 = *endpoint;
         record->flags |= RECORD_HAS_IPV6;
         break;
@@ -93,14 +93,13 @@ static bool read_endpoints(struct reader *reader, struct node_record *record)
     bool is_right = true;
     if (record->flags & RECORD_HAS_IPV4) {
         read_bytes(reader, bytes, 4);
-        record->ipv4 = (struct endpoint){address_ipv4(bytes), read_u16(reader)};
+        record->ipv4 = (struct endpoint){ip_v4(bytes), read_u16(reader)};
         is_right = record->ipv4.port != 0;
     }
     if (record->flags & RECORD_HAS_IPV6) {
         read_bytes(reader, bytes, 16);
-        record->ipv6 = (struct endpoint){address_ipv6(bytes), read_u16(reader)};
-        is_right =
-            is_right && record->ipv6.port != 0 && record->ipv6.address.family == ADDRESS_IPV6;
+        record->ipv6 = (struct endpoint){ip_v6(bytes), read_u16(reader)};
+        is_right = is_right && record->ipv6.port != 0 && record->ipv6.address.family == IP_V6;
     }
     return is_right;
 }

@@ -123,9 +123,9 @@ void *map_set(struct map *map, const struct hash256 *key, void *value)
     uint32_t hash = hash_of(map, key);
     uint32_t i = find_slot(map, key, hash);
     if (map->slots[i].position != 0) {
-        void **place = &map->values[map->slots[i].position - 1];
-        void *before = *place;
-        *place = value;
+        void **stored = &map->values[map->slots[i].position - 1];
+        void *before = *stored;
+        *stored = value;
         return before;
     }
     if (map->count == map->slots_count / 2) {
@@ -173,6 +173,31 @@ void *map_remove(struct map *map, const struct hash256 *key)
     return value;
 }
 
+static struct hash256 key_of(uint64_t number)
+{
+    struct hash256 key = {{0}};
+    memcpy(key.bytes, &number, sizeof number);
+    return key;
+}
+
+void *map_find_number(const struct map *map, uint64_t key)
+{
+    struct hash256 padded = key_of(key);
+    return map_find(map, &padded);
+}
+
+void *map_set_number(struct map *map, uint64_t key, void *value)
+{
+    struct hash256 padded = key_of(key);
+    return map_set(map, &padded, value);
+}
+
+void *map_remove_number(struct map *map, uint64_t key)
+{
+    struct hash256 padded = key_of(key);
+    return map_remove(map, &padded);
+}
+
 // The cursor is the position (index plus one) of the entry returned last.
 bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void **value)
 {
@@ -188,13 +213,13 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
 void hash_set_init(struct hash_set *set, const struct env *env, size_t capacity)
 {
     *set = (struct hash_set){.map = map_new(env), .capacity = capacity};
-    set->ring = memory_new(capacity, sizeof(*set->ring));
+    set->hashes = memory_new(capacity, sizeof(*set->hashes));
 }
 
 void hash_set_clear(struct hash_set *set)
 {
     map_free(set->map);
-    free(set->ring);
+    free(set->hashes);
     *set = (struct hash_set){0};
 }
 
@@ -207,20 +232,15 @@ void hash_set_add(struct hash_set *set, const struct hash256 *hash)
 {
     if (hash_set_has(set, hash))
         return;
-    struct hash256 *slot = &set->ring[set->next];
-    if (set->count == set->capacity)
-        map_remove(set->map, slot);
-    else
-        set->count++;
+    if (set->ring.count == set->capacity)
+        map_remove(set->map, &set->hashes[ring_pop(&set->ring, set->capacity)]);
+    struct hash256 *slot = &set->hashes[ring_push(&set->ring, set->capacity)];
     *slot = *hash;
     map_set(set->map, hash, slot);
-    set->next = (set->next + 1) % set->capacity;
 }
 
 void hash_set_empty(struct hash_set *set)
 {
-    for (size_t i = 0; i < set->count; i++)
-        map_remove(set->map, &set->ring[i]);
-    set->count = 0;
-    set->next = 0;
+    while (set->ring.count > 0)
+        map_remove(set->map, &set->hashes[ring_pop(&set->ring, set->capacity)]);
 }

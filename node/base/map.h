@@ -1,5 +1,6 @@
-// Hash map from 32-byte keys to pointers. Open addressing; keys are hashed by SipHash with a random
-// key, so that peers cannot cause collisions on purpose. Does not own the values.
+// Hash map from 32-byte keys, or from numbers, to pointers. Open addressing; keys are hashed by
+// SipHash with a random key, so that peers cannot cause collisions on purpose. Does not own the
+// values.
 #ifndef SHOAL_NODE_BASE_MAP_H
 #define SHOAL_NODE_BASE_MAP_H
 
@@ -7,6 +8,7 @@
 #include <stddef.h>
 #include "node/base/env.h"
 #include "node/base/hash.h"
+#include "node/base/ring.h"
 
 struct map;
 
@@ -24,6 +26,11 @@ void *map_set(struct map *map, const struct hash256 *key, void *value);
 // Returns the removed value or NULL.
 void *map_remove(struct map *map, const struct hash256 *key);
 
+// The same for a map whose keys are numbers.
+void *map_find_number(const struct map *map, uint64_t key);
+void *map_set_number(struct map *map, uint64_t key, void *value);
+void *map_remove_number(struct map *map, uint64_t key);
+
 // Iterates over all entries in arbitrary order; start with cursor 0. During the iteration the map
 // must not change, except that the entry just returned may be removed or replaced.
 bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void **value);
@@ -32,8 +39,9 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
 // peers, who can invent any number of them.
 struct hash_set {
     struct map *map;
-    struct hash256 *ring;
-    size_t capacity, count, next;
+    struct hash256 *hashes;
+    struct ring ring;
+    size_t capacity;
 };
 
 void hash_set_init(struct hash_set *set, const struct env *env, size_t capacity);

@@ -1,38 +1,39 @@
-// A token bucket limits how often something may happen: `burst` times at once, and once per
-// interval on average. A zeroed bucket is full.
+// A token bucket limits how often something may happen, or how many bytes may be sent: `burst` at
+// once, and a rate on average. The caller passes the limit with each call, so it may change. A
+// zeroed bucket is full.
 #ifndef SHOAL_NODE_BASE_TOKEN_BUCKET_H
 #define SHOAL_NODE_BASE_TOKEN_BUCKET_H
 
 #include <stdbool.h>
-#include <stdint.h>
 #include "node/base/time.h"
 
+// `count` new tokens in each `per_ms`. With whole numbers, no result is rounded.
 struct token_limit {
-    int64_t interval_us; // until one more token is available
-    unsigned burst;
+    double count;
+    double per_ms; // the same in all calls for one bucket
+    double burst;
 };
 
 struct token_bucket {
-    int64_t full_us; // monotonic time at which the bucket is full again
+    double spent; // tokens missing at `at`, times per_ms
+    struct mono_time at;
 };
 
 // Takes `count` tokens. False if there are fewer; then it takes none.
-static inline bool token_bucket_take(struct token_bucket *bucket, const struct token_limit *limit,
-                                     unsigned count, struct mono_time now)
-{
-    int64_t now_us = now.ms * 1000;
-    int64_t full_us = bucket->full_us > now_us ? bucket->full_us : now_us;
-    full_us += count * limit->interval_us;
-    if (full_us - now_us > limit->burst * limit->interval_us)
-        return false;
-    bucket->full_us = full_us;
-    return true;
-}
+bool token_bucket_take(struct token_bucket *bucket, const struct token_limit *limit, double count,
+                       struct mono_time now);
+// The available tokens; negative after an overdraft.
+double token_bucket_left(const struct token_bucket *bucket, const struct token_limit *limit,
+                         struct mono_time now);
 
-static inline void token_bucket_give_back(struct token_bucket *bucket,
-                                          const struct token_limit *limit, unsigned count)
-{
-    bucket->full_us -= count * limit->interval_us;
-}
+// For costs that are known only afterwards: ask token_bucket_is_ready, do the work, then charge.
+
+// Whether anything is left. If not, *when is the time at which the overdraft is paid.
+bool token_bucket_is_ready(struct token_bucket *bucket, const struct token_limit *limit,
+                           struct mono_time now, struct mono_time *when);
+// Takes tokens even if there are fewer, at the time of the previous call. A negative count gives
+// tokens back.
+void token_bucket_charge(struct token_bucket *bucket, const struct token_limit *limit,
+                         double count);
 
 #endif

@@ -1,10 +1,9 @@
 #include "node/config/config_check.h"
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "node/base/home_network.h"
+#include "node/base/ip.h"
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
 
@@ -27,38 +26,19 @@ bool config_parse_count(const char *text, uint64_t max, uint64_t *value)
     return text[0] != '\0';
 }
 
-// Reads an IP address; IPv4 is mapped to IPv6. IPv6 addresses need brackets, which separate them
-// from the port.
-static bool parse_ip(const char *text, size_t size, uint8_t bytes[sizeof(struct in6_addr)])
-{
-    char ip[INET6_ADDRSTRLEN];
-    bool is_v6 = size > 2 && text[0] == '[' && text[size - 1] == ']';
-    if (is_v6) {
-        text++;
-        size -= 2;
-    }
-    if (size >= sizeof(ip))
-        return false;
-    memcpy(ip, text, size);
-    ip[size] = '\0';
-    memset(bytes, 0, 10);
-    memset(bytes + 10, 0xff, 2);
-    return inet_pton(is_v6 ? AF_INET6 : AF_INET, ip, is_v6 ? bytes : bytes + 12) == 1;
-}
-
 static bool is_ip(const char *text, size_t size)
 {
-    uint8_t bytes[sizeof(struct in6_addr)];
-    return parse_ip(text, size, bytes);
+    struct ip ip;
+    return ip_parse_host(text, size, &ip);
 }
 
 bool config_address_is_home(const char *address)
 {
-    uint8_t ip[sizeof(struct in6_addr)];
+    struct ip ip;
     const char *colon = strrchr(address, ':');
     return strncmp(address, "0.0.0.0:", 8) == 0 || strncmp(address, "[::]:", 5) == 0 ||
-           (colon != NULL && parse_ip(address, (size_t)(colon - address), ip) &&
-            home_network_has_address(ip));
+           (colon != NULL && ip_parse_host(address, (size_t)(colon - address), &ip) &&
+            ip_is_home(&ip));
 }
 
 void config_complete_address(char address[CONFIG_TEXT_SIZE])

@@ -115,7 +115,6 @@ static const struct net_connection_events first_events = {
 
 static void fill_peer(const struct net_connection *connection, struct stratum_peer *peer)
 {
-    static const uint8_t mapped[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
     const struct net_address *address = net_connection_peer(connection);
     *peer = (struct stratum_peer){.family = 6};
     net_address_to_text(address, peer->text);
@@ -125,11 +124,8 @@ static void fill_peer(const struct net_connection *connection, struct stratum_pe
         peer->bytes[15] = 1;
         return;
     }
-    memcpy(peer->bytes, address->ip, 16);
-    if (memcmp(address->ip, mapped, sizeof(mapped)) != 0)
-        return;
-    peer->family = 4;
-    memcpy(peer->bytes, address->ip + 12, 4);
+    peer->family = address->ip.family == IP_V4 ? 4 : 6;
+    memcpy(peer->bytes, address->ip.bytes, 16);
 }
 
 // Logged as a warning if a configured limit is reached, because a large farm may need a higher one.

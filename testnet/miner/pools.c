@@ -1,6 +1,7 @@
 #include "testnet/miner/pools.h"
 
 #include <string.h>
+#include "node/base/backoff.h"
 #include "stratum/v2_url.h"
 
 #define SCHEME        "stratum+tcp://"
@@ -103,9 +104,7 @@ void pools_fail(struct pools *pools, size_t i, int64_t now_ms, uint32_t lot)
     // All connections fail when a pool goes down; that counts as one failure.
     if (pool->retry_at_ms > now_ms)
         return;
-    int64_t wait = POOL_BACKOFF_MAX_MS;
-    if (pool->failures < 5)
-        wait = (int64_t)POOL_BACKOFF_MIN_MS << pool->failures;
     pool->failures++;
+    int64_t wait = backoff_after(pool->failures, POOL_BACKOFF_MIN_MS, POOL_BACKOFF_MAX_MS);
     pool->retry_at_ms = now_ms + wait + (int64_t)(lot % (uint32_t)(wait / 4));
 }

@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         assert(header_size > 0 && header_size <= PROXY_HEADER_SIZE_MAX);
         assert(proxy_header_read(data, start_size, &again, &size_again) == PROXY_HEADER_OK);
         assert(size_again == header_size && source.port == again.port &&
-               memcmp(source.ip, again.ip, sizeof(source.ip)) == 0);
+               ip_equal(&source.ip, &again.ip));
     }
     if (result == PROXY_HEADER_SHORT) {
         assert(size < PROXY_HEADER_START_SIZE);

@@ -138,14 +138,13 @@ static void answer(struct trial *trial, size_t at, struct toy_chain *toy, uint8_
 {
     struct asked asked = take_asked(trial, at);
     struct network_chain table = toy_table(toy);
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct peer_message message;
     enum peer_message_type type;
     struct buffer out;
     bool is_right = peer_message_decode(asked.type, asked.bytes.data, asked.bytes.size, &message);
     assert(is_right);
     buffer_init(&out, TRANSPORT_MESSAGE_MAX);
-    serve_bucket_init(&bucket, now_of(trial));
     bool is_request = serve_answer(&table, &message, &bucket, &type, &out);
     assert(is_request && !out.failed && out.size > 0);
     if (change != 0)

@@ -83,7 +83,7 @@ PURE_SYSTEM = set(
     "limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h stdio.h "
     "stdlib.h string.h strings.h sys/auxv.h time.h".split()
 )
-IMPURE = re.compile(r"^sharechain/store_lmdb\w*\.[ch]$")
+IMPURE = re.compile(r"^(sharechain/store_lmdb\w*\.[ch]|node/base/ip\.c)$")
 # Private headers of a folder; tests may include them.
 PRIVATE = re.compile(r"^(internal|(\w+_)?state)\.h$")
 ROOT_SHOWS = {"node/node.h", "node/base/limits.h"}

@@ -62,7 +62,7 @@ void scenario_flood(const struct scenario_run *run)
                     (double)flooders);
     size_t honest_banned = 0;
     for (size_t i = 0; i + flooders < mesh->count; i++) {
-        const struct address *address = &mesh->nodes[i]->swarm_node->host->endpoint.address;
+        const struct ip *address = &mesh->nodes[i]->swarm_node->host->endpoint.address;
         for (size_t k = 0; k + flooders < mesh->count; k++) {
             struct network *network = mesh->nodes[k]->swarm_node->network;
             honest_banned += peers_is_banned(network_peers(network), address,
@@ -122,7 +122,7 @@ static void besiege(struct mesh *mesh, const struct mesh_node *victim)
         uint8_t bytes[4] = {150, (uint8_t)(i % OPERATOR_WIDE),
                             (uint8_t)(i / OPERATOR_WIDE % OPERATOR_NEAR),
                             (uint8_t)(1 + i / (OPERATOR_WIDE * OPERATOR_NEAR))};
-        struct host_options options = {.address = address_ipv4(bytes)};
+        struct host_options options = {.address = ip_v4(bytes)};
         struct mesh_node *node = mesh_add(mesh, &options);
         node->chain.is_hole = true;
         node->swarm_node->is_hostile = true;

@@ -122,7 +122,7 @@ static bool is_at(const struct host *host, const struct endpoint *endpoint)
 {
     // All ports of a symmetric NAT belong to the host behind it.
     bool is_any_port = host->nat == NAT_SYMMETRIC;
-    return address_equal(&host->endpoint.address, &endpoint->address) &&
+    return ip_equal(&host->endpoint.address, &endpoint->address) &&
            (is_any_port || host->endpoint.port == endpoint->port);
 }
 
@@ -130,7 +130,7 @@ struct host *world_find(const struct world *world, const struct endpoint *endpoi
 {
     struct endpoint own_port = {endpoint->address, WORLD_PORT};
     const struct endpoint *tries[] = {endpoint, &own_port};
-    for (unsigned i = 0; i < 2 && endpoint->address.family == ADDRESS_IPV4; i++) {
+    for (unsigned i = 0; i < 2 && endpoint->address.family == IP_V4; i++) {
         size_t slot = slot_of(world, tries[i]);
         for (; world->by_address[slot] != 0; slot = (slot + 1) % world->by_address_size) {
             struct host *host = world->hosts[world->by_address[slot] - 1];
@@ -141,12 +141,12 @@ struct host *world_find(const struct world *world, const struct endpoint *endpoi
     return NULL;
 }
 
-static struct address address_of(size_t index)
+static struct ip address_of(size_t index)
 {
     size_t wide = index % WIDE_COUNT;
     uint8_t bytes[4] = {(uint8_t)(20 + wide / 256), (uint8_t)(wide % 256),
                         (uint8_t)(1 + index / WIDE_COUNT), 1};
-    return address_ipv4(bytes);
+    return ip_v4(bytes);
 }
 
 static void print_line(void *context, enum log_level level, const char *line, size_t size)
@@ -164,7 +164,7 @@ static struct wall_time wall_of(void *context)
 struct host *world_add_host(struct world *world, const struct host_options *options)
 {
     struct host *host = or_abort(calloc(1, sizeof *host));
-    bool has_address = options->address.family != ADDRESS_NONE;
+    bool has_address = options->address.family != IP_NONE;
     host->world = world;
     host->index = (uint32_t)world->hosts_count;
     host->endpoint.address = has_address ? options->address : address_of(host->index);

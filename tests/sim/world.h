@@ -128,8 +128,8 @@ void world_free(struct world *world);
 
 struct host_options {
     enum nat nat;
-    struct address address; // no family: an address in a /16 of its own
-    uint16_t port;          // 0: WORLD_PORT
+    struct ip address; // no family: an address in a /16 of its own
+    uint16_t port;     // 0: WORLD_PORT
     int64_t clock_error_ms;
 };
 struct host *world_add_host(struct world *world, const struct host_options *options);

@@ -40,7 +40,7 @@ void world_free(struct dht_world *world)
 static struct endpoint endpoint_of(size_t index)
 {
     uint8_t ipv4[4] = {(uint8_t)(20 + index / 200), (uint8_t)(index % 200), 1, 1};
-    return (struct endpoint){address_ipv4(ipv4), NODE_PORT};
+    return (struct endpoint){ip_v4(ipv4), NODE_PORT};
 }
 
 // WORLD_NODES_MAX if no node has this address.

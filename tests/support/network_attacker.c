@@ -94,7 +94,7 @@ struct net_attacker *net_attack(struct net_node *victim, const struct membership
     attacker->reads = true;
     uint8_t ipv4[4] = {30, (uint8_t)index, 1, 1};
     attacker->endpoint =
-        from != NULL ? *from : (struct endpoint){address_ipv4(ipv4), (uint16_t)(50000 + index)};
+        from != NULL ? *from : (struct endpoint){ip_v4(ipv4), (uint16_t)(50000 + index)};
     simulated_identity(&attacker->identity, &world->env);
     make_transport(attacker);
     attacker->stream = network_accepted(victim->network, &attacker->endpoint, world->now);

@@ -72,7 +72,7 @@ static struct endpoint endpoint_of(const struct net_world *world, size_t index)
     uint8_t apart[4] = {20, (uint8_t)index, 1, 1};
     uint8_t together[4] = {127, 0, 0, 1};
     uint16_t port = (uint16_t)(NODE_PORT + (world->is_crowded ? index : 0));
-    return (struct endpoint){address_ipv4(world->is_crowded ? together : apart), port};
+    return (struct endpoint){ip_v4(world->is_crowded ? together : apart), port};
 }
 
 // NET_NODES_MAX if no node has this endpoint.

@@ -1,5 +1,4 @@
 // The table of all actions, and what they do, except config/reload.
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/io/daemon/backend.h"
@@ -25,15 +24,10 @@ enum { BAN_ADDRESS, BAN_SECONDS, BAN_REASON };
 enum { RECEIVER_URL, RECEIVER_AUDIENCE };
 enum { WORKER_ADDRESS, WORKER_NAME };
 
-static bool read_address(struct operation *operation, struct address *address)
+static bool read_address(struct operation *operation, struct ip *address)
 {
     const char *text = operation->values[BAN_ADDRESS].text;
-    uint8_t bytes[16];
-    if (inet_pton(AF_INET, text, bytes) == 1)
-        *address = address_ipv4(bytes);
-    else if (inet_pton(AF_INET6, text, bytes) == 1)
-        *address = address_ipv6(bytes);
-    else
+    if (!ip_parse(text, address))
         return api_problem_set(&operation->task.change.problem, 400, "address",
                                "address: \"%.63s\" is not an IP address. Write it without port and "
                                "brackets, such as 192.0.2.1 or 2001:db8::1.",
@@ -53,7 +47,7 @@ static struct network *network_of(struct operation *operation)
 
 static bool check_ban(struct operation *operation)
 {
-    struct address address;
+    struct ip address;
     return read_address(operation, &address) &&
            (operation->action->is_for_miners || network_of(operation) != NULL);
 }
@@ -65,7 +59,7 @@ static void ban(struct operation *operation, struct json_writer *answer)
     struct now now = net_loop_now(operate->core->loop);
     int64_t ms = (int64_t)operation->values[BAN_SECONDS].number * 1000;
     int64_t until_s = (now.wall.ms + ms) / 1000;
-    struct address address;
+    struct ip address;
     read_address(operation, &address);
     struct stratum_peer miner = bans_miner(&address);
     bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
@@ -85,7 +79,7 @@ static bool check_unban(struct operation *operation)
     const struct node_operate *operate = operation->operate;
     bool is_for_miners = operation->action->is_for_miners;
     struct network *network = is_for_miners ? NULL : network_of(operation);
-    struct address address, banned;
+    struct ip address, banned;
     struct mono_time until;
     size_t cursor = 0;
     if ((!is_for_miners && network == NULL) || !read_address(operation, &address))
@@ -95,7 +89,7 @@ static bool check_unban(struct operation *operation)
                                                         net_loop_now(operate->core->loop));
     while (!is_for_miners && !is_banned &&
            peers_next_ban(network_peers(network), &cursor, &banned, &until))
-        is_banned = address_is_same_host(&banned, &address);
+        is_banned = ip_is_same_host(&banned, &address);
     return is_banned ||
            api_problem_set(&operation->task.change.problem, 404, "address",
                            "address: %.63s is not banned.", operation->values[BAN_ADDRESS].text);
@@ -105,7 +99,7 @@ static void unban(struct operation *operation, struct json_writer *answer)
 {
     struct node_operate *operate = operation->operate;
     bool is_for_miners = operation->action->is_for_miners;
-    struct address address;
+    struct ip address;
     read_address(operation, &address);
     struct stratum_peer miner = bans_miner(&address);
     bans_forget(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);

@@ -140,8 +140,7 @@ static void write_refused(void *context, const struct stratum_refused_device *de
 
 static void write_ban(void *context, const struct stratum_peer *peer, struct wall_time until)
 {
-    struct address address =
-        peer->family == 4 ? address_ipv4(peer->bytes) : address_ipv6(peer->bytes);
+    struct ip address = peer->family == 4 ? ip_v4(peer->bytes) : ip_v6(peer->bytes);
     report_write_ban(context, &address, until);
 }
 

@@ -1,6 +1,5 @@
 // The documents "peers", "dht" and "chain": connected peers, peer discovery, and the state of
 // share-chain sync.
-#include <arpa/inet.h>
 #include <stdio.h>
 #include "node/api/documents/report_parts.h"
 #include "node/mining/swarm/swarm.h"
@@ -11,7 +10,7 @@ static void write_endpoint(struct json_writer *writer, const char *name,
                            const struct endpoint *endpoint)
 {
     char text[ENDPOINT_TEXT_SIZE];
-    if (endpoint == NULL || endpoint->address.family == ADDRESS_NONE) {
+    if (endpoint == NULL || endpoint->address.family == IP_NONE) {
         json_write_null(writer, name);
         return;
     }
@@ -129,12 +128,10 @@ static void write_peer(const struct report_sources *sources, const struct networ
     json_end_object(writer);
 }
 
-void report_write_ban(struct json_writer *writer, const struct address *address,
-                      struct wall_time until)
+void report_write_ban(struct json_writer *writer, const struct ip *address, struct wall_time until)
 {
-    char text[INET6_ADDRSTRLEN] = "";
-    inet_ntop(address->family == ADDRESS_IPV4 ? AF_INET : AF_INET6, address->bytes, text,
-              sizeof(text));
+    char text[IP_TEXT_SIZE];
+    ip_to_text(address, text);
     json_begin_object(writer, NULL);
     json_write_text(writer, "address", text);
     json_write_i64(writer, "until", wall_seconds(until));
@@ -173,7 +170,7 @@ static void report_peers(const struct report_sources *sources, struct report_cal
     json_end_array(writer);
     json_begin_array(writer, "bans");
     struct now now = net_loop_now(sources->loop);
-    struct address banned;
+    struct ip banned;
     struct mono_time until;
     size_t ban = 0;
     while (has_begun && report_is_private(call) &&

@@ -261,8 +261,7 @@ void report_write_outputs(const struct report_sources *sources, enum coin coin,
 void report_write_share_outputs(const struct report_sources *sources, const struct hash256 *id,
                                 enum coin coin, struct json_writer *writer);
 // A ban as an element of an array: "address" in the form that "shoal unban" accepts, and "until".
-void report_write_ban(struct json_writer *writer, const struct address *address,
-                      struct wall_time until);
+void report_write_ban(struct json_writer *writer, const struct ip *address, struct wall_time until);
 // Member "shares": the number of shares by verdict, without zeros.
 void report_write_verdicts(struct json_writer *writer, const uint64_t shares[]);
 // The state of a block of the pool: "in_chain", "mature" or "orphaned"; NULL while unknown.

@@ -1,8 +1,8 @@
 #include "node/api/routing/customer.h"
-#include <arpa/inet.h>
 #include <assert.h>
 #include <sodium.h>
 #include <string.h>
+#include "node/base/ip.h"
 
 #define ADDRESS_TEXT_SIZE 64
 
@@ -12,12 +12,12 @@ static_assert(CUSTOMER_KEY_SIZE == crypto_shorthash_BYTES, "the hash's size");
 void customer_key(const uint8_t secret[CUSTOMER_SECRET_SIZE], const char *address,
                   uint8_t key[CUSTOMER_KEY_SIZE])
 {
-    struct in6_addr six;
+    struct ip ip;
     uint8_t bytes[ADDRESS_TEXT_SIZE] = {0};
     size_t size = strnlen(address, sizeof(bytes));
-    if (inet_pton(AF_INET6, address, &six) == 1 && !IN6_IS_ADDR_V4MAPPED(&six)) {
+    if (ip_parse(address, &ip) && ip.family == IP_V6) {
         size = 8; // a /64 belongs to one customer
-        memcpy(bytes, &six, size);
+        memcpy(bytes, ip.bytes, size);
     } else if (strncasecmp(address, "::ffff:", 7) == 0) {
         size -= 7;
         memcpy(bytes, address + 7, size);

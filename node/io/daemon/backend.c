@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/base/memory.h"
 
 #define CALL_BODY_MAX           65536
@@ -48,9 +49,9 @@ const char *daemon_state_text(enum daemon_state state)
 
 int64_t backend_back_off(struct backend *backend, int64_t *backoff_ms)
 {
-    int64_t wait_ms = *backoff_ms;
-    *backoff_ms =
-        wait_ms * 2 < backend->config.backoff_max_ms ? wait_ms * 2 : backend->config.backoff_max_ms;
+    const struct backend_config *config = &backend->config;
+    int64_t wait_ms = backoff_next(*backoff_ms, config->backoff_min_ms, config->backoff_max_ms);
+    *backoff_ms = wait_ms;
     return wait_ms - (int64_t)env_random_below(backend->env, (uint64_t)wait_ms / 2 + 1);
 }
 
@@ -254,7 +255,6 @@ static bool init_daemon(struct backend *backend, size_t i, char error[BACKEND_ER
     daemon->backend = backend;
     daemon->index = i;
     daemon->probe_at = backend->started_at;
-    daemon->backoff_ms = backend->config.backoff_min_ms;
     daemon->good_since = backend->started_at;
     daemon->behind_since = MONO_NEVER;
     daemon->height = -1;
@@ -277,7 +277,6 @@ static void init_parts(struct backend *backend)
     many_init(&backend->headers.many);
     many_init(&backend->watch.many);
     backend->headers.retry_at = MONO_NEVER;
-    backend->headers.backoff_ms = backend->config.backoff_min_ms;
     templates->refresh_at = MONO_NEVER;
     templates->poll_at = MONO_NEVER;
     templates->longpoll_at = MONO_NEVER;

@@ -40,7 +40,7 @@ static void finish(struct backend *backend, enum headers_result result)
     struct headers_state *headers = &backend->headers;
     headers->phase = HEADERS_IDLE;
     headers->is_wanted = false;
-    headers->backoff_ms = backend->config.backoff_min_ms;
+    headers->backoff_ms = 0;
     log_once(backend, "");
     struct hash256 tip = headers->tip;
     backend_wake(backend); // a template may wait for the header

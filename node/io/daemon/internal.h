@@ -174,7 +174,7 @@ void backend_leave_active(struct backend *backend);
 // Moves `next` forward to the deadline. Ignores a deadline that has passed: an answer is pending
 // then, not a time.
 void deadline_add(struct mono_time *next, struct mono_time deadline, struct now now);
-// Returns the delay before the next try and doubles the stored one up to the cap. The result is
+// Doubles *backoff_ms (0 after a success) and returns the delay before the next try. The result is
 // shorter by a random part, at most half, so that nodes do not retry in step.
 int64_t backend_back_off(struct backend *backend, int64_t *backoff_ms);
 void call_slot_init(struct call_slot *slot);

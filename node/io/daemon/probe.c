@@ -9,7 +9,7 @@ static void clear_error(struct coin_daemon *daemon)
 {
     daemon->error[0] = '\0';
     daemon->is_template_fault = false;
-    daemon->backoff_ms = daemon->backend->config.backoff_min_ms;
+    daemon->backoff_ms = 0;
     if (daemon->logged[0] != '\0') {
         daemon->logged[0] = '\0';
         log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon works again",
@@ -74,7 +74,7 @@ void coin_daemon_sent_template(struct coin_daemon *daemon)
 {
     if (daemon->is_template_fault)
         clear_error(daemon);
-    daemon->backoff_ms = daemon->backend->config.backoff_min_ms;
+    daemon->backoff_ms = 0;
 }
 
 // Compares tips by chainwork if both daemons report it, else by height.

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/io/daemon/internal.h"
 #include "node/base/memory.h"
 
@@ -115,9 +116,8 @@ static void try_later(struct delivery *delivery, const char *error)
                   LOG_TEXT("daemon", backend->daemons[daemon_index(delivery)].link.shown),
                   LOG_TEXT("problem", error));
     }
+    delivery->backoff_ms = backoff_next(delivery->backoff_ms, RETRY_FIRST_MS, RETRY_MOST_MS);
     delivery->try_at = mono_after(now, delivery->backoff_ms);
-    delivery->backoff_ms =
-        delivery->backoff_ms * 2 < RETRY_MOST_MS ? delivery->backoff_ms * 2 : RETRY_MOST_MS;
     backend_wake(backend);
 }
 
@@ -275,7 +275,6 @@ void backend_submit_block(struct backend *backend, const struct hash256 *hash, c
     LIST_INSERT_HEAD(&backend->submissions, submission, link);
     for (size_t i = 0; i < backend->config.daemons_count; i++) {
         submission->deliveries[i].submission = submission;
-        submission->deliveries[i].backoff_ms = RETRY_FIRST_MS;
         submission->deliveries[i].timeout_ms = backend->config.template_timeout_ms;
         send_block(&submission->deliveries[i]);
     }

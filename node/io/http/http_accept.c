@@ -3,9 +3,7 @@
 #include <gnutls/gnutls.h>
 #include <microhttpd.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/socket.h>
-#include "node/base/home_network.h"
 #include "node/base/memory.h"
 #include "node/io/http/http_internal.h"
 
@@ -73,29 +71,29 @@ static bool begin_handshake(struct http_connection *connection)
     return uv_poll_start(&handshake->poll, UV_READABLE, on_poll) == 0;
 }
 
-static bool is_from(const struct http_connection *connection, const uint8_t *ip)
+static bool is_from(const struct http_connection *connection, const struct ip *host)
 {
-    return ip == NULL || memcmp(connection->ip, ip, sizeof(connection->ip)) == 0;
+    return host == NULL || ip_equal(&connection->host, host);
 }
 
-// Counts connections of this address, or of all if `ip` is NULL.
-static size_t count_open(const struct http_core *core, const uint8_t *ip)
+// Counts connections of this host, or of all if `host` is NULL.
+static size_t count_open(const struct http_core *core, const struct ip *host)
 {
     size_t count = 0;
     const struct http_connection *at;
     LIST_FOREACH(at, &core->connections, link)
-        count += at->state != HTTP_ENDED && is_from(at, ip);
+        count += at->state != HTTP_ENDED && is_from(at, host);
     return count;
 }
 
 // Returns the connection that has waited longest for its client: for a request, for the rest of
 // one, or for an answer to be read. NULL if there is none.
-static struct http_connection *find_silent(const struct http_core *core, const uint8_t *ip)
+static struct http_connection *find_silent(const struct http_core *core, const struct ip *host)
 {
     struct http_connection *silent = NULL, *at;
     LIST_FOREACH(at, &core->connections, link) {
         bool is_waiting = at->state == HTTP_READING || at->state == HTTP_SENDING;
-        if (is_waiting && is_from(at, ip) && (silent == NULL || at->since.ms < silent->since.ms))
+        if (is_waiting && is_from(at, host) && (silent == NULL || at->since.ms < silent->since.ms))
             silent = at;
     }
     return silent;
@@ -106,12 +104,12 @@ static struct http_connection *find_silent(const struct http_core *core, const u
 static bool make_room(const struct http_connection *connection)
 {
     const struct http_core *core = connection->core;
-    const uint8_t *ip = connection->ip;
+    const struct ip *host = &connection->host;
     bool is_crowd =
-        !connection->request.is_loopback && count_open(core, ip) >= CONNECTIONS_PER_ADDRESS;
+        !connection->request.is_loopback && count_open(core, host) >= CONNECTIONS_PER_ADDRESS;
     if (!is_crowd && count_open(core, NULL) < HTTP_CONNECTIONS_MAX)
         return true;
-    struct http_connection *silent = find_silent(core, is_crowd ? ip : NULL);
+    struct http_connection *silent = find_silent(core, is_crowd ? host : NULL);
     if (silent == NULL)
         return false;
     http_connection_drop(silent);
@@ -124,16 +122,12 @@ void http_connection_accept(void *context, struct net_connection *socket)
     struct http_connection *connection = memory_new(1, sizeof(*connection));
     struct sockaddr_storage address;
     connection->core = core;
-    static const uint8_t mapped[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
     const struct net_address *peer = net_connection_peer(socket);
-    const uint8_t *ip = peer->ip;
-    bool is_v4 = memcmp(ip, mapped, sizeof(mapped)) == 0;
-    memcpy(connection->ip, ip, is_v4 ? sizeof(connection->ip) : sizeof(connection->ip) / 2);
-    inet_ntop(is_v4 ? AF_INET : AF_INET6, is_v4 ? ip + 12 : ip, connection->address,
-              sizeof(connection->address));
+    connection->host = ip_host(&peer->ip);
+    ip_to_text(&peer->ip, connection->address);
     connection->request.address = connection->address;
-    connection->request.is_loopback = home_network_is_loopback(ip);
-    connection->request.is_home = home_network_has_address(ip);
+    connection->request.is_loopback = ip_is_loopback(&peer->ip);
+    connection->request.is_home = ip_is_home(&peer->ip);
     if (!net_address_to_socket(peer, &address) || !make_room(connection)) {
         core->counts.refused++;
         free(connection);

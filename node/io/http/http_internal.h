@@ -3,6 +3,7 @@
 #define SHOAL_NODE_IO_HTTP_HTTP_INTERNAL_H
 
 #include <arpa/inet.h>
+#include "node/base/ring.h"
 #include "node/io/http/http_server.h"
 #include "node/io/net/internal.h"
 #include "node/io/net/tls.h"
@@ -30,8 +31,9 @@ struct http_socket; // a WebSocket taken over from the library
 
 struct http_stream {
     uint32_t kinds;
-    struct http_message **queue; // ring buffer
-    size_t first, count, capacity;
+    struct http_message **queue;
+    struct ring ring;
+    size_t capacity;
     size_t bytes;
     // Bytes sent to it at its start, which do not count against the limit
     size_t allowance;
@@ -48,8 +50,8 @@ struct http_connection {
     LIST_ENTRY(http_connection) link;
     struct MHD_Connection *library; // the library's object
     int descriptor;                 // owned by the library
-    uint8_t ip[16];                 // for IPv6 only the /64, because one customer has all of it
-    char address[INET6_ADDRSTRLEN];
+    struct ip host;                 // of the client: see ip_host
+    char address[IP_TEXT_SIZE];
     enum http_state state;
     bool is_suspended;                // the library ignores the connection
     struct mono_time since, deadline; // entry into the state, and its time limit

@@ -1,10 +1,10 @@
 #include "node/io/http/http_request.h"
-#include <arpa/inet.h>
 #include <microhttpd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/home_network.h"
+#include "node/base/ip.h"
 #include "node/io/http/http_server.h"
 
 static const char *const method_names[] = {
@@ -204,7 +204,7 @@ static bool is_own_host(const struct http_request *request,
                         const struct http_server_options *options)
 {
     char name[256];
-    uint8_t ip[16];
+    struct ip ip;
     const char *host = request->fields[HTTP_HOST];
     size_t size = strlen(host);
     if (size == 0)
@@ -218,16 +218,12 @@ static bool is_own_host(const struct http_request *request,
         return false;
     if (colon != NULL)
         *colon = '\0';
-    if (name[0] == '[') {
-        if (end == NULL || end[1] != '\0')
-            return false;
-        *end = '\0';
-        return inet_pton(AF_INET6, name + 1, ip) == 1;
-    }
     size = strlen(name);
+    if (name[0] == '[')
+        return ip_parse_host(name, size, &ip);
     if (size > 1 && name[size - 1] == '.')
         name[size - 1] = '\0'; // a trailing dot marks the same name as fully qualified
-    return inet_pton(AF_INET, name, ip) == 1 || strcasecmp(name, "localhost") == 0 ||
+    return ip_parse_host(name, strlen(name), &ip) || strcasecmp(name, "localhost") == 0 ||
            is_configured(options, name) || (!request->is_loopback && home_network_has_name(name));
 }
 

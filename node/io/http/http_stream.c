@@ -16,7 +16,6 @@
 #define QUIET_MS            15000
 #define CLOSING_MS          5000 // time limit for the last messages
 #define STREAMS_PER_ADDRESS 32
-#define QUEUE_FIRST         16
 #define EVENTS_PIECE_SIZE   16384 // memory for each reader of server-sent events
 #define DEAF_MS             75000 // longest time without any frame of the client, such as a pong
 #define RECEIVED_BYTES_MAX  65536 // limit of received bytes between two messages sent
@@ -104,28 +103,18 @@ void http_stream_add(struct http_connection *connection, struct http_message *me
         drop_slow(connection);
         return;
     }
-    if (stream->count == stream->capacity) {
-        size_t capacity = stream->capacity == 0 ? QUEUE_FIRST : 2 * stream->capacity;
-        struct http_message **queue = memory_new(capacity, sizeof(struct http_message *));
-        for (size_t i = 0; i < stream->count; i++)
-            queue[i] = stream->queue[(stream->first + i) % stream->capacity];
-        free(stream->queue);
-        stream->queue = queue;
-        stream->capacity = capacity;
-        stream->first = 0;
-    }
-    stream->queue[(stream->first + stream->count) % stream->capacity] = http_message_ref(message);
-    stream->count++;
+    if (stream->ring.count == stream->capacity)
+        stream->queue = ring_grow(&stream->ring, stream->queue, &stream->capacity,
+                                  sizeof(struct http_message *));
+    stream->queue[ring_push(&stream->ring, stream->capacity)] = http_message_ref(message);
     stream->bytes += size;
 }
 
 // Removes the oldest message from a queue that is not empty. The caller owns the reference.
 static struct http_message *take_message(struct http_stream *stream)
 {
-    struct http_message *message = stream->queue[stream->first];
+    struct http_message *message = stream->queue[ring_pop(&stream->ring, stream->capacity)];
     stream->bytes -= http_message_size(message);
-    stream->first = (stream->first + 1) % stream->capacity;
-    stream->count--;
     return message;
 }
 
@@ -137,7 +126,7 @@ static ssize_t give_events(void *context, uint64_t position, char *out, size_t s
     (void)position;
     if (stream == NULL)
         return MHD_CONTENT_READER_END_WITH_ERROR;
-    while (stream->count > 0 && stream->rest.size < size) {
+    while (stream->ring.count > 0 && stream->rest.size < size) {
         struct http_message *message = take_message(stream);
         http_message_write_event(message, &stream->rest);
         http_message_unref(message);
@@ -196,9 +185,9 @@ static void socket_flush(struct http_connection *connection)
 {
     struct buffer *out = &connection->core->scratch;
     struct http_stream *stream = connection->stream;
-    while (stream->count > 0 && net_connection_queued(stream->socket->socket) == 0) {
+    while (stream->ring.count > 0 && net_connection_queued(stream->socket->socket) == 0) {
         buffer_reset(out);
-        while (stream->count > 0 && out->size < HTTP_PIECE_SIZE) {
+        while (stream->ring.count > 0 && out->size < HTTP_PIECE_SIZE) {
             struct http_message *message = take_message(stream);
             http_message_write_socket(message, out);
             http_message_unref(message);
@@ -328,7 +317,7 @@ static bool is_one_too_many(const struct http_connection *connection)
     size_t count = 0;
     const struct http_connection *at;
     LIST_FOREACH(at, &connection->core->connections, link)
-        count += at->stream != NULL && memcmp(at->ip, connection->ip, sizeof(at->ip)) == 0;
+        count += at->stream != NULL && ip_equal(&at->host, &connection->host);
     return connection->core->counts.streams >= HTTP_STREAMS_MAX ||
            (!connection->request.is_loopback && count >= STREAMS_PER_ADDRESS);
 }
@@ -386,7 +375,7 @@ void http_stream_end(struct http_connection *connection)
         if (stream->socket->socket != NULL)
             close_socket(stream->socket);
     }
-    while (stream->count > 0)
+    while (stream->ring.count > 0)
         http_message_unref(take_message(stream));
     buffer_clear(&stream->rest);
     free(stream->queue);
@@ -397,7 +386,7 @@ void http_stream_end(struct http_connection *connection)
 
 void http_stream_flush(struct http_connection *connection)
 {
-    if (connection->stream == NULL || connection->stream->count == 0)
+    if (connection->stream == NULL || connection->stream->ring.count == 0)
         return;
     if (connection->stream->socket != NULL)
         socket_flush(connection);

@@ -3,21 +3,18 @@
 #include <stdio.h>
 #include <string.h>
 
-static const uint8_t v4_prefix[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-
 void net_address_from_socket(const struct sockaddr *from, struct net_address *to)
 {
     memset(to, 0, sizeof(*to));
     if (from->sa_family == AF_INET) {
         struct sockaddr_in v4;
         memcpy(&v4, from, sizeof(v4));
-        memcpy(to->ip, v4_prefix, 12);
-        memcpy(to->ip + 12, &v4.sin_addr, 4);
+        to->ip = ip_v4((const uint8_t *)&v4.sin_addr);
         to->port = ntohs(v4.sin_port);
     } else if (from->sa_family == AF_INET6) {
         struct sockaddr_in6 v6;
         memcpy(&v6, from, sizeof(v6));
-        memcpy(to->ip, &v6.sin6_addr, 16);
+        to->ip = ip_v6(v6.sin6_addr.s6_addr);
         to->port = ntohs(v6.sin6_port);
     } else {
         to->is_unix = true;
@@ -29,35 +26,29 @@ bool net_address_to_socket(const struct net_address *from, struct sockaddr_stora
     memset(to, 0, sizeof(*to));
     if (from->is_unix)
         return false;
-    if (memcmp(from->ip, v4_prefix, 12) == 0) {
+    if (from->ip.family == IP_V4) {
         struct sockaddr_in v4 = {.sin_family = AF_INET, .sin_port = htons(from->port)};
-        memcpy(&v4.sin_addr, from->ip + 12, 4);
+        memcpy(&v4.sin_addr, from->ip.bytes, 4);
         memcpy(to, &v4, sizeof(v4));
         return true;
     }
     struct sockaddr_in6 v6 = {.sin6_family = AF_INET6, .sin6_port = htons(from->port)};
-    memcpy(&v6.sin6_addr, from->ip, 16);
+    memcpy(&v6.sin6_addr, from->ip.bytes, 16);
     memcpy(to, &v6, sizeof(v6));
     return true;
 }
 
 void net_address_to_text(const struct net_address *address, char out[NET_ADDRESS_TEXT_SIZE])
 {
-    char ip[INET6_ADDRSTRLEN] = "";
-    if (address->is_unix) {
+    if (address->is_unix)
         snprintf(out, NET_ADDRESS_TEXT_SIZE, "unix");
-    } else if (memcmp(address->ip, v4_prefix, 12) == 0) {
-        inet_ntop(AF_INET, address->ip + 12, ip, sizeof(ip));
-        snprintf(out, NET_ADDRESS_TEXT_SIZE, "%s:%u", ip, (unsigned)address->port);
-    } else {
-        inet_ntop(AF_INET6, address->ip, ip, sizeof(ip));
-        snprintf(out, NET_ADDRESS_TEXT_SIZE, "[%s]:%u", ip, (unsigned)address->port);
-    }
+    else
+        ip_port_to_text(&address->ip, address->port, out);
 }
 
 bool net_address_equal(const struct net_address *a, const struct net_address *b)
 {
-    return memcmp(a->ip, b->ip, sizeof(a->ip)) == 0 && a->port == b->port;
+    return ip_equal(&a->ip, &b->ip) && a->port == b->port;
 }
 
 // Reads a port of decimal digits, 0 to 65535.

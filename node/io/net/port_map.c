@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/io/net/blocking.h"
 #include "node/io/net/router.h"
 #include "node/base/memory.h"
@@ -63,9 +64,7 @@ static void talk_run(void *data, struct net_blocking_call *call)
 
 static void retry_later(struct net_port_map *map)
 {
-    map->retry_s = map->retry_s == 0 ? RETRY_MIN_S : 2 * map->retry_s;
-    if (map->retry_s > RETRY_MAX_S)
-        map->retry_s = RETRY_MAX_S;
+    map->retry_s = backoff_next(map->retry_s, RETRY_MIN_S, RETRY_MAX_S);
     struct mono_time now = net_loop_now(map->loop).mono;
     net_timer_start(map->timer, mono_after(now, map->retry_s * 1000));
 }

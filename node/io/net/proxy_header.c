@@ -101,12 +101,10 @@ static enum proxy_header_result read_text(const uint8_t *bytes, size_t size,
 static void read_binary_source(uint8_t family, const uint8_t *body, struct net_address *source)
 {
     if (family == FAMILY_TCP4) {
-        static const uint8_t mapped[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-        memcpy(source->ip, mapped, 12);
-        memcpy(source->ip + 12, body, 4);
+        source->ip = ip_v4(body);
         source->port = (uint16_t)(body[8] << 8 | body[9]);
     } else {
-        memcpy(source->ip, body, 16);
+        source->ip = ip_v6(body);
         source->port = (uint16_t)(body[32] << 8 | body[33]);
     }
     source->is_unix = false;

@@ -8,16 +8,17 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "node/base/ip.h"
 #include "node/base/log.h"
 #include "node/io/net/loop.h"
 
 struct net_address {
-    uint8_t ip[16]; // network byte order; IPv4 as ::ffff:a.b.c.d
+    struct ip ip;
     uint16_t port;
     bool is_unix; // ip and port are zero
 };
 
-#define NET_ADDRESS_TEXT_SIZE 56
+#define NET_ADDRESS_TEXT_SIZE IP_PORT_TEXT_SIZE
 // "1.2.3.4:5", "[::1]:5" or "unix".
 void net_address_to_text(const struct net_address *address, char out[NET_ADDRESS_TEXT_SIZE]);
 // True if IP address and port are the same.

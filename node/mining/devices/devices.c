@@ -1,9 +1,7 @@
 #include "node/mining/devices/devices.h"
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/home_network.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
@@ -62,10 +60,10 @@ static struct now now_of(const struct devices *devices)
 bool devices_may_request(const struct devices_options *options,
                          const struct device_session *session)
 {
-    const uint8_t *ip = session->address->ip;
+    const struct ip *ip = &session->address->ip;
     // Behind loopback there are local proxies and tunnels, and the services of this machine.
-    return !session->address->is_unix && !session->is_proxied && home_network_has_address(ip) &&
-           (!home_network_is_loopback(ip) || options->has_loopback);
+    return !session->address->is_unix && !session->is_proxied && ip_is_home(ip) &&
+           (!ip_is_loopback(ip) || options->has_loopback);
 }
 
 // Ends an attempt. text: NULL without an answer.
@@ -137,12 +135,9 @@ static const struct net_connection_events call_events = {
 
 static void address_text(const struct net_address *address, bool is_url, char out[64])
 {
-    char text[INET6_ADDRSTRLEN];
-    static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
-    bool is_v4 = memcmp(address->ip, mapped, sizeof(mapped)) == 0;
-    inet_ntop(is_v4 ? AF_INET : AF_INET6, is_v4 ? address->ip + 12 : address->ip, text,
-              sizeof(text));
-    snprintf(out, 64, is_v4 || !is_url ? "%s" : "[%s]", text);
+    char text[IP_TEXT_SIZE];
+    ip_to_text(&address->ip, text);
+    snprintf(out, 64, address->ip.family == IP_V4 || !is_url ? "%s" : "[%s]", text);
 }
 
 static void request_axeos(struct device *device)
@@ -223,7 +218,7 @@ static void see(void *visitor, const struct device_session *session)
 static int compare_addresses(const void *a, const void *b)
 {
     const struct device_candidate *left = a, *right = b;
-    return memcmp(left->address.ip, right->address.ip, sizeof(left->address.ip));
+    return ip_compare(&left->address.ip, &right->address.ip);
 }
 
 static int compare_keys(const void *a, const void *b)
@@ -253,8 +248,7 @@ static void keep_single(struct device_candidates *candidates,
 static void take_up(struct devices *devices, const struct device_candidate *candidate)
 {
     struct device *device = map_find(devices->all, &candidate->key);
-    bool is_same = device != NULL && memcmp(device->address.ip, candidate->address.ip,
-                                            sizeof(device->address.ip)) == 0;
+    bool is_same = device != NULL && ip_equal(&device->address.ip, &candidate->address.ip);
     if (!is_same) {
         if (device != NULL)
             free_device(map_remove(devices->all, &candidate->key));

@@ -14,28 +14,27 @@ struct ban_key {
 
 // One key per banned host: an IPv4 address, or an IPv6 /64. An address_group has only 7 bytes of
 // the /64, so the last one is appended.
-static struct ban_key make_key(enum bans_kind kind, const struct address *address)
+static struct ban_key make_key(enum bans_kind kind, const struct ip *address)
 {
     struct ban_key key;
     struct buffer buffer;
     buffer_init_fixed(&buffer, key.bytes, sizeof(key.bytes));
     write_bytes(&buffer, names[kind], strlen(names[kind]));
     write_u64(&buffer, address_group(address, 32, 56).value);
-    if (address->family == ADDRESS_IPV6)
+    if (address->family == IP_V6)
         write_u8(&buffer, address->bytes[7]);
     key.size = buffer.size;
     return key;
 }
 
-struct stratum_peer bans_miner(const struct address *address)
+struct stratum_peer bans_miner(const struct ip *address)
 {
-    struct stratum_peer peer = {.family = address->family == ADDRESS_IPV4 ? 4 : 6};
+    struct stratum_peer peer = {.family = address->family == IP_V4 ? 4 : 6};
     memcpy(peer.bytes, address->bytes, sizeof(peer.bytes));
     return peer;
 }
 
-void bans_keep(struct store *store, enum bans_kind kind, const struct address *address,
-               int64_t until_s)
+void bans_keep(struct store *store, enum bans_kind kind, const struct ip *address, int64_t until_s)
 {
     uint8_t value[VALUE_SIZE];
     struct buffer buffer;
@@ -47,7 +46,7 @@ void bans_keep(struct store *store, enum bans_kind kind, const struct address *a
     store_put(store, STORE_META, key.bytes, key.size, value, sizeof(value));
 }
 
-void bans_forget(struct store *store, enum bans_kind kind, const struct address *address)
+void bans_forget(struct store *store, enum bans_kind kind, const struct ip *address)
 {
     struct ban_key key = make_key(kind, address);
     store_remove(store, STORE_META, key.bytes, key.size);
@@ -59,7 +58,7 @@ struct bans_restore {
     struct stratum *stratum; // of miners
     struct now now;
     size_t over_count; // expired bans to delete, as many as fit; the rest next time
-    struct address over[64];
+    struct ip over[64];
 };
 
 static bool restore(void *context, const void *key, size_t key_size, const void *value,
@@ -67,12 +66,12 @@ static bool restore(void *context, const void *key, size_t key_size, const void 
 {
     struct bans_restore *all = context;
     struct reader reader = reader_init(value, value_size);
-    struct address address = {0};
+    struct ip address = {0};
     size_t name_size = strlen(names[all->kind]);
     if (key_size < name_size || memcmp(key, names[all->kind], name_size) != 0)
         return false; // past the last ban
     int64_t left_ms = (int64_t)read_u64(&reader) * 1000 - all->now.wall.ms;
-    address.family = read_u8(&reader) == ADDRESS_IPV4 ? ADDRESS_IPV4 : ADDRESS_IPV6;
+    address.family = read_u8(&reader) == IP_V4 ? IP_V4 : IP_V6;
     read_bytes(&reader, address.bytes, sizeof(address.bytes));
     if (!reader_is_done(&reader))
         return true;

@@ -239,7 +239,7 @@ static void begin(struct swarm *swarm)
     swarm->begun = now.mono;
     swarm->knew_peers = stats.book > 0;
     bans_restore_nodes(swarm->core->store, swarm->network, now);
-    if (swarm->mapped.address.family != ADDRESS_NONE)
+    if (swarm->mapped.address.family != IP_NONE)
         network_set_endpoint(swarm->network, &swarm->mapped, now);
     swarm->events.changed(swarm->events.context);
     log_begin(swarm);
@@ -281,7 +281,7 @@ static void on_mapped(void *context, const struct net_address *outside)
     struct endpoint endpoint = swarm_endpoint(outside);
     char text[ENDPOINT_TEXT_SIZE];
     endpoint_to_text(&endpoint, text);
-    bool is_public = address_is_public(&endpoint.address);
+    bool is_public = ip_is_public(&endpoint.address);
     snprintf(swarm->mapping, sizeof(swarm->mapping), "%s is forwarded to this machine%s", text,
              is_public ? "" : ", but is not public: the router is behind another one");
     log_event(swarm->core->log, is_public ? LOG_INFO : LOG_WARN, "network",
@@ -299,7 +299,7 @@ static void on_unmapped(void *context, const char *reason)
               LOG_TEXT("reason", reason),
               LOG_TEXT("what_to_do", "none needed if this machine has a public address; otherwise "
                                      "forward the port manually, or set upnp = 0"));
-    bool was_mapped = swarm->mapped.address.family != ADDRESS_NONE;
+    bool was_mapped = swarm->mapped.address.family != IP_NONE;
     swarm->mapped = (struct endpoint){.port = 0};
     if (was_mapped && swarm->network != NULL)
         network_set_endpoint(swarm->network, &swarm->mapped, net_loop_now(swarm->core->loop));
@@ -313,11 +313,11 @@ static bool wants_mapping(const struct swarm *swarm)
     bool is_open = false;
     for (size_t i = 0; i < config->peer_listen.count; i++) {
         struct endpoint endpoint;
-        is_open = is_open || (swarm_parse_endpoint(config->peer_listen.items[i], 0, &endpoint) &&
-                              endpoint.address.family == ADDRESS_IPV4 &&
-                              endpoint.address.bytes[0] != loopback);
+        is_open =
+            is_open || (swarm_parse_endpoint(config->peer_listen.items[i], 0, &endpoint) &&
+                        endpoint.address.family == IP_V4 && endpoint.address.bytes[0] != loopback);
     }
-    return config->upnp && is_open && swarm->public_ipv4.address.family == ADDRESS_NONE;
+    return config->upnp && is_open && swarm->public_ipv4.address.family == IP_NONE;
 }
 
 static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
@@ -332,7 +332,7 @@ static bool read_public(struct swarm *swarm, char error[NODE_ERROR_SIZE])
                      list->items[i]);
             return false;
         }
-        bool is_ipv6 = endpoint.address.family == ADDRESS_IPV6;
+        bool is_ipv6 = endpoint.address.family == IP_V6;
         *(is_ipv6 ? &swarm->public_ipv6 : &swarm->public_ipv4) = endpoint;
     }
     return true;

@@ -94,7 +94,7 @@ void swarm_seeds_clear(struct swarm *swarm)
 
 static bool has_host(const struct endpoint *endpoint)
 {
-    return endpoint->address.family != ADDRESS_NONE;
+    return endpoint->address.family != IP_NONE;
 }
 
 // The configured address, else the learned one, else that of the listener.

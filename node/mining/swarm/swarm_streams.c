@@ -1,6 +1,5 @@
 // Sockets of the swarm: TCP listeners and connections, and UDP for both address families. It passes
 // bytes between sockets and the network engine.
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,29 +17,20 @@
 
 struct endpoint swarm_endpoint(const struct net_address *address)
 {
-    return (struct endpoint){.address = address_ipv6(address->ip), .port = address->port};
+    return (struct endpoint){.address = address->ip, .port = address->port};
 }
 
 bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoint *endpoint)
 {
-    char host[INET6_ADDRSTRLEN + 2];
-    uint8_t bytes[16];
-    *endpoint = (struct endpoint){.port = 0};
-    bool is_ipv6 = text[0] == '[';
-    const char *end = is_ipv6 ? strchr(text, ']') : text + strcspn(text, ":");
-    size_t size = end == NULL ? sizeof(host) : (size_t)(end - text) - (is_ipv6 ? 1 : 0);
-    if (end == NULL || size >= sizeof(host))
-        return false;
-    memcpy(host, text + (is_ipv6 ? 1 : 0), size);
-    host[size] = '\0';
-    if (inet_pton(is_ipv6 ? AF_INET6 : AF_INET, host, bytes) != 1)
-        return false;
-    end += is_ipv6 ? 1 : 0;
+    struct ip ip;
     uint64_t port = default_port;
-    if (*end != '\0' && (*end != ':' || !config_parse_count(end + 1, UINT16_MAX, &port)))
+    const char *bracket = strchr(text, ']');
+    const char *end = bracket != NULL ? bracket + 1 : text + strcspn(text, ":");
+    *endpoint = (struct endpoint){.port = 0};
+    if (!ip_parse_host(text, (size_t)(end - text), &ip) ||
+        (*end != '\0' && (*end != ':' || !config_parse_count(end + 1, UINT16_MAX, &port))))
         return false;
-    endpoint->address = is_ipv6 ? address_ipv6(bytes) : address_ipv4(bytes);
-    endpoint->port = (uint16_t)port;
+    *endpoint = (struct endpoint){ip, (uint16_t)port};
     return true;
 }
 
@@ -171,8 +161,7 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
     struct now now = net_loop_now(swarm->core->loop);
     if (swarm->network == NULL || !peers_find_server(network_peers(swarm->network), now, &endpoint))
         return false;
-    inet_ntop(endpoint.address.family == ADDRESS_IPV6 ? AF_INET6 : AF_INET, endpoint.address.bytes,
-              host, SWARM_HOST_SIZE);
+    ip_to_text(&endpoint.address, host);
     *port = endpoint.port;
     return true;
 }
@@ -180,9 +169,8 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
 static void on_connect(void *context, uint32_t number, const struct endpoint *to)
 {
     struct swarm *swarm = context;
-    char host[INET6_ADDRSTRLEN];
-    inet_ntop(to->address.family == ADDRESS_IPV6 ? AF_INET6 : AF_INET, to->address.bytes, host,
-              sizeof(host));
+    char host[IP_TEXT_SIZE];
+    ip_to_text(&to->address, host);
     struct net_connect_options options = {.host = host,
                                           .port = to->port,
                                           .timeout_ms = DIAL_TIMEOUT_MS,
@@ -219,9 +207,8 @@ static void on_send_datagram(void *context, const struct endpoint *to, const uin
                              size_t size)
 {
     struct swarm *swarm = context;
-    bool is_ipv6 = to->address.family == ADDRESS_IPV6;
-    struct net_address address = {.port = to->port, .ip = {[10] = 0xff, [11] = 0xff}};
-    memcpy(address.ip + (is_ipv6 ? 0 : 12), to->address.bytes, is_ipv6 ? 16 : 4);
+    bool is_ipv6 = to->address.family == IP_V6;
+    struct net_address address = {.ip = to->address, .port = to->port};
     // The first socket of each family is used for sending.
     if (is_ipv6 ? swarm->udp_ipv6_count > 0 : swarm->udp_ipv4_count > 0)
         net_udp_send(is_ipv6 ? swarm->udp_ipv6[0] : swarm->udp_ipv4[0], &address, data, size);

@@ -26,8 +26,11 @@ static const struct member fact_rows[] = {
 const struct members upgrade_facts = MEMBERS_OF(fact_rows);
 
 static const struct member connection_rows[] = {
-    CONNECTION(session),   CONNECTION(listener),     CONNECTION(peer.ip),
-    CONNECTION(peer.port), CONNECTION(peer.is_unix),
+    CONNECTION(session),
+    CONNECTION(listener),
+    {"peer.ip", offsetof(struct miners_connection, peer_v6), 16},
+    CONNECTION(peer.port),
+    CONNECTION(peer.is_unix),
 };
 const struct members upgrade_connection = MEMBERS_OF(connection_rows);
 
@@ -192,6 +195,8 @@ static bool restore(struct takeover *takeover, struct node_upgrade *upgrade)
             continue;
         struct miners_connection connection = {.session = 0};
         read_members(field.value, &upgrade_connection, &connection);
+        if (!connection.peer.is_unix)
+            connection.peer.ip = ip_v6(connection.peer_v6);
         connection.descriptor = takeover->files[takeover->files_taken++];
         is_restored = is_restored && miners_take_over(&upgrade->mining->miners, &connection);
     }

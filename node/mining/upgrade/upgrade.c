@@ -158,7 +158,9 @@ static void save_all(struct passing *passing, uint64_t frozen_ns, struct buffer 
     field_end(out, place);
     for (size_t i = 0; i < passing->count; i++) {
         place = field_begin(out, "connection");
-        write_members(out, &upgrade_connection, &passing->connections[i]);
+        struct miners_connection connection = passing->connections[i];
+        ip_to_v6(&connection.peer.ip, connection.peer_v6);
+        write_members(out, &upgrade_connection, &connection);
         field_end(out, place);
     }
 }

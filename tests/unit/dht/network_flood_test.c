@@ -85,7 +85,7 @@ static void silent_connections_cost_little_and_end(void **state)
     size_t before = stats_of(node).memory;
     for (unsigned i = 0; i < 600; i++) {
         uint8_t ipv4[4] = {40, (uint8_t)(i / 100), (uint8_t)(i % 20), (uint8_t)(i % 100)};
-        struct endpoint from = {address_ipv4(ipv4), (uint16_t)(1000 + i)};
+        struct endpoint from = {ip_v4(ipv4), (uint16_t)(1000 + i)};
         accepted += network_accepted(node->network, &from, world->now) != 0;
         net_run(world, 5);
     }

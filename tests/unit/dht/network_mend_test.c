@@ -146,7 +146,7 @@ static void newcomer_gets_in_among_slow_strangers(void **state)
     struct net_node *node = &world->nodes[0];
     for (unsigned i = 0; i < 300; i++) {
         uint8_t ipv4[4] = {41, (uint8_t)(i / 256), (uint8_t)i, 1};
-        struct endpoint from = {address_ipv4(ipv4), 1000};
+        struct endpoint from = {ip_v4(ipv4), 1000};
         network_accepted(node->network, &from, world->now);
         net_run(world, 15);
     }

@@ -85,7 +85,7 @@ static struct now at(int64_t ms)
 
 // Returns the decoded answer, which points into *out.
 static struct peer_message ask(struct library *library, const struct peer_message *request,
-                               struct serve_bucket *bucket, struct buffer *out)
+                               struct token_bucket *bucket, struct buffer *out)
 {
     struct peer_message answer;
     enum peer_message_type type;
@@ -96,6 +96,12 @@ static struct peer_message ask(struct library *library, const struct peer_messag
     assert_true(peer_message_decode((uint8_t)type, out->data, out->size, &answer));
     assert_int_equal(answer.request, request->request);
     return answer;
+}
+
+static double bytes_left(const struct token_bucket *bucket)
+{
+    const struct token_limit limit = {SERVE_BYTES_SECOND, 1000, SERVE_BURST};
+    return token_bucket_left(bucket, &limit, bucket->at);
 }
 
 static size_t count_items(const struct peer_message *message)
@@ -111,12 +117,11 @@ static void objects_that_are_here_are_answered_in_order(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct buffer out;
     struct bytes_view item;
     size_t offset = 0;
     uint8_t ids[4 * 32] = {0};
-    serve_bucket_init(&bucket, at(0));
     for (size_t i = 0; i < 4; i++) {
         ids[32 * i] = (uint8_t)(10 + i);
         ids[32 * i + 1] = i != 1; // the second one is unknown
@@ -147,13 +152,12 @@ static void answer_ends_where_the_next_object_does_not_fit(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct buffer out;
     uint8_t ids[100 * 32];
     memset(ids, 1, sizeof ids);
     for (size_t i = 0; i < 100; i++)
         ids[32 * i] = 50; // 25,000 bytes each: 5 of them fit
-    serve_bucket_init(&bucket, at(0));
     struct peer_message request = {.type = PEER_GET_BODIES, .ids = {ids, sizeof ids}};
     struct peer_message answer = ask(&library, &request, &bucket, &out);
     assert_int_equal(count_items(&answer), 5);
@@ -167,14 +171,13 @@ static void nothing_here_is_an_empty_answer(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct buffer out;
     uint8_t ids[PEER_GET_IDS_MAX * 32] = {0};
-    serve_bucket_init(&bucket, at(0));
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {ids, sizeof ids}};
     struct peer_message answer = ask(&library, &request, &bucket, &out);
     assert_int_equal(answer.items.size, 0);
-    assert_true(bucket.bytes < SERVE_BURST - PEER_GET_IDS_MAX * 32); // look-ups cost, too
+    assert_true(bytes_left(&bucket) < SERVE_BURST - PEER_GET_IDS_MAX * 32); // look-ups cost, too
     buffer_clear(&out);
 }
 
@@ -182,11 +185,10 @@ static void links_and_headers_follow_the_locator(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct buffer out;
     uint8_t locator[3 * 32] = {0};
     locator[64] = 42;
-    serve_bucket_init(&bucket, at(0));
     struct peer_message request = {
         .type = PEER_GET_LINKS, .request = 3, .max = 5, .ids = {locator, sizeof locator}};
     struct peer_message answer = ask(&library, &request, &bucket, &out);
@@ -216,10 +218,9 @@ static void other_messages_are_not_answered(void **state)
     (void)state;
     struct library library = make_library();
     library.table.context = &library;
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct buffer out;
     enum peer_message_type type;
-    serve_bucket_init(&bucket, at(0));
     buffer_init(&out, 1024);
     for (unsigned i = PEER_HELLO; i < PEER_TYPES_END; i++) {
         struct peer_message request = {.type = (enum peer_message_type)i};
@@ -234,13 +235,12 @@ static void request_waits_while_the_disk_does_not_respond(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct buffer out;
     struct mono_time when = {0};
     enum peer_message_type type;
     uint8_t id[32] = {10, 1, 100};
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id, sizeof id}};
-    serve_bucket_init(&bucket, at(0));
     library.table.context = &library;
     library.has_hanging_disk = true;
     buffer_init(&out, PEER_ANSWER_BYTES_MAX);
@@ -259,14 +259,13 @@ static void bucket_runs_dry_and_fills_with_time(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     struct mono_time when = {0};
     uint8_t ids[100 * 32];
     memset(ids, 1, sizeof ids);
     for (size_t i = 0; i < 100; i++)
         ids[32 * i] = 250;
     struct peer_message request = {.type = PEER_GET_BODIES, .ids = {ids, sizeof ids}};
-    serve_bucket_init(&bucket, at(5000));
     size_t answers = 0;
     size_t bytes = 0;
     for (; serve_is_allowed(&bucket, at(5000), &when); answers++) {
@@ -283,7 +282,7 @@ static void bucket_runs_dry_and_fills_with_time(void **state)
     assert_false(serve_is_allowed(&bucket, at(when.ms - 2), &when));
     assert_true(serve_is_allowed(&bucket, at(when.ms), &when));
     assert_true(serve_is_allowed(&bucket, at(when.ms + INT64_C(1000000000000)), &when));
-    assert_int_equal(bucket.bytes, SERVE_BURST);
+    assert_true(bytes_left(&bucket) == SERVE_BURST);
 }
 
 int main(void)

@@ -238,7 +238,7 @@ static void unreachable_node_asks_but_is_never_inserted(void **state)
 {
     (void)state;
     struct dht_world *world = world_new(8);
-    static const struct endpoint nowhere = {{ADDRESS_NONE, {0}}, 0};
+    static const struct endpoint nowhere = {{IP_NONE, {0}}, 0};
     world_fill(world, 20);
     struct world_node *node = world_add(world);
     node->is_deaf = true;
@@ -326,7 +326,7 @@ static void answer_to_an_unproven_address_is_no_larger_than_the_request(void **s
     (void)state;
     struct dht_world *world = world_new(10);
     static const uint8_t victim[4] = {198, 51, 100, 7};
-    struct endpoint from = {address_ipv4(victim), 53};
+    struct endpoint from = {ip_v4(victim), 53};
     struct identity attacker;
     uint8_t bytes[1200];
     world_fill(world, 20);
@@ -357,7 +357,7 @@ static void flood_of_strangers_costs_hashes_and_short_answers(void **state)
     assert_true(identity_search(&attacker, IDENTITY_PUZZLE_BITS_TEST, 1u << 16));
     for (unsigned i = 0; i < 600; i++) {
         uint8_t ipv4[4] = {100, (uint8_t)(i / 200), (uint8_t)(i % 200), 1};
-        struct endpoint from = {address_ipv4(ipv4), 53};
+        struct endpoint from = {ip_v4(ipv4), 53};
         seeded_bytes(&world->seeded, attacker.dht_secret, 32);
         crypto_scalarmult_base(attacker.dht_key.bytes, attacker.dht_secret);
         size_t size = make_request(world, &attacker, node, 1200, bytes);
@@ -433,10 +433,10 @@ static void dial_back_goes_to_the_address_that_asked_and_is_answered(void **stat
     for (unsigned i = 0; i < 2; i++) {
         requester->is_dialled_back = false;
         dialler->dial_ticket = 0;
-        assert_true(dht_request_dial_back(requester->dht, ADDRESS_IPV4, 8500, world->now));
+        assert_true(dht_request_dial_back(requester->dht, IP_V4, 8500, world->now));
         world_run(world, 1000);
         assert_true(dialler->dial_ticket != 0);
-        assert_true(address_equal(&dialler->dial_to.address, &requester->endpoint.address));
+        assert_true(ip_equal(&dialler->dial_to.address, &requester->endpoint.address));
         assert_int_equal(dialler->dial_to.port, 8500);
         assert_false(requester->is_dialled_back);
         dht_dialled(dialler->dht, dialler->dial_ticket, i == 0, world->now);
@@ -445,8 +445,7 @@ static void dial_back_goes_to_the_address_that_asked_and_is_answered(void **stat
         assert_int_equal(requester->was_reachable, i == 0);
     }
     assert_true(endpoint_equal(&requester->told, &requester->endpoint));
-    assert_false(
-        dht_request_dial_back(requester->dht, ADDRESS_IPV6, 8500, world->now)); // no such node
+    assert_false(dht_request_dial_back(requester->dht, IP_V6, 8500, world->now)); // no such node
     world_free(world);
 }
 

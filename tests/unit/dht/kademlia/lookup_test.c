@@ -18,7 +18,7 @@ static struct contact make_contact(unsigned distance)
     contact.key.bytes[0] = (uint8_t)distance;
     contact.key.bytes[1] = (uint8_t)(distance >> 8);
     contact.key.bytes[2] = 1;
-    contact.endpoint.address = address_ipv4(ipv4);
+    contact.endpoint.address = ip_v4(ipv4);
     return contact;
 }
 
@@ -179,7 +179,7 @@ static void neighbourhood_gets_three_places_on_a_path(void **state)
     for (unsigned i = 0; i < 6; i++) {
         uint8_t ipv4[4] = {20, 1, 1, (uint8_t)i};
         starts[i].contact = make_contact(10 + i);
-        starts[i].contact.endpoint.address = address_ipv4(ipv4);
+        starts[i].contact.endpoint.address = ip_v4(ipv4);
     }
     for (unsigned is_crowded = 0; is_crowded < 2; is_crowded++) {
         config.is_crowded = is_crowded;

@@ -93,7 +93,7 @@ static struct dht_answer make_answer(size_t ipv4_count, size_t ipv6_count)
         hint->id_start.value = 0x0102030405060708 + i;
         memset(hint->key.bytes, (int)i, 32);
         ipv6[15] = (uint8_t)i;
-        hint->endpoint.address = i < ipv4_count ? address_ipv4(ipv6 + 12) : address_ipv6(ipv6);
+        hint->endpoint.address = i < ipv4_count ? ip_v4(ipv6 + 12) : ip_v6(ipv6);
         hint->endpoint.port = (uint16_t)(1 + i);
     }
     answer.nodes_count = ipv4_count + ipv6_count;

@@ -27,7 +27,7 @@ static struct record_put make_put(uint8_t key, uint8_t maker, uint8_t network)
     struct record_put put = {.seq = 5, .expiry = 7200, .record = {record, sizeof record}};
     put.key.bytes[0] = key;
     put.maker.bytes[0] = maker;
-    put.requester = address_ipv4(ipv4);
+    put.requester = ip_v4(ipv4);
     return put;
 }
 

@@ -10,7 +10,7 @@ static struct routing_node node_of(uint8_t number)
     struct routing_node node = {.contact.endpoint.port = 1};
     const uint8_t address[4] = {number, 0, 0, 1};
     node.contact.id.hash.bytes[7] = number;
-    node.contact.endpoint.address = address_ipv4(address);
+    node.contact.endpoint.address = ip_v4(address);
     return node;
 }
 

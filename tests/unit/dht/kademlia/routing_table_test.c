@@ -32,14 +32,14 @@ static struct contact make_contact(unsigned bucket, unsigned number)
     id[30] = (uint8_t)(number >> 8);
     id[31] = (uint8_t)number;
     memcpy(contact.key.bytes, id, 32);
-    contact.endpoint.address = address_ipv4(ipv4);
+    contact.endpoint.address = ip_v4(ipv4);
     return contact;
 }
 
 static struct contact with_address(struct contact contact, uint8_t a, uint8_t b, uint8_t c)
 {
     uint8_t ipv4[4] = {a, b, c, 1};
-    contact.endpoint.address = address_ipv4(ipv4);
+    contact.endpoint.address = ip_v4(ipv4);
     return contact;
 }
 
@@ -126,7 +126,7 @@ static void ipv6_neighbours_are_counted_by_48_and_32(void **state)
     for (unsigned i = 0; i < 6; i++) {
         uint8_t ipv6[16] = {0x20, 0x01, 0x0d, 0xb8, fifth_byte[i], 0, (uint8_t)i, [15] = 1};
         struct contact contact = make_contact(0, i);
-        contact.endpoint.address = address_ipv6(ipv6);
+        contact.endpoint.address = ip_v6(ipv6);
         assert_int_equal(add(table, contact, 0), expected[i]);
     }
     routing_table_free(table);
@@ -304,7 +304,7 @@ static size_t fill(struct routing_table *table, struct seeded *seeded, struct ha
         struct contact contact = {.id.hash = seeded_hash(seeded), .endpoint = {.port = 1}};
         uint8_t ipv4[4];
         seeded_bytes(seeded, ipv4, sizeof ipv4);
-        contact.endpoint.address = address_ipv4(ipv4);
+        contact.endpoint.address = ip_v4(ipv4);
         add(table, contact, 0);
     }
     for (const struct routing_node *node; (node = routing_table_next(table, &cursor)) != NULL;)

@@ -12,13 +12,13 @@ struct rig {
     struct seeded seeded;
     struct env env;
     struct token_keys keys;
-    struct address address;
+    struct ip address;
 };
 
 static struct rig make_rig(void)
 {
     static const uint8_t ipv4[4] = {192, 0, 2, 1};
-    struct rig rig = {.seeded = {1}, .address = address_ipv4(ipv4)};
+    struct rig rig = {.seeded = {1}, .address = ip_v4(ipv4)};
     rig.env = seeded_env(&rig.seeded);
     token_keys_init(&rig.keys, &rig.env, (struct mono_time){0});
     return rig;
@@ -34,7 +34,7 @@ static void token_holds_for_its_own_address_only(void **state)
 {
     (void)state;
     struct rig rig = make_rig();
-    struct address other = rig.address;
+    struct ip other = rig.address;
     uint64_t token = token_make(&rig.keys, &rig.address);
     assert_true(token_is_valid(&rig.keys, &rig.address, token));
     other.bytes[3] ^= 1;
@@ -42,7 +42,7 @@ static void token_holds_for_its_own_address_only(void **state)
     assert_false(token_is_valid(&rig.keys, &rig.address, token ^ 1));
     assert_false(token_is_valid(&rig.keys, &rig.address, TOKEN_NONE));
     other = rig.address;
-    other.family = ADDRESS_IPV6;
+    other.family = IP_V6;
     assert_false(token_is_valid(&rig.keys, &other, token));
     seeded_env_clear(&rig.env);
 }

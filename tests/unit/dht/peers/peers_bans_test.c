@@ -6,14 +6,14 @@ static int64_t ban_ms(struct pool *pool, unsigned n, struct endpoint endpoint)
 {
     uint32_t evicted;
     struct mono_time until;
-    struct address address;
+    struct ip address;
     int64_t longest = 0;
     assert_int_equal(call_us(pool, n, endpoint, &evicted), PEERS_ADMITTED);
     uint32_t peer = pool->last_peer;
     assert_true(peers_fault(pool->peers, peer, PEERS_SCORE_BAN, pool->now));
     peers_closed(pool->peers, peer, pool->now);
     for (size_t cursor = 0; peers_next_ban(pool->peers, &cursor, &address, &until);) {
-        if (address_equal(&address, &endpoint.address) && until.ms - pool->now.mono.ms > longest)
+        if (ip_equal(&address, &endpoint.address) && until.ms - pool->now.mono.ms > longest)
             longest = until.ms - pool->now.mono.ms;
     }
     return longest;
@@ -179,7 +179,7 @@ static void banned_nodes_leave_the_book_and_are_not_heard(void **state)
     ban_ms(&pool, 1, host(77, 1, 1, 1)); // the same identity from another address
     assert_int_equal(peers_book_count(pool.peers), 2);
     assert_false(hear(&pool, 1, 2, apart(1)));
-    struct address address = apart(2).address;
+    struct ip address = apart(2).address;
     peers_ban(pool.peers, &address, 60000, pool.now);
     assert_int_equal(peers_book_count(pool.peers), 1);
     assert_false(hear(&pool, 2, 2, apart(2)));
@@ -195,7 +195,7 @@ static void table_of_bans_is_bounded_and_the_first_to_end_goes(void **state)
 {
     (void)state;
     struct pool pool;
-    struct address address;
+    struct ip address;
     struct mono_time until;
     size_t count = 0;
     pool_open(&pool, NULL);

@@ -259,7 +259,7 @@ static void other_family_is_tried_after_a_failure(void **state)
     assert_true(hear_record(&pool, &record));
     for (unsigned i = 0; i < 3; i++) {
         assert_true(peers_next_dial(pool.peers, pool.now, &dial));
-        assert_int_equal(dial.endpoint.address.family, i == 1 ? ADDRESS_IPV6 : ADDRESS_IPV4);
+        assert_int_equal(dial.endpoint.address.family, i == 1 ? IP_V6 : IP_V4);
         peers_failed(pool.peers, &dial.key, pool.now);
         pool_wait(&pool, 120000);
     }

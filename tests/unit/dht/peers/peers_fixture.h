@@ -58,13 +58,13 @@ static inline void pool_wait(struct pool *pool, int64_t ms)
 
 static inline struct endpoint host(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
 {
-    return (struct endpoint){address_ipv4((const uint8_t[4]){a, b, c, d}), 8400};
+    return (struct endpoint){ip_v4((const uint8_t[4]){a, b, c, d}), 8400};
 }
 
 static inline struct endpoint host6(uint8_t network, uint8_t near, uint8_t house, uint8_t host)
 {
     const uint8_t bytes[16] = {0x20, 1, network, 0, 0, near, 0, house, [15] = host};
-    return (struct endpoint){address_ipv6(bytes), 8400};
+    return (struct endpoint){ip_v6(bytes), 8400};
 }
 
 // Each node n gets a /16 of its own.

@@ -185,13 +185,12 @@ void world_tell(struct world *world, size_t number)
 static void answer(struct world *world, struct world_node *node, size_t asker,
                    const struct peer_message *request)
 {
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     enum peer_message_type type;
     struct buffer out;
     if (node->answers_left == 0)
         return;
     node->answers_left -= node->answers_left > 0;
-    serve_bucket_init(&bucket, world_now(world));
     buffer_init(&out, TRANSPORT_MESSAGE_MAX);
     bool is_request = serve_answer(&node->served, request, &bucket, &type, &out);
     assert(is_request && !out.failed);

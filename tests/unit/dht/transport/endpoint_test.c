@@ -10,7 +10,7 @@
 
 static struct endpoint v4(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
 {
-    return (struct endpoint){address_ipv4((const uint8_t[4]){a, b, c, d}), 8400};
+    return (struct endpoint){ip_v4((const uint8_t[4]){a, b, c, d}), 8400};
 }
 
 static struct endpoint v6(const uint16_t groups[8])
@@ -20,7 +20,7 @@ static struct endpoint v6(const uint16_t groups[8])
         bytes[2 * i] = (uint8_t)(groups[i] >> 8);
         bytes[2 * i + 1] = (uint8_t)groups[i];
     }
-    return (struct endpoint){address_ipv6(bytes), 8400};
+    return (struct endpoint){ip_v6(bytes), 8400};
 }
 
 static void must_read(struct endpoint endpoint, const char *expected)
@@ -91,21 +91,6 @@ static void groups_are_the_first_bits_of_a_family(void **state)
     assert_false(share(a, b, 0, 56));
 }
 
-static void host_is_an_ipv4_address_or_a_64_of_ipv6(void **state)
-{
-    (void)state;
-    struct address four = v4(10, 1, 2, 3).address, next = v4(10, 1, 2, 4).address, none = {0};
-    struct address a = v6((const uint16_t[8]){0x2001, 0xdb8, 1, 2, 3}).address;
-    struct address b = v6((const uint16_t[8]){0x2001, 0xdb8, 1, 2, 4}).address;
-    struct address c = v6((const uint16_t[8]){0x2001, 0xdb8, 1, 3, 3}).address;
-    assert_true(address_is_same_host(&four, &four));
-    assert_false(address_is_same_host(&four, &next));
-    assert_true(address_is_same_host(&a, &b));
-    assert_false(address_is_same_host(&a, &c));
-    assert_false(address_is_same_host(&a, &four));
-    assert_false(address_is_same_host(&none, &none));
-}
-
 static void shared_bytes_live_as_long_as_somebody_holds_them(void **state)
 {
     (void)state;
@@ -124,7 +109,6 @@ int main(void)
         cmocka_unit_test(text_is_as_people_write_it),
         cmocka_unit_test(ipv4_mapped_address_is_the_ipv4_address),
         cmocka_unit_test(groups_are_the_first_bits_of_a_family),
-        cmocka_unit_test(host_is_an_ipv4_address_or_a_64_of_ipv6),
         cmocka_unit_test(shared_bytes_live_as_long_as_somebody_holds_them),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

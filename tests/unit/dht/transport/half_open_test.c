@@ -30,12 +30,12 @@ static void close_table(struct fixture *fixture)
     seeded_env_clear(&fixture->env);
 }
 
-static struct address host(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
+static struct ip host(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
 {
-    return address_ipv4((const uint8_t[4]){a, b, c, d});
+    return ip_v4((const uint8_t[4]){a, b, c, d});
 }
 
-static enum half_open_verdict enter(struct fixture *fixture, struct address address)
+static enum half_open_verdict enter(struct fixture *fixture, struct ip address)
 {
     return half_open_enter(fixture->table, &address, (struct mono_time){fixture->now_ms});
 }
@@ -49,7 +49,7 @@ static void neighbourhood_has_eight_places_and_gets_them_back(void **state)
         assert_int_equal(enter(&fixture, host(10, 0, 0, i)), HALF_OPEN_ADMITTED);
     assert_int_equal(enter(&fixture, host(10, 0, 0, 200)), HALF_OPEN_GROUP_FULL);
     assert_int_equal(enter(&fixture, host(10, 0, 1, 200)), HALF_OPEN_ADMITTED);
-    struct address gone = host(10, 0, 0, 3);
+    struct ip gone = host(10, 0, 0, 3);
     half_open_leave(fixture.table, &gone);
     assert_int_equal(enter(&fixture, host(10, 0, 0, 200)), HALF_OPEN_ADMITTED);
     assert_int_equal(half_open_count(fixture.table), HALF_OPEN_GROUP_MAX + 1);
@@ -64,12 +64,12 @@ static void neighbourhood_of_ipv6_is_a_48(void **state)
     open_table(&fixture);
     for (uint8_t i = 0; i < HALF_OPEN_GROUP_MAX; i++) {
         bytes[6] = i;
-        assert_int_equal(enter(&fixture, address_ipv6(bytes)), HALF_OPEN_ADMITTED);
+        assert_int_equal(enter(&fixture, ip_v6(bytes)), HALF_OPEN_ADMITTED);
     }
     bytes[6] = 99;
-    assert_int_equal(enter(&fixture, address_ipv6(bytes)), HALF_OPEN_GROUP_FULL);
+    assert_int_equal(enter(&fixture, ip_v6(bytes)), HALF_OPEN_GROUP_FULL);
     bytes[5] = 2;
-    assert_int_equal(enter(&fixture, address_ipv6(bytes)), HALF_OPEN_ADMITTED);
+    assert_int_equal(enter(&fixture, ip_v6(bytes)), HALF_OPEN_ADMITTED);
     close_table(&fixture);
 }
 
@@ -84,7 +84,7 @@ static void all_together_have_256_places(void **state)
     }
     fixture.now_ms += 10000;
     assert_int_equal(enter(&fixture, host(11, 0, 0, 1)), HALF_OPEN_FULL);
-    struct address gone = host(10, 1, 17, 1);
+    struct ip gone = host(10, 1, 17, 1);
     half_open_leave(fixture.table, &gone);
     assert_int_equal(enter(&fixture, host(11, 0, 0, 1)), HALF_OPEN_ADMITTED);
     close_table(&fixture);
@@ -94,7 +94,7 @@ static void address_that_comes_again_and_again_waits(void **state)
 {
     (void)state;
     struct fixture fixture;
-    struct address address = host(10, 0, 0, 1);
+    struct ip address = host(10, 0, 0, 1);
     open_table(&fixture);
     for (unsigned i = 0; i < HALF_OPEN_ADDRESS_BURST; i++) {
         assert_int_equal(enter(&fixture, address), HALF_OPEN_ADMITTED);
@@ -119,7 +119,7 @@ static void all_together_come_no_faster_than_the_rate(void **state)
     // For ten seconds, a thousand strangers per second, each from another network, each
     // disconnecting at once.
     for (unsigned i = 0; i < 10000; i++, fixture.now_ms++) {
-        struct address address = host((uint8_t)(20 + i / 2560), (uint8_t)(i / 10), (uint8_t)i, 1);
+        struct ip address = host((uint8_t)(20 + i / 2560), (uint8_t)(i / 10), (uint8_t)i, 1);
         if (enter(&fixture, address) != HALF_OPEN_ADMITTED)
             continue;
         half_open_leave(fixture.table, &address);

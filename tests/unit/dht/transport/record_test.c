@@ -45,14 +45,14 @@ static void fill(struct node_record *record, const struct identity *identity)
     static const uint8_t ipv4[4] = {192, 0, 2, 1};
     static const uint8_t ipv6[16] = {0x20, 0x01, 0x0d, 0xb8, [15] = 1};
     struct membership membership = node_membership();
-    struct endpoint endpoint = {address_ipv4(ipv4), 8400};
+    struct endpoint endpoint = {ip_v4(ipv4), 8400};
     struct hash256 share;
     uint8_t salt[RECORD_SALT_SIZE];
     memset(share.bytes, 0xaa, 32);
     memset(salt, 0xbb, sizeof salt);
     record_init(record, identity, &membership, 7, node_wall(0));
     record_set_endpoint(record, &endpoint);
-    endpoint = (struct endpoint){address_ipv6(ipv6), 8401};
+    endpoint = (struct endpoint){ip_v6(ipv6), 8401};
     record_set_endpoint(record, &endpoint);
     record_set_work(record, &share, salt);
     record->flags |= RECORD_ENTRY_POINT;

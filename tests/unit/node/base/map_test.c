@@ -188,6 +188,20 @@ static void values_that_begin_with_their_keys_are_found_after_removals(void **st
     map_free(map);
 }
 
+static void numbers_are_keys_with_all_their_bits(void **state)
+{
+    (void)state;
+    struct map *map = new_map(1);
+    const uint64_t high = UINT64_C(1) << 63;
+    assert_null(map_set_number(map, 0, value_of(0)));
+    assert_null(map_set_number(map, high, value_of(1)));
+    assert_ptr_equal(map_set_number(map, high, value_of(2)), value_of(1));
+    assert_ptr_equal(map_remove_number(map, 0), value_of(0));
+    assert_null(map_find_number(map, 0));
+    assert_ptr_equal(map_find_number(map, high), value_of(2));
+    map_free(map);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -195,6 +209,7 @@ int main(void)
         cmocka_unit_test(entry_just_returned_may_be_removed_during_a_walk),
         cmocka_unit_test(walk_that_removes_everything_ends_with_an_empty_map),
         cmocka_unit_test(values_that_begin_with_their_keys_are_found_after_removals),
+        cmocka_unit_test(numbers_are_keys_with_all_their_bits),
         cmocka_unit_test(absent_keys_are_found_nowhere),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,7 +29,7 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
 static void each_session(void *context, device_session_seen *seen, void *visitor)
 {
     const struct script *payout = context;
-    struct net_address address = {.ip = {[10] = 0xff, [11] = 0xff, [12] = 127, [15] = 1}};
+    struct net_address address = {.ip = {IP_V4, {127, 0, 0, 1}}};
     struct device_session session = {.address = &address, .payout = payout, .worker = "garage"};
     seen(visitor, &session);
 }

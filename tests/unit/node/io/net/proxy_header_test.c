@@ -39,7 +39,7 @@ static const struct sample samples[] = {
     SAMPLE(SIGNATURE "\x21\x00\x00\x00", ""), // unknown address family
 };
 
-static const struct net_address balancer = {.ip = {[15] = 1}, .port = 5};
+static const struct net_address balancer = {.ip = {IP_V6, {[15] = 1}}, .port = 5};
 
 static void header_is_read_however_much_of_it_has_come(void **state)
 {
@@ -106,7 +106,7 @@ static void what_is_no_header_is_refused(void **state)
         const uint8_t *bytes = (const uint8_t *)bad[i].bytes;
         if (proxy_header_read(bytes, bad[i].size, &source, &header_size) != bad[i].result)
             fail_msg("not %s: %s", proxy_header_result_text(bad[i].result), bad[i].bytes);
-        assert_memory_equal(source.ip, balancer.ip, sizeof(source.ip));
+        assert_true(ip_equal(&source.ip, &balancer.ip));
     }
 }
 

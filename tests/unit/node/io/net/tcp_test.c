@@ -31,8 +31,8 @@ static void echo_over_ipv4_knows_the_peer(void **state)
     world_init(&world, "127.0.0.1:0", 0);
     world_echo(&world, "127.0.0.1", net_listener_port(world.listener));
     const struct net_address *peer = net_connection_peer(world.server.connection);
-    static const uint8_t loopback[16] = {[10] = 0xff, 0xff, 127, 0, 0, 1};
-    assert_memory_equal(peer->ip, loopback, 16);
+    static const struct ip loopback = {IP_V4, {127, 0, 0, 1}};
+    assert_true(ip_equal(&peer->ip, &loopback));
     assert_true(peer->port != 0);
     net_address_to_text(net_connection_peer(world.client.connection), text);
     char wanted[32];

@@ -146,11 +146,10 @@ static void answer(struct port_sync *sync, const struct request *request)
 {
     struct port_sync_state *state = sync->state;
     struct peer_message message;
-    struct serve_bucket bucket;
+    struct token_bucket bucket = {0};
     enum peer_message_type type;
     struct buffer out;
     buffer_init(&out, TRANSPORT_MESSAGE_MAX);
-    serve_bucket_init(&bucket, state->now);
     assert_true(peer_message_decode((uint8_t)request->type, request->bytes->data,
                                     request->bytes->size, &message));
     sync->answering = request->peer - sync->source;

@@ -98,13 +98,7 @@ static void each_session(void *context, device_session_seen *seen, void *visitor
 static struct net_address address_of(const char *text)
 {
     struct net_address address = {.port = 50000};
-    uint8_t v4[4];
-    if (inet_pton(AF_INET6, text, address.ip) == 1)
-        return address;
-    assert_int_equal(inet_pton(AF_INET, text, v4), 1);
-    memset(address.ip, 0, sizeof(address.ip));
-    address.ip[10] = address.ip[11] = 0xff;
-    memcpy(address.ip + 12, v4, sizeof(v4));
+    assert_true(ip_parse(text, &address.ip));
     return address;
 }
 

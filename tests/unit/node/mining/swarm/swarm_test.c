@@ -283,7 +283,7 @@ static void public_address_needs_a_port(void **state)
     assert_non_null(strstr(test->error, "peer-public: \"203.0.113.5\" has no port"));
 }
 
-static bool is_banned(struct test *test, const struct address *address)
+static bool is_banned(struct test *test, const struct ip *address)
 {
     struct swarm_view view;
     swarm_view(test->fixture.node.mining.swarm, &view);
@@ -306,8 +306,8 @@ static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **stat
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    const struct address banned = address_ipv4((const uint8_t[4]){192, 0, 2, 1});
-    const struct address over = address_ipv4((const uint8_t[4]){192, 0, 2, 2});
+    const struct ip banned = ip_v4((const uint8_t[4]){192, 0, 2, 1});
+    const struct ip over = ip_v4((const uint8_t[4]){192, 0, 2, 2});
     int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
     size_t count = 0;
     test->fixture.config.found = true;
@@ -328,9 +328,8 @@ static void neighbours_in_ipv6_are_banned_and_forgotten_one_by_one(void **state)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    const struct address first = address_ipv6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 1});
-    const struct address second =
-        address_ipv6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 2});
+    const struct ip first = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 1});
+    const struct ip second = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 2});
     int64_t until_s = wall_seconds(net_loop_now(node->loop).wall) + 3600;
     test->fixture.config.found = true;
     bans_keep(node->store, BANS_NODES, &first, until_s);

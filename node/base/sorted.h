@@ -1,0 +1,26 @@
+// Binary search for where a key belongs in a sorted array: to insert it, or to visit the items from
+// there on. To find an equal item, bsearch is enough.
+#ifndef SHOAL_NODE_BASE_SORTED_H
+#define SHOAL_NODE_BASE_SORTED_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+// The index of the first item that is not before the key; `count` if there is none. `size` is that
+// of an item.
+static inline size_t sorted_index(const void *key, const void *array, size_t count, size_t size,
+                                  bool (*is_before)(const void *item, const void *key))
+{
+    size_t low = 0, high = count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (is_before((const uint8_t *)array + middle * size, key))
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+#endif
