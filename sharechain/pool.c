@@ -7,6 +7,7 @@
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
 #include "node/base/limits.h"
+#include "node/coin/chain_names.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 
@@ -26,7 +27,7 @@ struct key_row {
     const char *default_text;
     uint64_t min;
     uint64_t max;
-    const char *range; // as shown in messages
+    const char *range; // as shown in messages; NULL if it names chains, see range_of
     const char *meaning;
 };
 
@@ -36,9 +37,7 @@ static const struct key_row rows[] = {
     {"version", KEY_NUMBER, FIELD(version), "1", 1, POOL_VERSION_MAX, "1 to 3", "protocol version"},
     {"name", KEY_NAME, FIELD(name), "", 1, POOL_NAME_MAX, "1 to 32 of a-z, 0-9 and -",
      "name of the pool"},
-    {"chain", KEY_CHAIN, FIELD(chain), "", 0, 0,
-     "bitcoin, testnet4, regtest, litecoin, litecoin-regtest, devchain or devchain-scrypt",
-     "the coin"},
+    {"chain", KEY_CHAIN, FIELD(chain), "", 0, 0, NULL, "the coin"},
     {"link_spacing", KEY_NUMBER, FIELD(link_spacing), "30", 1, 3600, "1 to 3600",
      "target time between links, in seconds"},
     {"half_life", KEY_NUMBER, FIELD(half_life), "600", 60, 86400, "60 to 86400",
@@ -66,16 +65,35 @@ static const struct key_row rows[] = {
      "time of link 0, in seconds since 1970"},
     {"anchor_height", KEY_HEIGHT, FIELD(anchor_height), "", 0, UINT32_MAX,
      "0 or a multiple of 2016", "height of the anchor header"},
-    {"anchor_prev_time", KEY_NUMBER, FIELD(anchor_prev_time), "0", 0, UINT32_MAX,
-     "0, except on litecoin above height 0", "time of the header before the anchor"},
+    {"anchor_prev_time", KEY_NUMBER, FIELD(anchor_prev_time), "0", 0, UINT32_MAX, NULL,
+     "time of the header before the anchor"},
     {"anchor_header", KEY_HEADER, FIELD(anchor_header), "", 0, 0,
      "80 bytes as 160 lower-case hex digits", "first block header that the pool uses"},
-    {"aux_chain", KEY_AUX, FIELD(aux_chain), NO_AUX_CHAIN, 0, 0,
-     "none, dogecoin, dogecoin-regtest or devchain-aux",
+    {"aux_chain", KEY_AUX, FIELD(aux_chain), NO_AUX_CHAIN, 0, 0, NULL,
      "second coin that the same work mines (merged mining); from version 2 on"},
 };
 
 #define ROWS_COUNT (sizeof(rows) / sizeof(rows[0]))
+
+struct key_range {
+    char text[POOL_RANGE_SIZE];
+};
+
+static struct key_range range_of(const struct key_row *row)
+{
+    struct key_range range = {""};
+    size_t size = sizeof(range.text);
+    if (row->range != NULL)
+        snprintf(range.text, size, "%s", row->range);
+    else if (row->kind == KEY_CHAIN)
+        snprintf(range.text, size, "%s", chain_names_of(CHAINS_ALL).text);
+    else if (row->kind == KEY_AUX)
+        snprintf(range.text, size, NO_AUX_CHAIN ", %s", chain_names_of(CHAINS_AUX).text);
+    else
+        snprintf(range.text, size, "0, except on %s above height 0",
+                 chain_names_of(CHAINS_REACHING_BEFORE).text);
+    return range;
+}
 
 static bool fail(struct pool_error *error, const char *key, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
@@ -167,13 +185,14 @@ static bool check_name(const struct key_row *row, const char *name, size_t size,
                        struct pool_error *error)
 {
     if (size < row->min || size > row->max)
-        return fail(error, row->name, "the name has %zu characters; valid: %s", size, row->range);
+        return fail(error, row->name, "the name has %zu characters; valid: %s", size,
+                    range_of(row).text);
     for (size_t i = 0; i < size; i++) {
         bool is_allowed = (name[i] >= 'a' && name[i] <= 'z') ||
                           (name[i] >= '0' && name[i] <= '9') || name[i] == '-';
         if (!is_allowed)
             return fail(error, row->name, "'%.32s' is not a valid pool name; valid: %s", name,
-                        row->range);
+                        range_of(row).text);
     }
     return true;
 }
@@ -198,7 +217,7 @@ static bool check_number(const struct key_row *row, uint64_t value, struct pool_
     if (value < row->min || value > row->max ||
         (row->kind == KEY_HEIGHT && value % ANCHOR_PERIOD != 0))
         return fail(error, row->name, "%llu is out of range; valid: %s", (unsigned long long)value,
-                    row->range);
+                    range_of(row).text);
     return true;
 }
 
@@ -214,7 +233,7 @@ static bool row_check(const struct key_row *row, const struct pool *pool, struct
     case KEY_NAME:
         return check_name(row, pool->name, strnlen(pool->name, sizeof(pool->name)), error);
     case KEY_CHAIN:
-        return pool->chain != NULL || fail(error, row->name, "missing: %s", row->range);
+        return pool->chain != NULL || fail(error, row->name, "missing: %s", range_of(row).text);
     case KEY_HEADER:
         return check_header(row, pool->anchor_header, error);
     case KEY_AUX:
@@ -264,7 +283,8 @@ static bool set_number(const struct key_row *row, const char *text, struct pool 
 {
     uint64_t value = 0;
     if (row->kind == KEY_BITS ? !parse_bits(text, &value) : !parse_number(text, &value))
-        return fail(error, row->name, "'%.32s' is not a valid value; valid: %s", text, row->range);
+        return fail(error, row->name, "'%.32s' is not a valid value; valid: %s", text,
+                    range_of(row).text);
     // Check before the value is narrowed to the field's width.
     if (row->kind != KEY_BITS && !check_number(row, value, error))
         return false;
@@ -290,16 +310,16 @@ static bool row_put(const struct key_row *row, const char *text, struct pool *po
     case KEY_CHAIN:
         pool->chain = chain_params_by_name(text);
         return pool->chain != NULL ||
-               fail(error, row->name, "unknown chain '%.24s'; valid: %s", text, row->range);
+               fail(error, row->name, "unknown chain '%.24s'; valid: %s", text, range_of(row).text);
     case KEY_HEADER:
         return parse_hex(text, pool->anchor_header, HEADER_SIZE) ||
                fail(error, row->name, "the value has %zu characters; it must be %s", strlen(text),
-                    row->range);
+                    range_of(row).text);
     case KEY_AUX:
         pool->aux_chain = aux_chain_by_name(text);
         return pool->aux_chain != NULL || strcmp(text, NO_AUX_CHAIN) == 0 ||
                fail(error, row->name, "unknown auxiliary chain '%.24s'; valid: %s", text,
-                    row->range);
+                    range_of(row).text);
     }
     abort();
 }
@@ -372,7 +392,7 @@ bool pool_finish(struct pool *pool, struct pool_error *error)
     bool has_prev_time = pool->chain->retarget_reaches_before && pool->anchor_height > 0;
     if (pool->anchor_prev_time != 0 && !has_prev_time)
         return fail(error, "anchor_prev_time", "%u, but it must be %s", pool->anchor_prev_time,
-                    row_find("anchor_prev_time")->range);
+                    range_of(row_find("anchor_prev_time")).text);
     if (!check_aux_chain(pool, error))
         return false;
     uint8_t bytes[256];
@@ -458,9 +478,9 @@ bool pool_key_row(size_t i, struct pool_key_info *info)
     *info = (struct pool_key_info){
         .name = rows[i].name,
         .default_text = rows[i].default_text,
-        .range = rows[i].range,
         .meaning = rows[i].meaning,
     };
+    memcpy(info->range, range_of(&rows[i]).text, sizeof(info->range));
     return true;
 }
 
@@ -476,8 +496,8 @@ void pool_write_text(const struct pool *pool, struct buffer *out)
     for (size_t i = 0; i < ROWS_COUNT && since(&rows[i]) <= pool->version; i++) {
         char value[VALUE_SIZE_MAX + 1];
         row_text(&rows[i], pool, value);
-        write_format(out, "\n# %s: %s\n%s = %s\n", rows[i].meaning, rows[i].range, rows[i].name,
-                     value);
+        write_format(out, "\n# %s: %s\n%s = %s\n", rows[i].meaning, range_of(&rows[i]).text,
+                     rows[i].name, value);
     }
 }
 
@@ -532,7 +552,8 @@ static bool check_keys(const struct pool *pool, uint32_t seen, struct pool_error
         if (since(&rows[i]) > pool->version && (seen >> i & 1) != 0)
             return fail(error, rows[i].name, "this key needs version = %u", since(&rows[i]));
         if (rows[i].default_text[0] == '\0' && (seen >> i & 1) == 0)
-            return fail(error, rows[i].name, "the key is missing; valid: %s", rows[i].range);
+            return fail(error, rows[i].name, "the key is missing; valid: %s",
+                        range_of(&rows[i]).text);
     }
     return true;
 }

@@ -65,10 +65,11 @@ void pool_write_canonical(const struct pool *pool, struct buffer *out);
 void pool_write_text(const struct pool *pool, struct buffer *out);
 // Row i of the key table, for `pool show` and help: name, default ("" if required), range and
 // meaning. Returns false after the last row.
+#define POOL_RANGE_SIZE 200
 struct pool_key_info {
     const char *name;
     const char *default_text;
-    const char *range;
+    char range[POOL_RANGE_SIZE];
     const char *meaning;
 };
 bool pool_key_row(size_t i, struct pool_key_info *info);

@@ -21,6 +21,12 @@ static const struct chain_params *aux_params(const struct channel *channel)
     return chain != NULL ? &chain->params : NULL;
 }
 
+static const char *aux_key(const struct channel *channel)
+{
+    const struct aux_chain *chain = channel->session->engine->config.aux_chain;
+    return chain != NULL ? chain->password_key : NULL;
+}
+
 static bool has_address(const struct channel *channel, const struct user_name *name,
                         struct script *payout)
 {
@@ -82,9 +88,9 @@ static bool read_aux(const struct channel *channel, struct login *login, char wh
     }
     if (text[0] == '\0') {
         snprintf(why, ADDRESS_WHY_SIZE,
-                 "none given; add doge=ADDRESS to the password, with an address that begins with "
-                 "%s, or doge=none to give these coins up",
-                 params->address_beginnings);
+                 "none given; add %s=ADDRESS to the password, with an address that begins with "
+                 "%s, or %s=none to give these coins up",
+                 aux_key(channel), params->address_beginnings, aux_key(channel));
         return channel->session->engine->config.is_aux_optional;
     }
     if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {
@@ -167,7 +173,7 @@ bool login_read(struct channel *channel, const struct line_value *name,
     char why[ADDRESS_WHY_SIZE];
     memset(login, 0, sizeof(*login));
     bool is_named = user_name_parse(name, aux_params(channel), &login->name, &login->wishes);
-    password_parse(password, &login->options);
+    password_parse(password, aux_key(channel), &login->options);
     if (!is_named || !has_address(channel, &login->name, &login->payee.payout)) {
         address_typed_explain(channel->session->engine->config.chain, login->name.text, why);
         snprintf(message, LOGIN_MESSAGE_SIZE,

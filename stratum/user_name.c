@@ -121,7 +121,8 @@ static struct solo_wish read_solo(const struct password_option *option)
     return wish;
 }
 
-static void read_option(const struct password_option *option, struct password_options *options)
+static void read_option(const struct password_option *option, const char *aux_key,
+                        struct password_options *options)
 {
     if (is_solo(option)) {
         options->solo = read_solo(option);
@@ -133,7 +134,7 @@ static void read_option(const struct password_option *option, struct password_op
         options->has_bad_team = !team_from_text(option->value, option->value_size, &options->team);
         return;
     }
-    if (is_key(option->key, option->key_size, "doge")) {
+    if (aux_key != NULL && is_key(option->key, option->key_size, aux_key)) {
         struct address_typed address;
         address_typed_read(option->value, option->value_size, &address);
         memcpy(options->aux, address.text, sizeof(options->aux));
@@ -169,7 +170,8 @@ static bool has_value(const struct password_option *option, const char *rest)
     return *rest == '=' || (is_solo(option) && is_digit(*rest));
 }
 
-static void read_options(const char *raw, size_t size, struct password_options *options)
+static void read_options(const char *raw, size_t size, const char *aux_key,
+                         struct password_options *options)
 {
     char text[RAW_SIZE_MAX + 1];
     *options = (struct password_options){.fixed = 0};
@@ -186,17 +188,18 @@ static void read_options(const char *raw, size_t size, struct password_options *
             option.value_size = strcspn(option.value, SEPARATORS);
             at = option.value + option.value_size;
         }
-        read_option(&option, options);
+        read_option(&option, aux_key, options);
         at += strspn(at, SEPARATORS);
     }
 }
 
-void password_parse(const struct line_value *value, struct password_options *options)
+void password_parse(const struct line_value *value, const char *aux_key,
+                    struct password_options *options)
 {
     char text[RAW_SIZE_MAX];
     size_t size;
     if (line_to_text(value, text, sizeof(text), &size))
-        read_options(text, unescape(text, size), options);
+        read_options(text, unescape(text, size), aux_key, options);
     else
         *options = (struct password_options){.fixed = 0};
 }
@@ -204,7 +207,7 @@ void password_parse(const struct line_value *value, struct password_options *opt
 static void read_wish(const char *text, size_t size, struct user_wishes *wishes)
 {
     struct password_options options;
-    read_options(text, size, &options);
+    read_options(text, size, NULL, &options);
     if (options.solo.is_given)
         wishes->solo = options.solo;
     double difficulty = number_of(text, size);

@@ -54,10 +54,12 @@ struct password_options {
     struct team team;               // team=
     bool has_bad_team;              // team= has an invalid name
     struct solo_wish solo;          // solo or solo=
-    char aux[ADDRESS_SIZE_MAX + 1]; // doge=, as typed; "" if none
+    char aux[ADDRESS_SIZE_MAX + 1]; // on the auxiliary chain, as typed; "" if none
 };
 // Ignores unknown options and invalid values, except of solo: "x" is the most common password.
-void password_parse(const struct line_value *value, struct password_options *options);
+// aux_key: the password_key of the auxiliary chain; NULL without one.
+void password_parse(const struct line_value *value, const char *aux_key,
+                    struct password_options *options);
 // True if the difficulty is finite, positive and within a sane range.
 bool difficulty_is_sane(double difficulty);
 

@@ -25,19 +25,40 @@ static bool is_letter_or_digit(char c)
     return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
+// The coins whose addresses and keys are recognised: all chains, then the auxiliary ones, then a
+// test network without a row. NULL after the last one.
+static const struct chain_params *known_coin(size_t i)
+{
+    static const struct chain_params dogecoin_testnet = {
+        .p2pkh_version = 0x71, .p2sh_versions = {0xc4, 0xc4}, .secret_version = 0xf1};
+    size_t row = 0;
+    for (; chain_params_row(row) != NULL; row++) {
+        if (i-- == 0)
+            return chain_params_row(row);
+    }
+    for (row = 0; aux_chain_row(row) != NULL; row++) {
+        if (i-- == 0)
+            return &aux_chain_row(row)->params;
+    }
+    return i == 0 ? &dogecoin_testnet : NULL;
+}
+
 // Length of "bitcoin:", "stratum+tcp://" and similar. URIs of other coins keep their scheme, which
 // is used in the message.
 static size_t scheme_size(const char *text, size_t size)
 {
-    static const char *const coins[] = {"bitcoin:", "litecoin:", "dogecoin:"};
+    const struct chain_params *coin;
     size_t word = 0;
     while (word < size && (is_letter_or_digit(text[word]) || text[word] == '+'))
         word++;
     if (begins_with(text + word, size - word, "://"))
         return word + 3;
-    for (size_t i = 0; i < sizeof(coins) / sizeof(coins[0]); i++) {
-        if (begins_with(text, size, coins[i]))
-            return strlen(coins[i]);
+    if (word == size || text[word] != ':')
+        return 0;
+    for (size_t i = 0; (coin = known_coin(i)) != NULL; i++) {
+        if (coin->title != NULL && strlen(coin->title) == word &&
+            begins_with(text, size, coin->title))
+            return word + 1;
     }
     return 0;
 }
@@ -127,17 +148,21 @@ void address_typed_read(const char *text, size_t size, struct address_typed *typ
 
 bool address_typed_is_secret(const char *text, size_t size)
 {
-    // Bitcoin, Litecoin, Dogecoin, test networks, Dogecoin's testnet.
-    static const uint8_t versions[] = {0x80, 0xb0, 0x9e, 0xef, 0xf1};
+    const struct chain_params *coin;
     uint8_t payload[1 + KEY_SIZE + 1];
     if (size > ADDRESS_LONG && memcmp(text + 1, "prv", 3) == 0)
         return true;
     if (size < KEY_TEXT_MIN || size > KEY_TEXT_MAX)
         return false;
     // Without or with the mark of a compressed public key.
-    return (base58check_decode(text, size, payload, 1 + KEY_SIZE) == BASE58_OK ||
-            base58check_decode(text, size, payload, 1 + KEY_SIZE + 1) == BASE58_OK) &&
-           memchr(versions, payload[0], sizeof(versions)) != NULL;
+    if (base58check_decode(text, size, payload, 1 + KEY_SIZE) != BASE58_OK &&
+        base58check_decode(text, size, payload, 1 + KEY_SIZE + 1) != BASE58_OK)
+        return false;
+    for (size_t i = 0; (coin = known_coin(i)) != NULL; i++) {
+        if (coin->secret_version == payload[0])
+            return true;
+    }
+    return false;
 }
 
 // Recognises addresses that cannot be paid on any supported chain by their first characters.
@@ -169,27 +194,22 @@ static const char *reason_of_kind(const char *text, size_t size)
 }
 
 // For an address with a valid checksum.
-static const char *reason_of_chain(const char *text, size_t size)
+static void explain_chain(const struct address_typed *typed, struct buffer *out)
 {
-    static const char test[] = "this is an address of a test network";
-    static const struct chain_params dogecoin_testnet = {.p2pkh_version = 0x71,
-                                                         .p2sh_versions = {0xc4, 0xc4}};
-    const struct chain_params *row;
-    const struct aux_chain *aux;
+    const struct chain_params *coin;
     struct script script;
-    for (size_t i = 0; (row = chain_params_row(i)) != NULL; i++) {
-        if (address_decode(row, text, size, &script) != ADDRESS_OTHER_CHAIN)
-            return row->code == CHAIN_BITCOIN    ? "this is a Bitcoin address"
-                   : row->code == CHAIN_LITECOIN ? "this is a Litecoin address"
-                                                 : test;
+    for (size_t i = 0; (coin = known_coin(i)) != NULL; i++) {
+        enum address_result result = address_decode(coin, typed->text, typed->size, &script);
+        // A chain without segwit cannot tell whose segwit address it is.
+        if (coin->bech32_prefix == NULL ? result == ADDRESS_OK : result != ADDRESS_OTHER_CHAIN)
+            break;
     }
-    for (size_t i = 0; (aux = aux_chain_row(i)) != NULL; i++) {
-        if (address_decode(&aux->params, text, size, &script) == ADDRESS_OK)
-            return aux->params.coin != NULL ? "this is a Dogecoin address" : test;
-    }
-    return address_decode(&dogecoin_testnet, text, size, &script) == ADDRESS_OK
-               ? test
-               : "this is an address of another coin";
+    if (coin == NULL)
+        write_text(out, "this is an address of another coin");
+    else if (coin->title == NULL)
+        write_text(out, "this is an address of a test network");
+    else
+        write_format(out, "this is a %s address", coin->title);
 }
 
 // True if it begins like a bech32 address of this chain.
@@ -233,19 +253,23 @@ static void explain_reason(const struct chain_params *params, const char *text, 
     struct script script;
     address_typed_read(text, strlen(text), &typed);
     enum address_result result = address_decode(params, typed.text, typed.size, &script);
-    const char *reason = reason_of_kind(typed.text, typed.size);
+    const char *reason =
+        result == ADDRESS_OTHER_CHAIN ? NULL : reason_of_kind(typed.text, typed.size);
     if (typed.separator == '@' && strchr(text + typed.rest, '.') != NULL && result != ADDRESS_OK)
         reason = "a Lightning address cannot be paid by a coinbase";
     else if (address_typed_is_secret(typed.text, typed.size))
         reason = "this is a private key: keep it secret and move the coins of its address";
-    else if (result == ADDRESS_OTHER_CHAIN)
-        reason = reason_of_chain(typed.text, typed.size);
-    else if (typed.size > 0 && typed.size < SHORTEST_ADDRESS && !is_segwit(params, &typed))
+    else if (result != ADDRESS_OTHER_CHAIN && typed.size > 0 && typed.size < SHORTEST_ADDRESS &&
+             !is_segwit(params, &typed))
         reason = "this is too short for an address, and the pool has no accounts";
-    if (reason == NULL && result == ADDRESS_BAD_CHARACTER)
+    if (reason != NULL)
+        write_text(out, reason);
+    else if (result == ADDRESS_OTHER_CHAIN)
+        explain_chain(&typed, out);
+    else if (result == ADDRESS_BAD_CHARACTER)
         explain_character(params, &typed, out);
     else
-        write_text(out, reason != NULL ? reason : address_result_text(result));
+        write_text(out, address_result_text(result));
 }
 
 void address_typed_explain(const struct chain_params *params, const char *text,

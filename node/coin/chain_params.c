@@ -13,6 +13,7 @@ static const struct chain_params chains[] = {
         .code = CHAIN_BITCOIN,
         .name = "bitcoin",
         .coin = "BTC",
+        .title = "Bitcoin",
         .pow = POW_SHA256D,
         .halving_interval = 210000,
         .bits_rule = BITS_RETARGET,
@@ -20,6 +21,7 @@ static const struct chain_params chains[] = {
         .spacing = 600,
         .p2pkh_version = 0x00,
         .p2sh_versions = {0x05, 0x05},
+        .secret_version = 0x80,
         .bech32_prefix = "bc",
         .address_beginnings = "bc1q, bc1p, 1 or 3",
         .daemon_name = "bitcoind",
@@ -37,9 +39,11 @@ static const struct chain_params chains[] = {
         .spacing = 600,
         .p2pkh_version = 0x6f,
         .p2sh_versions = {0xc4, 0xc4},
+        .secret_version = 0xef,
         .bech32_prefix = "tb",
         .address_beginnings = "tb1q, tb1p, m, n or 2",
         .daemon_name = "bitcoind",
+        .daemon_folder = "testnet4",
         .daemon_rpc_option = "server=1",
         .rpc_port = 48332,
         .rpc_chain_names = {"testnet4"},
@@ -54,9 +58,11 @@ static const struct chain_params chains[] = {
         .spacing = 600,
         .p2pkh_version = 0x6f,
         .p2sh_versions = {0xc4, 0xc4},
+        .secret_version = 0xef,
         .bech32_prefix = "bcrt",
         .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
         .daemon_name = "bitcoind",
+        .daemon_folder = "regtest",
         .daemon_rpc_option = "server=1",
         .rpc_port = 18443,
         .rpc_chain_names = {"regtest"},
@@ -65,6 +71,9 @@ static const struct chain_params chains[] = {
         .code = CHAIN_LITECOIN,
         .name = "litecoin",
         .coin = "LTC",
+        .title = "Litecoin",
+        // Its miners earn most of their income from Dogecoin.
+        .usual_aux_chain = "dogecoin",
         .pow = POW_SCRYPT,
         .halving_interval = 840000,
         .bits_rule = BITS_RETARGET,
@@ -74,6 +83,7 @@ static const struct chain_params chains[] = {
         .retarget_halves_first = true,
         .p2pkh_version = 0x30,
         .p2sh_versions = {0x32, 0x05},
+        .secret_version = 0xb0,
         .bech32_prefix = "ltc",
         .address_beginnings = "ltc1q, ltc1p, L or M",
         .has_mweb = true,
@@ -92,10 +102,12 @@ static const struct chain_params chains[] = {
         .spacing = 150,
         .p2pkh_version = 0x6f,
         .p2sh_versions = {0x3a, 0xc4},
+        .secret_version = 0xef,
         .bech32_prefix = "rltc",
         .address_beginnings = "rltc1q, rltc1p, m, n or Q",
         .has_mweb = true,
         .daemon_name = "litecoind",
+        .daemon_folder = "regtest",
         .daemon_rpc_option = "server=1",
         .rpc_port = 19443,
         .rpc_chain_names = {"regtest"},
@@ -109,6 +121,7 @@ static const struct chain_params chains[] = {
         .spacing = 600,
         .p2pkh_version = 0x6f,
         .p2sh_versions = {0xc4, 0xc4},
+        .secret_version = 0xef,
         .bech32_prefix = "bcrt",
         .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
         .daemon_name = "devchain",
@@ -124,6 +137,7 @@ static const struct chain_params chains[] = {
         .spacing = 150,
         .p2pkh_version = 0x6f,
         .p2sh_versions = {0x3a, 0xc4},
+        .secret_version = 0xef,
         .bech32_prefix = "rltc",
         .address_beginnings = "rltc1q, rltc1p, m, n or Q",
         .daemon_name = "devchain",
@@ -203,7 +217,9 @@ uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_
 }
 
 #define DOGECOIN_SUBSIDY 1000000000000 // the least; early blocks and those of regtest have more
-#define DOGECOIN_RULES   .nominal_value = DOGECOIN_SUBSIDY, .outputs = 400, .min_payout = 2000000000
+#define DOGECOIN_RULES                                                                             \
+    .nominal_value = DOGECOIN_SUBSIDY, .outputs = 400, .min_payout = 2000000000,                   \
+    .password_key = "doge"
 
 static const struct aux_chain aux_chains[] = {
     {
@@ -214,11 +230,13 @@ static const struct aux_chain aux_chains[] = {
             {
                 .name = "dogecoin",
                 .coin = "DOGE",
+                .title = "Dogecoin",
                 .pow = POW_SCRYPT,
                 .fixed_subsidy = DOGECOIN_SUBSIDY,
                 .spacing = 60,
                 .p2pkh_version = 0x1e,
                 .p2sh_versions = {0x16, 0x16},
+                .secret_version = 0x9e,
                 .address_beginnings = "D, 9 or A",
                 .daemon_name = "dogecoind",
                 .daemon_rpc_option = "server=1",
@@ -238,8 +256,10 @@ static const struct aux_chain aux_chains[] = {
                 .spacing = 60,
                 .p2pkh_version = 0x6f,
                 .p2sh_versions = {0xc4, 0xc4},
+                .secret_version = 0xef,
                 .address_beginnings = "m, n or 2",
                 .daemon_name = "dogecoind",
+                .daemon_folder = "regtest",
                 .daemon_rpc_option = "server=1",
                 .rpc_port = 18332,
                 .rpc_chain_names = {"regtest"},
@@ -257,6 +277,7 @@ static const struct aux_chain aux_chains[] = {
                 .spacing = 60,
                 .p2pkh_version = 0x6f,
                 .p2sh_versions = {0xc4, 0xc4},
+                .secret_version = 0xef,
                 .address_beginnings = "m, n or 2",
                 .daemon_name = "devchain",
                 .rpc_port = 20643,
@@ -274,6 +295,20 @@ const struct aux_chain *aux_chain_by_name(const char *name)
 {
     for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
         if (strcmp(aux_chains[i].params.name, name) == 0)
+            return &aux_chains[i];
+    }
+    return NULL;
+}
+
+const struct aux_chain *aux_chain_usual(const struct chain_params *chain)
+{
+    return chain->usual_aux_chain == NULL ? NULL : aux_chain_by_name(chain->usual_aux_chain);
+}
+
+const struct aux_chain *aux_chain_possible(const struct chain_params *chain)
+{
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+        if (aux_chains[i].params.pow == chain->pow)
             return &aux_chains[i];
     }
     return NULL;

@@ -1,5 +1,6 @@
 // Parameters of the supported chains, one row each: the values of protocol section 1 (codes, proof
-// of work, halving, required bits), address formats and the daemon's RPC.
+// of work, halving, required bits), address formats and the daemon's RPC. All facts about a coin
+// are in its row: other code compares no names or codes of chains.
 #ifndef SHOAL_NODE_COIN_CHAIN_PARAMS_H
 #define SHOAL_NODE_COIN_CHAIN_PARAMS_H
 
@@ -29,6 +30,9 @@ struct chain_params {
     enum chain_code code;
     const char *name; // as in a pool file
     const char *coin; // unit of amounts: "BTC"; NULL for test networks
+    const char
+        *title; // in sentences, and the scheme of its URIs: "Bitcoin"; NULL for test networks
+    const char *usual_aux_chain; // name of the auxiliary chain of new pools; NULL: none
     enum pow_kind pow;
     uint64_t fixed_subsidy; // of every block; 0: 50 coins, halved at each interval
     uint32_t halving_interval;
@@ -41,11 +45,13 @@ struct chain_params {
     bool retarget_halves_first;
     uint8_t p2pkh_version;
     uint8_t p2sh_versions[2]; // both are accepted, the first is written; equal if there is only one
+    uint8_t secret_version;   // of private keys (WIF), which are never logged
     const char *bech32_prefix; // NULL: the chain has no segwit
     // For messages: first characters of the addresses that can be paid
     const char *address_beginnings;
     bool has_mweb; // getblocktemplate needs the rule "mweb", and blocks have the extension
-    const char *daemon_name;       // for messages: "bitcoind"
+    const char *daemon_name;       // "bitcoind"; its data directory is then ~/.bitcoin
+    const char *daemon_folder;     // of this chain in that directory: "testnet4"; NULL: none
     const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled
     uint16_t rpc_port;             // default port of the daemon's RPC
     // Accepted values of "chain" in getblockchaininfo, terminated by NULL.
@@ -74,7 +80,8 @@ struct aux_chain {
     uint64_t nominal_value; // R0 of the payout list: the least value of a block
     uint16_t outputs;       // K
     uint64_t min_payout;
-    uint16_t maturity; // confirmations until a coinbase can be spent
+    uint16_t maturity;        // confirmations until a coinbase can be spent
+    const char *password_key; // miners give their address as "doge=ADDRESS"
     // Name, subsidy, addresses and daemon. The values for retargets are not used.
     struct chain_params params;
 };
@@ -83,5 +90,9 @@ struct aux_chain {
 const struct aux_chain *aux_chain_by_name(const char *name);
 // Row i; NULL after the last one.
 const struct aux_chain *aux_chain_row(size_t i);
+// The auxiliary chain of new pools on this chain; NULL: none.
+const struct aux_chain *aux_chain_usual(const struct chain_params *chain);
+// The first one with the proof of work of this chain; NULL: none.
+const struct aux_chain *aux_chain_possible(const struct chain_params *chain);
 
 #endif

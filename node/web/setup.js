@@ -23,6 +23,7 @@ const PATIENCE = 30; // polls without an answer before the page points to the lo
  * @property {boolean} has_account
  * @property {{ name: string, chain: string }} [pool]
  * @property {boolean} has_peers - Seeds are configured, or the node is the first of its pool.
+ * @property {{ coin: string, aux_coin: string, program: string, port: number }[]} merged
  * @property {Daemon} [daemon] - The configured one.
  * @property {Daemon[]} [found] - Those on the node's machine.
  */
@@ -113,6 +114,16 @@ function fillDaemon(state) {
     /** @type {HTMLInputElement} */ (partOf(byId('found'), 'input')).checked = true;
     byId('found').addEventListener('change', showDaemonFields);
     showDaemonFields();
+}
+
+/** @param {State} state */
+function fillAuxDaemon({ merged }) {
+    /** @param {'coin' | 'aux_coin' | 'program'} member */
+    const list = (member) => merged.map((pair) => pair[member]).join(' or ');
+    setText(byId('aux-title'), `${list('aux_coin')} daemon, for pools on ${list('coin')}`);
+    setText(byId('aux-gain'), `The same work earns ${list('aux_coin')} as well.`);
+    setText(byId('aux-label'), `URL of ${list('program')}`);
+    byId('aux_url').setAttribute('placeholder', `http://192.168.1.20:${merged[0].port}`);
 }
 
 /** @param {State} state */
@@ -271,6 +282,7 @@ async function begin() {
     byId('account').hidden = document.has_account;
     byId('plain').hidden = !isReadable();
     fillDaemon(document);
+    fillAuxDaemon(document);
     fillPool(document);
     byId('title').focus();
 }

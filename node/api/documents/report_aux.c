@@ -212,8 +212,9 @@ static void advise(const struct report_sources *sources, const struct script *sc
                             : "it has no daemon of that chain",
                  has_daemon ? "check that daemon" : "set aux-daemon");
     else if (miners.unpaid > 0 || (!is_here && !is_paid))
-        snprintf(out, size, "To be paid on %s as well, put doge=ADDRESS into the password of %s.",
-                 chain, miners.paid > 0 ? "all your miners" : "your miner");
+        snprintf(out, size, "To be paid on %s as well, put %s=ADDRESS into the password of %s.",
+                 chain, sources->pool->aux_chain->password_key,
+                 miners.paid > 0 ? "all your miners" : "your miner");
 }
 
 static void write_place(const struct report_sources *sources, const struct aux_paid_block *block,

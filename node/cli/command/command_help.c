@@ -111,9 +111,9 @@ static void write_pool_keys(struct buffer *out, size_t width)
     write_text(out, "\nKeys of pool files, set by flags of \"shoal pool new\":\n");
     for (size_t i = 0; command_pool_key(i, &key); i++) {
         char meaning[512];
-        bool has_default = key.info.default_text[0] != '\0';
+        bool has_default = key.default_text[0] != '\0';
         snprintf(meaning, sizeof(meaning), "%s: %s%s%s", key.info.meaning, key.info.range,
-                 has_default ? ". Default: " : "", key.info.default_text);
+                 has_default ? ". Default: " : "", key.default_text);
         write_flag(out, key.flag, "VALUE", meaning, width);
     }
 }

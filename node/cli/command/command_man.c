@@ -191,7 +191,7 @@ static void write_shoal_page(struct buffer *out)
         write_text(out, "\\fR\n");
         snprintf(text, sizeof(text), "%s: %s", key.info.meaning, key.info.range);
         write_sentence(out, text);
-        write_default(out, key.info.default_text);
+        write_default(out, key.default_text);
     }
     write_text(out, shoal_end);
 }

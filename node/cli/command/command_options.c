@@ -2,6 +2,7 @@
 #include "node/cli/command/command_table.h"
 #include <stdio.h>
 #include <string.h>
+#include "node/coin/chain_names.h"
 
 #define POOL_DAEMON_OPTIONS                                                                        \
     {"daemon-user", "NAME", "RPC user, as for \"shoal node\"", false},                             \
@@ -34,7 +35,7 @@ static const struct command_option pool_upgrade_options[] = {
     POOL_DAEMON_OPTIONS,
     {"aux-chain", "CHAIN",
      "second coin that the same work mines, as for \"pool new\". Default: that of the old pool; "
-     "after version 1, dogecoin on litecoin",
+     "after version 1, that of a new pool",
      false},
     {0},
 };
@@ -140,7 +141,6 @@ static const char *new_pool_default(const struct pool_key_info *info)
         {"grains_per_link", "8, on scrypt chains 16"},
         {"body_grains_max", "64, on scrypt chains 128; at least 8 times grains-per-link"},
         {"window_blocks", "1008, on scrypt chains 1152"},
-        {"aux_chain", "dogecoin on litecoin, none on other chains"},
     };
     for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]); i++) {
         if (strcmp(info->name, defaults[i][0]) == 0)
@@ -153,7 +153,11 @@ bool command_pool_key(size_t i, struct command_pool_key *key)
 {
     if (!pool_key_row(i, &key->info))
         return false;
-    key->info.default_text = new_pool_default(&key->info);
+    if (strcmp(key->info.name, "aux_chain") == 0)
+        snprintf(key->default_text, sizeof(key->default_text), "%s, none on other chains",
+                 chain_names_of(CHAINS_MERGED).text);
+    else
+        snprintf(key->default_text, sizeof(key->default_text), "%s", new_pool_default(&key->info));
     snprintf(key->flag, sizeof(key->flag), "%s", key->info.name);
     for (char *at = key->flag; (at = strchr(at, '_')) != NULL;)
         *at = '-';

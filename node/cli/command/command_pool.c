@@ -33,11 +33,20 @@ __attribute__((format(printf, 1, 2))) static void advise(const char *format, ...
     fputc('\n', stderr);
 }
 
-static const char *gains_since_1(const struct pool *pool)
+struct pool_gains {
+    char text[128];
+};
+
+static struct pool_gains gains_since_1(const struct pool *pool)
 {
-    return pool->chain->pow == POW_SCRYPT
-               ? "It also adds merged mining: the same work earns Dogecoin too. "
-               : "It also lets some devices mine in pools with more payouts, such as a Bitaxe. ";
+    const struct aux_chain *aux = aux_chain_possible(pool->chain);
+    struct pool_gains gains = {
+        "It also lets some devices mine in pools with more payouts, such as a Bitaxe. "};
+    if (aux != NULL)
+        snprintf(gains.text, sizeof(gains.text),
+                 "It also adds merged mining: the same work earns %s too. ",
+                 aux->params.title != NULL ? aux->params.title : aux->params.name);
+    return gains;
 }
 
 static int show_command(const struct command_line *line)
@@ -62,7 +71,7 @@ static int show_command(const struct command_line *line)
         advise("This pool uses protocol version %u. Version %u needs less memory and disk, and "
                "recovers sooner when a large miner leaves. %s\"shoal pool upgrade %s NEW-FILE\" "
                "creates a successor.",
-               pool.version, POOL_VERSION_MAX, pool.version == 1 ? gains_since_1(&pool) : "",
+               pool.version, POOL_VERSION_MAX, pool.version == 1 ? gains_since_1(&pool).text : "",
                line->arguments[0]);
     return status;
 }
@@ -194,7 +203,7 @@ static int fill_in(const struct command_line *line, struct pool *pool)
     if (!command_line_has(line, "genesis_time"))
         pool->genesis_time = current_time();
     if (!command_line_has(line, "aux_chain") && pool->chain != NULL && pool->version >= 2)
-        pool->aux_chain = pool_usual_aux_chain(pool->chain);
+        pool->aux_chain = aux_chain_usual(pool->chain);
     return EXIT_OK;
 }
 
@@ -217,9 +226,10 @@ static void advise_on_aux_chain(const struct pool *pool)
 {
     if (pool->aux_chain != NULL)
         advise("Merged mining: %s. Run %s beside each node (--aux-daemon). Each miner adds "
-               "doge=ADDRESS to its password. For a pool without it, use --aux-chain none.",
-               pool->aux_chain->params.name, pool->aux_chain->params.daemon_name);
-    else if (pool->chain->pow == POW_SCRYPT && pool->version >= 2)
+               "%s=ADDRESS to its password. For a pool without it, use --aux-chain none.",
+               pool->aux_chain->params.name, pool->aux_chain->params.daemon_name,
+               pool->aux_chain->password_key);
+    else if (aux_chain_possible(pool->chain) != NULL && pool->version >= 2)
         advise("Merged mining: none. Miners earn the coin of %s only; --aux-chain adds another.",
                pool->chain->name);
 }
@@ -279,7 +289,7 @@ static int set_successor(const struct command_line *line, struct pool *pool)
     struct pool usual;
     pool_defaults_new(&usual, pool->chain);
     if (pool->version == 1) // later versions have made their choice
-        pool->aux_chain = pool_usual_aux_chain(pool->chain);
+        pool->aux_chain = aux_chain_usual(pool->chain);
     pool->version = usual.version;
     pool->grains_per_link = usual.grains_per_link;
     pool->body_grains_max = usual.body_grains_max;

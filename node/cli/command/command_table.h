@@ -65,6 +65,7 @@ extern const struct command_option command_payouts_options[], command_statement_
 // Key i of pool files as an option, with hyphens in its name.
 struct command_pool_key {
     char flag[32];
+    char default_text[POOL_RANGE_SIZE]; // of "pool new"; "" if the flag is required
     struct pool_key_info info;
 };
 // False past the end.

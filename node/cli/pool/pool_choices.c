@@ -5,12 +5,6 @@
 // stays well within the factor of 100 that the protocol allows.
 #define EASIEST_PART 10.0
 
-// Litecoin's miners earn most of their income from Dogecoin, which needs no work of its own.
-const struct aux_chain *pool_usual_aux_chain(const struct chain_params *chain)
-{
-    return chain->code == CHAIN_LITECOIN ? aux_chain_by_name("dogecoin") : NULL;
-}
-
 uint32_t pool_easiest_bits(double hashrate, uint32_t link_spacing)
 {
     // Link times differ by at least one second. With a spacing of one second, links therefore never

@@ -43,31 +43,14 @@ bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *
     return false;
 }
 
-// Below the data directory of bitcoind and those that descend from it.
-static const char *folder_of(const struct chain_params *chain)
-{
-    switch (chain->code) {
-    case CHAIN_TESTNET4:
-        return "testnet4/";
-    case CHAIN_REGTEST:
-    case CHAIN_LITECOIN_REGTEST:
-        return "regtest/";
-    case CHAIN_BITCOIN:
-    case CHAIN_LITECOIN:
-    case CHAIN_DEVCHAIN:
-    case CHAIN_DEVCHAIN_SCRYPT:
-        return "";
-    }
-    return "";
-}
-
 // The i-th usual place of the cookie file. False past the end.
 static bool cookie_place(const struct chain_params *chain, size_t i, char path[CONFIG_TEXT_SIZE])
 {
-    char coin[32];
+    char coin[32], folder[32] = "";
     const char *home = getenv("HOME");
     snprintf(coin, sizeof(coin), "%.*s", (int)strlen(chain->daemon_name) - 1, chain->daemon_name);
-    const char *folder = folder_of(chain);
+    if (chain->daemon_folder != NULL)
+        snprintf(folder, sizeof(folder), "%s/", chain->daemon_folder);
     switch (i) {
     case 0:
         snprintf(path, CONFIG_TEXT_SIZE, "%.500s/.%s/%s.cookie", home == NULL ? "" : home, coin,

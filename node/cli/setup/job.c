@@ -103,6 +103,25 @@ static void write_found(struct json_writer *writer)
     json_end_array(writer);
 }
 
+// The pairs of coins that new pools mine together.
+static void write_merged(struct json_writer *writer)
+{
+    const struct chain_params *chain;
+    json_begin_array(writer, "merged");
+    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+        const struct aux_chain *aux = aux_chain_usual(chain);
+        if (aux == NULL || chain->title == NULL)
+            continue;
+        json_begin_object(writer, NULL);
+        json_write_text(writer, "coin", chain->title);
+        json_write_text(writer, "aux_coin", aux->params.title);
+        json_write_text(writer, "program", aux->params.daemon_name);
+        json_write_u64(writer, "port", aux->params.rpc_port);
+        json_end_object(writer);
+    }
+    json_end_array(writer);
+}
+
 // Whether the configuration says how the node joins its pool.
 static bool has_peers(const struct config *config)
 {
@@ -123,6 +142,7 @@ static bool run_find(struct setup_job *job)
     if (pool_file_read(job->config->pool, &pool, error))
         write_pool(&writer, &pool);
     json_write_bool(&writer, "has_peers", has_peers(job->config));
+    write_merged(&writer);
     if (job->config->daemon.urls.count > 0)
         write_configured(job, &writer);
     else
@@ -154,7 +174,7 @@ static bool create_pool(struct setup_job *job, const struct chain_params *chain,
     if (!setup_parse_hashrate(job->wish.hashrate, &hashrate))
         return fail(job, "pool", "Enter the expected hashrate of all miners, such as 5 TH/s.");
     pool_defaults_new(pool, chain);
-    pool->aux_chain = pool_usual_aux_chain(chain);
+    pool->aux_chain = aux_chain_usual(chain);
     pool->genesis_time = (uint32_t)wall_seconds(net_wall_clock(NULL));
     pool->easiest_bits = pool_easiest_bits(hashrate, pool->link_spacing);
     if (!pool_set(pool, "name", job->wish.pool_name, &wrong))

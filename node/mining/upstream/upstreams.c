@@ -55,9 +55,10 @@ static void write_password(const struct upstreams *upstreams, const struct upstr
                        address_encode(&chain->params, miner->aux_payout, address);
     struct buffer out;
     buffer_init_fixed(&out, password, ADDRESS_SIZE - 1);
-    write_text(&out, chain == NULL ? "x" : "doge=");
-    if (chain != NULL)
-        write_text(&out, has_address ? address : "none");
+    if (chain == NULL)
+        write_text(&out, "x");
+    else
+        write_format(&out, "%s=%s", chain->password_key, has_address ? address : "none");
     if (miner->solo_percent > 0)
         write_format(&out, ",solo=%u", miner->solo_percent);
     password[out.size] = '\0';

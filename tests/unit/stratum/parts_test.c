@@ -367,7 +367,7 @@ static void assert_password(const char *text, double fixed, double start, double
 {
     struct password_options options;
     struct line_value value = text_value(text);
-    password_parse(&value, &options);
+    password_parse(&value, NULL, &options);
     assert_true(options.fixed == fixed);
     assert_true(options.start == start);
     assert_true(options.min == min);
@@ -393,7 +393,7 @@ static void password_options_are_found_between_any_separators(void **state)
     assert_password("d\u00a0=\u00a05", 5, 0, 0);
     struct password_options options;
     struct line_value null = {.kind = LINE_NULL, .text = "null", .size = 4};
-    password_parse(&null, &options);
+    password_parse(&null, NULL, &options);
     assert_true(options.fixed <= 0);
 }
 
@@ -401,7 +401,7 @@ static void assert_password_team(const char *text, const char *team, bool is_bad
 {
     struct password_options options;
     struct line_value value = text_value(text);
-    password_parse(&value, &options);
+    password_parse(&value, NULL, &options);
     assert_string_equal(options.team.name, team);
     assert_int_equal(options.has_bad_team, is_bad);
 }

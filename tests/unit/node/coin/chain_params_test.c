@@ -1,5 +1,6 @@
 #include "node/coin/chain_params.h"
 
+#include "node/coin/chain_names.h"
 #include "tests/unit/node/coin/support.h"
 
 static void rows_are_found_by_their_names_and_codes(void **state)
@@ -46,6 +47,38 @@ static void every_row_names_a_daemon_and_a_chain_of_it(void **state)
         assert_true(row->rpc_port != 0 && row->spacing != 0);
         assert_int_equal(row->bits_limit == 0, row->bits_rule == BITS_OF_ANCHOR);
     }
+}
+
+static void assert_row_is_complete(const struct chain_params *row, enum chain_choice choice)
+{
+    assert_int_equal(row->title == NULL, row->coin == NULL);
+    assert_int_not_equal(row->secret_version, 0);
+    assert_non_null(row->address_beginnings);
+    assert_non_null(strstr(chain_names_of(choice).text, row->name)); // the list is not cut
+}
+
+static void every_row_has_what_messages_need(void **state)
+{
+    (void)state;
+    const struct chain_params *chain;
+    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+        assert_row_is_complete(chain, CHAINS_ALL);
+        if (chain->usual_aux_chain != NULL)
+            assert_int_equal(aux_chain_usual(chain)->params.pow, chain->pow);
+    }
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+        assert_row_is_complete(&aux_chain_row(i)->params, CHAINS_AUX);
+        assert_non_null(aux_chain_row(i)->password_key);
+    }
+}
+
+static void names_of_chains_are_listed(void **state)
+{
+    (void)state;
+    assert_string_equal(chain_names_of(CHAINS_AUX).text,
+                        "dogecoin, dogecoin-regtest or devchain-aux");
+    assert_string_equal(chain_names_of(CHAINS_REACHING_BEFORE).text, "litecoin");
+    assert_string_equal(chain_names_of(CHAINS_MERGED).text, "dogecoin on litecoin");
 }
 
 static uint32_t retarget(const char *chain, uint32_t bits, int64_t first_time, int64_t last_time)
@@ -117,6 +150,8 @@ int main(void)
         cmocka_unit_test(rows_are_found_by_their_names_and_codes),
         cmocka_unit_test(unknown_names_and_codes_find_nothing),
         cmocka_unit_test(every_row_names_a_daemon_and_a_chain_of_it),
+        cmocka_unit_test(every_row_has_what_messages_need),
+        cmocka_unit_test(names_of_chains_are_listed),
         cmocka_unit_test(retargets_of_bitcoins_history_are_met),
         cmocka_unit_test(timespan_is_clamped_to_a_quarter_and_four_times),
         cmocka_unit_test(litecoin_retargets_whose_product_needs_257_bits),

@@ -1,0 +1,39 @@
+#include "node/coin/chain_names.h"
+
+#include "node/base/bytes.h"
+#include "node/coin/chain_params.h"
+
+// Row i of the table that the choice is made from; NULL after the last one.
+static const struct chain_params *row_of(enum chain_choice choice, size_t i)
+{
+    if (choice != CHAINS_AUX)
+        return chain_params_row(i);
+    return aux_chain_row(i) == NULL ? NULL : &aux_chain_row(i)->params;
+}
+
+static bool is_chosen(enum chain_choice choice, const struct chain_params *chain)
+{
+    return (choice != CHAINS_REACHING_BEFORE || chain->retarget_reaches_before) &&
+           (choice != CHAINS_MERGED || chain->usual_aux_chain != NULL);
+}
+
+struct chain_names chain_names_of(enum chain_choice choice)
+{
+    struct chain_names names;
+    struct buffer out;
+    const struct chain_params *chain;
+    size_t left = 0;
+    buffer_init_fixed(&out, names.text, sizeof(names.text) - 1);
+    for (size_t i = 0; (chain = row_of(choice, i)) != NULL; i++)
+        left += is_chosen(choice, chain) ? 1 : 0;
+    for (size_t i = 0; (chain = row_of(choice, i)) != NULL; i++) {
+        if (!is_chosen(choice, chain))
+            continue;
+        if (choice == CHAINS_MERGED)
+            write_format(&out, "%s on ", chain->usual_aux_chain);
+        left--;
+        write_format(&out, "%s%s", chain->name, left > 1 ? ", " : left == 1 ? " or " : "");
+    }
+    names.text[out.size] = '\0';
+    return names;
+}

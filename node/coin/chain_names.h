@@ -1,0 +1,21 @@
+// Lists the names of chains for help texts and messages, as in "a, b or c". The lists follow from
+// the rows of chain_params.c, so a new row appears in them without another change.
+#ifndef SHOAL_NODE_COIN_CHAIN_NAMES_H
+#define SHOAL_NODE_COIN_CHAIN_NAMES_H
+
+#define CHAIN_NAMES_SIZE 160
+
+enum chain_choice {
+    CHAINS_ALL,
+    CHAINS_REACHING_BEFORE, // with retarget_reaches_before
+    CHAINS_AUX,
+    CHAINS_MERGED, // those with a usual auxiliary chain, as in "dogecoin on litecoin"
+};
+
+struct chain_names {
+    char text[CHAIN_NAMES_SIZE]; // cut if it is longer
+};
+
+struct chain_names chain_names_of(enum chain_choice choice);
+
+#endif
