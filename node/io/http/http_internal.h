@@ -138,7 +138,7 @@ void http_core_turn(struct http_core *core);
 void http_server_receive(struct http_server *server, const struct http_request *request);
 void http_server_stream_closed(struct http_server *server, uint64_t ticket);
 
-// http_reply.c
+// http_answer.c
 // Passes the reply to the library; takes over reply->body. False if the connection must be closed.
 bool http_answer(struct http_connection *connection, struct http_reply *reply);
 // Allows a configured origin to read the answer. Without Access-Control-Allow-Credentials, browsers

@@ -47,6 +47,8 @@ struct http_reply {
     uint32_t stream_kinds; // one bit for each kind of message it receives
 };
 
+// The reason phrase, such as "Not Found".
+const char *http_status_text(int status);
 // Sets the defaults and empties `text`.
 void http_reply_init(struct http_reply *reply, struct buffer *text);
 // Replaces the text by a problem (RFC 9457). `parameter` (may be NULL) is the name of the wrong

@@ -257,3 +257,8 @@ void net_predecessor_share_errors(struct net_predecessor *predecessor)
     close(predecessor->errors);
     predecessor->errors = -1;
 }
+
+void net_successor_quit(void)
+{
+    _exit(EXIT_FAILURE);
+}

@@ -58,5 +58,7 @@ struct net_predecessor {
 bool net_predecessor_find(struct net_predecessor *predecessor);
 // From now on, standard error is that of the running process.
 void net_predecessor_share_errors(struct net_predecessor *predecessor);
+// Ends this process, the successor, at once and as failed. Closes nothing.
+void net_successor_quit(void);
 
 #endif

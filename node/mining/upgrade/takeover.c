@@ -88,7 +88,7 @@ void takeover_fail(struct takeover *takeover, const char *error)
         return;
     snprintf(text, sizeof(text), UPGRADE_FAILED_PREFIX "%s", error);
     (void)send_text(takeover, text);
-    _exit(EXIT_FAILURE);
+    net_successor_quit();
 }
 
 static bool receive_files(struct takeover *takeover, size_t count)
