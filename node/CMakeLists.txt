@@ -16,8 +16,8 @@ add_subdirectory(web)
 shoal_layer(base PkgConfig::SODIUM m)
 shoal_layer(coin shoal_base shoal_pow PkgConfig::SECP256K1)
 shoal_layer(config shoal_base)
-shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL PkgConfig::MINIUPNPC
-  PkgConfig::MICROHTTPD PkgConfig::GNUTLS Threads::Threads)
+shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL
+  PkgConfig::MINIUPNPC PkgConfig::MICROHTTPD PkgConfig::GNUTLS Threads::Threads)
 shoal_layer(books shoal_io shoal_stratum)
 shoal_layer(mining shoal_books shoal_dht)
 shoal_layer(api shoal_mining shoal_web PkgConfig::CRYPTO)

@@ -11,7 +11,7 @@ BANNED = (
     "sprintf vsprintf strcpy strcat strncat stpcpy strtok gets atoi atol atoll atof sscanf fscanf "
     "scanf rand srand rand_r random srandom drand48 time gettimeofday sleep usleep alloca"
 ).split()
-# Banned in layers 1-3 and their tests: sockets, files, threads, clocks, waiting.
+# Banned in base, coin and the engines: sockets, files, threads, clocks, waiting.
 BANNED_IN_PURE = (
     "clock clock_gettime nanosleep clock_nanosleep localtime localtime_r ctime socket bind listen "
     "accept connect send recv poll select open openat creat fopen freopen tmpfile read write fork "

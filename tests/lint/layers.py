@@ -4,72 +4,47 @@ import posixpath
 import re
 from collections.abc import Iterator
 
+import parts
 from tree import Finding, Rule, Tree, line_of
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTILINE)
 
-LEAVES = ["node/base"]
-COINS = LEAVES + ["node/coin/pow", "node/coin"]
-NETWORK = ["dht/transport", "dht/kademlia", "dht/peers", "dht/gossip", "dht/sync", "dht"]
-ENGINES = NETWORK + ["sharechain", "stratum"]
-SERVICES = ["node/io/daemon", "node/io/net", "node/api"]
-# Parts of the composition root, which share its state.
-PARTS = ["node/base/text", "node/config", "node/mining/chain_port", "node/mining/devices", "node/api/notify",
-         "node/books/standings", "node/mining/upstream", "node/web"]
-ROOT = ["node", "node/mining/swarm", "node/api/actions", "node/api/server", "node/mining/upgrade"]
-# Read the parts that they are given, not node/state.h.
-VIEWS = ["node/api/documents", "node/api/metrics"]
-
-# Folders that the files of a folder may include besides their own. tests/ may include all.
+# From the bottom. Each may use itself and those before it. The engines know nothing of each other.
+ENGINES = ["dht", "sharechain", "stratum"]
+LAYERS = ["node/base", "node/coin", "node/config", "node/io", "node/books", "node/mining",
+          "node/api", "node/node", "node/cli", "node/main"]
+# What the other folders may use besides themselves. tests/ may use all.
+BELOW_ENGINES = ["node/base", "node/coin"]
 KNOWN: dict[str, list[str]] = {
-    "node/base": [],
-    "node/coin/pow": LEAVES,
-    "node/coin": COINS,
-    "dht/transport": COINS,
-    "dht/kademlia": COINS + ["dht/transport"],
-    "dht/peers": COINS + ["dht/transport"],
-    "dht/gossip": COINS + ["dht/transport"],
-    "dht/sync": COINS + ["dht/transport", "dht/gossip"],
-    "dht": COINS + NETWORK,
-    "sharechain": COINS,
-    "stratum": COINS,
-    "node/io/net": LEAVES,
-    "node/io/daemon": COINS + ["node/io/net"],
-    "node/api": COINS + ENGINES + ["node/io/net", "node/io/daemon"],
+    **{engine: BELOW_ENGINES for engine in ENGINES},
+    **{layer: LAYERS[:i] for i, layer in enumerate(LAYERS)},
     "node/web": [],
-    "node/base/text": LEAVES,
-    "node/config": LEAVES + ["node/base/text"],
-    "node/cli/show": LEAVES + ["node/base/text"],
-    "node/mining/chain_port": COINS + NETWORK + ["sharechain"],
-    "node/books/standings": COINS + ["sharechain"],
-    "node/mining/devices": COINS + ["node/io/net"],
-    "node/mining/upstream": COINS + ["stratum", "node/io/net", "node/base/text", "node/config"],
-    "node/api/notify": COINS + ["sharechain", "node/io/net", "node/base/text", "node/config"],
-    "node/api/documents": COINS + ["dht/transport", "sharechain", "stratum", "node",
-                            "node/api", "node/io/daemon", "node/config", "node/mining/devices",
-                            "node/api/notify", "node/api/actions", "node/books/standings", "node/mining/swarm",
-                            "node/base/text", "node/mining/upgrade", "node/mining/upstream"],
-    "node/api/metrics": COINS + ["dht", "stratum", "node/io/daemon", "node/api/server", "node/io/net",
-                           "node/api/documents", "node/mining/swarm"],
-    **{room: COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS for room in ROOT},
-    "node/cli/command": COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS
-                    + ["node/cli/show", "node/cli/setup"],
-    # The first start needs what `shoal pool new` and `shoal account add` do.
-    "node/cli/setup": COINS + ENGINES + SERVICES + PARTS + ROOT + VIEWS + ["node/cli/command"],
-    "testnet/common": LEAVES,
-    "testnet/devchain": COINS + ["testnet/common", "node/io/net"],
-    "testnet/miner": COINS + ["testnet/common", "node/io/net", "stratum"],
+    "testnet/common": ["node/base"],
+    "testnet/devchain": BELOW_ENGINES + ["testnet/common", "node/io"],
+    "testnet/miner": BELOW_ENGINES + ["testnet/common", "node/io", "stratum"],
 }
-FOR_ALL = {"node/base/limits.h"}
-PURE = LEAVES + COINS + ENGINES
+KNOWN["node/io"] += ["sharechain"]
+KNOWN["node/books"] += ["sharechain", "stratum"]
+for upper in LAYERS[LAYERS.index("node/mining") :]:
+    KNOWN[upper] += ENGINES + ["node/web"]
+# The parts of dht/ that each of them may use. The loose files of dht/ use all.
+NETWORK: dict[str, list[str]] = {
+    "dht/transport": [],
+    "dht/kademlia": ["dht/transport"],
+    "dht/peers": ["dht/transport"],
+    "dht/gossip": ["dht/transport"],
+    "dht/sync": ["dht/transport", "dht/gossip"],
+}
+# No I/O, threads or clocks.
+PURE = ["node/base", "node/coin", "node/coin/pow", *ENGINES, *NETWORK]
 
 # Headers of libraries and the paths (prefixes) in the node and the testnet that may include them.
 LIBRARIES = {
     "uv.h": ["node/io/net/"],
-    "curl/": ["node/io/net/"],
+    "curl/": ["node/io/http/"],
     "miniupnpc/": ["node/io/net/"],
-    "openssl/": ["node/io/net/", "node/api/accounts/totp"],
-    "microhttpd.h": ["node/io/net/http_"],
+    "openssl/": ["node/io/http/", "node/api/accounts/totp"],
+    "microhttpd.h": ["node/io/http/http_"],
     "gnutls/": ["node/io/http/http_accept", "node/io/net/tls"],
     "lmdb.h": ["sharechain/store_lmdb"],
     "jsmn.h": ["node/base/json"],
@@ -77,7 +52,7 @@ LIBRARIES = {
     "secp256k1": ["node/coin/"],
     "sodium.h": ["node/", "dht/", "stratum/v2_", "testnet/"],
 }
-# System headers that layers 1-3 may include: no files, no waiting, no clocks.
+# System headers that PURE may include: no files, no waiting, no clocks.
 PURE_SYSTEM = set(
     "arm_neon.h asm/hwcap.h assert.h cpuid.h ctype.h errno.h float.h immintrin.h inttypes.h "
     "limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h stdio.h "
@@ -86,9 +61,6 @@ PURE_SYSTEM = set(
 IMPURE = re.compile(r"^(sharechain/store_lmdb\w*\.[ch]|node/base/ip\.c)$")
 # Private headers of a folder; tests may include them.
 PRIVATE = re.compile(r"^(internal|(\w+_)?state)\.h$")
-ROOT_SHOWS = {"node/node.h", "node/base/limits.h"}
-# node/state.h has all parts of the node; node/join.c gives each part what it uses.
-STATE_READERS = ("node/node.c", "node/join.c")
 
 
 def includes(text: str) -> Iterator[tuple[int, bool, str]]:
@@ -96,29 +68,30 @@ def includes(text: str) -> Iterator[tuple[int, bool, str]]:
         yield line_of(text, match.start()), match.group(1) == '"', match.group(2)
 
 
+def layer_of(path: str) -> str:
+    names = posixpath.splitext(path)[0].split("/")
+    return names[0] if names[0] in ENGINES else "/".join(names[:2])
+
+
+def may_use(path: str, other: str) -> bool:
+    folder, target = posixpath.dirname(path), posixpath.dirname(other)
+    if folder in NETWORK and layer_of(other) == "dht":
+        return target == folder or target in NETWORK[folder]
+    return layer_of(other) in [layer_of(path), *KNOWN.get(layer_of(path), [])]
+
+
 def judge_own(tree: Tree, path: str, header: str) -> str | None:
     folder, target = posixpath.dirname(path), posixpath.dirname(header)
-    if path == "node/main.c":
-        folder = "node/cli/command"  # it only calls the commands
     if header not in tree.texts:
         return f"{header} does not exist; write the path from the root of the repository"
     if folder.startswith("tests"):
         return None
-    if header == "node/state.h" and path not in STATE_READERS:
-        return "node/state.h shows all parts of the node: let node/join.c pass those that are used"
-    are_in_root = folder in ROOT and target in ROOT
-    is_private = PRIVATE.match(posixpath.basename(header)) or (
-        target == "node" and header not in ROOT_SHOWS and folder not in VIEWS
-    )
-    if target != folder and is_private and not are_in_root:
-        return f"{header} is private to {target}"
-    if target == folder or header in FOR_ALL:
-        return None
-    if folder not in KNOWN:
+    if layer_of(path) not in KNOWN:
         return f"folder {folder} has no row in tests/lint/layers.py"
-    if target not in KNOWN[folder]:
-        return f"{folder} may not include {target}"
-    return None
+    is_in_io = folder.startswith("node/io/")  # libcurl and libmicrohttpd run on the loop
+    if target != folder and not is_in_io and PRIVATE.match(posixpath.basename(header)):
+        return f"{header} is private to {target}"
+    return None if may_use(path, header) else f"{folder} may not include {target}"
 
 
 def judge_system(path: str, header: str) -> str | None:
@@ -134,7 +107,7 @@ def judge_system(path: str, header: str) -> str | None:
                 return f"<{header}> in a header: include libraries in .c files only"
             return None
     if folder in PURE and not IMPURE.match(path) and header not in PURE_SYSTEM:
-        return f"<{header}> in layers 1-3, which use no I/O, threads or clocks"
+        return f"<{header}> in base, coin or an engine, which use no I/O, threads or clocks"
     return None
 
 
@@ -146,6 +119,17 @@ def check_includes(tree: Tree) -> Iterator[Finding]:
                 yield Finding(path, line, why)
 
 
+def check_circles(tree: Tree) -> Iterator[Finding]:
+    uses = [
+        parts.Use(path, line, header, f"includes {header}")
+        for path in tree.paths(".c", ".h")
+        for line, is_own, header in includes(tree.texts[path])
+        if is_own
+    ]
+    for circle in parts.circles(uses, tree.texts):
+        yield Finding(circle[0].path, circle[0].line, parts.describe(circle))
+
+
 def own(path: str, header: str) -> dict[str, str]:
     return {path: f'#include "{header}"\n', header: ""}
 
@@ -154,26 +138,27 @@ def system(path: str, header: str) -> dict[str, str]:
     return {path: f"#include <{header}>\n"}
 
 
+def each_other(one: str, other: str) -> dict[str, str]:
+    return own(f"{one}.c", f"{other}.h") | own(f"{other}.c", f"{one}.h")
+
+
 RULES = [
     Rule(
         "layers",
         check_includes,
         refused=[
-            own("node/base/hex.c", "node/coin/pow/pow.h"),
+            *(own(f"{low}/a.c", f"{high}/b.h") for low, high in zip(LAYERS[:6], LAYERS[1:])),
+            own("node/api/server/a.c", "node/node.h"),
+            own("node/node.c", "node/cli/command/a.h"),
+            own("node/books/a.c", "dht/network.h"),
             own("stratum/job.c", "sharechain/share.h"),
             own("sharechain/share.c", "node/io/net/tcp.h"),
-            own("node/io/net/tcp.c", "node/io/daemon/rpc.h"),
             own("node/main.c", "tests/support/rig.h"),
             own("node/node.c", "testnet/common/clock.h"),
             own("node/node.c", "sharechain/state.h"),
-            own("node/cli/command/node_client.c", "node/state.h"),
-            own("node/cli/command/node_client.c", "node/mining/work.h"),
-            own("node/mining/work.c", "node/state.h"),
-            own("node/node.c", "node/cli/command/node_client.h"),
-            own("node/api/documents/report.c", "node/state.h"),
             own("node/api/metrics/meter.c", "node/mining/swarm/swarm_state.h"),
             own("dht/transport/transport.c", "dht/gossip/gossip.h"),
-            own("newroom/a.c", "node/base/hex.h"),
+            own("node/other/a.c", "node/base/hex.h"),
             {"node/base/hex.c": '#include "hex.h"\n', "node/base/hex.h": ""},
             system("node/io/daemon/backend.c", "uv.h"),
             system("node/io/daemon/backend.c", "curl/curl.h"),
@@ -182,16 +167,15 @@ RULES = [
             system("stratum/line.c", "sys/socket.h"),
             system("node/base/log.c", "unistd.h"),
             system("node/io/net/tcp.h", "uv.h"),
-            system("node/base/json.h", "jsmn.h"),
         ],
         accepted=[
             own("node/base/hex.c", "node/base/bytes.h"),
             own("sharechain/share.c", "node/coin/header.h"),
-            own("sharechain/share.c", "node/base/limits.h"),
             own("sharechain/share.c", "sharechain/state.h"),
+            own("dht/sync/sync.c", "dht/gossip/gossip.h"),
             own("node/node.c", "stratum/stratum.h"),
             own("node/main.c", "node/cli/command/command_line.h"),
-            own("node/join.c", "node/state.h"),
+            own("node/cli/command/command_node.c", "node/node.h"),
             own("node/api/documents/report.c", "node/mining/work.h"),
             own("tests/unit/node/io/net/tcp_test.c", "node/io/net/internal.h"),
             system("node/io/net/internal.h", "uv.h"),
@@ -199,5 +183,19 @@ RULES = [
             system("tests/bench/pow_bench.c", "openssl/sha.h"),
             system("node/base/log.c", "string.h"),
         ],
-    )
+    ),
+    Rule(
+        "no circle of parts",
+        check_circles,
+        refused=[
+            each_other("node/mining/work", "node/mining/merged"),
+            each_other("node/api/server/a", "node/api/actions/b"),
+            each_other("node/mining/work", "node/mining/swarm/a"),
+            own("node/mining/a_b.c", "node/mining/c.h") | own("node/mining/c.c", "node/mining/a.h"),
+        ],
+        accepted=[
+            each_other("node/mining/swarm/a", "node/mining/swarm/b"),
+            own("node/mining/a.c", "node/mining/b.h") | own("node/mining/b.c", "node/mining/c.h"),
+        ],
+    ),
 ]

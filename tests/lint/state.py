@@ -5,6 +5,7 @@ file or folder.
 import re
 from collections.abc import Iterator
 
+from parts import part_of
 from tree import Finding, Rule, Tree, line_of, top_level_items
 
 BODY = re.compile(r"\{[^{}]*\}")
@@ -86,19 +87,21 @@ def check_state(tree: Tree) -> Iterator[Finding]:
 PART = re.compile(r"\bstruct node_(\w+)\s*\{")
 # What an assignment changes: `node->work.prev` in `node->work.prev = ...`.
 CHANGED = re.compile(r"\b(\w+->[\w.>\[\]-]+?)\s*(?:[-+*/|&]?=(?!=)|\+\+|--)")
-# The names in it that may be parts: `node->work.`, or `->work->` after any pointer.
-PASSED = re.compile(r"\bnode->(?:aux_)?(\w+)\.|->(?:aux_)?(\w+)(?=->)")
+# The names in it that may be parts: `work` in `mining->work.` and in `jobs->work->`.
+PASSED = re.compile(r"(?:->|\.)(?:aux_)?(\w+)(?=->|\.)")
 
 
 def check_parts(tree: Tree) -> Iterator[Finding]:
-    files = [(path, code) for path, code in tree.code() if path.startswith("node/")]
-    parts = {part for _, code in files for part in PART.findall(code)}
+    users = ("node/mining/", "node/api/", "node/node.c")
+    files = [(path, code) for path, code in tree.code() if path.startswith(users)]
+    homes = {name: part_of(path, tree.texts) for path, code in files for name in PART.findall(code)}
+    homes.pop("core", None)  # belongs to all
     for path, code in files:
         for match in CHANGED.finditer(code):
-            passed = [one or other for one, other in PASSED.findall(match.group(1))]
-            part = next((name for name in reversed(passed) if name in parts), None)
-            if part and not path.startswith((f"node/{part}.", f"node/{part}/", f"node/{part}_")):
-                message = f"node_{part} may be changed only in node/{part}: add a function there"
+            passed = PASSED.findall(match.group(1))
+            part = next((name for name in reversed(passed) if name in homes), None)
+            if part and part_of(path, tree.texts) != homes[part]:
+                message = f"node_{part} changes only in {homes[part]}: add a function there"
                 yield Finding(path, line_of(code, match.start()), message)
 
 
@@ -107,8 +110,8 @@ def lines(*declarations: str) -> list[dict[str, str]]:
 
 
 def parts(path: str, statement: str) -> dict[str, str]:
-    headers = {f"node/{part}.h": f"struct node_{part} {{\n    int a;\n}};\n"
-               for part in ("work", "miners", "operate")}
+    headers = {f"node/mining/{part}.h": f"struct node_{part} {{\n    int a;\n}};\n"
+               for part in ("work", "miners")}
     return headers | {path: f"int f(void)\n{{\n    {statement}\n}}\n"}
 
 
@@ -149,17 +152,16 @@ RULES = [
         "parts of the node",
         check_parts,
         refused=[
-            parts("node/node.c", "node->work.is_wanted = true;"),
-            parts("node/mining/merged.c", "merged->work->is_wanted = true;"),
-            parts("node/api/actions/a.c", "operation->operate->work->height++;"),
-            parts("node/mining/swarm/a.c", "swarm->parts->miners->shares.items[0] += 1;"),
+            parts("node/node.c", "node->mining.work.is_wanted = true;"),
+            parts("node/mining/jobs.c", "jobs->work->is_wanted = true;"),
+            parts("node/api/actions/a.c", "operate->mining->work.height++;"),
+            parts("node/mining/a.c", "mining->miners.shares.items[0] += 1;"),
         ],
         accepted=[
-            parts("node/mining/work.c", "merged->work->is_wanted = true;"),
-            parts("node/api/actions/a.c", "operation->operate->is_drained = true;"),
+            parts("node/mining/work.c", "jobs->work->is_wanted = true;"),
             parts("node/mining/miners_reports.c", "socket->miners->shares.count++;"),
-            parts("node/mining/merged.c", "return merged->work->height == 1;"),
-            parts("node/mining/merged.c", "merged->work = work;"),
+            parts("node/mining/jobs.c", "return jobs->work->height == 1;"),
+            parts("node/mining/mining.c", "mining->work = work;"),
         ],
     ),
 ]

@@ -1,0 +1,48 @@
+"""The parts of node/, and circles among them.
+
+A part is a subfolder of a layer, or a loose file together with its header and the files that are
+named after that header: miners.h, miners.c and miners_reports.c.
+"""
+
+import graphlib
+import posixpath
+from collections.abc import Container, Iterable, Iterator
+from typing import NamedTuple
+
+
+class Use(NamedTuple):
+    path: str  # the file that uses the other
+    line: int
+    other: str
+    what: str  # "includes x.h", "calls f"
+
+
+def part_of(path: str, paths: Container[str]) -> str:
+    names = path.split("/")
+    if len(names) > 3:
+        return "/".join(names[:3])
+    stem = posixpath.splitext(path)[0]
+    beginnings = (stem[:i] for i, letter in enumerate(stem) if letter == "_")
+    return next((begin for begin in beginnings if f"{begin}.h" in paths), stem)
+
+
+def circles(uses: Iterable[Use], paths: Container[str]) -> Iterator[list[Use]]:
+    """Yields circles, each as one use of every step, until the rest has none."""
+    steps: dict[str, dict[str, Use]] = {}
+    for use in uses:
+        user, used = part_of(use.path, paths), part_of(use.other, paths)
+        if user != used and user.startswith("node/") and used.startswith("node/"):
+            steps.setdefault(user, {}).setdefault(used, use)
+    while True:
+        try:
+            graphlib.TopologicalSorter(steps).prepare()
+            return
+        except graphlib.CycleError as error:
+            parts: list[str] = error.args[1][::-1]
+            circle = [steps[user][used] for user, used in zip(parts, parts[1:])]
+            del steps[parts[0]][parts[1]]
+        yield circle
+
+
+def describe(circle: list[Use]) -> str:
+    return "a circle of parts: " + "; ".join(f"{use.path} {use.what}" for use in circle)
