@@ -6,6 +6,8 @@
 #include "node/base/json.h"
 #include "node/base/memory.h"
 
+#define TEXT_KEPT_MAX 65536 // memory that a text keeps for the next reply
+
 struct http_body *http_body_new(const void *data, size_t size)
 {
     struct http_body *body = memory_resize(NULL, 1, sizeof(*body) + size);
@@ -67,7 +69,7 @@ void http_reply_finish(struct http_reply *reply)
     }
     reply->body = http_body_new(reply->text->data, reply->text->size);
     // Free the memory of a large answer; small ones do not need it.
-    if (reply->text->capacity > HTTP_PIECE_SIZE)
+    if (reply->text->capacity > TEXT_KEPT_MAX)
         buffer_clear(reply->text);
 }
 
