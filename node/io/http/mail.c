@@ -25,6 +25,8 @@ static size_t on_line(char *line, size_t one, size_t size, void *context)
 {
     const struct transfer *transfer = context;
     (void)one;
+    if (size >= 3 && memcmp(line, "221", 3) == 0)
+        return size; // the answer to QUIT must not replace a refusal
     size_t text_size = size;
     while (text_size > 0 && (line[text_size - 1] == '\n' || line[text_size - 1] == '\r'))
         text_size--;
