@@ -1,0 +1,176 @@
+#include "tests/world/actors/inbox.h"
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/io/http/http_server.h"
+
+#define MESSAGE_SIZE 65536
+#define TEXT_MAX     (16u << 20)
+
+struct inbox {
+    struct world *world;
+    const char *host;
+    struct http_server *servers[2];
+    enum inbox_mode mode;
+    size_t attempts;
+    const char **messages; // JSON
+    size_t count, capacity;
+    struct inbox *older;
+};
+
+static struct inbox *newest; // mail_send has no context
+
+static void keep(struct inbox *inbox, struct buffer *json)
+{
+    inbox->messages = memory_grow(inbox->messages, inbox->count, &inbox->capacity, sizeof(char *));
+    inbox->messages[inbox->count++] =
+        world_text(inbox->world, "%.*s", (int)json->size, (const char *)json->data);
+    buffer_clear(json);
+}
+
+static void keep_request(struct inbox *inbox, const struct http_request *request)
+{
+    struct buffer json;
+    struct json_writer writer;
+    buffer_init(&json, MESSAGE_SIZE);
+    json_writer_init(&writer, &json);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "path", request->path);
+    json_write_text(&writer, "authorization", request->fields[HTTP_AUTHORIZATION]);
+    write_format(&json, ",\"body\":%.*s", (int)request->body_size, request->body);
+    json_end_object(&writer);
+    keep(inbox, &json);
+}
+
+static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+{
+    struct inbox *inbox = context;
+    inbox->attempts++;
+    if (inbox->mode == INBOX_ACCEPTS) {
+        keep_request(inbox, request);
+    } else if (inbox->mode == INBOX_HANGS) {
+        reply->is_held = true;
+    } else {
+        reply->status = inbox->mode == INBOX_FAILS ? 500 : 400;
+        write_text(reply->text, "{\"error\":\"not now\"}");
+    }
+}
+
+static void keep_mail(struct inbox *inbox, const struct mail *mail)
+{
+    struct buffer json;
+    struct json_writer writer;
+    uint8_t text[MESSAGE_SIZE];
+    size_t size = 0;
+    const char *body = memmem(mail->text, mail->size, "\r\n\r\n", 4);
+    assert_non_null(body);
+    assert_int_equal(sodium_base642bin(text, sizeof(text), body,
+                                       (size_t)(mail->text + mail->size - body), "\r\n", &size,
+                                       NULL, sodium_base64_VARIANT_ORIGINAL),
+                     0);
+    buffer_init(&json, MESSAGE_SIZE);
+    json_writer_init(&writer, &json);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "from", mail->from);
+    json_write_text(&writer, "to", mail->to);
+    json_write_text(&writer, "user", mail->user);
+    json_write_text(&writer, "password", mail->password);
+    json_write_text_sized(&writer, "text", (const char *)text, size);
+    json_end_object(&writer);
+    keep(inbox, &json);
+}
+
+static struct inbox *find_by_url(const char *url)
+{
+    const char *host = strstr(url, "://") + 3;
+    size_t size = strcspn(host, ":/");
+    struct inbox *inbox = newest;
+    while (inbox != NULL && (strlen(inbox->host) != size || memcmp(inbox->host, host, size) != 0))
+        inbox = inbox->older;
+    return inbox;
+}
+
+bool inbox_take_mail(const struct mail *mail, char answer[MAIL_ANSWER_SIZE], int *status)
+{
+    static const char *const answers[] = {[INBOX_ACCEPTS] = "250 queued",
+                                          [INBOX_FAILS] = "451 not now",
+                                          [INBOX_REFUSES] = "550 no such user",
+                                          [INBOX_HANGS] = "Connection timed out"};
+    struct inbox *inbox = find_by_url(mail->url);
+    snprintf(answer, MAIL_ANSWER_SIZE, "%s",
+             inbox == NULL ? "Could not resolve host" : answers[inbox->mode]);
+    *status = (int)strtol(answer, NULL, 10);
+    if (inbox == NULL)
+        return false;
+    inbox->attempts++;
+    if (inbox->mode == INBOX_ACCEPTS)
+        keep_mail(inbox, mail);
+    return inbox->mode == INBOX_ACCEPTS;
+}
+
+static void free_inbox(void *context)
+{
+    struct inbox *inbox = context;
+    newest = inbox->older;
+    for (size_t i = 0; i < 2; i++)
+        http_server_close(inbox->servers[i]);
+    free(inbox->messages);
+    free(inbox);
+}
+
+struct inbox *inbox_new(struct world *world, const char *host)
+{
+    static const char *const addresses[] = {"0.0.0.0:80", "0.0.0.0:443"};
+    struct inbox *inbox = memory_new(1, sizeof(*inbox));
+    struct net_loop *loop = host_loop(world_host(world, host));
+    *inbox = (struct inbox){.world = world, .host = world_text(world, "%s", host), .older = newest};
+    for (size_t i = 0; i < 2; i++) {
+        char error[HTTP_SERVER_ERROR_SIZE];
+        struct http_server_options options = {.address = addresses[i],
+                                              .names = {inbox->host},
+                                              .names_count = 1,
+                                              .body_size_max = MESSAGE_SIZE,
+                                              .reply_size_max = MESSAGE_SIZE,
+                                              .held_ms = DAY,
+                                              .handler = on_request,
+                                              .context = inbox,
+                                              .log = world_env(world)->log};
+        inbox->servers[i] = http_server_open(loop, &options, error);
+        assert_non_null(inbox->servers[i]);
+    }
+    newest = inbox;
+    world_at_end(world, free_inbox, inbox);
+    return inbox;
+}
+
+void inbox_set(struct inbox *inbox, enum inbox_mode mode)
+{
+    inbox->mode = mode;
+}
+
+size_t inbox_attempts(const struct inbox *inbox)
+{
+    return inbox->attempts;
+}
+
+struct json_value inbox_messages(const struct inbox *inbox, const char *text)
+{
+    struct buffer array;
+    buffer_init(&array, TEXT_MAX);
+    write_text(&array, "[");
+    for (size_t i = 0; i < inbox->count; i++) {
+        if (strstr(inbox->messages[i], text) != NULL)
+            write_format(&array, "%s%s", array.size > 1 ? "," : "", inbox->messages[i]);
+    }
+    write_text(&array, "]");
+    struct json_value messages = document_parse(inbox->world, array.data, array.size);
+    buffer_clear(&array);
+    return messages;
+}
+
+size_t inbox_count(const struct inbox *inbox, const char *text)
+{
+    return json_size(inbox_messages(inbox, text));
+}

@@ -1,0 +1,37 @@
+// A receiver of notifications in a world. It answers HTTP at the ports 80 and 443 of its host, as a
+// webhook, ntfy, Telegram or Discord does, and takes the mail for that host. It keeps what it
+// accepts:
+//
+//     struct inbox *hook = inbox_new(world, "hook");
+//     shoal_configure(node, "notify = http://hook/shoal");
+//     world_until(world, inbox_count(hook, "worker_away") == 1, HOUR);
+#ifndef SHOAL_TESTS_WORLD_ACTORS_INBOX_H
+#define SHOAL_TESTS_WORLD_ACTORS_INBOX_H
+
+#include "node/io/http/mail.h"
+#include "tests/world/document.h"
+
+enum inbox_mode {
+    INBOX_ACCEPTS,
+    INBOX_FAILS,   // for now: status 500, or 451 for a mail
+    INBOX_REFUSES, // this message for good: status 400, or 550
+    INBOX_HANGS,   // never answers a request; a mail times out at once
+};
+
+struct inbox;
+
+struct inbox *inbox_new(struct world *world, const char *host);
+void inbox_set(struct inbox *inbox, enum inbox_mode mode);
+// All requests and mails so far, accepted or not.
+size_t inbox_attempts(const struct inbox *inbox);
+
+// The accepted messages whose JSON contains the text, as an array, the oldest first.
+// A request has "path", "authorization" and "body" (as it was sent).
+// A mail has "from", "to", "user", "password" and "text" (decoded).
+struct json_value inbox_messages(const struct inbox *inbox, const char *text);
+size_t inbox_count(const struct inbox *inbox, const char *text);
+
+// What mail_send does in a world.
+bool inbox_take_mail(const struct mail *mail, char answer[MAIL_ANSWER_SIZE], int *status);
+
+#endif
