@@ -1,12 +1,12 @@
 # One program, world_test, with all scenes. Each scenes/NAME_test.c is the test world_NAME.
-file(GLOB sources CONFIGURE_DEPENDS *.c io/*.c)
+file(GLOB sources CONFIGURE_DEPENDS *.c io/*.c actors/*.c)
 file(GLOB scenes CONFIGURE_DEPENDS scenes/*_test.c)
 file(GLOB scene_sources CONFIGURE_DEPENDS scenes/*.c)
 
 # The linker takes a file from a library only for a symbol that is still missing. So the files of
 # io/ replace those of node/io, and a function that they lack shows as a duplicate symbol.
 add_executable(world_test ${sources} ${scene_sources})
-target_link_libraries(world_test PRIVATE shoal_cli devchain_core PkgConfig::CMOCKA)
+target_link_libraries(world_test PRIVATE shoal_cli devchain_http miner_core PkgConfig::CMOCKA)
 target_link_options(world_test PRIVATE -Wl,--wrap=store_lmdb_open)
 set_target_properties(world_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
 add_dependencies(unit_tests world_test)
@@ -17,3 +17,9 @@ foreach(scene IN LISTS scenes)
   add_test(NAME world_${name} COMMAND world_test ${name})
   set_tests_properties(world_${name} PROPERTIES TIMEOUT 600 LABELS unit)
 endforeach()
+
+add_test(NAME world_repeats COMMAND sh -c [[
+  run() { WORLD_LOG=1 "$0" world 'two_nodes*' 2>&1 >/dev/null; }
+  first=$(run) && test "$first" = "$(run)" && test "$first" != "$(export WORLD_SEED=0; run)"
+  ]] $<TARGET_FILE:world_test>)
+set_tests_properties(world_repeats PROPERTIES TIMEOUT 600 LABELS unit)

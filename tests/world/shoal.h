@@ -40,6 +40,7 @@ void shoal_hold_tasks(struct shoal *shoal, bool is_held);
 
 struct world *shoal_world(const struct shoal *shoal);
 struct host *shoal_host(const struct shoal *shoal);
+const struct pool *shoal_pool(const struct shoal *shoal);
 const char *shoal_data(const struct shoal *shoal); // the data directory
 
 // The log of all its processes so far, as text.
@@ -47,8 +48,8 @@ const char *shoal_log(const struct shoal *shoal);
 // The number of lines that contain the text.
 size_t shoal_logged(const struct shoal *shoal, const char *text);
 
-// Sends a line to the control socket, such as "status", and advances until the answer is there. It
-// lasts as long as the world.
+// Sends a request to the control socket: a JSON object, or just a command such as "status".
+// Advances until the answer is there, which lasts as long as the world.
 __attribute__((format(printf, 2, 3))) struct json_value shoal_ask(struct shoal *shoal,
                                                                   const char *format, ...);
 

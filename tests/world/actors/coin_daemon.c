@@ -163,7 +163,7 @@ struct pool coin_daemon_pool(const struct coin_daemon *daemon)
     return pool;
 }
 
-void coin_daemon_fail(struct coin_daemon *daemon, enum fault_kind fault, const char *method)
+void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method)
 {
     daemon->core->fault = (struct fault){.kind = fault};
     if (method != NULL)

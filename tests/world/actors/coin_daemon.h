@@ -30,7 +30,7 @@ void coin_daemon_start(struct coin_daemon *daemon);
 // Restarts it. `login` is "user:password", or NULL to accept everyone as a new daemon does.
 void coin_daemon_require(struct coin_daemon *daemon, const char *login);
 // Replaces the fault, for one RPC or for all if `method` is NULL.
-void coin_daemon_fail(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
+void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
 
 // Adds blocks of other pools, at once: advance to let nodes notice them.
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);

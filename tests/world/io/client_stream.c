@@ -1,0 +1,78 @@
+// node/io/http/client_stream.h over a plain connection, also if it is to be encrypted.
+#include "node/io/http/client_stream.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "tests/world/io/internal.h"
+
+struct client_stream {
+    struct net_connection *connection; // NULL after its end
+    struct client_stream_events events;
+    void *context;
+    bool is_name_known;
+    bool is_closed; // by the owner; it is freed at the end of the connection
+};
+
+static void on_connected(void *context, struct net_connection *connection)
+{
+    (void)connection;
+    struct client_stream *stream = context;
+    stream->events.connected(stream->context);
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    (void)connection;
+    struct client_stream *stream = context;
+    stream->events.received(stream->context, data, size);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)connection;
+    struct client_stream *stream = context;
+    stream->connection = NULL;
+    if (stream->is_closed)
+        free(stream);
+    else
+        stream->events.closed(stream->context,
+                              stream->is_name_known ? reason : "host name not found");
+}
+
+struct client_stream *client_stream_open(struct net_loop *loop,
+                                         const struct client_stream_options *options,
+                                         const struct client_stream_events *events, void *context)
+{
+    static const struct net_connection_events own_events = {
+        .connected = on_connected, .received = on_received, .closed = on_closed};
+    struct client_stream *stream = memory_new(1, sizeof(*stream));
+    struct ip address;
+    char ip[IP_TEXT_SIZE] = "";
+    *stream = (struct client_stream){.events = *events, .context = context};
+    stream->is_name_known = network_resolve(options->host, &address);
+    if (stream->is_name_known)
+        ip_to_text(&address, ip);
+    const struct net_connect_options connect = {.host = ip,
+                                                .port = options->port,
+                                                .timeout_ms = options->timeout_ms,
+                                                .send_bytes_max = CLIENT_STREAM_UNSENT_MAX};
+    stream->connection = net_connect(loop, &connect, &own_events, stream);
+    return stream;
+}
+
+void client_stream_write(struct client_stream *stream, const void *data, size_t size)
+{
+    if (stream->connection != NULL)
+        net_connection_write(stream->connection, data, size);
+}
+
+void client_stream_close(struct client_stream *stream)
+{
+    if (stream == NULL || stream->connection == NULL) {
+        free(stream);
+        return;
+    }
+    stream->is_closed = true;
+    net_connection_close(stream->connection);
+}

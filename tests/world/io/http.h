@@ -1,0 +1,24 @@
+// Between the two sides of HTTP in the world: visit.c and http_server.c.
+#ifndef SHOAL_TESTS_WORLD_IO_HTTP_H
+#define SHOAL_TESTS_WORLD_IO_HTTP_H
+
+#include "tests/world/io/internal.h"
+#include "tests/world/visit.h"
+
+struct served_request;
+
+// A request arrives; it is borrowed until the visit ends.
+struct served_request *served_request_begin(struct http_server *server, struct visit *visit,
+                                            const struct http_request *request);
+// Its client has left.
+void served_request_abandon(struct served_request *served);
+bool http_server_is_secure(const struct http_server *server);
+
+// What the server sends. After the end of an answer or stream it does not use the visit again.
+void visit_reply(struct visit *visit, const struct http_reply *reply);
+void visit_stream(struct visit *visit, const struct http_message *message);
+void visit_hang_up(struct visit *visit);
+// For http_client.c: the server has the request.
+bool visit_is_connected(const struct visit *visit);
+
+#endif

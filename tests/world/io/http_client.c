@@ -1,0 +1,134 @@
+// node/io/http/http_client.h: a visit with time limits.
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/limits.h"
+#include "node/base/memory.h"
+#include "tests/world/io/http.h"
+
+#define BASIC_SIZE (4 * HTTP_SECRET_SIZE)
+
+struct http_client {
+    struct net_loop *loop;
+    LIST_HEAD(, http_exchange) exchanges;
+};
+
+struct http_exchange {
+    LIST_ENTRY(http_exchange) link;
+    struct http_call call; // without its texts
+    struct visit *visit;
+    struct net_timer *timer;
+    int64_t started_ms;
+};
+
+static void exchange_free(struct http_exchange *exchange)
+{
+    visit_free(exchange->visit);
+    net_timer_free(exchange->timer);
+    free(exchange);
+}
+
+static void finish(struct http_exchange *exchange, enum http_result result)
+{
+    struct visit_answer *got = visit_answer(exchange->visit);
+    if (result != HTTP_OK)
+        buffer_reset(&got->body);
+    const struct http_answer answer = {.result = result,
+                                       .status = result == HTTP_OK ? got->reply.status : 0,
+                                       .retry_after_s = got->reply.retry_after_s,
+                                       .body = &got->body,
+                                       .duration_ms = the_world->elapsed_ms - exchange->started_ms,
+                                       .detail = http_result_text(result)};
+    LIST_REMOVE(exchange, link);
+    exchange->call.answered(exchange->call.context, &answer);
+    exchange_free(exchange);
+}
+
+static void on_answered(void *context, struct visit *visit)
+{
+    struct http_exchange *exchange = context;
+    const struct visit_answer *got = visit_answer(visit);
+    size_t size_max = exchange->call.reply_size_max;
+    bool is_too_large = got->body.size > (size_max > 0 ? size_max : LIMIT_RPC_REPLY_SIZE);
+    finish(exchange, is_too_large ? HTTP_TOO_LARGE : got->result);
+}
+
+static void on_time_limit(void *context, struct now now)
+{
+    (void)now;
+    struct http_exchange *exchange = context;
+    int64_t left_ms = exchange->started_ms + exchange->call.timeout_ms - the_world->elapsed_ms;
+    if (!visit_is_connected(exchange->visit) || (exchange->call.timeout_ms > 0 && left_ms <= 0))
+        finish(exchange, HTTP_TIMED_OUT);
+    else if (left_ms > 0)
+        timer_start_in(exchange->timer, left_ms);
+}
+
+static const char *write_basic(const struct http_call *call, char out[BASIC_SIZE])
+{
+    char pair[2 * HTTP_SECRET_SIZE];
+    snprintf(pair, sizeof(pair), "%s:%s", call->user, call->password == NULL ? "" : call->password);
+    size_t size = (size_t)snprintf(out, BASIC_SIZE, "Basic ");
+    sodium_bin2base64(out + size, BASIC_SIZE - size, (const uint8_t *)pair, strlen(pair),
+                      sodium_base64_VARIANT_ORIGINAL);
+    return out;
+}
+
+struct http_exchange *http_client_start(struct http_client *client, const struct http_call *request)
+{
+    char basic[BASIC_SIZE];
+    struct http_exchange *exchange = memory_new(1, sizeof(*exchange));
+    struct visit_options options = {
+        .url = request->url, .answered = on_answered, .context = exchange};
+    if (request->body != NULL) {
+        options.method = HTTP_POST;
+        options.body = request->body;
+        options.body_size = request->body_size;
+        options.fields[HTTP_CONTENT_TYPE] =
+            request->content_type != NULL ? request->content_type : "application/json";
+    }
+    if (request->user != NULL)
+        options.fields[HTTP_AUTHORIZATION] = write_basic(request, basic);
+    exchange->visit = visit_begin(client->loop, &options);
+    if (exchange->visit == NULL) {
+        free(exchange);
+        return NULL;
+    }
+    exchange->call = *request;
+    exchange->started_ms = the_world->elapsed_ms;
+    exchange->timer = net_timer_new(client->loop, on_time_limit, exchange);
+    if (request->connect_timeout_ms > 0)
+        timer_hasten(exchange->timer, request->connect_timeout_ms);
+    if (request->timeout_ms > 0)
+        timer_hasten(exchange->timer, request->timeout_ms);
+    LIST_INSERT_HEAD(&client->exchanges, exchange, link);
+    return exchange;
+}
+
+void http_exchange_cancel(struct http_exchange *exchange)
+{
+    if (exchange == NULL)
+        return;
+    LIST_REMOVE(exchange, link);
+    exchange_free(exchange);
+}
+
+struct http_client *http_client_new(struct net_loop *loop)
+{
+    struct http_client *client = memory_new(1, sizeof(*client));
+    client->loop = loop;
+    return client;
+}
+
+struct net_loop *http_client_loop(const struct http_client *client)
+{
+    return client->loop;
+}
+
+void http_client_free(struct http_client *client)
+{
+    while (client != NULL && !LIST_EMPTY(&client->exchanges))
+        http_exchange_cancel(LIST_FIRST(&client->exchanges));
+    free(client);
+}

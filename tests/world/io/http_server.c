@@ -1,0 +1,237 @@
+// node/io/http/http_server.h. It refuses the same hosts and origins as the real one, and has
+// neither its cache nor its limits for slow or many clients.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "tests/world/io/http.h"
+
+#define HELD_MS 20000
+
+enum served_state { WAITING, HELD, STREAMING };
+
+struct served_request {
+    TAILQ_ENTRY(served_request) link;
+    struct http_server *server;
+    struct visit *visit; // NULL: the client has left
+    struct http_request request;
+    struct net_timer *timer;
+    enum served_state state;
+    uint32_t stream_kinds;
+};
+
+struct http_server {
+    struct binding binding;
+    struct http_server_options options;
+    bool is_secure;
+    TAILQ_HEAD(, served_request) requests;
+    struct buffer text;
+    uint64_t requests_count;
+};
+
+static uint64_t last_ticket;
+
+static struct served_request *find(const struct http_server *server, uint64_t ticket)
+{
+    struct served_request *served = TAILQ_FIRST(&server->requests);
+    while (served != NULL && served->request.ticket != ticket)
+        served = TAILQ_NEXT(served, link);
+    return served;
+}
+
+static void hang_up(struct served_request *served)
+{
+    if (served->visit != NULL)
+        visit_hang_up(served->visit);
+    served->visit = NULL;
+}
+
+static void drop(struct served_request *served)
+{
+    const struct http_server_options *options = &served->server->options;
+    hang_up(served);
+    TAILQ_REMOVE(&served->server->requests, served, link);
+    if (served->state == STREAMING)
+        options->stream_closed(options->context, served->request.ticket);
+    net_timer_free(served->timer);
+    free(served);
+}
+
+// True if it has filled the reply.
+static bool refuse(const struct http_server *server, const struct http_request *request,
+                   struct http_reply *reply)
+{
+    const struct http_server_options *options = &server->options;
+    const char *detail = http_request_refusal(request, options);
+    if (request->body_size > options->body_size_max)
+        return !http_reply_fail(reply, 413, NULL, "The body of the request is too large.");
+    if (detail != NULL)
+        return !http_reply_fail(reply, 403, NULL, detail);
+    if (request->is_loopback || options->limiter == NULL ||
+        options->limiter(options->limiter_context, request->address,
+                         net_loop_now(server->binding.loop).mono))
+        return false;
+    return !http_reply_fail(reply, 429, NULL, "Too many requests from this address.");
+}
+
+static void on_timer(void *context, struct now now)
+{
+    (void)now;
+    struct served_request *served = context;
+    struct http_server *server = served->server;
+    if (served->state != WAITING || served->visit == NULL) {
+        drop(served);
+        return;
+    }
+    const struct http_request request = served->request;
+    struct http_reply reply;
+    served->state = HELD;
+    timer_start_in(served->timer, server->options.held_ms);
+    http_reply_init(&reply, &server->text);
+    if (!refuse(server, &request, &reply))
+        server->options.handler(server->options.context, &request, &reply);
+    if (!reply.is_held)
+        http_server_answer(server, request.ticket, &reply);
+}
+
+struct served_request *served_request_begin(struct http_server *server, struct visit *visit,
+                                            const struct http_request *request)
+{
+    struct served_request *served = memory_new(1, sizeof(*served));
+    *served = (struct served_request){.server = server, .visit = visit, .request = *request};
+    served->request.ticket = ++last_ticket;
+    served->timer = net_timer_new(server->binding.loop, on_timer, served);
+    timer_start_in(served->timer, 0);
+    TAILQ_INSERT_TAIL(&server->requests, served, link);
+    server->requests_count++;
+    return served;
+}
+
+void served_request_abandon(struct served_request *served)
+{
+    served->visit = NULL;
+    timer_start_in(served->timer, 0);
+}
+
+void http_server_answer(struct http_server *server, uint64_t ticket, struct http_reply *reply)
+{
+    struct served_request *served = find(server, ticket);
+    if (served != NULL && server->binding.loop->is_dead)
+        hang_up(served);
+    bool is_awaited = served != NULL && served->visit != NULL;
+    if (!reply->is_stream)
+        http_reply_finish(reply);
+    if (is_awaited)
+        visit_reply(served->visit, reply);
+    http_body_unref(reply->body);
+    reply->body = NULL;
+    if (is_awaited && reply->is_stream) {
+        served->state = STREAMING;
+        served->stream_kinds = reply->stream_kinds;
+        net_timer_stop(served->timer);
+    } else if (served != NULL) {
+        served->visit = NULL;
+        drop(served);
+    }
+    if (reply->is_stream)
+        server->options.stream_opened(server->options.context, ticket);
+    if (reply->is_stream && !is_awaited)
+        server->options.stream_closed(server->options.context, ticket);
+}
+
+static void send_message(const struct served_request *served, const struct http_message *message)
+{
+    if (served != NULL && served->state == STREAMING && served->visit != NULL &&
+        !served->server->binding.loop->is_dead)
+        visit_stream(served->visit, message);
+}
+
+void http_server_publish(struct http_server *server, uint32_t kind, struct http_message *message)
+{
+    const struct served_request *served;
+    TAILQ_FOREACH(served, &server->requests, link)
+    {
+        if ((served->stream_kinds & kind) != 0)
+            send_message(served, message);
+    }
+}
+
+void http_server_send(struct http_server *server, uint64_t ticket, struct http_message *message)
+{
+    send_message(find(server, ticket), message);
+}
+
+void http_server_end(struct http_server *server, uint64_t ticket)
+{
+    struct served_request *served = find(server, ticket);
+    if (served == NULL || served->state != STREAMING)
+        return;
+    hang_up(served);
+    timer_start_in(served->timer, 0);
+}
+
+void http_server_counts(struct http_server *server, struct http_server_counts *counts)
+{
+    const struct served_request *served;
+    *counts = (struct http_server_counts){.requests = server->requests_count};
+    TAILQ_FOREACH(served, &server->requests, link)
+    {
+        counts->connections++;
+        counts->streams += served->state == STREAMING ? 1 : 0;
+    }
+}
+
+static void copy_texts(const char **texts, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        texts[i] = world_text(the_world, "%s", texts[i]);
+}
+
+struct http_server *http_server_open(struct net_loop *loop,
+                                     const struct http_server_options *options,
+                                     char error[HTTP_SERVER_ERROR_SIZE])
+{
+    struct http_server *server = memory_new(1, sizeof(*server));
+    server->binding = (struct binding){.kind = BINDING_HTTP, .loop = loop, .owner = server};
+    if (!binding_open(&server->binding, options->address, error)) {
+        free(server);
+        return NULL;
+    }
+    server->options = *options;
+    copy_texts(server->options.names, options->names_count);
+    copy_texts(server->options.origins, options->origins_count);
+    if (options->body_size_max == 0)
+        server->options.body_size_max = HTTP_BODY_SIZE_MAX;
+    if (options->held_ms == 0)
+        server->options.held_ms = HELD_MS;
+    server->is_secure = options->identity != NULL;
+    TAILQ_INIT(&server->requests);
+    buffer_init(&server->text, options->reply_size_max);
+    return server;
+}
+
+void http_server_close(struct http_server *server)
+{
+    if (server == NULL)
+        return;
+    while (!TAILQ_EMPTY(&server->requests))
+        drop(TAILQ_FIRST(&server->requests));
+    binding_close(&server->binding);
+    buffer_clear(&server->text);
+    free(server);
+}
+
+uint16_t http_server_port(const struct http_server *server)
+{
+    return server->binding.address.port;
+}
+
+bool http_server_is_secure(const struct http_server *server)
+{
+    return server->is_secure;
+}
+
+void http_server_renew(struct http_server *server, struct tls_identity *identity)
+{
+    (void)server;
+    (void)identity;
+}

@@ -1,0 +1,126 @@
+// Shared by the files that implement the world. Actors and scenes do not include it.
+//
+// There is one world at a time, and one kind of event: the timer. Whatever travels or waits is a
+// timer on the loop that gets it.
+#ifndef SHOAL_TESTS_WORLD_IO_INTERNAL_H
+#define SHOAL_TESTS_WORLD_IO_INTERNAL_H
+
+#include <sys/queue.h>
+#include "node/io/net/tcp.h"
+#include "tests/world/world.h"
+
+#define WORLD_HOSTS_MAX 64
+#define WORLD_NEVER     INT64_MAX
+
+struct host {
+    const char *name, *ip_text;
+    struct ip ip;
+    size_t number;
+    int64_t mono_ahead_ms, wall_ahead_ms;
+    uint16_t last_port; // of those that the system selects
+    bool is_cut_from[WORLD_HOSTS_MAX];
+    bool is_cut_from_all;
+};
+
+// What a node's process has besides its loop; see shoal.c.
+struct loop_owner {
+    void *context;
+    void (*stopped)(void *context); // after the turn that called net_loop_stop; may free the loop
+    // For net_successor_start: starts the program once more, and returns when it runs or has
+    // failed.
+    void (*start_successor)(void *context);
+};
+
+// A loop stands for its process, too.
+struct net_loop {
+    TAILQ_ENTRY(net_loop) link;
+    struct host *host;
+    TAILQ_HEAD(timer_queue, net_timer) running; // by deadline, then in the order of their start
+    size_t timers_count;
+    net_turn_ended *turn_ended;
+    void *turn_context;
+    struct loop_owner owner;
+    struct net_loop *predecessor; // whose ports it may share
+    bool is_starting;             // it has no turns yet
+    bool is_stopped;
+    // The process has ended. Its parts are being freed, but nothing leaves them any more.
+    bool is_dead;
+    bool are_tasks_held, is_disk_held;
+};
+
+enum binding_kind { BINDING_STREAM, BINDING_HTTP, BINDING_DATAGRAM };
+
+// A port, or the path of a unix socket, at which something listens.
+struct binding {
+    TAILQ_ENTRY(binding) link;
+    enum binding_kind kind;
+    struct net_loop *loop;
+    struct net_address address;
+    const char *path; // lasts as long as the world
+    bool is_ipv6_only;
+    void *owner;
+};
+
+struct ending;
+
+struct world {
+    int64_t elapsed_ms;
+    uint64_t random_state;
+    uint64_t last_start;       // number of the latest start of a timer
+    unsigned turns_at_once;    // since the time last moved
+    struct net_loop *turning;  // whose turn it is
+    struct net_loop *starting; // whose node_new runs
+    struct env env;
+    const char *folder;
+    struct host hosts[WORLD_HOSTS_MAX];
+    size_t hosts_count;
+    TAILQ_HEAD(, net_loop) loops;
+    TAILQ_HEAD(, binding) bindings;
+    SLIST_HEAD(, ending) endings, releases;
+};
+extern struct world *the_world;
+
+// world.c
+struct world *world_new(uint64_t seed, const char *folder);
+void world_free(struct world *world);
+// Like world_at_end, for memory that actors may use until their end.
+void world_keep(struct world *world, void (*release)(void *memory), void *memory);
+// shoal.c: for world_free, and for the report of a failed test
+void shoal_kill_all(void);
+void shoal_print_all(size_t lines_max);
+
+// loop.c. Runs the next turn that is due until this time; false if there is none.
+bool world_run_turn(struct world *world, int64_t until_ms);
+struct now host_now(const struct host *host);
+void timer_start_in(struct net_timer *timer, int64_t ms);
+// Starts the timer unless it fires earlier anyway.
+void timer_hasten(struct net_timer *timer, int64_t ms);
+
+// network.c
+// An IP literal, or the name of a host.
+bool network_resolve(const char *name, struct ip *ip);
+// The way from a host to an address.
+struct route {
+    struct host *from, *to;    // to: NULL if no host has the address
+    struct net_address source; // as the receiver sees it, without a port
+    int64_t delay_ms;
+};
+struct route route_to(struct host *from, const struct net_address *address);
+bool route_is_open(const struct route *route);
+uint16_t host_select_port(struct host *host);
+// Set kind, loop, owner and is_ipv6_only before.
+bool binding_open(struct binding *binding, const char *address, char error[NET_ERROR_SIZE]);
+void binding_close(struct binding *binding);
+// The owner of what listens there, or NULL.
+void *binding_find(enum binding_kind kind, const struct host *host,
+                   const struct net_address *address);
+void *binding_find_path(const char *path);
+
+// tcp.c
+void connections_check_routes(void);
+void connections_end(struct net_loop *loop);
+// lane.c and disk.c: the loop's tasks, or its disk, are not held any more.
+void lanes_resume(struct net_loop *loop);
+void disks_resume(struct net_loop *loop);
+
+#endif

@@ -1,0 +1,207 @@
+// node/io/net/successor.h and inherited.h inside one process. The successor starts on a thread of
+// its own, because it waits for messages in the middle of node_new. The two sides take turns and
+// never run at once. Its ports need no passing: network.c lets it share those of its predecessor.
+#include "node/io/net/successor.h"
+#include <assert.h>
+#include <fcntl.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "node/io/net/inherited.h"
+#include "tests/world/io/internal.h"
+
+#define LOAD_MS SECOND // until the first message of the successor arrives
+
+struct queued_message {
+    STAILQ_ENTRY(queued_message) link;
+    struct net_message message;
+};
+STAILQ_HEAD(message_queue, queued_message);
+
+// There is one upgrade at a time.
+static struct {
+    bool is_under_way;
+    struct net_loop *old_loop, *new_loop;
+    pthread_t thread;
+    sem_t old_turn, new_turn;
+    bool is_new_turn;
+    bool has_started; // node_new has returned, with or without a node
+    bool is_ended;    // by the predecessor
+    int64_t loaded_ms;
+    int store_lock, accounts_lock; // copies; -1 after they were taken
+    struct message_queue to_old, to_new;
+} upgrade;
+
+static void run_successor(void)
+{
+    if (upgrade.has_started)
+        return;
+    upgrade.is_new_turn = true;
+    the_world->starting = upgrade.new_loop;
+    sem_post(&upgrade.new_turn);
+    sem_wait(&upgrade.old_turn);
+    upgrade.is_new_turn = false;
+    upgrade.new_loop = the_world->starting;
+    the_world->starting = NULL;
+}
+
+static void *run_thread(void *context)
+{
+    const struct loop_owner *owner = context;
+    sem_wait(&upgrade.new_turn);
+    owner->start_successor(owner->context);
+    upgrade.has_started = true;
+    sem_post(&upgrade.old_turn);
+    return NULL;
+}
+
+// Descriptors of the world's sockets are no open files, and pass as they are.
+static int copy_file(int file)
+{
+    int copy = fcntl(file, F_DUPFD_CLOEXEC, 0);
+    return copy >= 0 ? copy : file;
+}
+
+bool net_successor_start(struct net_successor *successor, int store_lock, int accounts_lock)
+{
+    assert(!upgrade.is_under_way);
+    memset(&upgrade, 0, sizeof(upgrade));
+    upgrade.is_under_way = true;
+    upgrade.old_loop = the_world->turning;
+    upgrade.loaded_ms = the_world->elapsed_ms + LOAD_MS;
+    upgrade.store_lock = copy_file(store_lock);
+    upgrade.accounts_lock = copy_file(accounts_lock);
+    STAILQ_INIT(&upgrade.to_old);
+    STAILQ_INIT(&upgrade.to_new);
+    sem_init(&upgrade.old_turn, 0, 0);
+    sem_init(&upgrade.new_turn, 0, 0);
+    int error = pthread_create(&upgrade.thread, NULL, run_thread, &upgrade.old_loop->owner);
+    assert(error == 0);
+    *successor = (struct net_successor){.pid = 2, .socket = -1, .errors = -1};
+    run_successor();
+    return true;
+}
+
+static bool take_message(struct message_queue *queue, struct net_message *message)
+{
+    struct queued_message *first = STAILQ_FIRST(queue);
+    if (first == NULL)
+        return false;
+    STAILQ_REMOVE_HEAD(queue, link);
+    *message = first->message;
+    free(first);
+    return true;
+}
+
+void net_successor_end(struct net_successor *successor, struct buffer *errors)
+{
+    (void)errors;
+    struct net_message message;
+    if (successor->pid == 0)
+        return;
+    successor->pid = 0;
+    upgrade.is_ended = true;
+    run_successor();
+    pthread_join(upgrade.thread, NULL);
+    while (take_message(&upgrade.to_old, &message) || take_message(&upgrade.to_new, &message)) {
+        for (size_t i = 0; i < message.files_count; i++)
+            close(message.files[i]);
+    }
+    if (upgrade.store_lock >= 0)
+        close(upgrade.store_lock);
+    net_inherited_close();
+    upgrade.is_under_way = false;
+}
+
+void net_successor_quit(void)
+{
+    the_world->starting->is_dead = true;
+}
+
+bool net_message_send(int socket, const struct net_message *message)
+{
+    (void)socket;
+    if (upgrade.is_new_turn ? upgrade.is_ended : upgrade.has_started)
+        return false;
+    struct queued_message *queued = memory_new(1, sizeof(*queued));
+    queued->message = *message;
+    for (size_t i = 0; i < message->files_count; i++)
+        queued->message.files[i] = copy_file(message->files[i]);
+    STAILQ_INSERT_TAIL(upgrade.is_new_turn ? &upgrade.to_old : &upgrade.to_new, queued, link);
+    if (!upgrade.is_new_turn)
+        run_successor();
+    return true;
+}
+
+enum net_message_result net_message_receive(int socket, int64_t wait_ms,
+                                            struct net_message *message)
+{
+    (void)socket;
+    (void)wait_ms;
+    *message = (struct net_message){.files_count = 0};
+    while (upgrade.is_new_turn) {
+        if (upgrade.is_ended)
+            return NET_MESSAGE_ENDED;
+        if (take_message(&upgrade.to_new, message))
+            return NET_MESSAGE_ARRIVED;
+        sem_post(&upgrade.old_turn);
+        sem_wait(&upgrade.new_turn);
+    }
+    if (the_world->elapsed_ms < upgrade.loaded_ms)
+        return NET_MESSAGE_LATE;
+    if (take_message(&upgrade.to_old, message))
+        return NET_MESSAGE_ARRIVED;
+    return upgrade.has_started ? NET_MESSAGE_ENDED : NET_MESSAGE_LATE;
+}
+
+int net_memory_file(const void *data, size_t size)
+{
+    int file = memfd_create("state", MFD_CLOEXEC);
+    assert_int_equal(write(file, data, size), size);
+    return file;
+}
+
+bool net_memory_read(int file, struct buffer *out)
+{
+    uint8_t piece[4096];
+    ssize_t size;
+    for (off_t at = 0; (size = pread(file, piece, sizeof(piece), at)) > 0; at += size)
+        write_bytes(out, piece, (size_t)size);
+    close(file);
+    return size == 0 && !out->failed;
+}
+
+bool net_predecessor_find(struct net_predecessor *predecessor)
+{
+    if (!upgrade.is_under_way || !upgrade.is_new_turn)
+        return false;
+    *predecessor = (struct net_predecessor){.socket = -1, .lock = upgrade.store_lock, .errors = -1};
+    upgrade.store_lock = -1;
+    return true;
+}
+
+void net_predecessor_share_errors(struct net_predecessor *predecessor)
+{
+    (void)predecessor;
+}
+
+int net_inherited_file(int file)
+{
+    (void)file; // the lock of the accounts is the only one
+    if (!upgrade.is_under_way || !upgrade.is_new_turn)
+        return -1;
+    int lock = upgrade.accounts_lock;
+    upgrade.accounts_lock = -1;
+    return lock;
+}
+
+void net_inherited_close(void)
+{
+    if (upgrade.accounts_lock >= 0)
+        close(upgrade.accounts_lock);
+    upgrade.accounts_lock = -1;
+}

@@ -1,0 +1,122 @@
+// world_test [SCENE [TEST]]: runs the tests of scenes/SCENE_test.c, or of all scenes. TEST may
+// contain "*". WORLD_SEED selects another run, and WORLD_LOG=1 prints every line that a node logs.
+//
+// A test that has failed leaves its world in an unknown state, so the program ends after it.
+#include <ftw.h>
+#include <fnmatch.h>
+#include <signal.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include "tests/world/io/internal.h"
+
+#define TESTS_MAX      512
+#define LOG_TAIL_LINES 25
+
+struct scene_test {
+    char scene[64];
+    const char *name;
+    void (*run)(struct world *world);
+};
+
+static struct scene_test tests[TESTS_MAX];
+static size_t tests_count;
+static uint64_t seed = 1;
+static char folder[64];
+
+void world_register(const char *file, const char *name, void (*test)(struct world *world))
+{
+    if (tests_count == TESTS_MAX)
+        abort();
+    struct scene_test *added = &tests[tests_count++];
+    const char *base = strrchr(file, '/') + 1;
+    *added = (struct scene_test){.name = name, .run = test};
+    snprintf(added->scene, sizeof(added->scene), "%.*s", (int)(strlen(base) - strlen("_test.c")),
+             base);
+}
+
+static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *walk)
+{
+    (void)status;
+    (void)kind;
+    (void)walk;
+    return remove(path);
+}
+
+static void remove_folder(void)
+{
+    nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+}
+
+static void run_in_world(void **state)
+{
+    const struct scene_test *test = *state;
+    snprintf(folder, sizeof(folder), "%s/shoal-world-XXXXXX",
+             access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp");
+    assert_non_null(mkdtemp(folder));
+    struct world *world = world_new(seed, folder);
+    test->run(world);
+    world_free(world);
+    remove_folder();
+}
+
+static void report_failure(void)
+{
+    shoal_print_all(LOG_TAIL_LINES);
+    fprintf(stderr, "failed after %.3f s of the world with WORLD_SEED=%llu\n",
+            (double)the_world->elapsed_ms / SECOND, (unsigned long long)seed);
+    remove_folder();
+}
+
+// For a failed assert() of the product; cmocka catches the other signals.
+static void on_abort(int number)
+{
+    (void)number;
+    if (the_world != NULL)
+        report_failure(); // NOLINT(bugprone-signal-handler): abort() is synchronous
+}
+
+// The variables of the user must not configure a node, nor lead it to a service manager.
+static void clean_environment(void)
+{
+    for (size_t i = 0; environ[i] != NULL;) {
+        char name[128];
+        snprintf(name, sizeof(name), "%.*s", (int)strcspn(environ[i], "="), environ[i]);
+        const char *before = environ[i];
+        if (strncmp(name, "SHOAL_", 6) == 0 || strcmp(name, "NOTIFY_SOCKET") == 0)
+            unsetenv(name);
+        i += environ[i] == before ? 1 : 0;
+    }
+}
+
+int main(int argc, char **argv)
+{
+    size_t run_count = 0;
+    const char *chosen_seed = getenv("WORLD_SEED");
+    if (chosen_seed != NULL)
+        seed = strtoull(chosen_seed, NULL, 10);
+    clean_environment();
+    signal(SIGABRT, on_abort);
+    if (sodium_init() < 0)
+        return EXIT_FAILURE;
+    for (size_t i = 0; i < tests_count; i++) {
+        struct scene_test *test = &tests[i];
+        if ((argc > 1 && strcmp(argv[1], test->scene) != 0) ||
+            (argc > 2 && fnmatch(argv[2], test->name, 0) != 0))
+            continue;
+        const struct CMUnitTest group[] = {
+            {.name = test->name, .test_func = run_in_world, .initial_state = test}};
+        run_count++;
+        if (cmocka_run_group_tests_name(test->scene, group, NULL, NULL) == 0)
+            continue;
+        fflush(stdout);
+        if (the_world != NULL)
+            report_failure();
+        _exit(EXIT_FAILURE);
+    }
+    if (run_count == 0)
+        fprintf(stderr, "no such test\n");
+    return run_count > 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

@@ -1,0 +1,48 @@
+// The world itself: what other scenes rely on.
+#include "tests/world/actors/scene.h"
+
+static int64_t height_of(struct shoal *node)
+{
+    return integer_at(shoal_ask(node, "status"), "tip.height");
+}
+
+// The test world_repeats runs it twice and compares the logs.
+WORLD_TEST(two_nodes_mine_and_one_is_upgraded)
+{
+    struct scene scene = scene_prepare(world);
+    struct shoal *other = scene_add_node(&scene, "other");
+    shoal_configure(scene.node, "log-level = debug");
+    shoal_configure(other, "log-level = debug");
+    scene_start(&scene);
+    shoal_seed(other, scene.node);
+    shoal_start(other);
+    rig_submit(scene.rig, SHARE_LINK);
+    assert_true(shoal_upgrade(scene.node));
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(height_of(other), 2);
+}
+
+WORLD_TEST(a_host_has_clocks_of_its_own)
+{
+    struct scene scene = scene_begin(world);
+    int64_t now_s = integer_at(shoal_ask(scene.node, "status"), "now");
+    host_set_clock(shoal_host(scene.node), -HOUR);
+    host_skip_time(shoal_host(scene.node), 5 * MINUTE);
+    world_advance(world, MINUTE);
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_int_equal(integer_at(status, "now"), now_s - 3600 + 60);
+    assert_int_equal(integer_at(status, "uptime_s"), 360);
+}
+
+WORLD_TEST(a_killed_node_loses_what_its_disk_did_not_take)
+{
+    struct scene scene = scene_begin(world);
+    rig_submit(scene.rig, SHARE_LINK);
+    shoal_hold_disk(scene.node, true);
+    rig_submit(scene.rig, SHARE_LINK);
+    assert_int_equal(height_of(scene.node), 2);
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(height_of(scene.node), 1);
+}

@@ -1,0 +1,374 @@
+// Does for a node what `shoal node` and the operating system do.
+#include "tests/world/shoal.h"
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "node/cli/pool/pool_file.h"
+#include "node/mining/upgrade/takeover.h"
+#include "node/node.h"
+#include "tests/world/document.h"
+#include "tests/world/io/internal.h"
+
+#define STOP_MS    (10 * SECOND)
+#define UPGRADE_MS HOUR
+
+struct process {
+    struct shoal *shoal;
+    struct config config;
+    struct pool pool;
+    struct log *log;
+    struct net_loop *loop;
+    struct net_timer *signal; // gives the loop a turn
+    struct node *node;
+};
+
+struct shoal {
+    STAILQ_ENTRY(shoal) link;
+    struct world *world;
+    struct host *host;
+    struct pool pool;
+    const char *data;
+    const char *argv[2];
+    const char *settings; // the text of the configuration file
+    struct buffer log;    // ends with a zero beyond its size
+    struct process *running, *successor;
+};
+
+static STAILQ_HEAD(, shoal) shoals = STAILQ_HEAD_INITIALIZER(shoals);
+
+static void append_log(struct shoal *shoal, const char *line, size_t size)
+{
+    write_bytes(&shoal->log, line, size);
+    write_u8(&shoal->log, 0);
+    shoal->log.size--;
+}
+
+static void on_log_line(void *context, enum log_level level, const char *line, size_t size)
+{
+    (void)level;
+    const struct process *process = context;
+    if (process->loop->is_dead)
+        return;
+    append_log(process->shoal, line, size);
+    if (getenv("WORLD_LOG") != NULL)
+        fprintf(stderr, "%s: %.*s", process->loop->host->name, (int)size, line);
+}
+
+static struct wall_time log_time(void *context)
+{
+    const struct process *process = context;
+    return net_loop_now(process->loop).wall;
+}
+
+static void process_free(struct process *process)
+{
+    node_free(process->node);
+    net_timer_free(process->signal);
+    process->loop->is_dead = true;
+    net_loop_free(process->loop);
+    log_free(process->log);
+    free(process);
+}
+
+static void on_stopped(void *context)
+{
+    struct process *process = context;
+    struct shoal *shoal = process->shoal;
+    process_free(process);
+    shoal->running = shoal->successor;
+    shoal->successor = NULL;
+    if (shoal->running != NULL) {
+        shoal->running->loop->predecessor = NULL;
+        shoal->running->loop->is_starting = false;
+    }
+}
+
+static void on_replaced(void *context)
+{
+    struct process *process = context;
+    process->loop->is_dead = true;
+    net_loop_stop(process->loop);
+}
+
+static void on_signal(void *context, struct now now)
+{
+    (void)context;
+    (void)now;
+}
+
+static bool read_files(struct process *process, char error[POOL_FILE_ERROR_SIZE])
+{
+    struct config_error wrong;
+    if (config_read(2, process->shoal->argv, &process->config, &wrong))
+        return pool_file_read(process->config.pool, &process->pool, error);
+    snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong.text);
+    return false;
+}
+
+static struct node *start_node(struct process *process, char error[POOL_FILE_ERROR_SIZE])
+{
+    const struct node_options options = {.config = &process->config,
+                                         .argc = 2,
+                                         .argv = process->shoal->argv,
+                                         .pool = &process->pool,
+                                         .loop = process->loop,
+                                         .log = process->log,
+                                         .takeover = takeover_new(),
+                                         .replaced = on_replaced,
+                                         .context = process};
+    takeover_begin(options.takeover);
+    struct node *node = node_new(&options, error);
+    takeover_free(options.takeover);
+    return node;
+}
+
+static void start_successor(void *context);
+
+// NULL if the node refuses to start.
+static struct process *process_start(struct shoal *shoal)
+{
+    char error[POOL_FILE_ERROR_SIZE];
+    struct process *process = memory_new(1, sizeof(*process));
+    struct net_loop *loop = host_loop(shoal->host);
+    loop->owner = (struct loop_owner){process, on_stopped, start_successor};
+    loop->predecessor = shoal->running == NULL ? NULL : shoal->running->loop;
+    loop->is_starting = true;
+    process->shoal = shoal;
+    process->loop = loop;
+    process->signal = net_timer_new(loop, on_signal, NULL);
+    bool is_read = read_files(process, error);
+    process->log = log_new(process->config.log_level, process->config.log_form, on_log_line,
+                           log_time, process);
+    shoal->world->starting = loop;
+    process->node = is_read ? start_node(process, error) : NULL;
+    shoal->world->starting = NULL;
+    if (process->node == NULL) {
+        log_event(process->log, LOG_ERROR, "node", "cannot start", LOG_TEXT("reason", error));
+        process_free(process);
+        return NULL;
+    }
+    timer_start_in(process->signal, 0);
+    return process;
+}
+
+static void start_successor(void *context)
+{
+    struct shoal *shoal = ((struct process *)context)->shoal;
+    shoal->successor = process_start(shoal);
+}
+
+static void shoal_free(void *context)
+{
+    struct shoal *shoal = context;
+    STAILQ_REMOVE(&shoals, shoal, shoal, link);
+    buffer_clear(&shoal->log);
+    free(shoal);
+}
+
+struct shoal *shoal_new(struct world *world, const char *name, const struct pool *pool)
+{
+    char error[POOL_FILE_ERROR_SIZE];
+    const char *base = world_text(world, "%s/%s", world_folder(world), name);
+    struct shoal *shoal = memory_new(1, sizeof(*shoal));
+    *shoal = (struct shoal){.world = world,
+                            .host = world_host(world, name),
+                            .pool = *pool,
+                            .data = base,
+                            .argv = {"--config", world_text(world, "%s.conf", base)},
+                            .settings = ""};
+    buffer_init(&shoal->log, SIZE_MAX);
+    append_log(shoal, "", 0);
+    STAILQ_INSERT_TAIL(&shoals, shoal, link);
+    world_keep(world, shoal_free, shoal);
+    if (!pool_file_write(world_text(world, "%s.pool", base), pool, error))
+        fail_msg("%s", error);
+    shoal_configure(shoal,
+                    "pool = %s.pool\ndata = %s\nupnp = 0\nfirst-node = 1\n"
+                    "stratum-listen = 0.0.0.0:%d\nhttp-listen = 0.0.0.0:%d\n"
+                    "peer-listen = 0.0.0.0:%d",
+                    base, base, SHOAL_STRATUM_PORT, SHOAL_HTTP_PORT, SHOAL_PEER_PORT);
+    return shoal;
+}
+
+static const char *next_line(const char *line)
+{
+    line += strcspn(line, "\n");
+    return *line == '\0' ? line : line + 1;
+}
+
+static bool has_key_of(const char *lines, const char *line)
+{
+    size_t size = strcspn(line, " =");
+    for (; *lines != '\0'; lines = next_line(lines)) {
+        if (strcspn(lines, " =") == size && strncmp(lines, line, size) == 0)
+            return true;
+    }
+    return false;
+}
+
+void shoal_configure(struct shoal *shoal, const char *format, ...)
+{
+    char changes[8192];
+    struct buffer text;
+    va_list arguments;
+    va_start(arguments, format);
+    assert_in_range(vsnprintf(changes, sizeof(changes), format, arguments), 0, sizeof(changes) - 1);
+    va_end(arguments);
+    buffer_init(&text, SIZE_MAX);
+    for (const char *line = shoal->settings; *line != '\0'; line = next_line(line)) {
+        if (!has_key_of(changes, line))
+            write_bytes(&text, line, (size_t)(next_line(line) - line));
+    }
+    for (const char *line = changes; *line != '\0'; line = next_line(line)) {
+        size_t size = strcspn(line, "\n");
+        if (size > 0 && strcspn(line, "=") + 1 != size)
+            write_format(&text, "%.*s\n", (int)size, line);
+    }
+    shoal->settings = world_text(shoal->world, "%.*s", (int)text.size, (const char *)text.data);
+    buffer_clear(&text);
+    FILE *file = fopen(shoal->argv[1], "w");
+    assert_non_null(file);
+    fchmod(fileno(file), 0600);
+    fputs(shoal->settings, file);
+    assert_int_equal(fclose(file), 0);
+}
+
+void shoal_seed(struct shoal *shoal, struct shoal *seed)
+{
+    world_until(seed->world, json_is_present(value_at(shoal_ask(seed, "dht"), "own.seed")), MINUTE);
+    const char *key = strchr(text_at(shoal_ask(seed, "dht"), "own.seed"), '/');
+    shoal_configure(shoal, "first-node =\nseed = %s:%d%s", host_ip(seed->host), SHOAL_PEER_PORT,
+                    key);
+}
+
+bool shoal_try_start(struct shoal *shoal)
+{
+    assert_null(shoal->running);
+    shoal->running = process_start(shoal);
+    if (shoal->running == NULL)
+        return false;
+    shoal->running->loop->is_starting = false;
+    return true;
+}
+
+void shoal_start(struct shoal *shoal)
+{
+    if (!shoal_try_start(shoal))
+        fail_msg("%s does not start", shoal->host->name);
+}
+
+static struct process *running(const struct shoal *shoal)
+{
+    if (shoal->running == NULL)
+        fail_msg("%s does not run", shoal->host->name);
+    assert(shoal->running != NULL);
+    return shoal->running;
+}
+
+void shoal_stop(struct shoal *shoal)
+{
+    node_stop(running(shoal)->node);
+    timer_start_in(running(shoal)->signal, 0);
+    world_until(shoal->world, shoal->running == NULL, STOP_MS);
+}
+
+void shoal_kill(struct shoal *shoal)
+{
+    running(shoal)->loop->is_dead = true;
+    on_stopped(shoal->running);
+}
+
+void shoal_reload(struct shoal *shoal)
+{
+    node_reload(running(shoal)->node);
+    timer_start_in(running(shoal)->signal, 0);
+    world_advance(shoal->world, 0);
+}
+
+static bool is_upgrading(struct shoal *shoal)
+{
+    return strcmp(text_at(shoal_ask(shoal, "status"), "upgrade.state"), "loading") == 0;
+}
+
+bool shoal_upgrade(struct shoal *shoal)
+{
+    size_t before = shoal_logged(shoal, "took over from the running process");
+    shoal_ask(shoal, "upgrade");
+    world_until(shoal->world, !is_upgrading(shoal), UPGRADE_MS);
+    return shoal_logged(shoal, "took over from the running process") > before;
+}
+
+bool shoal_is_running(const struct shoal *shoal)
+{
+    return shoal->running != NULL;
+}
+
+void shoal_hold_disk(struct shoal *shoal, bool is_held)
+{
+    running(shoal)->loop->is_disk_held = is_held;
+    disks_resume(running(shoal)->loop);
+}
+
+void shoal_hold_tasks(struct shoal *shoal, bool is_held)
+{
+    running(shoal)->loop->are_tasks_held = is_held;
+    lanes_resume(running(shoal)->loop);
+}
+
+struct world *shoal_world(const struct shoal *shoal)
+{
+    return shoal->world;
+}
+
+struct host *shoal_host(const struct shoal *shoal)
+{
+    return shoal->host;
+}
+
+const struct pool *shoal_pool(const struct shoal *shoal)
+{
+    return &shoal->pool;
+}
+
+const char *shoal_data(const struct shoal *shoal)
+{
+    return shoal->data;
+}
+
+const char *shoal_log(const struct shoal *shoal)
+{
+    return (const char *)shoal->log.data;
+}
+
+size_t shoal_logged(const struct shoal *shoal, const char *text)
+{
+    size_t count = 0;
+    for (const char *at = strstr(shoal_log(shoal), text); at != NULL && *at != '\0';
+         at = strstr(next_line(at), text))
+        count++;
+    return count;
+}
+
+void shoal_kill_all(void)
+{
+    struct shoal *shoal;
+    STAILQ_FOREACH(shoal, &shoals, link) {
+        if (shoal->running != NULL)
+            shoal_kill(shoal);
+    }
+}
+
+void shoal_print_all(size_t lines_max)
+{
+    const struct shoal *shoal;
+    STAILQ_FOREACH(shoal, &shoals, link) {
+        const char *tail = shoal_log(shoal);
+        for (size_t count = shoal_logged(shoal, ""); count > lines_max; count--)
+            tail = next_line(tail);
+        fprintf(stderr, "--- the log of %s ends with\n%s", shoal->host->name, tail);
+    }
+}

@@ -1,0 +1,135 @@
+// The life of a world, its time and its random numbers.
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "tests/world/io/internal.h"
+
+#define WAIT_STEP_MIN_MS 10
+#define WAIT_STEPS       20
+
+struct ending {
+    SLIST_ENTRY(ending) link;
+    void (*end)(void *context);
+    void *context;
+};
+
+struct world *the_world;
+
+// SplitMix64
+static void seeded_random(void *context, void *out, size_t size)
+{
+    struct world *world = context;
+    for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
+        uint64_t value = world->random_state += UINT64_C(0x9e3779b97f4a7c15);
+        value = (value ^ (value >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
+        value = (value ^ (value >> 27)) * UINT64_C(0x94d049bb133111eb);
+        value ^= value >> 31;
+        memcpy((uint8_t *)out + at, &value, size - at < sizeof(value) ? size - at : sizeof(value));
+    }
+}
+
+struct world *world_new(uint64_t seed, const char *folder)
+{
+    struct world *world = memory_new(1, sizeof(*world));
+    world->random_state = seed;
+    world->folder = folder;
+    world->env = (struct env){.random = seeded_random, .context = world, .log = log_new_silent()};
+    TAILQ_INIT(&world->loops);
+    TAILQ_INIT(&world->bindings);
+    the_world = world;
+    return world;
+}
+
+static void run_endings(struct ending **first)
+{
+    while (*first != NULL) {
+        struct ending *ending = *first;
+        *first = SLIST_NEXT(ending, link);
+        ending->end(ending->context);
+        free(ending);
+    }
+}
+
+void world_free(struct world *world)
+{
+    shoal_kill_all();
+    run_endings(&SLIST_FIRST(&world->endings));
+    while (!TAILQ_EMPTY(&world->loops))
+        net_loop_free(TAILQ_FIRST(&world->loops));
+    run_endings(&SLIST_FIRST(&world->releases));
+    log_free(world->env.log);
+    free(world);
+    the_world = NULL;
+}
+
+static struct ending *ending_new(void (*end)(void *context), void *context)
+{
+    struct ending *ending = memory_new(1, sizeof(*ending));
+    ending->end = end;
+    ending->context = context;
+    return ending;
+}
+
+void world_at_end(struct world *world, void (*end)(void *context), void *context)
+{
+    struct ending *ending = ending_new(end, context);
+    SLIST_INSERT_HEAD(&world->endings, ending, link);
+}
+
+void world_keep(struct world *world, void (*release)(void *memory), void *memory)
+{
+    struct ending *ending = ending_new(release, memory);
+    SLIST_INSERT_HEAD(&world->releases, ending, link);
+}
+
+const char *world_text(struct world *world, const char *format, ...)
+{
+    char *text = NULL;
+    va_list arguments;
+    va_start(arguments, format);
+    int size = vasprintf(&text, format, arguments);
+    va_end(arguments);
+    assert(size >= 0);
+    world_keep(world, free, text);
+    return text;
+}
+
+void world_advance(struct world *world, int64_t ms)
+{
+    int64_t until_ms = world->elapsed_ms + ms;
+    while (world_run_turn(world, until_ms))
+        continue;
+    if (world->elapsed_ms < until_ms) {
+        world->elapsed_ms = until_ms;
+        world->turns_at_once = 0;
+    }
+}
+
+void world_keep_waiting(struct world *world, int64_t since, int64_t limit_ms, const char *what,
+                        const char *file, int line)
+{
+    int64_t waited_ms = world->elapsed_ms - since, left_ms = limit_ms - waited_ms;
+    if (left_ms <= 0) {
+        print_error("not within %lld ms: %s\n", (long long)limit_ms, what);
+        _fail(file, line);
+    }
+    int64_t step_ms = WAIT_STEP_MIN_MS + waited_ms / WAIT_STEPS;
+    world_advance(world, step_ms < left_ms ? step_ms : left_ms);
+}
+
+int64_t world_elapsed(const struct world *world)
+{
+    return world->elapsed_ms;
+}
+
+const struct env *world_env(struct world *world)
+{
+    return &world->env;
+}
+
+const char *world_folder(const struct world *world)
+{
+    return world->folder;
+}
