@@ -54,7 +54,6 @@ shoal_bench(v2_node_bench
 add_dependencies(v2_node_bench shoal devchain miner)
 include(network_bench.cmake)
 shoal_bench(sim_bench
-  SOURCES sim_bench.c ../sim/crypto_model.c ../sim/datagrams.c ../sim/events.c ../sim/geography.c
-    ../sim/mix.c ../sim/pipe.c ../sim/random.c ../sim/world.c
-  LINKS shoal_dht m)
-use_crypto_model(sim_bench)
+  SOURCES sim_bench.c ../sim/datagrams.c ../sim/events.c ../sim/geography.c ../sim/pipe.c
+    ../sim/random.c ../sim/world.c
+  LINKS shoal_dht crypto_model m)

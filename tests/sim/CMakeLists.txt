@@ -1,23 +1,21 @@
 # build/tests/sim: the network's engines under a virtual clock.
 shoal_program(sim
-  SOURCES main.c chain_compare.c coin_model.c crypto_model.c datagrams.c dht_liar.c dht_net.c
-    events.c full_node.c geography.c histogram.c mesh.c miner.c mix.c pipe.c random.c report.c
+  SOURCES main.c chain_compare.c coin_model.c datagrams.c dht_liar.c dht_net.c
+    events.c full_node.c geography.c histogram.c mesh.c miner.c pipe.c random.c report.c
     scenario.c scenario_attack.c scenario_catch_up.c scenario_chain.c scenario_churn.c
     scenario_dht.c scenario_gossip.c scenario_hashrate.c scenario_rival.c scenario_serve.c
     scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c world.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
-  LINKS shoal_mining shoal_dht share_maker m)
+  LINKS shoal_mining shoal_dht share_maker crypto_model m)
 # Proof of work has a stand-in (work_model.h), and memory is counted (tests/support/heap.h).
 foreach(function sha256d_80 sha256d_80_many malloc calloc realloc free)
   target_link_options(sim PRIVATE "LINKER:--wrap=${function}")
 endforeach()
 # The slow functions of libsodium have stand-ins: crypto_model.h.
-function(use_crypto_model program)
-  foreach(function scalarmult scalarmult_base sign_seed_keypair sign_detached sign_verify_detached
-      aead_xchacha20poly1305_ietf_encrypt aead_xchacha20poly1305_ietf_decrypt
-      aead_chacha20poly1305_ietf_encrypt aead_chacha20poly1305_ietf_decrypt
-      stream_chacha20_ietf_xor_ic)
-    target_link_options(${program} PRIVATE "LINKER:--wrap=crypto_${function}")
-  endforeach()
-endfunction()
-use_crypto_model(sim)
+shoal_library(crypto_model SOURCES crypto_model.c mix.c LINKS PkgConfig::SODIUM)
+foreach(function scalarmult scalarmult_base sign_seed_keypair sign_detached sign_verify_detached
+    aead_xchacha20poly1305_ietf_encrypt aead_xchacha20poly1305_ietf_decrypt
+    aead_chacha20poly1305_ietf_encrypt aead_chacha20poly1305_ietf_decrypt
+    stream_chacha20_ietf_xor_ic)
+  target_link_options(crypto_model INTERFACE "LINKER:--wrap=crypto_${function}")
+endforeach()

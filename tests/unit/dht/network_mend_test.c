@@ -9,6 +9,7 @@
 #include <sodium.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/half_open.h"
+#include "tests/sim/crypto_model.h"
 #include "tests/unit/dht/network_fixture.h"
 
 #define STALL_SHARES  1500 // of a minute, in a pool with 25 shares per second
@@ -263,5 +264,6 @@ int main(void)
         cmocka_unit_test(own_address_is_kept_over_a_restart_and_given_up_if_it_is_wrong),
         cmocka_unit_test(nodes_that_an_older_version_saved_meet_again),
     };
+    crypto_model_use(true);
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

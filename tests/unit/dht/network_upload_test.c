@@ -3,6 +3,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include "tests/sim/crypto_model.h"
 #include "tests/unit/dht/network_fixture.h"
 
 #define NODES       8
@@ -162,5 +163,6 @@ int main(void)
         cmocka_unit_test(who_asks_rarely_is_answered_first),
         cmocka_unit_test(shares_wait_for_a_flush_or_the_next_tick),
     };
+    crypto_model_use(true);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,5 +5,5 @@ foreach(name dht dht_mend)
   shoal_test(${name}_test
     SOURCES ${name}_test.c ${CMAKE_SOURCE_DIR}/tests/support/dht_world.c
       ${CMAKE_SOURCE_DIR}/tests/support/flights.c
-    LINKS shoal_kademlia)
+    LINKS shoal_kademlia crypto_model)
 endforeach()

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include <sodium.h>
+#include "tests/sim/crypto_model.h"
 #include "tests/support/dht_world.h"
 
 #define HOUR_MS 3600000
@@ -139,5 +140,6 @@ int main(void)
         cmocka_unit_test(seed_that_moves_every_day_takes_no_place_of_others),
         cmocka_unit_test(own_record_is_of_time_after_the_clock_jumped),
     };
+    crypto_model_use(true);
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

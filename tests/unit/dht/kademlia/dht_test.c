@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
+#include "tests/sim/crypto_model.h"
 #include "tests/support/dht_world.h"
 
 static struct dht_stats stats_of(const struct world_node *node)
@@ -488,5 +489,6 @@ int main(void)
         cmocka_unit_test(dial_back_goes_to_the_address_that_asked_and_is_answered),
         cmocka_unit_test(same_seed_gives_the_same_trace),
     };
+    crypto_model_use(true);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
