@@ -1,45 +1,60 @@
-// Mines 120 blocks over Stratum on a real Bitcoin daemon (bcoin in regtest), for addresses of all
-// five kinds, and checks every coinbase output against an independent computation. Meanwhile the
-// coin's chain is reorganised, segwit activates, transactions pay fees, the daemon is killed once
-// and the node five times.
-import { Bcoin } from './lib/daemons.mjs';
+// Mines blocks over Stratum on a real Bitcoin daemon (bcoin in regtest), for addresses of all five
+// kinds, and checks every coinbase output against an independent computation. Meanwhile segwit
+// activates, transactions pay fees, and the daemon and the node are killed.
+//
+// SHOAL_BITCOIND=PATH adds a short run on Bitcoin Core.
+import { addressOf } from './lib/addresses.mjs';
+import { readBlock, readPoolCoinbase } from './lib/block.mjs';
+import { reversed } from './lib/bytes.mjs';
+import { WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
+    from './lib/checks.mjs';
+import { Bcoin, Bitcoind } from './lib/daemons.mjs';
+import { subsidy } from './lib/payout.mjs';
 import { Run } from './lib/run.mjs';
 import { Spender } from './lib/spender.mjs';
-import { check, checkEqual, checkReached, script, sleep, waitFor } from './lib/checks.mjs';
 
-const BLOCKS = 120;
+const POOL = { outputs: 48, 'window-multiple': 80000, 'inclusion-fee-bp': 1000 };
 const SEGWIT_HEIGHT = 432; // of bcoin's regtest: three windows of 144 blocks
-// Blocks from this height on pay the spender. Those right after the pause may be the pool's.
-const SPENDER_HEIGHT = 300;
+const SPENDER_HEIGHT = 300; // this block and those around it pay the spender
 
 // Blocks from outside the pool: the pool detaches, and the coin's rules change meanwhile.
-async function runAway(run, spender) {
+async function activateSegwit(run, spender) {
     const { rpc } = run.daemon;
-    let height;
-    await run.whileAsleep(async () => {
-        height = await rpc.call('getblockcount');
-        await rpc.call('generatetoaddress', SEGWIT_HEIGHT + 6 - height, spender.address());
-    });
-    await waitFor('a link after the pool slept', 120, async () =>
-        (await run.node.report('status')).tip.block_height >= SEGWIT_HEIGHT + 5);
+    const height = await rpc.call('getblockcount');
+    await rpc.call('generatetoaddress', SEGWIT_HEIGHT + 6 - height, spender.address());
     const template = await rpc.call('getblocktemplate', { rules: ['segwit'] });
     check('segwit is active on the daemon', template.rules.includes('!segwit'));
+    await run.mine(1);
     const { links } = await run.node.report('credits');
-    const waker = links.find(({ tip_height: tip }) => tip > height + 6);
-    check('the link that wakes the pool is detached', waker.is_detached);
+    check('the first link after the pause is detached', links.at(-1).is_detached);
 }
 
-async function killDaemon(run) {
-    const { daemon, node } = run;
+async function killDaemon({ daemon, node, rigs }) {
+    await rigs[0].update();
     await daemon.process.kill();
-    await node.logged({ event: 'coin daemon not usable', problem: 'connection refused' }, 20);
-    await sleep(1500);
-    check('miners stay connected while the daemon is away for a moment',
-          !run.noted.connection.isClosed);
-    const height = (await run.blocksInChain()).length;
+    await node.logged({ event: 'coin daemon not usable', problem: 'connection refused' });
+    check('miners stay connected while the daemon is away', !rigs[0].connection.isClosed);
     await daemon.start();
-    await checkReached('miners find blocks again when the daemon is back', 30, async () =>
-        (await run.blocksInChain()).length > height + 2);
+}
+
+// The daemon reports a new block, but needs long for its template.
+async function mineWithoutTemplate({ daemon, rigs: [rig] }, proxy, address) {
+    const { rpc, name } = daemon;
+    await rig.update();
+    proxy.hold();
+    const [tip] = await rpc.call('generatetoaddress', 1, address);
+    await checkReached(`${name}: miners have work on a new block before its template`, WAIT_S,
+                       () => rig.job.prev === reversed(tip));
+    const { id, prevHeight } = await rig.find((pow) => pow <= rig.blockTarget());
+    await waitFor('the daemon to accept the block', WAIT_S, async () =>
+        await rpc.call('getbestblockhash') === reversed(id));
+    proxy.release();
+    const { transactions, coinbase } = readBlock(await rpc.blockAt(prevHeight + 1));
+    checkEqual(`${name}: the block has only a coinbase`, transactions.length, 1);
+    const { payouts } = readPoolCoinbase(coinbase, prevHeight + 1);
+    checkEqual(`${name}: it pays the subsidy`,
+               payouts.reduce((sum, { amount }) => sum + amount, 0n),
+               subsidy(daemon.chain, prevHeight + 1));
 }
 
 async function judgeTransactions(judged, spender) {
@@ -71,45 +86,46 @@ function judgePayees(run, judged) {
     const kinds = [...paid].map((hex) => scripts.get(hex) ?? `unknown ${hex}`);
     checkEqual('coinbases pay all five kinds of addresses and nobody else', kinds.sort().join(),
                [...scripts.values()].sort().join());
-    check('blocks that pay all five at once are the rule',
-          judged.filter(({ payees }) => payees === 5).length > BLOCKS / 2);
+    check('most blocks pay all five at once',
+          judged.filter(({ payees }) => payees === 5).length > judged.length / 2);
+}
+
+async function mineOnBcoin() {
+    const daemon = await Bcoin.make('bcoin');
+    await daemon.start();
+    const spender = new Spender(daemon);
+    const run = await Run.begin(daemon, POOL);
+    await run.mine(22);
+    await run.killNode();
+    await activateSegwit(run, spender);
+    await spender.spendCoinbase(SPENDER_HEIGHT);
+    await spender.spendCoinbase(SPENDER_HEIGHT + 1);
+    await run.mine(8);
+    await killDaemon(run);
+    await spender.spendCoinbase(SPENDER_HEIGHT + 2);
+    await run.mine(8);
+    const judged = await run.judge();
+    judgePayees(run, judged);
+    await judgeTransactions(judged, spender);
+    await run.withProxy((proxy) => mineWithoutTemplate(run, proxy, spender.address()));
+}
+
+async function mineOnBitcoinCore(program) {
+    const daemon = await Bitcoind.make('bitcoind', program);
+    await daemon.start();
+    const { address } = addressOf(daemon.chain, 'p2wpkh', 'outside the pool');
+    await daemon.rpc.call('generatetoaddress', 1, address); // ends initialblockdownload
+    const run = await Run.begin(daemon, POOL);
+    await run.mine(22);
+    await run.judge();
+    await run.withProxy((proxy) => mineWithoutTemplate(run, proxy, address));
 }
 
 await script('bitcoin', async () => {
-    const daemon = await Bcoin.make('bcoin');
-    await daemon.start();
-    const run = new Run(daemon, {
-        algorithm: 'sha256d', hashrate: 5, notedHashrate: 2,
-        pool: { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '203fffff',
-                'grains-per-link': 4, outputs: 48, 'window-multiple': 40000,
-                'inclusion-fee-bp': 1000 },
-    });
-    await run.begin();
-    run.startMiners();
-    await run.waitForBlocks(22, 60);
-    await run.killNode(1);
-    const spender = new Spender(daemon);
-    await runAway(run, spender);
-    for (let i = 1; i <= 4; i++)
-        await spender.spendCoinbase(SPENDER_HEIGHT + i);
-    await run.waitForBlocks(45, 60);
-    await run.killNode(2);
-    await run.waitForBlocks(58, 60);
-    await killDaemon(run);
-    for (let i = 5; i <= 8; i++)
-        await spender.spendCoinbase(SPENDER_HEIGHT + i);
-    for (let number = 3; number <= 5; number++) {
-        await run.waitForBlocks(30 * (number - 1) + 15, 60);
-        await run.killNode(number);
-    }
-    await run.waitForBlocks(BLOCKS, 60);
-    await run.stopMiners();
-    await sleep(1000);
-    await run.judgeLinks();
-    const judged = await run.judgeBlocks(BLOCKS);
-    judgePayees(run, judged);
-    await judgeTransactions(judged, spender);
-    run.sayJobTimes();
-    const status = await run.node.process.stop();
-    checkEqual('the node stops when it is asked to', status.code, 0);
+    await part('bcoin', mineOnBcoin);
+    const program = process.env.SHOAL_BITCOIND;
+    if (program === undefined)
+        skip('Bitcoin Core', 'SHOAL_BITCOIND is not set');
+    else
+        await part('Bitcoin Core', () => mineOnBitcoinCore(program));
 });

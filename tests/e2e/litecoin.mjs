@@ -1,17 +1,20 @@
 // Mines scrypt blocks on Litecoin Core (regtest), before and after the activation of MWEB. Five
 // miners share three coinbase outputs, so payouts are drawn by lot. Meanwhile the chain is
-// reorganised, the daemon is killed before it has written its last blocks, and the node is killed
-// once. The last parts test a template with too little room for a large coinbase, and a second
-// daemon that receives its blocks through the pool.
+// reorganised, and the daemon is killed before it has written its last blocks. Further parts: a
+// template with too little room for a large coinbase, a second daemon that receives its blocks
+// through the pool, blocknotify, and lcoin, a light daemon without MWEB and batched calls.
+import { join } from 'node:path';
+import { addressOf } from './lib/addresses.mjs';
+import { reversed } from './lib/bytes.mjs';
+import { WAIT_S, check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { Litecoind } from './lib/daemons.mjs';
+import { Lcoin, Litecoind } from './lib/daemons.mjs';
+import { BIN, folder } from './lib/processes.mjs';
+import { Rig, steadyPool } from './lib/rig.mjs';
 import { Run } from './lib/run.mjs';
-import { CpuMiner } from './lib/miner.mjs';
-import { newPool } from './lib/shoal.mjs';
-import { check, checkEqual, checkReached, script, sleep, waitFor } from './lib/checks.mjs';
 
-const BLOCKS_BEFORE = 6;
-const BLOCKS = 20; // with MWEB, as on the live chain
+const BLOCKS_BEFORE = 12; // before MWEB
+const ORPHANS = 2;
 const MWEB_HEIGHT = 432; // of litecoind's regtest
 
 // Sends coins to an MWEB address of the daemon's own wallet, from its MWEB balance if sufficient.
@@ -19,46 +22,21 @@ async function sendToMweb(rpc, amount) {
     await rpc.call('sendtoaddress', await rpc.call('getnewaddress', '', 'mweb'), amount);
 }
 
-// Mines up to the activation of MWEB while the pool pauses. The first block with MWEB must contain
-// a transaction to it, else the daemon gives no template.
-async function runAway(run, address) {
-    const { rpc } = run.daemon;
-    await run.whileAsleep(async () => {
-        // In two steps, because a block of the pool may arrive during the first.
-        for (const height of [MWEB_HEIGHT - 10, MWEB_HEIGHT - 1])
-            await rpc.call('generatetoaddress', height - await rpc.call('getblockcount'), address);
-        await sendToMweb(rpc, 10);
-    });
-    await waitFor('a link after the long pause of the pool', 60, async () =>
-        (await run.node.report('status')).tip.block_height >= MWEB_HEIGHT - 1);
+// The first block with MWEB must contain a transaction to it, else the daemon gives no template.
+async function activateMweb({ daemon: { rpc } }, address) {
+    await rpc.call('generatetoaddress', MWEB_HEIGHT - 1 - await rpc.call('getblockcount'), address);
+    await sendToMweb(rpc, 10);
 }
 
-async function moreBlocks(run, count) {
-    await run.waitForBlocks((await run.blocksInChain()).length + count, 40);
-}
-
-// Three foreign blocks replace two of the pool.
+// Foreign blocks replace the last ones of the pool.
 async function reorganise(run, address) {
     const { rpc } = run.daemon;
-    let lost;
-    await run.whileAsleep(async () => {
-        await sleep(500); // for a share that is still being hashed
-        await run.node.waitForFates();
-        lost = await rpc.call('getblockhash', await rpc.call('getblockcount') - 1);
-        await rpc.call('invalidateblock', lost);
-        await rpc.call('generatetoaddress', 3, address);
-        await rpc.call('reconsiderblock', lost); // valid, but on the shorter branch
-    });
-    await checkReached('a block replaced by another branch is reported as orphaned', 20,
+    const lost = await rpc.call('getblockhash', await rpc.call('getblockcount') - ORPHANS + 1);
+    await rpc.call('invalidateblock', lost);
+    await rpc.call('generatetoaddress', ORPHANS + 1, address);
+    await rpc.call('reconsiderblock', lost); // valid, but on the shorter branch
+    await checkReached('a block replaced by another branch is reported as orphaned', WAIT_S,
         async () => (await run.blocksFound()).find(({ id }) => id === lost).place === 'orphaned');
-    await moreBlocks(run, 2);
-}
-
-async function areInChain(rpc, blocks) {
-    for (const { id } of blocks)
-        if ((await rpc.call('getblockheader', id)).confirmations < 1)
-            return false;
-    return true;
 }
 
 // litecoind writes its block index once an hour and forgets the last blocks if killed. Here only
@@ -66,18 +44,13 @@ async function areInChain(rpc, blocks) {
 async function killDaemon(run) {
     const { daemon, node } = run;
     await daemon.rpc.call('gettxoutsetinfo'); // writes everything
-    const written = await daemon.rpc.call('getblockcount');
-    await run.waitForBlocks((await run.blocksInChain()).length + 3, 40);
-    const unwritten = (await run.blocksInChain()).filter(({ height }) => height > written);
+    await run.mine(3);
+    const best = await daemon.rpc.call('getbestblockhash');
     await daemon.process.kill();
-    await node.logged({ event: 'coin daemon not usable', problem: 'connection refused' }, 20);
-    // The miners pause, so that no new block replaces the old ones.
-    await run.whileAsleep(async () => {
-        await daemon.start();
-        await checkReached(`${unwritten.length} blocks lost by the daemon are submitted again`, 40,
-                           async () => unwritten.length > 0 && areInChain(daemon.rpc, unwritten));
-    });
-    await moreBlocks(run, 2);
+    await node.logged({ event: 'coin daemon not usable', problem: 'connection refused' });
+    await daemon.start();
+    await checkReached('blocks that the daemon has lost are submitted again', WAIT_S, async () =>
+        await daemon.rpc.call('getbestblockhash') === best);
 }
 
 async function judgeFees(rpc, judged) {
@@ -98,7 +71,7 @@ async function judgeMweb(rpc, judged) {
     const filled = parts.filter((mweb) => mweb?.num_kernels > 0);
     const count = parts.filter((mweb) => mweb !== undefined).length;
     check(`${count} blocks with an MWEB part, ${filled.length} of them with transactions there`,
-          count >= BLOCKS && count < judged.length && filled.length >= 2);
+          count === judged.length - BLOCKS_BEFORE && filled.length >= 2);
 }
 
 // Five transactions that use up the signature checks of a block, except those of the coinbase.
@@ -115,13 +88,14 @@ async function fillBlock(rpc, address) {
     }
 }
 
-// The daemon adds new transactions to its template after five seconds at the earliest.
+// The daemon reuses a template for five seconds by its own clock.
 async function fullTemplate(rpc) {
-    const { length } = await rpc.call('getrawmempool');
-    return waitFor('a template with all transactions and the one for MWEB', 20, async () => {
-        const template = await rpc.call('getblocktemplate', { rules: ['segwit', 'mweb'] });
-        return template.transactions.length === length + 1 ? template : null;
-    });
+    await rpc.call('setmocktime', Math.floor(Date.now() / 1000) + 10);
+    const template = await rpc.call('getblocktemplate', { rules: ['segwit', 'mweb'] });
+    await rpc.call('setmocktime', 0);
+    checkEqual('the template has all transactions and the one for MWEB',
+               template.transactions.length, (await rpc.call('getrawmempool')).length + 1);
+    return template;
 }
 
 // A second daemon with the same chain that receives new blocks only from its own node.
@@ -134,18 +108,16 @@ async function copyOf(daemon) {
     return copy;
 }
 
-// Two nodes with a daemon each. Every block is a grain, because nodes relay no other blocks.
+// Two nodes with a daemon each.
 async function startPair(daemon, copy) {
-    const pool = await newPool('litecoin-pair', {
-        chain: daemon.chain, daemon: daemon.url, ...daemon.flags, 'link-spacing': 1,
-        'easiest-bits': '207fffff', 'grains-per-link': 1000, outputs: 1000 });
+    const pool = await steadyPool('litecoin-pair', daemon,
+                                  { 'easiest-bits': '200fffff', outputs: 1000 });
     const pair = new Cluster('litecoin-pair', daemon, pool);
     await pair.start(1);
     pair.daemon = copy;
     await pair.start(2);
-    await waitFor('the second node to serve miners', 30, async () =>
-        (await pair.nodes[1].report('status')).job !== null);
-    return pair.nodes;
+    await pair.nodes[1].waitForJob();
+    return pair;
 }
 
 // The node must drop one transaction, but neither the last, which represents MWEB, nor the
@@ -157,58 +129,98 @@ async function makeRoom(daemon, address) {
     await rpc.call('settxfee', 0.0001);
     await sendToMweb(rpc, 100);
     const template = await fullTemplate(rpc);
-    const [node] = await startPair(daemon, copy);
-    const miner = new CpuMiner('litecoin-pair-miner', node.port, [address], 2, ['--scrypt']);
-    const { id } = await waitFor('the next block', 20, async () =>
-        (await node.report('blocks')).blocks.find(({ height, place }) =>
-            height === template.height && place === 'in_chain'));
-    await miner.process.stop();
+    const { nodes: [node], pool } = await startPair(daemon, copy);
+    const rig = await Rig.connect(node, pool, { user: address });
+    const id = reversed((await rig.block()).id);
     const block = await rpc.call('getblock', id);
     checkEqual('a block without the transaction that would leave no room for its coinbase',
                block.nTx, template.transactions.length);
     checkEqual('what goes to MWEB is in it', block.mweb.num_kernels, 1);
-    await checkReached('another node has brought it whole to its own daemon', 20, async () =>
+    await checkReached('another node has brought it whole to its own daemon', WAIT_S, async () =>
         (await copy.rpc.call('getblock', id)).nTx === block.nTx);
 }
 
-await script('litecoin', async () => {
+// A block of Litecoin needs the transaction for MWEB, which only a template has.
+async function waitForTemplate({ daemon, node, rigs: [rig] }, proxy, address) {
+    const { prev } = await rig.update();
+    proxy.hold();
+    const [tip] = await daemon.rpc.call('generatetoaddress', 1, address);
+    await waitFor('the node to learn of the block', WAIT_S, async () =>
+        (await node.ask('daemons')).daemons[0].tip === tip);
+    checkEqual('no work on a new block without its template', (await node.ask('status')).job.prev,
+               prev);
+    proxy.release();
+    await checkReached('work with the template', WAIT_S, () => rig.job.prev === reversed(tip));
+}
+
+// The node has no long-poll, and polls only every 30 seconds.
+async function followBlocknotify({ daemon, rigs: [rig] }, address) {
+    await rig.update();
+    for (const number of ['first', 'second', 'third']) {
+        const [tip] = await daemon.rpc.call('generatetoaddress', 1, address);
+        await checkReached(`work on the ${number} block that blocknotify reports`, 15,
+                           () => rig.job.prev === reversed(tip));
+    }
+}
+
+async function judgeBlocks(run) {
+    const { rpc } = run.daemon;
+    const judged = await run.judge(ORPHANS);
+    check('lots were drawn: blocks that pay three of five',
+          judged.some(({ payees, outputs }) => payees === 5 && outputs === 3));
+    checkEqual('no coinbase has more outputs than the pool allows',
+               Math.max(...judged.map(({ outputs }) => outputs)), 3);
+    await judgeFees(rpc, judged);
+    await judgeMweb(rpc, judged);
+}
+
+async function mineOnLitecoinCore() {
     const daemon = await Litecoind.make('litecoind');
     await daemon.start();
     const { rpc } = daemon;
     await rpc.call('createwallet', '');
     const address = await rpc.call('getnewaddress');
     await rpc.call('generatetoaddress', 1, address); // ends initialblockdownload
-    const run = new Run(daemon, {
-        algorithm: 'scrypt', hashrate: 5, notedHashrate: 1,
-        pool: { 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '203fffff',
-                'grains-per-link': 4, outputs: 3, 'min-payout': 100000000,
-                'window-multiple': 20000 },
-    });
-    await run.begin();
-    run.startMiners();
-    await run.waitForBlocks(BLOCKS_BEFORE, 40);
-    await runAway(run, address);
-    const before = (await run.blocksInChain()).length;
-    await run.waitForBlocks(before + 4, 40);
+    const run = await Run.begin(daemon, { outputs: 3, 'min-payout': 100000000,
+                                          'window-multiple': 80000 });
+    await run.mine(BLOCKS_BEFORE);
+    check('the daemon reports new blocks by long-poll',
+          (await run.node.ask('daemons')).daemons[0].has_longpoll);
+    await activateMweb(run, address);
+    await run.mine(6);
     await reorganise(run, address);
     await sendToMweb(rpc, 1);
     await rpc.call('sendtoaddress', address, 1);
+    await run.mine(2);
     await killDaemon(run);
-    await run.killNode(1);
-    await run.waitForBlocks(before + BLOCKS, 40);
-    await run.waitForLinks();
-    const isDrawn = ({ payees, outputs }) => payees > 3 && outputs === 3;
-    await run.waitForPayout('a block that pays three of more payees', isDrawn);
-    await run.stopMiners();
-    await run.judgeLinks();
-    const judged = await run.judgeBlocks(BLOCKS + BLOCKS_BEFORE);
-    check('lots were drawn: blocks that pay three of five', judged.some(isDrawn));
-    checkEqual('no coinbase has more outputs than the pool allows',
-               Math.max(...judged.map(({ outputs }) => outputs)), 3);
-    await judgeFees(rpc, judged);
-    await judgeMweb(rpc, judged);
-    const { daemons: [{ has_longpoll: hasLongpoll }] } = await run.node.report('daemons');
-    check('the daemon tells of new blocks by long-poll', hasLongpoll);
-    run.sayJobTimes();
-    await makeRoom(daemon, address);
+    await run.mine(2);
+    await judgeBlocks(run);
+    await run.withProxy((proxy) => waitForTemplate(run, proxy, address));
+    await part('a full template', () => makeRoom(daemon, address));
+}
+
+async function mineWithBlocknotify() {
+    const name = 'litecoind-blocknotify';
+    const command = `${join(BIN, 'shoal')} new-block %s --data ${folder(`${name}-node-data`)}`;
+    const daemon = await Litecoind.make(name, [`-blocknotify=${command}`]);
+    await daemon.start();
+    const { address } = addressOf(daemon.chain, 'p2wpkh', 'outside the pool');
+    await daemon.rpc.call('generatetoaddress', 1, address);
+    const run = await Run.begin(daemon, {});
+    await run.withProxy(() => followBlocknotify(run, address),
+                        { hasLongpoll: false, pollSeconds: 30 });
+}
+
+async function mineOnLcoin() {
+    const daemon = await Lcoin.make('lcoin');
+    await daemon.start();
+    const run = await Run.begin(daemon, { 'window-multiple': 80000 });
+    await run.mine(12);
+    await run.judge();
+}
+
+await script('litecoin', async () => {
+    await part('Litecoin Core', mineOnLitecoinCore);
+    await part('blocknotify', mineWithBlocknotify);
+    await part('lcoin', mineOnLcoin);
 });

@@ -1,34 +1,34 @@
 // Merged mining on three nodes, one of them without an auxiliary daemon: blocks of Litecoin Core
-// (regtest, with MWEB) and of an auxiliary chain pay the same miners. Every part is killed once.
-// The second implementation of the protocol computes all payouts from the stored shares.
+// (regtest, with MWEB) and of an auxiliary chain pay the same miners. A node and both daemons are
+// killed. The second implementation of the protocol computes all payouts from the stored shares.
 //
 // The auxiliary daemon is devchain, or Dogecoin Core if SHOAL_DOGECOIND has the path of dogecoind.
 import { addressOf } from './lib/addresses.mjs';
 import { Asker } from './lib/asker.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { Devchain, Dogecoind, Litecoind } from './lib/daemons.mjs';
-import { CpuMiner } from './lib/miner.mjs';
 import { auxBlocksAbove, computePayouts, ownBlocksAbove } from './lib/merged.mjs';
-import { epochOf, windowOf } from './lib/payout.mjs';
+import { epochOf, expand, windowOf } from './lib/payout.mjs';
 import { heldShares, linksOf } from './lib/referee.mjs';
 import { folder } from './lib/processes.mjs';
-import { newPool } from './lib/shoal.mjs';
-import { check, checkEqual, checkReached, script, skip, waitFor } from './lib/checks.mjs';
+import { Rig, steadyPool } from './lib/rig.mjs';
+import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from './lib/checks.mjs';
 
-const BLOCKS = 60; // of each coin
 const PLACES = 48;
+const AUX_BITS = '207fffff';
 const MWEB_HEIGHT = 432; // of litecoind's regtest
 const EPOCH_BLOCKS = 6; // credits are paid this many blocks later
 const NO_SCRIPT = '6a'; // gets an auxiliary block if there is no address to pay
 // A Bitaxe gets the extranonce in the scriptSig, and accepts at most 1,024 bytes before it.
-const EARLY = ['--agent', 'bitaxe/BM1370/v2.16.0', '--coinbase1-max', '1024'];
-const LATE = ['--agent', 'cpuminer/2.5.1'];
-// Connections of a miner have a payout address each. The last node has no auxiliary daemon.
-const MINERS = [
-    { node: 0, device: EARLY, connections: 25, doge: addressOf('devchain', 'p2pkh', 'merged 1') },
-    { node: 0, device: LATE, connections: 1, doge: null },
-    { node: 1, device: LATE, connections: 25, doge: addressOf('devchain', 'p2sh', 'merged 2') },
-    { node: 2, device: EARLY, connections: 25, doge: addressOf('devchain', 'p2pkh', 'merged 3') },
+const EARLY = 'bitaxe/BM1370/v2.16.0';
+const EARLY_BYTES_MAX = 1024;
+const LATE = 'cpuminer/2.5.1';
+// Each rig of a farm has a payout address of its own. The last node has no auxiliary daemon.
+const FARMS = [
+    { node: 0, agent: EARLY, rigs: 24, doge: addressOf('devchain', 'p2pkh', 'merged 1') },
+    { node: 0, agent: LATE, rigs: 1, doge: null },
+    { node: 1, agent: LATE, rigs: 24, doge: addressOf('devchain', 'p2sh', 'merged 2') },
+    { node: 2, agent: EARLY, rigs: 1, doge: addressOf('devchain', 'p2pkh', 'merged 3') },
 ];
 
 class Merged {
@@ -48,18 +48,15 @@ class Merged {
             skip('a real dogecoind', 'SHOAL_DOGECOIND is not set; devchain --aux replaces it');
         this.aux = path !== '' ? await Dogecoind.make('merged-run-dogecoind', path)
             : await Devchain.make('merged-run-devchain',
-                                  ['--aux', '--bits', '207fffff',
-                                   '--data', folder('merged-run-aux')]);
+                                  ['--aux', '--bits', AUX_BITS, '--data', folder('aux')]);
         await this.aux.start();
         this.auxBegin = await this.aux.rpc.call('getblockcount');
     }
 
     async startNodes() {
-        this.pool = await newPool('merged-run', {
-            chain: this.daemon.chain, 'aux-chain': this.aux.chain, daemon: this.daemon.url,
-            ...this.daemon.flags, 'link-spacing': 1, 'half-life': 60, 'easiest-bits': '203fffff',
-            'grains-per-link': 1000, outputs: PLACES, 'window-multiple': 1000000,
-        });
+        this.pool = await steadyPool('merged-run', this.daemon, {
+            'aux-chain': this.aux.chain, 'easiest-bits': '200fffff', outputs: PLACES,
+            'window-multiple': 1000000 });
         this.cluster = new Cluster('merged-run', this.daemon, this.pool);
         const aux = { 'aux-daemon': this.aux.url, ...this.aux.flags };
         await this.cluster.add(aux);
@@ -69,126 +66,109 @@ class Merged {
         for (const options of [aux, {}])
             (await this.cluster.add(options)).launch();
         this.nodes = this.cluster.nodes;
-        await waitFor('all nodes to serve miners', 30, async () =>
-            (await this.cluster.reports('status')).every(({ job }) => job !== null));
+        await Promise.all(this.nodes.map((node) => node.waitForJob()));
     }
 
-    startMiners() {
-        this.miners = MINERS.map(({ node, device, connections, doge }, i) => new CpuMiner(
-            `merged-run-miner-${i + 1}`, this.nodes[node].port,
-            Array.from({ length: connections }, (_, n) =>
-                addressOf(this.daemon.chain, 'p2wpkh', `merged ${i} ${n}`).address),
-            1, ['--scrypt', '--doge', doge?.address ?? 'none', ...device]));
+    async connectFarms() {
+        this.shares = [];
+        this.farms = await Promise.all(FARMS.map(({ node, agent, rigs, doge }, i) =>
+            Promise.all(Array.from({ length: rigs }, (_, n) =>
+                Rig.connect(this.nodes[node], this.pool, {
+                    user: addressOf(this.daemon.chain, 'p2wpkh', `merged ${i} ${n}`).address,
+                    password: `doge=${doge?.address ?? 'none'}`, agent,
+                    auxTarget: node === 2 ? 0n : expand(AUX_BITS) })))));
     }
 
-    async heights() {
-        const [own, aux] = await Promise.all([this.daemon, this.aux].map(({ rpc }) =>
-            rpc.call('getblockcount')));
-        return { own: own - this.ownBegin, aux: aux - this.auxBegin };
-    }
-
-    async waitForBlocks(count, secondsMax) {
-        await waitFor(`${count} blocks of both coins`, secondsMax, async () => {
-            const { own, aux } = await this.heights();
-            return own >= count && aux >= count;
+    // Waits until all nodes build on the same link and on the tips of their daemons.
+    async settle() {
+        const prev = await this.daemon.rpc.call('getbestblockhash');
+        const auxHeight = await this.aux.rpc.call('getblockcount') + 1;
+        await waitFor('all nodes to have the same job', WAIT_S, async () => {
+            const all = await Promise.all(this.nodes.map((node) => node.ask('status')));
+            return all.every(({ job, tip }, i) => tip.id === all[0].tip.id && job.prev === prev &&
+                                                  (i === 2 || job.aux.height === auxHeight));
         });
     }
 
-    signalMiners(signal) {
-        this.miners.forEach(({ process }) => process.send(signal));
+    // Each rig finds a block of both coins; every second one is a link.
+    async mine(rigs) {
+        for (const [i, rig] of rigs.entries()) {
+            await this.settle();
+            this.shares.push(await (i % 2 === 0 ? rig.block() : rig.grain()));
+        }
     }
 
-    async moreBlocks(count) {
-        const { own, aux } = await this.heights();
-        await this.waitForBlocks(Math.min(own, aux) + count, 60);
-    }
-
-    // Kills a part and starts it again. All shares credited before must be credited afterwards.
+    // Kills a part and starts it again. Then a rig of each node mines.
     async kill(what, process, restart) {
-        const before = await Promise.all(this.nodes.map(heldShares));
-        // A detached link earns no credit, so no other link includes it if it loses a race.
-        const detached = before.flatMap(({ links }) =>
-            links.filter((link) => link.is_detached).map(({ id }) => id));
-        this.credited = new Set(before.flatMap((held) => [...held.credited])
-            .filter((id) => !detached.includes(id)));
+        await this.settle();
+        const { credited } = await heldShares(this.first);
+        this.credited = credited;
         await process.kill();
         await restart();
-        await this.moreBlocks(4);
-        await checkReached(`kill -9 of ${what}: ${this.credited.size} credited shares are ` +
-                           'credited on all nodes', 40, async () => {
-            for (const node of this.nodes) {
-                const held = await heldShares(node);
-                const lost = [...this.credited].filter((id) => !held.credited.has(id));
-                if (lost.length > 0)
-                    throw new Error(`${node.name} has lost ${lost.join(' ')}`);
-            }
-            return true;
-        });
-    }
-
-    // The first node of a pool mines without peers. With a seed, it waits for the others.
-    async killNodes() {
-        const { seed } = (await this.nodes[1].report('dht')).own;
-        Object.assign(this.first.flags, { found: 0, seed });
-        for (const [i, node] of this.nodes.entries())
-            await this.kill(`node ${i + 1}`, node.process, () => node.launch());
+        await this.mine([this.farms[0][0], this.farms[2][0], this.farms[3][0]]);
+        await this.settle();
+        const held = await Promise.all(this.nodes.map(heldShares));
+        const lost = [...credited].filter((id) => !held.every((one) => one.credited.has(id)));
+        check(`kill -9 of ${what}: ${credited.size} credited shares stay credited on all nodes`,
+              lost.length === 0, lost.join(' '));
     }
 
     // litecoind writes its block index once an hour, and here it has no peers that would supply the
-    // later blocks. The nodes submit them again; the miners pause so that no new ones replace them.
-    // A block that was on its way can still follow the best one.
+    // later blocks.
     async killLitecoind() {
         const { rpc } = this.daemon;
         await rpc.call('gettxoutsetinfo'); // writes everything
-        await this.moreBlocks(3);
-        this.signalMiners('SIGSTOP');
+        await this.mine(this.farms[2].slice(0, 3));
         const best = await rpc.call('getbestblockhash');
-        const hasBest = async () => (await rpc.call('getblockheader', best)).confirmations > 0;
         await this.kill('litecoind', this.daemon.process, async () => {
             await this.daemon.start();
-            await checkReached('the nodes submit blocks again that litecoind has lost', 60,
-                               hasBest);
-            this.signalMiners('SIGCONT');
+            await checkReached('the nodes submit blocks again that litecoind has lost', WAIT_S,
+                               async () => await rpc.call('getbestblockhash') === best);
         });
     }
 
-    // count: of the pool's blocks that must precede it.
-    async waitForLargeBlock(count) {
-        await checkReached(`a Bitaxe finds a block with ${PLACES} payouts`, 60, async () => {
-            const { own } = await this.heights();
-            return (await ownBlocksAbove(this.daemon.rpc, this.ownBegin + Math.max(own - 5, count)))
-                .some(({ outputs, isEarly }) => outputs.length === PLACES && isEarly);
-        });
+    // The last block pays all credits up to here.
+    async mineLargeBlock() {
+        const rigs = this.farms[0].slice(0, EPOCH_BLOCKS + 2);
+        await this.mine(rigs);
+        const height = await this.daemon.rpc.call('getblockcount');
+        const [{ outputs, isEarly }] = await ownBlocksAbove(this.daemon.rpc, height - 1);
+        check(`a Bitaxe finds a block with ${PLACES} payouts`, outputs.length === PLACES &&
+              isEarly && rigs.at(-1).job.coinbase1.length <= 2 * EARLY_BYTES_MAX,
+              `${outputs.length} payouts`);
     }
 
     // The payouts of all shares, as the second implementation computes them. Shares on a block far
     // above the last link earn no credit: only the blocks name them.
     async compute(blocks) {
-        const tip = await this.cluster.waitForOneTip(20);
+        await this.settle();
+        const { tip } = await this.first.ask('status');
         const headers = [];
         for (let height = 0; height <= this.ownBegin; height++)
             headers.push(await this.daemon.rpc.headerAt(height));
         const held = await heldShares(this.first);
         const ids = new Set([...held.all, ...blocks.map(({ share }) => share)]);
         const computed = await computePayouts(this.pool, this.first, ids, headers);
-        checkEqual('the second implementation has the same best link', computed.tip,
-                   tip.split(' ')[1]);
+        checkEqual('the second implementation has the same best link', computed.tip, tip.id);
         return computed.shares;
     }
 
     async judge() {
         const own = await ownBlocksAbove(this.daemon.rpc, this.ownBegin);
         const aux = await auxBlocksAbove(this.aux.rpc, this.auxBegin);
+        checkEqual('every share is a block of Litecoin', own.length, this.shares.length);
+        checkEqual('and of the auxiliary chain, unless its node has no daemon for it', aux.length,
+                   this.shares.length - this.farms[3][0].shares.length);
         const shares = await this.compute([...own, ...aux]);
         judgeBlocks('Litecoin', own, shares, (share) => share.own);
         judgeBlocks('auxiliary', aux, shares, (share) => share.aux);
-        await this.judgePaid(own.findLast(({ outputs }) => outputs.length === PLACES));
+        await this.judgePaid(own.at(-1));
         const paid = new Set(aux.flatMap(({ outputs }) =>
             outputs.map((output) => output.split(':')[0])));
         paid.delete(NO_SCRIPT);
         checkEqual('auxiliary blocks pay exactly the miners behind nodes with a daemon for it',
                    [...paid].sort().join(),
-                   [MINERS[0], MINERS[2]].map(({ doge }) => doge.script).sort().join());
+                   [FARMS[0], FARMS[2]].map(({ doge }) => doge.script).sort().join());
     }
 
     // The window of this block must have all shares that were credited before the last kill.
@@ -214,7 +194,7 @@ function judgeBlocks(coin, blocks, shares, payoutsOf) {
         shares[share] === undefined || String(payoutsOf(shares[share])) !== String(outputs));
     const outputs = blocks.reduce((sum, block) => sum + block.outputs.length, 0);
     check(`all ${outputs} outputs of ${blocks.length} ${coin} blocks are as computed`,
-          blocks.length >= BLOCKS && wrong.length === 0,
+          wrong.length === 0,
           wrong.slice(0, 3).map(({ height, share }) => `block ${height}, share ${share}`).join());
     const early = blocks.filter(({ isEarly }) => isEarly).length;
     check(`${early} of them have an early extranonce, ${blocks.length - early} a late one`,
@@ -225,14 +205,12 @@ await script('merged_run', async () => {
     const run = new Merged();
     await run.startDaemons();
     await run.startNodes();
-    run.startMiners();
-    await run.waitForBlocks(8, 60);
-    await run.killNodes();
+    await run.connectFarms();
+    await run.mine(run.farms.flat());
+    const [, second] = run.nodes;
+    await run.kill('a node', second.process, () => second.start());
     await run.kill('the auxiliary daemon', run.aux.process, () => run.aux.start());
     await run.killLitecoind();
-    const { own } = await run.heights();
-    await run.waitForBlocks(BLOCKS, 90);
-    await run.waitForLargeBlock(own + EPOCH_BLOCKS); // so that it pays all credits up to here
-    await Promise.all(run.miners.map(({ process }) => process.stop()));
+    await run.mineLargeBlock();
     await run.judge();
 });

@@ -1,6 +1,9 @@
 // Checks of an end-to-end script: prints a line for each and the total "N passed, M failed", which
 // tests/e2e/run adds up. A script without a total counts as failed.
-import { stopAll } from './processes.mjs';
+import { sanitizerReports, stopAll, stopTested } from './processes.mjs';
+
+// The limit of a wait for something that normally happens at once. It only ends a failing test.
+export const WAIT_S = 60;
 
 const began = Date.now();
 let passed = 0;
@@ -41,7 +44,7 @@ export function skip(name, reason) {
 export async function waitFor(what, secondsMax, condition) {
     const deadline = Date.now() + secondsMax * 1000;
     let last = '';
-    while (Date.now() < deadline) {
+    for (let pauseMs = 5; Date.now() < deadline; pauseMs = Math.min(2 * pauseMs, 100)) {
         try {
             const value = await condition();
             if (value)
@@ -50,7 +53,7 @@ export async function waitFor(what, secondsMax, condition) {
         } catch (error) {
             last = ` (${error.message})`;
         }
-        await sleep(50);
+        await sleep(pauseMs);
     }
     throw new Error(`waited ${secondsMax} s in vain for: ${what}${last}`);
 }
@@ -95,10 +98,19 @@ export async function part(name, run) {
     }
 }
 
+async function checkEnds() {
+    for (const { name, code, signal } of await stopTested())
+        checkEqual(`${name} stops with status 0`, code ?? signal, 0);
+    const reports = sanitizerReports();
+    check('no sanitizer reports an error or a leak', reports.length === 0,
+          reports.map(({ path, summary }) => `${summary} (${path})`).join('; '));
+}
+
 // Runs a script and exits with the status of its checks.
 export async function script(name, run) {
     say(`${name}`);
     await part(`${name} runs to its end`, run);
+    await checkEnds();
     await stopAll();
     const more = skipped > 0 ? `, ${skipped} skipped` : '';
     console.log(`${name}: ${passed} passed, ${failed} failed${more}`);

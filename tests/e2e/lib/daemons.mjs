@@ -17,7 +17,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { BIN, Process, TOP, folder, freePort } from './processes.mjs';
 import { Rpc } from './rpc.mjs';
-import { waitFor } from './checks.mjs';
+import { WAIT_S, waitFor } from './checks.mjs';
 
 const PACKAGES = join(TOP, 'tests/e2e/node_modules');
 
@@ -44,7 +44,7 @@ class Daemon {
     }
 
     async ready() {
-        await waitFor(`${this.name} to answer`, 30, async () => {
+        await waitFor(`${this.name} to answer`, WAIT_S, async () => {
             if (!this.process.isRunning())
                 throw new Error(`${this.name} has ended: ${this.process.log().slice(-500)}`);
             return await this.rpc.call('getblockcount') >= 0;
@@ -100,7 +100,8 @@ class Core extends Daemon {
     async startCore(more = []) {
         this.launch(this.program, ['-regtest', `-datadir=${this.folder}`, '-printtoconsole',
             `-rpcport=${this.port}`, '-rpcthreads=16', '-rpcworkqueue=64',
-            `-bind=127.0.0.1:${this.p2pPort}`, '-dnsseed=0', '-upnp=0', ...more],
+            `-bind=127.0.0.1:${this.p2pPort}`, '-dnsseed=0', '-upnp=0', '-discover=0',
+            '-listenonion=0', ...more],
                     { HOME: this.folder });
         await this.ready();
         await this.givePeer();
@@ -109,7 +110,7 @@ class Core extends Daemon {
     // A peer, without which it supplies no templates even on regtest; a silent one is enough.
     async givePeer() {
         connect(this.p2pPort, '127.0.0.1').on('error', () => {});
-        await waitFor('a peer', 10, async () => await this.rpc.call('getconnectioncount') > 0);
+        await waitFor('a peer', WAIT_S, async () => await this.rpc.call('getconnectioncount') > 0);
     }
 }
 

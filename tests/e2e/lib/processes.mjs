@@ -1,9 +1,9 @@
 // Processes under test. Each uses free loopback ports and has a log file. All end with the script,
-// even if it fails.
+// even if it fails. Sanitizers of all processes write their reports to the folder of the logs.
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:net';
-import { appendFileSync, closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync }
-    from 'node:fs';
+import { appendFileSync, closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, readdirSync,
+         rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +13,8 @@ export const BIN = resolve(process.env.E2E_BUILD ?? join(TOP, 'build'), 'bin');
 
 const PORTS_BEGIN = 21000; // above those of testnet/run
 const PORTS_END = 32768;
+const STOP_S = 30;
+const REPORT = 'sanitizer'; // followed by the id of the process
 
 const running = new Set();
 const adopted = []; // process numbers
@@ -24,6 +26,18 @@ export function folder(name) {
     const path = join(root, name);
     mkdirSync(path, { recursive: true });
     return path;
+}
+
+for (const name of ['ASAN_OPTIONS', 'UBSAN_OPTIONS'])
+    process.env[name] = `${process.env[name] ?? ''}:log_path="${join(folder('logs'), REPORT)}"`;
+
+// The reports of all processes: { path, summary }.
+export function sanitizerReports() {
+    return readdirSync(folder('logs')).filter((name) => name.startsWith(REPORT)).map((name) => {
+        const path = join(folder('logs'), name);
+        const text = readFileSync(path, 'utf8');
+        return { path, summary: /^SUMMARY.*|.*runtime error.*/m.exec(text)?.[0] ?? text };
+    });
 }
 
 function isFree(port) {
@@ -55,9 +69,10 @@ export async function freePort() {
 }
 
 export class Process {
-    // options: env, cwd
+    // options: env, cwd, isTested (the script ends it with SIGTERM, so that leaks are reported)
     constructor(name, command, args, options = {}) {
         this.name = name;
+        this.isTested = options.isTested ?? false;
         this.logPath = join(folder('logs'), `${name}.log`);
         appendFileSync(this.logPath, `---- ${command} ${args.join(' ')}\n`);
         this.logBegin = readFileSync(this.logPath, 'utf8').length;
@@ -118,7 +133,7 @@ export class Process {
     }
 
     // Stops the process, by force after a time limit; returns its status.
-    async stop(secondsMax = 10) {
+    async stop(secondsMax = STOP_S) {
         this.send('SIGCONT');
         this.send('SIGTERM');
         const timer = setTimeout(() => this.send('SIGKILL'), secondsMax * 1000);
@@ -137,7 +152,7 @@ export function runCommand(command, args, options = {}) {
             env: { ...process.env, ...options.env },
         });
         child.stdin?.end(options.input);
-        const timer = setTimeout(() => child.kill('SIGKILL'), options.timeoutMs ?? 20000);
+        const timer = setTimeout(() => child.kill('SIGKILL'), options.timeoutMs ?? 60000);
         const texts = { out: '', error: '' };
         child.stdout.on('data', (data) => { texts.out += data; });
         child.stderr.on('data', (data) => { texts.error += data; });
@@ -156,18 +171,33 @@ export function adopt(pid) {
         appendFileSync(process.env.E2E_PIDS, `${pid}\n`);
 }
 
-function killAdopted(pid) {
+function signalAdopted(pid, signal) {
     try {
-        process.kill(pid, 'SIGKILL');
+        process.kill(pid, signal);
     } catch {
         // it has ended
+    }
+}
+
+// True unless the process has ended. An orphan remains a zombie if process 1 does not reap it.
+export function isAlive(pid) {
+    try {
+        return !/\) Z /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'));
+    } catch {
+        return false;
     }
 }
 
 function killAll() {
     for (const process_ of running)
         process_.child.kill('SIGKILL');
-    adopted.splice(0).forEach(killAdopted);
+    adopted.splice(0).forEach((pid) => signalAdopted(pid, 'SIGKILL'));
+}
+
+// Stops the programs under test, and returns their { name, code, signal }.
+export function stopTested() {
+    return Promise.all([...running].filter(({ isTested }) => isTested).map(async (process_) =>
+        ({ name: process_.name, ...await process_.stop() })));
 }
 
 export async function stopAll() {

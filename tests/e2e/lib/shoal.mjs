@@ -1,8 +1,9 @@
 // The program under test: creates pool files, starts and stops nodes, and reads their documents.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Asker } from './asker.mjs';
 import { BIN, Process, folder, freePort, runCommand } from './processes.mjs';
-import { waitFor } from './checks.mjs';
+import { WAIT_S, waitFor } from './checks.mjs';
 
 const SHOAL = join(BIN, 'shoal');
 
@@ -63,18 +64,33 @@ export class Node {
         const flags = Object.entries(this.flags).map(([key, value]) => `--${key}=${value}`);
         const daemons = this.daemons.map((url) => `--daemon=${url}`);
         const [command, ...args] = [...this.through, this.program, 'node', ...flags, ...daemons];
-        this.process = new Process(this.name, command, args);
+        this.process = new Process(this.name, command, args, { isTested: true });
     }
 
-    async start(secondsMax = 20) {
+    async start(secondsMax = WAIT_S) {
         this.launch();
+        await this.waitForJob(secondsMax);
+    }
+
+    async waitForJob(secondsMax = WAIT_S) {
         await waitFor(`${this.name} to serve miners`, secondsMax, async () => {
             if (!this.process.isRunning())
                 throw new Error(`${this.name} has ended: ${this.process.log().slice(-800)}`);
-            return (await this.report('status')).job !== null;
+            return (await this.ask('status')).job !== null;
         });
     }
 
+    // One page of a document, from the control socket.
+    async ask(document, parameters = {}) {
+        const asker = new Asker(this);
+        try {
+            return await asker.ask(document, parameters);
+        } finally {
+            asker.close();
+        }
+    }
+
+    // All pages of a document, from the command.
     async report(document) {
         const asked = await shoal(document, '--data', this.data, '--json');
         if (asked.code !== 0)
@@ -83,7 +99,7 @@ export class Node {
     }
 
     // Waits until the daemon has answered for all blocks found, and accepted ones have their place.
-    async waitForFates(secondsMax = 20) {
+    async waitForFates(secondsMax = WAIT_S) {
         const isKnown = ({ fate, place }) =>
             fate !== null && (fate !== 'accepted' || place !== null);
         return waitFor(`the fates of all blocks of ${this.name}`, secondsMax, async () =>
@@ -91,7 +107,7 @@ export class Node {
     }
 
     // Waits for a log event with these fields; texts need only be contained.
-    async logged(fields, secondsMax) {
+    async logged(fields, secondsMax = WAIT_S) {
         const wanted = Object.entries(fields);
         const isIt = (event) => wanted.every(([key, value]) =>
             (typeof value === 'string' ? String(event[key] ?? '').includes(value)

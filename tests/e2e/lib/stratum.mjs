@@ -189,7 +189,8 @@ export class StratumMiner {
         this.nonce = 0;
     }
 
-    hashOnce() {
+    // Returns the share if the hash meets the job's target and the condition.
+    hashOnce(isWanted = () => true) {
         if (this.header?.job !== this.job || this.nonce === NONCES)
             this.newHeader();
         const { job, bytes, extranonce2 } = this.header;
@@ -197,8 +198,13 @@ export class StratumMiner {
         const pow = this.options.algorithm === 'scrypt' ? scryptOf(bytes) : sha256d(bytes);
         this.hashes++;
         // Hashes are little-endian numbers: most fail by their last two bytes.
-        if (pow.readUInt16LE(30) <= job.top && numberOfLe(pow) <= job.target)
-            this.submit(job, Buffer.from(bytes), extranonce2, numberOfLe(pow));
+        if (pow.readUInt16LE(30) > job.top)
+            return null;
+        const number = numberOfLe(pow);
+        if (number > job.target || !isWanted(number))
+            return null;
+        this.submit(job, Buffer.from(bytes), extranonce2, number);
+        return this.shares.at(-1);
     }
 
     submit(job, header, extranonce2, pow) {

@@ -1,10 +1,10 @@
 // The steps of docs/daemons.md for trying a pool: made for regtest without a hashrate, mined by a
 // processor at full speed. Each second hash is a block there, and still it finds links.
-import { addressOf } from './lib/addresses.mjs';
-import { checkReached, script } from './lib/checks.mjs';
-import { Bcoin } from './lib/daemons.mjs';
-import { CpuMiner } from './lib/miner.mjs';
-import { Node, newPool } from './lib/shoal.mjs';
+import { addressOf } from '../lib/addresses.mjs';
+import { checkReached, script } from '../lib/checks.mjs';
+import { Bcoin } from '../lib/daemons.mjs';
+import { CpuMiner } from '../lib/miner.mjs';
+import { Node, newPool } from '../lib/shoal.mjs';
 
 const FULL_SPEED = 0;
 

@@ -2,17 +2,17 @@
 // Prints their memory and open files over time, and fails if either grows more than the share-chain
 // explains.
 //
-// Usage: node tests/e2e/soak.mjs [MINUTES] (default: 20). Needs the programs of build/bin.
+// Usage: node tests/bench/soak.mjs [MINUTES] (default: 20). Needs the programs of build/bin.
 import { readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster } from './lib/cluster.mjs';
-import { CpuMiner } from './lib/miner.mjs';
-import { Devchain } from './lib/daemons.mjs';
-import { StratumConnection } from './lib/stratum.mjs';
-import { folder, freePort } from './lib/processes.mjs';
-import { newPool, shoal } from './lib/shoal.mjs';
-import { httpAnswer } from './lib/http.mjs';
-import { check, say, script, sleep, waitFor } from './lib/checks.mjs';
+import { Cluster } from '../e2e/lib/cluster.mjs';
+import { CpuMiner } from '../e2e/lib/miner.mjs';
+import { Devchain } from '../e2e/lib/daemons.mjs';
+import { StratumConnection } from '../e2e/lib/stratum.mjs';
+import { folder, freePort } from '../e2e/lib/processes.mjs';
+import { newPool, shoal } from '../e2e/lib/shoal.mjs';
+import { httpAnswer } from '../e2e/lib/http.mjs';
+import { check, say, script, sleep, waitFor } from '../e2e/lib/checks.mjs';
 
 const MINUTES = Number(process.argv[2] ?? 20);
 const ROUND_MS = 10000;
@@ -26,7 +26,7 @@ const CACHES_KB = 16384;
 const SHARE_KB = 1;  // in the share-chain, with its standings
 const FILES_MAX = 8; // more than at first: connections that are just being opened or closed
 
-/** @typedef {import('./lib/shoal.mjs').Node & { httpPort: number }} SoakedNode */
+/** @typedef {import('../e2e/lib/shoal.mjs').Node & { httpPort: number }} SoakedNode */
 /** @typedef {{ memory: number, files: number, threads: number, shares: number }} Sample */
 
 /** @param {SoakedNode} node
@@ -94,7 +94,7 @@ async function passReaders(node) {
 }
 
 /** A node that joins, catches up, and is stopped or killed.
- *  @param {import('./lib/shoal.mjs').Node} peer
+ *  @param {import('../e2e/lib/shoal.mjs').Node} peer
  *  @param {boolean} isKilled */
 async function passPeer(peer, isKilled) {
     peer.launch();

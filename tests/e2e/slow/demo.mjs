@@ -3,9 +3,9 @@
 // of a second coin are paid, too.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { check, checkEqual, checkReached, script, waitFor } from './lib/checks.mjs';
-import { folder, Process, TOP } from './lib/processes.mjs';
-import { shoal } from './lib/shoal.mjs';
+import { check, checkEqual, checkReached, script, waitFor } from '../lib/checks.mjs';
+import { folder, Process, TOP } from '../lib/processes.mjs';
+import { shoal } from '../lib/shoal.mjs';
 
 const WAIT_S = 60;
 

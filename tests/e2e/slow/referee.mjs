@@ -2,12 +2,12 @@
 // against the public test vectors.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Reader, sha256, u64Bytes, varintBytes } from './lib/bytes.mjs';
-import { readHeader } from './lib/block.mjs';
+import { Reader, sha256, u64Bytes, varintBytes } from '../lib/bytes.mjs';
+import { readHeader } from '../lib/block.mjs';
 import { compact, eased, epochOf, expand, grainTarget, isDetached, linkBitsAfter, split, subsidy,
-         windowOf, work } from './lib/payout.mjs';
-import { TOP } from './lib/processes.mjs';
-import { check, script } from './lib/checks.mjs';
+         windowOf, work } from '../lib/payout.mjs';
+import { TOP } from '../lib/processes.mjs';
+import { check, script } from '../lib/checks.mjs';
 
 const hex64 = (target) => target.toString(16).padStart(64, '0');
 
@@ -172,8 +172,6 @@ function chain(one) {
                       shares: sharesOf(one), heights: heightsOf(one) };
     return expected.every((link) => isLinkRight(one, link, context));
 }
-
-// ----
 
 const FILES = [['payout', payout], ['retarget', retarget], ['grain', grain],
                ['compact', compactForm], ['chain', chain], ['v3/retarget', retarget]];
