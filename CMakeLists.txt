@@ -1,11 +1,11 @@
-# shoal: one library per room of the house (docs/architecture.md), joined in one program.
+# shoal: one library for each layer and engine (docs/architecture.md), linked into one program.
 # Presets: dev, release, package, asan, tsan, fuzz, arm64 (CMakePresets.json).
 cmake_minimum_required(VERSION 3.25)
 project(shoal VERSION 0.1.0 LANGUAGES C)
 
 option(SHOAL_SANITIZE "AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(SHOAL_TSAN "ThreadSanitizer" OFF)
-option(SHOAL_FUZZ "build the fuzzers (clang only)" OFF)
+option(SHOAL_FUZZ "link the fuzzers with libFuzzer (clang only)" OFF)
 
 set(CMAKE_C_STANDARD 17)
 set(CMAKE_C_STANDARD_REQUIRED ON)
@@ -31,7 +31,8 @@ endif()
 if(SHOAL_SANITIZE)
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=all
     -fno-omit-frame-pointer)
-  add_link_options(-fsanitize=address,undefined)
+  # As shared libraries, gcc's two sanitizers do not both write to the file that log_path names.
+  add_link_options(-fsanitize=address,undefined -static-libasan -static-libubsan)
 endif()
 if(SHOAL_TSAN)
   add_compile_options(-fsanitize=thread)
@@ -77,20 +78,7 @@ function(shoal_test name)
   add_dependencies(unit_tests ${name})
 endfunction()
 
-# shoal_fuzzer(NAME SOURCES ... LINKS ...): a libFuzzer program, built by the fuzz preset only.
-function(shoal_fuzzer name)
-  if(SHOAL_FUZZ)
-    shoal_program(${name} ${ARGN})
-    target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-    set_target_properties(${name} PROPERTIES
-      RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/fuzz)
-    add_dependencies(fuzzers ${name})
-  endif()
-endfunction()
-
-# What tests/run builds where it does not want everything.
 add_custom_target(unit_tests)
-add_custom_target(fuzzers)
 
 enable_testing()
 add_subdirectory(node)

@@ -1,5 +1,11 @@
 # Programs that tests run; those in bin/ are for users.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+# mold links the 300 test programs several times faster than GNU ld.
+include(CheckLinkerFlag)
+check_linker_flag(C -fuse-ld=mold HAS_MOLD)
+if(HAS_MOLD)
+  add_link_options(-fuse-ld=mold)
+endif()
 shoal_library(share_maker SOURCES support/share_maker.c LINKS shoal_sharechain)
 pkg_check_modules(CMOCKA IMPORTED_TARGET cmocka)
 if(CMOCKA_FOUND)

@@ -1,4 +1,20 @@
 # One fuzzer for each decoder of what comes from outside; corpus/NAME holds what each starts from.
+add_custom_target(fuzzers)
+shoal_library(fuzz_driver SOURCES driver.c ../sim/random.c LINKS shoal_base)
+
+# shoal_fuzzer(NAME SOURCES ... LINKS ...): libFuzzer drives it in the preset fuzz, else driver.c.
+function(shoal_fuzzer name)
+  shoal_program(${name} ${ARGN})
+  if(SHOAL_FUZZ)
+    target_link_options(${name} PRIVATE -fsanitize=fuzzer)
+  else()
+    target_link_libraries(${name} PRIVATE fuzz_driver)
+  endif()
+  set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON
+    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/fuzz)
+  add_dependencies(fuzzers ${name})
+endfunction()
+
 shoal_fuzzer(json_fuzz SOURCES json_fuzz.c LINKS shoal_base)
 foreach(decoder address block_template tx)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_coin)

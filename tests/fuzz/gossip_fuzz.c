@@ -143,7 +143,7 @@ static void send_ids(struct trial *trial, unsigned place, uint8_t choice, uint8_
 {
     uint8_t ids[PEER_IDS_MAX * 32];
     uint8_t bytes[TOY_SIZE];
-    size_t count = 1 + (choice >> 2) % (choice > 250 ? PEER_IDS_MAX : 4);
+    size_t count = 1 + (size_t)(choice >> 2) % (choice > 250 ? PEER_IDS_MAX : 4);
     for (size_t i = 0; i < count; i++) {
         struct hash256 id = toy_make(bytes, TOY_VALID, (choice & 2) != 0, (number + i) % SHARES);
         if (choice > 250)

@@ -13,7 +13,7 @@
 static const char usage[] =
     "Usage: sim --scenario NAME [--nodes N] [--seed S] [--small] [--trace FILE] [--log]\n"
     "           [--crypto model|real] [--json | --markdown]\n"
-    "       sim --selection | --all [--seed S] [--json | --markdown]\n"
+    "       sim --selection | --all [--except NAME,...] [--seed S] [--json | --markdown]\n"
     "       sim --list\n"
     "\n"
     "Runs the network engines of shoal with a virtual clock and compares the measurements with\n"
@@ -24,6 +24,7 @@ static const char usage[] =
 
 struct settings {
     const char *scenario;
+    const char *except; // names, separated by commas
     bool is_all;
     bool is_selection;
     bool is_small;
@@ -75,8 +76,19 @@ static void list(void)
         printf("%-20s %5zu nodes  %s\n", scenarios[i].name, scenarios[i].nodes, scenarios[i].about);
 }
 
+static bool is_listed(const char *name, const char *names)
+{
+    size_t size = strlen(name);
+    for (const char *at = names; (at = strstr(at, name)) != NULL; at += size)
+        if ((at == names || at[-1] == ',') && (at[size] == ',' || at[size] == '\0'))
+            return true;
+    return false;
+}
+
 static bool is_chosen(const struct scenario *scenario, const struct settings *settings)
 {
+    if (settings->except != NULL && is_listed(scenario->name, settings->except))
+        return false;
     if (settings->is_all)
         return true;
     if (settings->is_selection)
@@ -98,19 +110,29 @@ static uint64_t number_or_exit(const char *text, const char *option)
 static struct settings read_settings(int count, char **arguments)
 {
     static const struct option options[] = {
-        {"scenario", required_argument, NULL, 'c'}, {"nodes", required_argument, NULL, 'n'},
-        {"seed", required_argument, NULL, 's'},     {"trace", required_argument, NULL, 't'},
-        {"crypto", required_argument, NULL, 'k'},   {"all", no_argument, NULL, 'a'},
-        {"selection", no_argument, NULL, 'e'},      {"list", no_argument, NULL, 'l'},
-        {"json", no_argument, NULL, 'j'},           {"markdown", no_argument, NULL, 'm'},
-        {"small", no_argument, NULL, 'x'},          {"log", no_argument, NULL, 'g'},
-        {"help", no_argument, NULL, 'h'},           {NULL, 0, NULL, 0},
+        {"scenario", required_argument, NULL, 'c'},
+        {"nodes", required_argument, NULL, 'n'},
+        {"seed", required_argument, NULL, 's'},
+        {"trace", required_argument, NULL, 't'},
+        {"crypto", required_argument, NULL, 'k'},
+        {"all", no_argument, NULL, 'a'},
+        {"selection", no_argument, NULL, 'e'},
+        {"list", no_argument, NULL, 'l'},
+        {"json", no_argument, NULL, 'j'},
+        {"markdown", no_argument, NULL, 'm'},
+        {"small", no_argument, NULL, 'x'},
+        {"log", no_argument, NULL, 'g'},
+        {"help", no_argument, NULL, 'h'},
+        {"except", required_argument, NULL, 'z'},
+        {NULL, 0, NULL, 0},
     };
     struct settings settings = {.seed = 1, .format = REPORT_TEXT};
     int option;
     while ((option = getopt_long(count, arguments, "", options, NULL)) != -1) {
         if (option == 'c')
             settings.scenario = optarg;
+        else if (option == 'z')
+            settings.except = optarg;
         else if (option == 'n')
             settings.nodes = (size_t)number_or_exit(optarg, "nodes");
         else if (option == 's')

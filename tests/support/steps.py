@@ -32,7 +32,7 @@ class Step(NamedTuple):
     needs: list[str]  # steps that must pass first
     count_results: Callable[[str, str, bool], Result]  # from its name, log and success
     commands: list[list[str]]  # run in order until one fails
-    # Without time limits of its own: it runs in parallel at low priority.
+    # Without time limits of its own: it runs beside the other steps, at a lower priority.
     is_patient: bool = False
 
 
@@ -47,6 +47,11 @@ def build(preset: str, *targets: str) -> list[list[str]]:
     return [["cmake", "--preset", preset], ["cmake", "--build", "--preset", preset, *chosen]]
 
 
+def build_more(preset: str, *targets: str) -> list[list[str]]:
+    """Builds in a tree that other steps are using, and that must not be configured again."""
+    return build(preset, *targets)[1:]
+
+
 def ctest(preset: str, name: str, *chosen: str) -> list[list[str]]:
     folder = BUILD if preset == "dev" else BUILD / preset
     command = ["ctest", "--test-dir", str(folder), "-j", str(os.cpu_count()), *chosen]
@@ -54,8 +59,12 @@ def ctest(preset: str, name: str, *chosen: str) -> list[list[str]]:
     return [command + size + ["--output-on-failure", "--output-junit", str(LOGS / f"{name}.xml")]]
 
 
-def sim(selection: str) -> list[list[str]]:
-    return [[str(BUILD / "tests/sim"), selection]]
+def install(*lists: str) -> list[list[str]]:
+    return [["tests/support/install", *lists]]
+
+
+def sim(*options: str) -> list[list[str]]:
+    return [[str(BUILD / "tests/sim"), *options]]
 
 
 def vectors(folder: pathlib.Path) -> list[list[str]]:
@@ -111,59 +120,97 @@ def count_ctest(name: str, _log: str, is_good: bool) -> Result:
     return Result(passed, failed, len(skipped), details)
 
 
+PROGRAMS = ["all", "testnet/all"]
 UNIT = ["-L", "unit"]
-# Tests of the engines read no clock, so they can wait for a processor. Others have time limits.
-ENGINES = "^(dht|sharechain|stratum)_"
-ASAN_ENGINES = ctest("asan", "asan-engines", *UNIT, "-R", ENGINES)
-ASAN_OTHERS = ctest("asan", "asan", *UNIT, "-E", ENGINES)
-# Results are printed as steps finish. `needs` contains only steps further up.
+WORLD = "^world_"
+# These need more than five seconds under the sanitizers.
+SLOW_UNIT = "^(sharechain_(beside|repair|replace)|stratum_share|standings)_test$"
+SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
+SECOND = "tests/vectors/second/run"
+FUZZ = "tests/fuzz/run"
+TIDY = "tests/lint/tidy"
+E2E = "tests/e2e/run"
+
+
+def ctest_step(name: str, level: str, needed: str, *chosen: str) -> Step:
+    preset = "dev" if needed in ("build", "tools-build") else needed.removesuffix("-build")
+    return Step(name, level, [needed], count_ctest, ctest(preset, name, *chosen))
+
+
+# `needs` contains only steps further up. Each of the two lanes begins with the steps that use one
+# core, and ends with those that use all, so that no core is idle at the end.
 STEPS = [
-    Step("build", "quick", [], count_one, build("dev")),
-    Step("lint", "quick", [], count_totals, [["tests/lint/run"]]),
-    Step("unit", "quick", ["build"], count_ctest, ctest("dev", "unit", *UNIT)),
-    Step("vectors", "quick", ["build"], count_totals, vectors(BUILD)),
-    Step("docs", "quick", ["build"], count_totals, [["tests/docs/run"]]),
-    Step("second", "default", ["build"], count_totals, [["tests/vectors/second/run"]]),
-    Step("wire", "default", ["build"], count_totals, [["tests/wire/run"]]),
-    Step("sim", "default", ["build"], count_totals, sim("--selection")),
-    Step("files", "default", ["build"], count_ctest, ctest("dev", "files", "-LE", "unit")),
-    Step("asan-build", "default", [], count_one, build("asan", "unit_tests", "vectors"), True),
-    Step("fuzz-build", "default", [], count_one, build("fuzz", "fuzzers"), True),
-    Step("tidy", "default", ["build"], count_totals, [["tests/lint/tidy"]], True),
+    Step("build", "quick", [], count_one, build("dev", *PROGRAMS, "unit_tests", "vectors")),
+    Step("lint", "quick", ["build"], count_totals, [["tests/lint/run"]], True),
+    Step("symbols", "quick", ["build"], count_totals, [["tests/lint/symbols"]], True),
+    Step("docs", "quick", ["build"], count_totals, [["tests/docs/run"]], True),
+    Step("vectors", "quick", ["build"], count_totals, vectors(BUILD), True),
+    ctest_step("unit", "quick", "build", *UNIT, "-E", WORLD),
+    ctest_step("world", "quick", "build", "-R", WORLD),
+    Step("tools-build", "default", ["build"], count_one, build_more("dev", "tests/all")),
+    Step("second", "default", [], count_totals, [[SECOND, "tests/vectors/cases"]], True),
+    Step("wire", "default", ["tools-build"], count_totals, [["tests/wire/run"]], True),
     Step(
-        "e2e",
+        "sim",
         "default",
-        ["build"],
+        ["tools-build"],
         count_totals,
-        [["tests/support/install", "e2e", "browser"], ["tests/e2e/run"]],
+        sim("--selection", "--except", SLOW_SCENARIOS),
+        True,
     ),
-    Step("asan-engines", "default", ["asan-build"], count_ctest, ASAN_ENGINES, True),
-    Step("asan-vectors", "default", ["asan-build"], count_totals, vectors(BUILD / "asan"), True),
+    ctest_step("files", "default", "tools-build", "-LE", "unit"),
     Step(
-        "package",
+        "asan-build",
         "default",
         [],
-        count_totals,
-        [["tests/support/install", "package", "package-test"], ["tests/package/run"]],
+        count_one,
+        build("asan", *PROGRAMS, "unit_tests", "vectors", "fuzzers"),
     ),
-    Step("asan", "default", ["asan-build"], count_ctest, ASAN_OTHERS),
-    Step("fuzz", "default", ["fuzz-build"], count_totals, [["tests/fuzz/run"]]),
-    Step("sim-all", "all", ["build"], count_totals, sim("--all")),
+    Step("e2e", "default", ["asan-build"], count_totals, [*install("e2e", "browser"), [E2E]]),
+    Step("asan-vectors", "default", ["asan-build"], count_totals, vectors(BUILD / "asan"), True),
+    Step("fuzz", "default", ["asan-build"], count_totals, [[FUZZ]], True),
+    Step("tidy", "default", ["build"], count_totals, [[TIDY, "--recent"]], True),
+    ctest_step("asan", "default", "asan-build", *UNIT, "-E", SLOW_UNIT),
+    Step("second-all", "all", ["build"], count_totals, [[SECOND]], True),
+    Step("sim-all", "all", ["tools-build"], count_totals, sim("--all"), True),
+    Step("tidy-all", "all", ["build"], count_totals, [[TIDY]], True),
+    ctest_step("asan-slow", "all", "asan-build", "-R", SLOW_UNIT),
+    Step(
+        "e2e-slow",
+        "all",
+        ["tools-build"],
+        count_totals,
+        [*install("e2e"), [E2E, "--build", "build", "--slow"]],
+    ),
+    Step(
+        "package",
+        "all",
+        [],
+        count_totals,
+        [*install("package", "package-test"), ["tests/package/run"]],
+    ),
+    Step(
+        "fuzz-guided",
+        "all",
+        [],
+        count_totals,
+        [*install("fuzz"), *build("fuzz", "fuzzers"), [FUZZ, "--guided", "6"]],
+    ),
     Step("tsan-build", "all", [], count_one, build("tsan", "unit_tests")),
-    Step("tsan", "all", ["tsan-build"], count_ctest, ctest("tsan", "tsan", *UNIT)),
+    ctest_step("tsan", "all", "tsan-build", *UNIT),
     Step(
         "arm64-build",
         "all",
         [],
         count_one,
-        [["tests/support/install", "arm64"], ["tests/support/arm64_root"], *build("arm64")],
+        [*install("arm64"), ["tests/support/arm64_root"], *build("arm64")],
     ),
-    Step("arm64", "all", ["arm64-build"], count_ctest, ctest("arm64", "arm64", *UNIT)),
+    ctest_step("arm64", "all", "arm64-build", *UNIT),
 ]
 LEVELS = ["quick", "default", "all"]
 # These limits only end a step that hangs. An old processor takes three times as long as a new one,
 # and a patient step also waits for all others.
-SECONDS_MAX = {"quick": 1800, "default": 3600, "all": 7200}
+SECONDS_MAX = {"quick": 1800, "default": 3600, "all": 10800}
 
 
 def end_group(process: subprocess.Popen[bytes]) -> None:
@@ -238,7 +285,8 @@ class Run:
         path = LOGS / f"{step.name}.log"
         (LOGS / f"{step.name}.xml").unlink(missing_ok=True)
         end = time.monotonic() + SECONDS_MAX[step.level]
-        manners = ["nice", "-n", "19"] if step.is_patient else []
+        # With a lower priority than this, the step would starve beside other programs.
+        manners = ["nice", "-n", "5"] if step.is_patient else []
         with path.open("w", encoding="utf-8") as log:
             is_good = all(
                 self.run_command(manners + command, log, max(1, end - time.monotonic()))

@@ -1,9 +1,7 @@
 # Mirrors the tree.
 
-if(SHOAL_SANITIZE)
-  # The tests themselves compile in two thirds of the time; the code under test stays optimised.
-  add_compile_options(-O0)
-endif()
+# Tests compile in a third of the time; the code under test stays optimised.
+add_compile_options(-O0)
 
 # Programs with tests/support/heap.c count what they allocate.
 set(HEAP_LINK_OPTIONS -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)
