@@ -71,6 +71,7 @@ struct column_condition {
 // clang-format on
 
 // Puts the rows of a column into the sink, one at a time. `parent` is the row that has the column.
+// Columns are read in order, so the function may leave a result, such as a count, for a later one.
 typedef void column_source(struct sink *sink, const void *parent);
 
 struct column {
@@ -133,6 +134,9 @@ struct schema {
 #define INLINE(row, member, ...)    {ROW_IN_PLACE(row, member), .schema = &__VA_ARGS__}
 #define INLINE_AT(row, member, ...) {ROW_BY_POINTER(row, member), .schema = &__VA_ARGS__}
 #define INLINE_BY(function, ...)    {ROWS_BY(function, NESTED), .schema = &__VA_ARGS__}
+// The columns of another schema of the same struct.
+#define INLINE_SELF(row, of) \
+    {.type = COLUMN_NESTED, .storage = STORED_IN_PLACE, .size = sizeof(struct row), .schema = &(of)}
 
 // An array of the rows that a function puts.
 #define LIST(key, function, of, ...) \

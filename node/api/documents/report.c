@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/api/routing/parameter.h"
 #include "node/api/documents/report_parts.h"
+#include "node/coin/address_typed.h"
 
 #define REQUEST_TOKENS_MAX 32
 // "payouts" walks the whole window, so long windows are cached longer.
@@ -87,6 +88,20 @@ bool report_hash(struct report_call *call, const char *name, bool is_display, st
            (is_display ? hash_from_display(hash, value->text) : hash_from_hex(hash, value->text));
 }
 
+bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
+                   struct script *script)
+{
+    const struct api_value *value = report_value(call, name);
+    struct address_typed typed;
+    char why[ADDRESS_WHY_SIZE];
+    address_typed_read(value->text, strlen(value->text), &typed);
+    if (address_decode(sources->pool->chain, typed.text, typed.size, script) == ADDRESS_OK)
+        return true;
+    address_typed_explain(sources->pool->chain, value->text, why);
+    report_fail(call, 400, name, "\"%s\" is \"%.90s\": %s", name, value->text, why);
+    return false;
+}
+
 bool report_is_private(const struct report_call *call)
 {
     return call->role >= API_VIEWER;
@@ -156,8 +171,10 @@ bool report_write(const struct report_sources *sources, struct report_call *call
         struct sink sink = sink_make(&sink_json, &writer, call->document->route.schema, sources);
         if (call->document->put != NULL)
             call->document->put(sources, call, &sink);
-        else
+        else if (call->document->write != NULL)
             call->document->write(sources, call, &writer);
+        else
+            SINK_PUT(&sink, call);
         json_end_object(&writer);
     }
     if (sharechain_reads_refused(sources->sharechain) != reads_refused)
@@ -292,6 +309,9 @@ void report_write_sats(struct json_writer *writer, const char *name, uint64_t sa
     struct u256 value = u256_from_u64(sats);
     report_write_u256(writer, name, &value);
 }
+
+static const struct column next_columns[] = {COLUMN_NEXT(report_next, from)};
+const struct schema report_next_schema = SCHEMA(report_next, next_columns);
 
 struct report_page report_page(const struct report_call *call, size_t count)
 {

@@ -106,33 +106,45 @@ static double work_of(const struct aux_pair *pairs, size_t count)
     return work;
 }
 
-// `coin`: whose address is written. `work`: of all pairs of the other address.
-static void write_beside_members(struct json_writer *writer, const struct report_sources *sources,
-                                 enum coin coin, const struct aux_pair *pair, double work)
+struct beside_row {
+    struct report_payee payee;
+    double part;
+    uint64_t shares;
+};
+
+static const struct column beside_columns[] = {
+    INLINE(beside_row, payee, report_coin_payee_schema),
+    COLUMN("part", beside_row, part, ESTIMATE,
+           "Fraction of the work of the other address, from 0 to 1."),
+    COLUMN("shares", beside_row, shares, COUNT, "Shares that name both, from the payout window on.",
+           .min = 1),
+};
+const struct schema report_beside_schema =
+    SCHEMA(beside_row, beside_columns, .name = "Beside",
+           .doc = "An address that shares name together with an address of the other chain.");
+
+// `coin`: whose address is shown. `work`: of all pairs of the other address.
+static struct beside_row make_beside(enum coin coin, const struct aux_pair *pair, double work)
 {
-    report_write_payee_of(writer, sources, coin, coin == COIN_AUX ? &pair->aux : &pair->payout);
-    json_write_estimate(writer, "part", work > 0 ? u256_to_double(&pair->work) / work : 0);
-    json_write_u64(writer, "shares", pair->shares);
+    return (struct beside_row){
+        .payee = {coin, coin == COIN_AUX ? &pair->aux : &pair->payout},
+        .part = work > 0 ? u256_to_double(&pair->work) / work : 0,
+        .shares = pair->shares,
+    };
 }
 
-void report_write_beside(struct json_writer *writer, const struct report_sources *sources,
-                         const struct report_beside *beside, const struct script *script)
+void report_put_beside(struct sink *sink, const struct report_beside *beside,
+                       const struct script *script)
 {
-    if (sources->pool->aux_chain == NULL)
-        return;
     size_t count;
     const struct aux_pair *pairs = find_pairs(beside, script, &count);
     double work = work_of(pairs, count);
-    json_begin_array(writer, "beside");
     for (size_t i = 0; i < count; i++) {
-        if (pairs[i].aux.size == 0)
-            continue;
-        json_begin_object(writer, NULL);
-        write_beside_members(writer, sources, beside->coin == COIN_OWN ? COIN_AUX : COIN_OWN,
-                             &pairs[i], work);
-        json_end_object(writer);
+        struct beside_row row =
+            make_beside(beside->coin == COIN_OWN ? COIN_AUX : COIN_OWN, &pairs[i], work);
+        if (pairs[i].aux.size > 0)
+            SINK_PUT(sink, &row);
     }
-    json_end_array(writer);
 }
 
 // What the next block of the auxiliary chain pays.
@@ -160,21 +172,33 @@ static void outlook_init(struct aux_outlook *outlook, const struct report_source
     outlook->outputs_count = mint_outputs(mint, COIN_AUX, NULL, outlook->outputs);
 }
 
-static void write_amounts(const struct aux_outlook *outlook, const struct script *script,
-                          struct json_writer *writer)
+struct aux_address_row {
+    struct beside_row beside;
+    uint64_t expected_sats, next_block_sats;
+};
+
+static const struct column address_columns[] = {
+    INLINE(aux_address_row, beside, report_beside_schema),
+    COLUMN("expected_sats", aux_address_row, expected_sats, SATS,
+           "Average payout of the next block, for the work of all its miners."),
+    COLUMN("next_block_sats", aux_address_row, next_block_sats, SATS,
+           "Payout of the next block as it is drawn now; 0: none."),
+};
+static const struct schema address_schema = SCHEMA(aux_address_row, address_columns);
+
+static void set_amounts(struct aux_address_row *row, const struct aux_outlook *outlook)
 {
+    const struct script *script = row->beside.payee.script;
     double part = 0;
-    uint64_t next_sats = 0;
     for (size_t i = 0; i < outlook->payees.count && outlook->sum > 0; i++) {
         if (script_equal(&outlook->payees.items[i].script, script))
             part = u256_to_double(&outlook->payees.items[i].weight) / outlook->sum;
     }
     for (size_t i = 0; i < outlook->outputs_count; i++) {
         if (script_equal(&outlook->outputs[i].script, script))
-            next_sats = outlook->outputs[i].amount;
+            row->next_block_sats = outlook->outputs[i].amount;
     }
-    report_write_sats(writer, "expected_sats", (uint64_t)(part * (double)outlook->value_sats));
-    report_write_sats(writer, "next_block_sats", next_sats);
+    row->expected_sats = (uint64_t)(part * (double)outlook->value_sats);
 }
 
 struct aux_miners {
@@ -217,145 +241,58 @@ static void advise(const struct report_sources *sources, const struct script *sc
                  miners.paid > 0 ? "all your miners" : "your miner");
 }
 
-static void write_place(const struct report_sources *sources, const struct aux_paid_block *block,
-                        struct json_writer *writer)
-{
-    static const char *const places[] = {[BLOCK_PLACE_IN_CHAIN] = "in_chain",
-                                         [BLOCK_PLACE_ORPHANED] = "orphaned",
-                                         [BLOCK_PLACE_MATURE] = "mature"};
-    bool is_known = block->has_place && !aux_paid_is_unseen(block);
-    report_write_place(writer, sources, COIN_AUX, is_known ? places[block->place] : NULL,
-                       report_aux_confirmations(sources, block->height, block->confirmations));
-}
+struct aux_earnings {
+    const struct script *payout;
+    const struct aux_pair *pairs;
+    size_t count;
+    char advice[256];
+};
 
-void report_write_aux_block(const struct report_sources *sources,
-                            const struct aux_paid_block *block, struct json_writer *writer)
+static void put_addresses(struct sink *sink, const void *parent)
 {
-    uint64_t value_sats = 0;
-    for (size_t i = 0; i < block->outputs_count; i++)
-        value_sats += block->outputs[i].amount;
-    json_begin_object(writer, "pool");
-    report_write_block_id(writer, "id", &block->id);
-    report_write_id(writer, "share", &block->share);
-    json_write_i64(writer, "height", block->height);
-    json_write_u64(writer, "found_at", block->time);
-    report_write_payee(writer, sources, &block->payout_script);
-    json_write_u64(writer, "link_height", block->link_height);
-    json_write_bool(writer, "is_link", block->is_link);
-    json_write_bool(writer, "is_found_here", false);
-    write_place(sources, block, writer);
-    json_write_null(writer, "luck");
-    report_write_sats(writer, "value_sats", value_sats);
-    json_end_object(writer);
-    report_write_outputs(sources, COIN_AUX, block->outputs, block->outputs_count, writer);
-}
-
-static void write_payment(const struct report_sources *sources, const struct aux_paid_block *block,
-                          const struct coinbase_output *output, struct json_writer *writer)
-{
-    json_begin_object(writer, NULL);
-    json_write_i64(writer, "height", block->height);
-    report_write_block_id(writer, "id", &block->id);
-    report_write_payee_of(writer, sources, COIN_AUX, &output->script);
-    report_write_sats(writer, "amount_sats", output->amount);
-    json_write_u64(writer, "found_at", block->time);
-    json_write_bool(writer, "is_solo", false);
-    write_place(sources, block, writer);
-    json_end_object(writer);
-}
-
-static bool is_among(const struct aux_pair *pairs, size_t count, const struct script *aux)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (script_equal(&pairs[i].aux, aux))
-            return true;
-    }
-    return false;
-}
-
-// Member "paid": what blocks paid to the auxiliary addresses of these pairs and, by solo blocks, to
-// this miner, the newest first.
-static void write_paid(struct report_solo_paid *solo, const struct aux_pair *pairs, size_t count,
-                       struct json_writer *writer)
-{
-    const struct aux_paid *paid = solo->sources->aux_paid;
-    json_begin_array(writer, "paid");
-    for (size_t i = paid->count; i > 0 && solo->shown < REPORT_PAID_SHOWN; i--) {
-        const struct aux_paid_block *block = &paid->blocks[i - 1];
-        report_write_solo_paid(solo, block->height, writer);
-        for (size_t j = 0; j < block->outputs_count && !aux_paid_is_unseen(block); j++) {
-            if (!is_among(pairs, count, &block->outputs[j].script))
-                continue;
-            write_payment(solo->sources, block, &block->outputs[j], writer);
-            solo->shown++;
-        }
-    }
-    report_write_solo_paid(solo, -1, writer);
-    json_end_array(writer);
-}
-
-// The number of unseen blocks of the i-th block's miner; 0 if an earlier one has counted them.
-static uint64_t count_unseen(const struct aux_paid *paid, size_t i)
-{
-    uint64_t count = 0;
-    for (size_t j = 0; j < paid->count; j++) {
-        if (!aux_paid_is_unseen(&paid->blocks[j]) ||
-            !script_equal(&paid->blocks[j].payout_script, &paid->blocks[i].payout_script))
+    const struct aux_earnings *earnings = parent;
+    double work = work_of(earnings->pairs, earnings->count);
+    struct aux_outlook outlook;
+    outlook_init(&outlook, sink->context);
+    for (size_t i = 0; i < earnings->count; i++) {
+        if (earnings->pairs[i].aux.size == 0)
             continue;
-        if (j < i)
-            return 0;
-        count++;
+        struct aux_address_row row = {.beside = make_beside(COIN_AUX, &earnings->pairs[i], work)};
+        set_amounts(&row, &outlook);
+        SINK_PUT(sink, &row);
     }
-    return count;
+    free(outlook.payees.items);
 }
 
-void report_write_unseen(const struct report_sources *sources, struct json_writer *writer)
+static void put_paid(struct sink *sink, const void *parent)
 {
-    const struct aux_paid *paid = sources->aux_paid;
-    json_begin_array(writer, "unseen");
-    for (size_t i = 0; i < paid->count; i++) {
-        uint64_t count = aux_paid_is_unseen(&paid->blocks[i]) ? count_unseen(paid, i) : 0;
-        if (count == 0)
-            continue;
-        json_begin_object(writer, NULL);
-        report_write_payee(writer, sources, &paid->blocks[i].payout_script);
-        json_write_u64(writer, "blocks", count);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
+    const struct aux_earnings *earnings = parent;
+    report_put_aux_paid(sink, earnings->payout, earnings->pairs, earnings->count);
 }
 
-void report_write_aux_address(const struct report_sources *sources, const struct script *script,
-                              struct json_writer *writer)
+static const struct column earnings_columns[] = {
+    LIST("addresses", put_addresses, address_schema,
+         "Auxiliary addresses in its shares, from the payout window on."),
+    LIST("paid", put_paid, report_aux_payment_schema,
+         "Payouts of past blocks to these addresses, the newest first."),
+    COLUMN("advice", aux_earnings, advice, TEXT,
+           "What to do if its work earns nothing there; null: it does.", .null = IF_ZERO),
+};
+const struct schema report_aux_earnings_schema = SCHEMA(aux_earnings, earnings_columns);
+
+void report_put_aux_earnings(struct sink *sink, const struct script *payout)
 {
+    const struct report_sources *sources = sink->context;
     if (sources->pool->aux_chain == NULL)
         return;
-    char advice[256];
+    struct aux_earnings row = {.payout = payout};
     struct report_beside beside;
-    struct aux_outlook outlook;
-    size_t count;
     report_beside_init(&beside, sources, COIN_OWN);
-    outlook_init(&outlook, sources);
-    const struct aux_pair *pairs = find_pairs(&beside, script, &count);
-    double work = work_of(pairs, count);
-    bool is_paid = false;
-    json_begin_object(writer, "aux");
-    json_begin_array(writer, "addresses");
-    for (size_t i = 0; i < count; i++) {
-        if (pairs[i].aux.size == 0)
-            continue;
-        is_paid = true;
-        json_begin_object(writer, NULL);
-        write_beside_members(writer, sources, COIN_AUX, &pairs[i], work);
-        write_amounts(&outlook, &pairs[i].aux, writer);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-    struct report_solo_paid solo = {.sources = sources, .coin = COIN_AUX, .payout = script};
-    write_paid(&solo, pairs, count, writer);
-    advise(sources, script, is_paid || count == 0, advice, sizeof(advice));
-    json_write_text(writer, "advice", advice[0] == '\0' ? NULL : advice);
-    json_end_object(writer);
-    free(outlook.payees.items);
+    row.pairs = find_pairs(&beside, payout, &row.count);
+    bool is_paid = row.count == 0;
+    for (size_t i = 0; i < row.count; i++)
+        is_paid = is_paid || row.pairs[i].aux.size > 0;
+    advise(sources, payout, is_paid, row.advice, sizeof(row.advice));
+    SINK_PUT(sink, &row);
     report_beside_clear(&beside);
 }

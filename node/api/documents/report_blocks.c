@@ -1,256 +1,228 @@
-// The documents "blocks", "block", "payouts/history" and "luck": blocks found, their payouts, and
-// the work that they took.
+// The documents "block", "blocks" and "payouts/history": blocks found, and their payouts.
 #include <math.h>
-#include <string.h>
 #include "node/api/documents/report_parts.h"
 
-#define DAY_S          86400
-#define SPACING_BLOCKS 100 // over which the pace of a chain for development is measured
-#define LUCK_LINKS     32
+#define LUCK_DOC    "Expected work divided by the credited work; above 1 is lucky; null: unknown."
+#define SHARE_DOC   "Share that proves a block of the auxiliary chain; otherwise missing."
+#define IS_LINK_DOC "True if the share also extends the share-chain as a link."
 
-// The tip of the chain that miners work on.
-static const struct header_node *find_tip(const struct report_sources *sources)
+// block may be NULL.
+static double luck_of(const struct paid_block *block)
 {
-    struct header_chain *headers = sharechain_headers(sources->sharechain);
-    const struct header_node *tip =
-        sources->work->mint != NULL ? header_chain_find(headers, &sources->work->mint->prev) : NULL;
-    return tip != NULL ? tip : header_chain_best(headers);
+    return block != NULL && block->work_done > 0 ? block->work_expected / block->work_done : NAN;
 }
 
-// The confirmations of a block, itself included, by this node's headers; 0 if it is not in the
-// chain that miners work on.
-static int64_t count_confirmations(const struct report_sources *sources, const struct hash256 *id,
-                                   int64_t height)
-{
-    struct header_chain *headers = sharechain_headers(sources->sharechain);
-    const struct header_node *tip = find_tip(sources);
-    return header_chain_is_on_branch(headers, tip, height, id) ? tip->height - height + 1 : 0;
-}
+static const struct column epoch_columns[] = {
+    COLUMN("height", window_view, epoch_height, COUNT, "Height of the newest link in the window."),
+    COLUMN("id", window_view, epoch, ID, "Id of that link."),
+    COLUMN("links", window_view, links_count, COUNT, "Links in the window."),
+    COLUMN("sum", window_view, sum, DECIMAL, "All credits in the window."),
+};
+static const struct schema epoch_schema = SCHEMA(window_view, epoch_columns);
 
-int64_t report_spacing(const struct report_sources *sources, enum coin coin)
-{
-    int64_t usual = report_chain_params(sources, coin)->spacing;
-    const struct header_node *tip = find_tip(sources);
-    // The anchor can be much older than the blocks after it.
-    int64_t low = header_chain_anchor(sharechain_headers(sources->sharechain))->height + 1;
-    int64_t first = tip->height - SPACING_BLOCKS > low ? tip->height - SPACING_BLOCKS : low;
-    if (coin == COIN_AUX || !chain_is_toy(sources->pool->chain) || first >= tip->height)
-        return usual;
-    int64_t passed_s = (int64_t)tip->time - header_node_ancestor(tip, first)->time;
-    int64_t measured = passed_s > 0 ? passed_s / (tip->height - first) : 0;
-    return measured < usual ? measured : usual;
-}
-
-void report_write_place(struct json_writer *writer, const struct report_sources *sources,
-                        enum coin coin, const char *place, int64_t confirmations)
-{
-    int64_t needed = blocks_maturity(sources->pool, coin);
-    int64_t missing = needed > confirmations ? needed - confirmations : 0;
-    json_write_text(writer, "place", place);
-    json_write_i64(writer, "confirmations", confirmations);
-    if (place != NULL && strcmp(place, "mature") == 0)
-        json_write_i64(writer, "spendable_in_s", 0);
-    else if (place != NULL && strcmp(place, "in_chain") == 0)
-        json_write_i64(writer, "spendable_in_s", missing * report_spacing(sources, coin));
-    else
-        json_write_null(writer, "spendable_in_s");
-}
-
-static const char *place_text(const struct found_block *block, int64_t confirmations)
-{
-    if (block->place == BLOCK_PLACE_MATURE)
-        return "mature";
-    if (confirmations > 0)
-        return "in_chain";
-    // 0 can also mean that no daemon has answered yet.
-    return block->place == BLOCK_PLACE_ORPHANED ? "orphaned" : NULL;
-}
-
-// The link whose window the block pays; unknown if the share of the block is not stored.
-static void write_epoch(const struct report_sources *sources, const struct hash256 *id,
-                        struct json_writer *writer)
-{
+struct found_row {
+    struct found_block block;
+    const char *fate;
+    struct report_maturity maturity;
+    double luck;
+    bool is_aux, has_window;
     struct window_view window;
-    if (!sharechain_share_window(sources->sharechain, id, &window)) {
-        json_write_null(writer, "epoch");
-        return;
-    }
-    json_begin_object(writer, "epoch");
-    json_write_u64(writer, "height", window.epoch_height);
-    report_write_id(writer, "id", &window.epoch);
-    json_write_u64(writer, "links", window.links_count);
-    report_write_u256(writer, "sum", &window.sum);
-    json_end_object(writer);
-}
+};
 
-// Expected work divided by actual work; null if unknown. block may be NULL.
-static void write_luck(struct json_writer *writer, const struct paid_block *block)
-{
-    bool is_known = block != NULL && block->work_done > 0;
-    json_write_estimate(writer, "luck", is_known ? block->work_expected / block->work_done : NAN);
-}
+static const struct column found_columns[] = {
+    COLUMN("number", found_row, block.number, COUNT,
+           "Number among the blocks found by this node, from 1."),
+    COLUMN("id", found_row, block.id, BLOCK_ID, NULL),
+    COLUMN("height", found_row, block.height, COUNT, NULL),
+    COLUMN("value_sats", found_row, block.coinbase_value, SATS,
+           "Value of the coinbase: subsidy and fees."),
+    COLUMN("found_at", found_row, block.found_at, TIME, NULL),
+    COLUMN("user", found_row, block.user, TEXT, "User name of the miner that found it."),
+    INLINE(found_row, block.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
+    COLUMN("is_link", found_row, block.is_link, BOOL, IS_LINK_DOC),
+    COLUMN("is_solo", found_row, block.is_solo, BOOL,
+           "True if the block pays this miner alone, because it mines solo by choice."),
+    COLUMN("fate", found_row, fate, TEXT,
+           "Best answer of the coin daemons, such as accepted; null: none yet.", .null = IF_UNSET),
+    COLUMN("reason", found_row, block.reason, TEXT,
+           "Reason of the daemon for a rejected block; null: none.", .null = IF_ZERO),
+    INLINE(found_row, maturity, report_maturity_schema),
+    COLUMN("luck", found_row, luck, ESTIMATE, LUCK_DOC, .null = IF_UNSET),
+    NESTED("epoch", found_row, window, epoch_schema,
+           "Credits that the block pays; null: its share is no longer stored.",
+           .null = UNLESS(found_row, has_window)),
+    COLUMN("share", found_row, block.share, ID, SHARE_DOC, .omit = UNLESS(found_row, is_aux)),
+};
+static const struct schema found_schema = SCHEMA(found_row, found_columns, .name = "FoundBlock",
+                                                 .doc = "A block that a miner of this node found.");
 
-int64_t report_aux_confirmations(const struct report_sources *sources, int64_t height,
-                                 int64_t reported)
+static void put_found_block(struct sink *sink, const struct found_block *block)
 {
-    const struct block_template *newest = sources->merged->block_template;
-    if (reported <= 0)
-        return 0;
-    int64_t depth = newest == NULL ? 0 : newest->height - height;
-    return depth > reported ? depth : reported;
-}
-
-static int64_t found_confirmations(const struct report_sources *sources,
-                                   const struct found_block *block)
-{
-    return block->coin == COIN_OWN
-               ? count_confirmations(sources, &block->id, block->height)
-               : report_aux_confirmations(sources, block->height, block->confirmations);
-}
-
-// The members of report_write_place for a block found here.
-static void write_block_place(const struct report_sources *sources, const struct found_block *block,
-                              struct json_writer *writer)
-{
-    int64_t confirmations = found_confirmations(sources, block);
-    report_write_place(writer, sources, block->coin, place_text(block, confirmations),
-                       confirmations);
-}
-
-static void write_block(const struct report_sources *sources, const struct found_block *block,
-                        const char *name, struct json_writer *writer)
-{
+    const struct report_sources *sources = sink->context;
     bool is_aux = block->coin == COIN_AUX;
-    json_begin_object(writer, name);
-    json_write_u64(writer, "number", block->number);
-    report_write_block_id(writer, "id", &block->id);
-    json_write_i64(writer, "height", block->height);
-    report_write_sats(writer, "value_sats", block->coinbase_value);
-    json_write_i64(writer, "found_at", block->found_at);
-    json_write_text(writer, "user", block->user);
-    report_write_payee(writer, sources, &block->payout_script);
-    json_write_bool(writer, "is_link", block->is_link);
-    json_write_bool(writer, "is_solo", block->is_solo);
-    json_write_text(writer, "fate", block->has_fate ? block_fate_text(block->fate) : NULL);
-    json_write_text(writer, "reason", block->reason[0] == '\0' ? NULL : block->reason);
-    write_block_place(sources, block, writer);
-    write_luck(writer, is_aux ? NULL : payout_book_find(sources->payout_book, &block->id));
-    write_epoch(sources, is_aux ? &block->share : &block->id, writer);
-    if (is_aux)
-        report_write_id(writer, "share", &block->share);
-    json_end_object(writer);
+    struct found_row row = {
+        .block = *block,
+        .fate = block->has_fate ? block_fate_text(block->fate) : NULL,
+        .maturity = report_found_maturity(sources, block),
+        .luck = luck_of(is_aux ? NULL : payout_book_find(sources->payout_book, &block->id)),
+        .is_aux = is_aux,
+    };
+    row.has_window = sharechain_share_window(sources->sharechain,
+                                             is_aux ? &block->share : &block->id, &row.window);
+    SINK_PUT(sink, &row);
 }
 
-const char *report_paid_place(const struct report_sources *sources, const struct paid_block *paid,
-                              int64_t *confirmations)
+struct block_row {
+    struct paid_block paid;
+    struct hash256 share; // zero unless it is a block of the auxiliary chain
+    int64_t found_at;
+    bool is_found_here, has_value;
+    struct report_maturity maturity;
+    double luck;
+};
+
+static const struct column pool_block_columns[] = {
+    COLUMN("id", block_row, paid.id, BLOCK_ID, NULL),
+    COLUMN("share", block_row, share, ID, SHARE_DOC, .omit = IF_ZERO),
+    COLUMN("height", block_row, paid.height, COUNT, NULL),
+    COLUMN("found_at", block_row, found_at, TIME,
+           "When it was found; by another node: the time in the header."),
+    INLINE(block_row, paid.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
+    COLUMN("link_height", block_row, paid.link_height, COUNT,
+           "Height that its share has, or would have, as a link."),
+    COLUMN("is_link", block_row, paid.is_link, BOOL, IS_LINK_DOC),
+    COLUMN("is_found_here", block_row, is_found_here, BOOL,
+           "True if a miner of this node found it."),
+    INLINE(block_row, maturity, report_maturity_schema),
+    COLUMN("luck", block_row, luck, ESTIMATE, LUCK_DOC, .null = IF_UNSET),
+    COLUMN("value_sats", block_row, paid.value_sats, SATS,
+           "Value of the coinbase: subsidy and fees. Null: unknown.",
+           .null = UNLESS(block_row, has_value)),
+};
+static const struct schema pool_block_schema =
+    SCHEMA(block_row, pool_block_columns, .name = "PoolBlock",
+           .doc = "A block of the pool, whichever node found it.");
+
+static struct block_row make_pool_block(const struct report_sources *sources,
+                                        const struct paid_block *paid)
 {
     const struct found_block *found = blocks_find(sources->blocks, &paid->id);
-    *confirmations = count_confirmations(sources, &paid->id, paid->height);
-    if (*confirmations > 0)
-        return *confirmations >= blocks_maturity(sources->pool, COIN_OWN) ? "mature" : "in_chain";
-    if (found != NULL)
-        return place_text(found, *confirmations);
-    // The pool often delivers another node's block before the daemon does.
-    return paid->height > find_tip(sources)->height ? NULL : "orphaned";
+    return (struct block_row){
+        .paid = *paid,
+        // The header has the time of the job, which can be half a minute older.
+        .found_at = found != NULL ? found->found_at : (int64_t)paid->time,
+        .is_found_here = found != NULL,
+        .has_value = paid->outputs_count > 0,
+        .maturity = report_paid_maturity(sources, paid),
+        .luck = luck_of(paid),
+    };
 }
 
-static void write_paid_members(const struct report_sources *sources, const struct paid_block *paid,
-                               struct json_writer *writer)
+// For an auxiliary block that another node found.
+static struct block_row make_aux_block(const struct report_sources *sources,
+                                       const struct aux_paid_block *block)
 {
-    int64_t confirmations;
-    const char *place = report_paid_place(sources, paid, &confirmations);
-    const struct found_block *found = blocks_find(sources->blocks, &paid->id);
-    report_write_block_id(writer, "id", &paid->id);
-    json_write_i64(writer, "height", paid->height);
-    // The header has the time of the job, which can be half a minute older.
-    json_write_i64(writer, "found_at", found != NULL ? found->found_at : (int64_t)paid->time);
-    report_write_payee(writer, sources, &paid->payout_script);
-    json_write_u64(writer, "link_height", paid->link_height);
-    json_write_bool(writer, "is_link", paid->is_link);
-    json_write_bool(writer, "is_found_here", found != NULL);
-    report_write_place(writer, sources, COIN_OWN, place, confirmations);
-    write_luck(writer, paid);
-    if (paid->outputs_count == 0)
-        json_write_null(writer, "value_sats");
-    else
-        report_write_sats(writer, "value_sats", paid->value_sats);
+    struct block_row row = {
+        .paid = {.id = block->id,
+                 .height = block->height,
+                 .payout_script = block->payout_script,
+                 .link_height = block->link_height,
+                 .is_link = block->is_link},
+        .share = block->share,
+        .found_at = block->time,
+        .has_value = true,
+        .maturity = report_aux_maturity(sources, block),
+        .luck = NAN,
+    };
+    for (size_t i = 0; i < block->outputs_count; i++)
+        row.paid.value_sats += block->outputs[i].amount;
+    return row;
 }
 
-// Member "outputs", from the book, which stores payouts longer than the share-chain.
-static void write_paid_outputs(const struct report_sources *sources, const struct paid_block *paid,
-                               struct json_writer *writer)
+// What the node has of one block; NULL where a book lacks it.
+struct block_page {
+    struct hash256 id;
+    bool is_aux;
+    const struct found_block *found;
+    const struct paid_block *paid;
+    const struct aux_paid_block *aux_paid; // only of a block that was not found here
+};
+
+static void put_page_found(struct sink *sink, const void *parent)
 {
-    if (paid->outputs_count == 0)
-        json_write_null(writer, "outputs");
-    else
-        report_write_outputs(sources, COIN_OWN, paid->outputs, paid->outputs_count, writer);
+    const struct block_page *page = parent;
+    if (page->found != NULL)
+        put_found_block(sink, page->found);
 }
 
-// The same of a block that only the list of blocks found here has.
-static void write_found_outputs(const struct report_sources *sources,
-                                const struct found_block *block, struct json_writer *writer)
+static void put_page_pool(struct sink *sink, const void *parent)
+{
+    const struct block_page *page = parent;
+    if (page->paid == NULL && page->aux_paid == NULL)
+        return;
+    struct block_row row = page->paid != NULL ? make_pool_block(sink->context, page->paid)
+                                              : make_aux_block(sink->context, page->aux_paid);
+    SINK_PUT(sink, &row);
+}
+
+static void put_found_outputs(struct sink *sink, const struct found_block *block)
 {
     struct coinbase_output output = {block->coinbase_value, *blocks_solo_script(block)};
     if (block->is_solo)
-        report_write_outputs(sources, block->coin, &output, 1, writer);
+        report_put_outputs(sink, block->coin, &output, 1);
     else
-        report_write_share_outputs(sources, block->coin == COIN_AUX ? &block->share : &block->id,
-                                   block->coin, writer);
+        report_put_share_outputs(sink, block->coin,
+                                 block->coin == COIN_AUX ? &block->share : &block->id);
 }
 
-// False if this is no known block of the auxiliary chain.
-static bool write_aux_block(const struct report_sources *sources, const struct hash256 *id,
-                            struct json_writer *writer)
+// The books come first, as they store payouts longer than the share-chain.
+static void put_page_outputs(struct sink *sink, const void *parent)
 {
-    const struct found_block *found = blocks_find(sources->aux_blocks, id);
-    const struct aux_paid_block *paid = aux_paid_find(sources->aux_paid, id);
-    if (found == NULL && paid == NULL)
-        return false;
-    json_write_bool(writer, "is_aux", true);
-    if (found == NULL) {
-        json_write_null(writer, "found");
-        report_write_aux_block(sources, paid, writer);
-        return true;
-    }
-    write_block(sources, found, "found", writer);
-    json_write_null(writer, "pool");
-    write_found_outputs(sources, found, writer);
-    return true;
+    const struct block_page *page = parent;
+    if (page->paid != NULL)
+        report_put_outputs(sink, COIN_OWN, page->paid->outputs, page->paid->outputs_count);
+    else if (page->aux_paid != NULL)
+        report_put_outputs(sink, COIN_AUX, page->aux_paid->outputs, page->aux_paid->outputs_count);
+    else if (page->found != NULL)
+        put_found_outputs(sink, page->found);
+    else
+        report_put_share_outputs(sink, COIN_OWN, &page->id);
 }
 
-static void report_block(const struct report_sources *sources, struct report_call *call,
-                         struct json_writer *writer)
+static const struct column block_columns[] = {
+    COLUMN("id", block_page, id, BLOCK_ID, NULL),
+    COLUMN("is_aux", block_page, is_aux, BOOL,
+           "True for a block of the auxiliary chain; otherwise missing.", .omit = IF_ZERO),
+    NESTED_BY("found", put_page_found, found_schema,
+              "The block as this node found it; null: another node found it.", .null = IF_UNSET),
+    NESTED_BY("pool", put_page_pool, pool_block_schema,
+              "The block as the whole pool knows it; null: its header is not here yet.",
+              .null = IF_UNSET),
+    LIST("outputs", put_page_outputs, report_output_schema, "Payouts of the block; null: unknown.",
+         .null = IF_UNSET),
+};
+static const struct schema block_schema = SCHEMA(block_page, block_columns, .name = "Block");
+
+static void put_block(const struct report_sources *sources, struct report_call *call,
+                      struct sink *sink)
 {
-    struct hash256 id = {{0}};
-    report_hash(call, "id", true, &id);
-    report_write_block_id(writer, "id", &id);
-    if (write_aux_block(sources, &id, writer))
-        return;
-    const struct found_block *block = blocks_find(sources->blocks, &id);
-    const struct paid_block *paid = payout_book_find(sources->payout_book, &id);
+    struct block_page page = {.found = NULL};
     struct share_view share;
-    if (block == NULL && paid == NULL && !sharechain_share(sources->sharechain, &id, &share)) {
+    report_hash(call, "id", true, &page.id);
+    page.found = blocks_find(sources->aux_blocks, &page.id);
+    page.aux_paid = page.found == NULL ? aux_paid_find(sources->aux_paid, &page.id) : NULL;
+    page.is_aux = page.found != NULL || page.aux_paid != NULL;
+    if (!page.is_aux) {
+        page.found = blocks_find(sources->blocks, &page.id);
+        page.paid = payout_book_find(sources->payout_book, &page.id);
+    }
+    if (page.is_aux || page.found != NULL || page.paid != NULL ||
+        sharechain_share(sources->sharechain, &page.id, &share))
+        SINK_PUT(sink, &page);
+    else
         report_fail(call, 404, "id",
                     "no block of this pool has this hash: \"blocks\" and \"payouts/history\" list "
                     "the known ones");
-        return;
-    }
-    if (block != NULL)
-        write_block(sources, block, "found", writer);
-    else
-        json_write_null(writer, "found");
-    if (paid == NULL) {
-        json_write_null(writer, "pool");
-        if (block != NULL)
-            write_found_outputs(sources, block, writer);
-        else
-            report_write_share_outputs(sources, &id, COIN_OWN, writer);
-        return;
-    }
-    json_begin_object(writer, "pool");
-    write_paid_members(sources, paid, writer);
-    json_end_object(writer);
-    write_paid_outputs(sources, paid, writer);
 }
 
 static const struct api_parameter block_parameters[] = {
@@ -262,39 +234,118 @@ const struct report_document report_block_document = {
               .path = "blocks/{id}",
               .summary = "One block of the pool and its payouts.",
               API_PARAMETERS(block_parameters),
-              .problems = {404}},
+              .problems = {404},
+              .schema = &block_schema},
     .life_ms = 1000,
-    .write = report_block,
+    .put = put_block,
 };
 
-// Members "total", "blocks" and "next" of one coin. from: number of the first block; 0: the newest.
-static void write_found(const struct report_sources *sources, enum coin coin, uint64_t from,
-                        uint64_t limit, struct json_writer *writer)
+// A page of the blocks of one coin that were found here.
+struct found_page {
+    const struct node_blocks *blocks;
+    size_t total, begin, end; // it is listed from the end
+    uint64_t next;
+};
+
+// from: number of the first block; 0: the newest.
+static struct found_page make_found_page(const struct node_blocks *blocks, uint64_t from,
+                                         uint64_t limit)
 {
-    const struct node_blocks *blocks = report_blocks_of(sources, coin);
-    size_t end = blocks->count; // one after the first of the page
-    while (from != 0 && end > 0 && blocks->items[end - 1].number > from)
-        end--;
-    size_t count = end < limit ? end : (size_t)limit;
-    json_write_u64(writer, "total", blocks->count);
-    json_begin_array(writer, "blocks");
-    for (size_t i = 0; i < count; i++)
-        write_block(sources, &blocks->items[end - 1 - i], NULL, writer);
-    json_end_array(writer);
-    report_write_next(writer, end > count, end > count ? blocks->items[end - count - 1].number : 0);
+    struct found_page page = {.blocks = blocks, .total = blocks->count, .end = blocks->count};
+    while (from != 0 && page.end > 0 && blocks->items[page.end - 1].number > from)
+        page.end--;
+    page.begin = page.end > limit ? page.end - (size_t)limit : 0;
+    page.next = page.begin > 0 ? blocks->items[page.begin - 1].number : 0;
+    return page;
 }
 
-static void report_blocks(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
+static void put_found_blocks(struct sink *sink, const void *parent)
+{
+    const struct found_page *page = parent;
+    for (size_t i = page->end; i > page->begin; i--)
+        put_found_block(sink, &page->blocks->items[i - 1]);
+}
+
+struct unseen_row {
+    struct script payout;
+    uint64_t count;
+};
+
+static const struct column unseen_columns[] = {
+    INLINE(unseen_row, payout, report_payee_schema),
+    COLUMN("blocks", unseen_row, count, COUNT, "Number of such blocks.", .min = 1),
+};
+static const struct schema unseen_schema = SCHEMA(unseen_row, unseen_columns);
+
+// The number of unseen blocks of the i-th block's miner; 0 if an earlier one has counted them.
+static uint64_t count_unseen(const struct aux_paid *paid, size_t i)
+{
+    uint64_t count = 0;
+    for (size_t j = 0; j < paid->count; j++) {
+        if (!aux_paid_is_unseen(&paid->blocks[j]) ||
+            !script_equal(&paid->blocks[j].payout_script, &paid->blocks[i].payout_script))
+            continue;
+        if (j < i)
+            return 0;
+        count++;
+    }
+    return count;
+}
+
+static void put_unseen(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    const struct aux_paid *paid = sources->aux_paid;
+    (void)parent;
+    for (size_t i = 0; i < paid->count; i++) {
+        struct unseen_row row = {paid->blocks[i].payout_script,
+                                 aux_paid_is_unseen(&paid->blocks[i]) ? count_unseen(paid, i) : 0};
+        if (row.count > 0)
+            SINK_PUT(sink, &row);
+    }
+}
+
+static const struct column own_columns[] = {
+    COLUMN("total", found_page, total, COUNT, "Blocks that miners of this node have found."),
+    LIST("blocks", put_found_blocks, found_schema, "The newest first."),
+    COLUMN_NEXT(found_page, next),
+};
+static const struct schema own_schema = SCHEMA(found_page, own_columns);
+
+static const struct column aux_columns[] = {
+    COLUMN("total", found_page, total, COUNT, NULL),
+    LIST("blocks", put_found_blocks, found_schema, NULL),
+    COLUMN("next", found_page, next, COUNT,
+           "`aux_from` of the next page; null: this is the last one.", .null = IF_ZERO),
+    LIST("unseen", put_unseen, unseen_schema,
+         "Payout addresses whose shares prove blocks that the auxiliary daemon of this node never "
+         "received."),
+};
+static const struct schema aux_schema = SCHEMA(found_page, aux_columns);
+
+struct blocks_row {
+    struct found_page own, aux;
+    bool has_aux;
+};
+
+static const struct column blocks_columns[] = {
+    INLINE(blocks_row, own, own_schema),
+    NESTED("aux", blocks_row, aux, aux_schema,
+           "The same for the auxiliary chain; only in pools that have one.",
+           .omit = UNLESS(blocks_row, has_aux)),
+};
+static const struct schema blocks_schema = SCHEMA(blocks_row, blocks_columns, .name = "Blocks");
+
+static void put_blocks(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
 {
     uint64_t limit = report_number(call, "limit");
-    write_found(sources, COIN_OWN, report_number(call, "from"), limit, writer);
-    if (sources->pool->aux_chain == NULL)
-        return;
-    json_begin_object(writer, "aux");
-    write_found(sources, COIN_AUX, report_number(call, "aux_from"), limit, writer);
-    report_write_unseen(sources, writer);
-    json_end_object(writer);
+    struct blocks_row row = {
+        .own = make_found_page(sources->blocks, report_number(call, "from"), limit),
+        .aux = make_found_page(sources->aux_blocks, report_number(call, "aux_from"), limit),
+        .has_aux = sources->pool->aux_chain != NULL,
+    };
+    SINK_PUT(sink, &row);
 }
 
 static const struct api_parameter blocks_parameters[] = {
@@ -307,80 +358,67 @@ const struct report_document report_blocks_document = {
     .route = {.name = "blocks",
               .path = "blocks",
               .summary = "Blocks found by miners of this node, the newest first.",
-              API_PARAMETERS(blocks_parameters)},
+              API_PARAMETERS(blocks_parameters),
+              .schema = &blocks_schema},
     .life_ms = 250,
-    .write = report_blocks,
+    .put = put_blocks,
 };
 
-// Solo blocks: the share-chain does not know them, so payments take them from those found here.
-
-const char *report_block_place(const struct report_sources *sources,
-                               const struct found_block *block)
+static void put_paid_outputs(struct sink *sink, const void *parent)
 {
-    return place_text(block, found_confirmations(sources, block));
+    const struct block_row *block = parent;
+    report_put_outputs(sink, COIN_OWN, block->paid.outputs, block->paid.outputs_count);
 }
 
-bool report_is_paid(const struct report_sources *sources, const struct found_block *block)
-{
-    const char *place = report_block_place(sources, block);
-    return block->is_solo && place != NULL && strcmp(place, "orphaned") != 0;
-}
+static const struct column paid_columns[] = {
+    INLINE_SELF(block_row, pool_block_schema),
+    LIST("outputs", put_paid_outputs, report_output_schema, "Payouts of the block; null: unknown.",
+         .null = IF_UNSET),
+};
+static const struct schema paid_schema = SCHEMA(block_row, paid_columns);
 
-static void write_solo_payment(const struct report_sources *sources,
-                               const struct found_block *block, struct json_writer *writer)
-{
-    json_begin_object(writer, NULL);
-    json_write_i64(writer, "height", block->height);
-    report_write_block_id(writer, "id", &block->id);
-    if (block->coin == COIN_AUX)
-        report_write_payee_of(writer, sources, COIN_AUX, &block->aux_script);
-    report_write_sats(writer, "amount_sats", block->coinbase_value);
-    json_write_i64(writer, "found_at", block->found_at);
-    json_write_bool(writer, "is_solo", true);
-    write_block_place(sources, block, writer);
-    json_end_object(writer);
-}
+struct history_page {
+    size_t total, begin, end; // it is listed from the end
+    int64_t next;
+};
 
-void report_write_solo_paid(struct report_solo_paid *paid, int64_t above,
-                            struct json_writer *writer)
+static void put_paid_blocks(struct sink *sink, const void *parent)
 {
-    const struct node_blocks *blocks = report_blocks_of(paid->sources, paid->coin);
-    for (; paid->next < blocks->count; paid->next++) {
-        const struct found_block *block = &blocks->items[blocks->count - 1 - paid->next];
-        if (block->height <= above || paid->shown >= REPORT_PAID_SHOWN)
-            return;
-        if (!report_is_paid(paid->sources, block) ||
-            !script_equal(&block->payout_script, paid->payout))
-            continue;
-        write_solo_payment(paid->sources, block, writer);
-        paid->shown++;
+    const struct report_sources *sources = sink->context;
+    const struct history_page *page = parent;
+    for (size_t i = page->end; i > page->begin; i--) {
+        struct block_row row =
+            make_pool_block(sources, payout_book_get(sources->payout_book, i - 1));
+        SINK_PUT(sink, &row);
     }
 }
 
-static void report_payouts_history(const struct report_sources *sources, struct report_call *call,
-                                   struct json_writer *writer)
+static const struct column history_columns[] = {
+    COLUMN("total", history_page, total, COUNT,
+           "Blocks of the pool that this node remembers, 2000 at most."),
+    LIST("blocks", put_paid_blocks, paid_schema,
+         "The highest first; blocks of one height are never on different pages."),
+    COLUMN_NEXT(history_page, next),
+};
+static const struct schema history_schema =
+    SCHEMA(history_page, history_columns, .name = "PayoutsHistory");
+
+static void put_history(const struct report_sources *sources, struct report_call *call,
+                        struct sink *sink)
 {
     const struct payout_book *book = sources->payout_book;
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
     size_t end = payout_book_count(book);
-    json_write_u64(writer, "total", end);
     while (from != 0 && end > 0 && payout_book_get(book, end - 1)->height > (int64_t)from)
         end--;
-    size_t count = end < limit ? end : (size_t)limit;
+    size_t begin = end > limit ? end - (size_t)limit : 0;
     // Blocks of the same height stay on one page, because the next page begins below it.
-    size_t i = end - count;
-    while (i > 0 && count > 0 &&
-           payout_book_get(book, i - 1)->height == payout_book_get(book, end - count)->height)
-        i--;
-    json_begin_array(writer, "blocks");
-    for (size_t j = end; j > i; j--) {
-        json_begin_object(writer, NULL);
-        write_paid_members(sources, payout_book_get(book, j - 1), writer);
-        write_paid_outputs(sources, payout_book_get(book, j - 1), writer);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-    report_write_next(writer, i > 0, i > 0 ? (uint64_t)payout_book_get(book, i - 1)->height : 0);
+    while (begin > 0 &&
+           payout_book_get(book, begin - 1)->height == payout_book_get(book, begin)->height)
+        begin--;
+    struct history_page page = {payout_book_count(book), begin, end,
+                                begin > 0 ? payout_book_get(book, begin - 1)->height : 0};
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter history_parameters[] = {
@@ -395,116 +433,8 @@ const struct report_document report_payouts_history_document = {
                   "Payouts of past blocks of the pool, whichever node found them, the newest "
                   "first.",
               .doc = "Contains the newest 2000 blocks whose shares this node has received.",
-              API_PARAMETERS(history_parameters)},
+              API_PARAMETERS(history_parameters),
+              .schema = &history_schema},
     .life_ms = 1000,
-    .write = report_payouts_history,
-};
-
-struct luck_span {
-    const char *name;
-    int64_t length_s; // 0: all
-    int64_t since;
-    uint64_t found, found_here;
-    double expected;
-};
-
-// The work of a block when this link was found; 0 if unknown.
-static double block_work_at(const struct report_sources *sources, const struct link_view *link)
-{
-    struct header_chain *headers = sharechain_headers(sources->sharechain);
-    const struct header_node *header = header_chain_find(headers, &link->tip);
-    return header == NULL ? 0 : payout_block_work(header_chain_plain_bits(headers, header));
-}
-
-static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
-                             const struct link_view *older, const struct link_view *newer)
-{
-    for (size_t i = 0; i < spans_count; i++) {
-        if ((int64_t)older->time < spans[i].since && (int64_t)newer->time >= spans[i].since)
-            return false;
-    }
-    return true;
-}
-
-// The average number of blocks for the credited work. Links with the same difficulty and spans are
-// taken LUCK_LINKS at a time.
-static void add_expected(const struct report_sources *sources, struct luck_span *spans,
-                         size_t spans_count)
-{
-    struct link_view link, first;
-    for (uint32_t height = sharechain_tip_height(sources->sharechain);
-         height > 0 && sharechain_link_at(sources->sharechain, height, &link);
-         height = first.height - 1) {
-        double work = block_work_at(sources, &link);
-        if (height <= LUCK_LINKS ||
-            !sharechain_link_at(sources->sharechain, height - LUCK_LINKS + 1, &first) ||
-            block_work_at(sources, &first) != work ||
-            !is_in_same_spans(spans, spans_count, &first, &link))
-            first = link;
-        struct u256 credits = u256_subtract(&link.credits_to, &first.credits_to);
-        credits = u256_add(&credits, &first.credits);
-        double part = work > 0 ? u256_to_double(&credits) / work : 0;
-        for (size_t i = 0; i < spans_count; i++)
-            spans[i].expected += (int64_t)link.time >= spans[i].since ? part : 0;
-    }
-}
-
-static void add_found(const struct report_sources *sources, struct luck_span *spans,
-                      size_t spans_count)
-{
-    for (size_t i = 0; i < payout_book_count(sources->payout_book); i++) {
-        const struct paid_block *paid = payout_book_get(sources->payout_book, i);
-        for (size_t j = 0; j < spans_count; j++)
-            spans[j].found += (int64_t)paid->time >= spans[j].since ? 1 : 0;
-    }
-    for (size_t i = 0; i < sources->blocks->count; i++) {
-        const struct found_block *block = &sources->blocks->items[i];
-        for (size_t j = 0; j < spans_count && !block->is_solo; j++)
-            spans[j].found_here += block->found_at >= spans[j].since ? 1 : 0;
-    }
-}
-
-static void report_luck(const struct report_sources *sources, struct report_call *call,
-                        struct json_writer *writer)
-{
-    (void)call;
-    struct luck_span spans[] = {{.name = "day", .length_s = DAY_S},
-                                {.name = "week", .length_s = 7 * DAY_S},
-                                {.name = "all"}};
-    const size_t count = sizeof(spans) / sizeof(spans[0]);
-    int64_t now = wall_seconds(net_loop_now(sources->loop).wall);
-    struct link_view first;
-    bool has_first = sharechain_link_at(sources->sharechain, report_first_known(sources), &first);
-    // Earlier work is unknown, so earlier blocks do not count.
-    int64_t known_since = has_first ? (int64_t)first.time : now;
-    for (size_t i = 0; i < count; i++) {
-        int64_t begin = spans[i].length_s == 0 ? 0 : now - spans[i].length_s;
-        spans[i].since = begin > known_since ? begin : known_since;
-    }
-    add_expected(sources, spans, count);
-    add_found(sources, spans, count);
-    json_begin_array(writer, "spans");
-    for (size_t i = 0; i < count; i++) {
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "name", spans[i].name);
-        json_write_i64(writer, "since", spans[i].since);
-        json_write_u64(writer, "found", spans[i].found);
-        json_write_u64(writer, "found_here", spans[i].found_here);
-        json_write_estimate(writer, "expected", spans[i].expected);
-        json_write_estimate(writer, "luck",
-                            spans[i].expected > 0 ? (double)spans[i].found / spans[i].expected
-                                                  : NAN);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-}
-
-const struct report_document report_luck_document = {
-    .route = {.name = "luck",
-              .path = "luck",
-              .summary =
-                  "Found blocks compared with those that the credited work finds on average.",
-              .doc = "Counted since the oldest link whose credits are known."},
-    .life_ms = 2000,
-    .write = report_luck,
+    .put = put_history,
 };

@@ -8,12 +8,14 @@
 // Minimum links per step: with fewer the chart would show only luck.
 #define LINKS_PER_STEP 6
 
+#define SPAN_WORDS "hour day week window"
 static const struct span {
     const char *name;
     int64_t length_s; // 0: the payout window that ends with the newest link
 } spans[] = {{"hour", 3600}, {"day", 86400}, {"week", 7 * 86400}, {"window", 0}};
 
 struct hashrate_history {
+    const char *span;
     int64_t begin, end, step_s; // end: the time of the newest link
     size_t count;
     double work[POINTS_MAX]; // the newest first
@@ -57,14 +59,43 @@ static void spread(struct hashrate_history *history, int64_t from, int64_t to, d
     }
 }
 
-static void report_hashrate(const struct report_sources *sources, struct report_call *call,
-                            struct json_writer *writer)
+struct hashrate_step {
+    double hashrate;
+};
+
+static const struct column step_columns[] = {
+    COLUMN(NULL, hashrate_step, hashrate, ESTIMATE, NULL, .has_min = true),
+};
+static const struct schema step_schema = SCHEMA(hashrate_step, step_columns, .shape = SCHEMA_VALUE);
+
+static void put_steps(struct sink *sink, const void *parent)
+{
+    const struct hashrate_history *history = parent;
+    for (size_t i = history->count; i > 0; i--) {
+        struct hashrate_step step = {history->work[i - 1] / (double)history->step_s};
+        SINK_PUT(sink, &step);
+    }
+}
+
+static const struct column hashrate_columns[] = {
+    COLUMN("span", hashrate_history, span, TEXT, NULL, .words = SPAN_WORDS),
+    COLUMN("step_s", hashrate_history, step_s, COUNT, "Duration of each step."),
+    COLUMN("ends_at", hashrate_history, end, TIME,
+           "Time of the newest link, where the last step ends."),
+    LIST("hashrates", put_steps, step_schema,
+         "Hashes per second in each step, the oldest first, as far as known.", .max = POINTS_MAX),
+};
+static const struct schema hashrate_schema =
+    SCHEMA(hashrate_history, hashrate_columns, .name = "Hashrate");
+
+static void put_hashrate(const struct report_sources *sources, struct report_call *call,
+                         struct sink *sink)
 {
     const struct span *span = spans;
     while (strcmp(report_value(call, "span")->text, span->name) != 0)
         span++; // the parameter is one of these words
     struct link_view tip, before;
-    struct hashrate_history history = {0};
+    struct hashrate_history history = {.span = span->name};
     sharechain_tip(sources->sharechain, &tip);
     uint32_t first = first_height(sources, span, &tip);
     history.end = tip.time;
@@ -85,18 +116,11 @@ static void report_hashrate(const struct report_sources *sources, struct report_
         if (link.time > before.time)
             spread(&history, before.time, link.time, u256_to_double(&link.credits));
     }
-    json_write_text(writer, "span", span->name);
-    json_write_u64(writer, "step_s", (uint64_t)history.step_s);
-    json_write_i64(writer, "ends_at", history.end);
-    json_begin_array(writer, "hashrates");
-    for (size_t i = history.count; i > 0; i--)
-        json_write_estimate(writer, NULL, history.work[i - 1] / (double)history.step_s);
-    json_end_array(writer);
+    SINK_PUT(sink, &history);
 }
 
 static const struct api_parameter hashrate_parameters[] = {
-    {"span", API_WORD, .words = "hour day week window",
-     .meaning = "Time span, back from the newest link."},
+    {"span", API_WORD, .words = SPAN_WORDS, .meaning = "Time span, back from the newest link."},
 };
 
 const struct report_document report_hashrate_document = {
@@ -105,7 +129,8 @@ const struct report_document report_hashrate_document = {
               .summary = "Hashrate of the whole pool over time, from the credits of its links.",
               .doc = "At most 120 steps, each of at least six links. The span window covers the "
                      "payout window of the newest link.",
-              API_PARAMETERS(hashrate_parameters)},
+              API_PARAMETERS(hashrate_parameters),
+              .schema = &hashrate_schema},
     .life_ms = 2000,
-    .write = report_hashrate,
+    .put = put_hashrate,
 };

@@ -67,6 +67,12 @@ extern const struct report_document report_status_document, report_miners_docume
            .null = IF_UNSET, .words = "in_chain mature orphaned", .ref = "Place")
 // clang-format on
 
+// The same column where only the function of the list finds out its value.
+struct report_next {
+    uint64_t from; // 0: this is the last page
+};
+extern const struct schema report_next_schema;
+
 // The columns "address" and "script" of a struct script, on the pool's chain or the auxiliary one.
 extern const struct schema report_payee_schema, report_aux_payee_schema;
 #define REPORT_FINDER_DOC "Payout address of the finder; null: its script has none."
@@ -90,6 +96,20 @@ extern const struct schema report_maturity_schema;
 struct report_maturity report_maturity(const struct report_sources *sources, enum coin coin,
                                        const char *state, int64_t confirmations);
 
+struct report_maturity report_found_maturity(const struct report_sources *sources,
+                                             const struct found_block *block);
+struct report_maturity report_paid_maturity(const struct report_sources *sources,
+                                            const struct paid_block *block);
+struct report_maturity report_aux_maturity(const struct report_sources *sources,
+                                           const struct aux_paid_block *block);
+
+// Puts the outputs of a coinbase, each with its part of their sum.
+extern const struct schema report_output_schema;
+void report_put_outputs(struct sink *sink, enum coin coin, const struct coinbase_output *outputs,
+                        size_t count);
+// The same of a stored share; no rows for others.
+void report_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id);
+
 // A payment of one block to one address.
 struct report_payment {
     int64_t height;
@@ -105,14 +125,11 @@ extern const struct schema report_payment_schema, report_aux_payment_schema;
 // Parts of the document "address": its newest payments, and what it earns on the auxiliary chain
 // (no row in a pool without one).
 void report_put_paid(struct sink *sink, const struct script *payout);
+// The payments to the auxiliary addresses of these pairs, and solo blocks of this miner.
+void report_put_aux_paid(struct sink *sink, const struct script *payout,
+                         const struct aux_pair *pairs, size_t count);
 extern const struct schema report_aux_earnings_schema;
 void report_put_aux_earnings(struct sink *sink, const struct script *payout);
-
-// For visitors of the engines.
-struct report_context {
-    const struct report_sources *sources;
-    struct json_writer *writer;
-};
 
 // Power and money of a worker, per day. Unknown values are NaN.
 struct report_power {
@@ -219,11 +236,6 @@ void report_payees_read(const struct report_sources *sources, const struct hash2
 // without one.
 void report_write_aux_address(const struct report_sources *sources, const struct script *script,
                               struct json_writer *writer);
-// Members "pool" and "outputs" of an auxiliary block that another node found.
-void report_write_aux_block(const struct report_sources *sources,
-                            const struct aux_paid_block *block, struct json_writer *writer);
-// Member "unseen": auxiliary blocks that the node's daemon never received, by payout address.
-void report_write_unseen(const struct report_sources *sources, struct json_writer *writer);
 // The node has no headers of the auxiliary chain. `reported`: confirmations when its daemon last
 // reported where the block is; below 1: not in the chain.
 int64_t report_aux_confirmations(const struct report_sources *sources, int64_t height,
@@ -238,9 +250,10 @@ struct report_beside {
 void report_beside_init(struct report_beside *beside, const struct report_sources *sources,
                         enum coin coin);
 void report_beside_clear(struct report_beside *beside);
-// Member "beside" of a script of beside->coin; nothing in a pool without an auxiliary chain.
-void report_write_beside(struct json_writer *writer, const struct report_sources *sources,
-                         const struct report_beside *beside, const struct script *script);
+// Puts the addresses beside a script of beside->coin.
+extern const struct schema report_beside_schema;
+void report_put_beside(struct sink *sink, const struct report_beside *beside,
+                       const struct script *script);
 // The chain that pays the coin. A pool without an auxiliary chain has no COIN_AUX.
 const struct chain_params *report_chain_params(const struct report_sources *sources,
                                                enum coin coin);
@@ -253,13 +266,6 @@ void report_write_payee_of(struct json_writer *writer, const struct report_sourc
 // chain.
 void report_write_aux_payee(struct json_writer *writer, const struct report_sources *sources,
                             const struct script *script);
-// Member "outputs": payouts with amounts and parts of their sum.
-void report_write_outputs(const struct report_sources *sources, enum coin coin,
-                          const struct coinbase_output *outputs, size_t count,
-                          struct json_writer *writer);
-// Member "outputs" of a stored share; null for others.
-void report_write_share_outputs(const struct report_sources *sources, const struct hash256 *id,
-                                enum coin coin, struct json_writer *writer);
 // A ban as an element of an array: "address" in the form that "shoal unban" accepts, and "until".
 void report_write_ban(struct json_writer *writer, const struct ip *address, struct wall_time until);
 // Member "shares": the number of shares by verdict, without zeros.
@@ -287,8 +293,6 @@ void report_write_idle(const struct report_sources *sources, const struct script
                        struct json_writer *writer);
 // The team in the node_tag of a stored share; its name is empty if there is none.
 struct team report_share_team(const struct report_sources *sources, const struct hash256 *id);
-// Member "team": the name in a share's node_tag, or null, also for the tag NULL.
-void report_write_team(struct json_writer *writer, const uint8_t tag[SHARE_NODE_TAG_SIZE]);
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.
 bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
                    struct script *script);

@@ -1,65 +1,98 @@
 // The documents "shares" and "share": the stored shares, newest first, and one share in full.
-#include <stdio.h>
-#include <string.h>
 #include "node/base/team.h"
-#include "node/coin/address_typed.h"
 #include "node/coin/pow/target.h"
 #include "node/api/documents/report_parts.h"
 
 #define COUNTED_SHOWN_MAX 50 // listed blocks that paid for a share
 
+#define LINK_HEIGHT_DOC "Height that the share has, or would have, as a link."
+
+// tag may be NULL.
+static struct team team_of(const uint8_t tag[SHARE_NODE_TAG_SIZE])
+{
+    struct team team;
+    return tag != NULL && team_from_tag(tag, &team) ? team : (struct team){.name = ""};
+}
+
 struct team report_share_team(const struct report_sources *sources, const struct hash256 *id)
 {
     uint8_t tag[SHARE_NODE_TAG_SIZE];
+    return team_of(sharechain_share_tag(sources->sharechain, id, tag) ? tag : NULL);
+}
+
+static const struct column work_columns[] = {
+    INLINE(share_view, payout_script, report_payee_schema),
+    INLINE(share_view, aux_script, report_aux_address_schema),
+    COLUMN("weight", share_view, weight, DECIMAL, "Work of the share at its grain target."),
+};
+static const struct schema work_schema = SCHEMA(share_view, work_columns);
+
+static const struct column kind_columns[] = {
+    COLUMN("is_link", share_view, is_link, BOOL,
+           "True if the share also extends the share-chain as a link."),
+    COLUMN("is_detached", share_view, is_detached, BOOL,
+           "True if it came more than five blocks after its anchor: no credit."),
+};
+static const struct schema kind_schema = SCHEMA(share_view, kind_columns);
+
+struct share_row {
+    struct share_view view;
+    uint32_t time;
     struct team team;
-    bool has_team = sharechain_share_tag(sources->sharechain, id, tag) && team_from_tag(tag, &team);
-    return has_team ? team : (struct team){.name = ""};
-}
+};
 
-void report_write_team(struct json_writer *writer, const uint8_t tag[SHARE_NODE_TAG_SIZE])
-{
-    struct team team;
-    bool has_team = tag != NULL && team_from_tag(tag, &team);
-    json_write_text(writer, "team", has_team ? team.name : NULL);
-}
+static const struct column row_columns[] = {
+    COLUMN("id", share_row, view.id, ID, NULL),
+    INLINE(share_row, view, work_schema),
+    COLUMN("link_height", share_row, view.link_height, COUNT, LINK_HEIGHT_DOC),
+    COLUMN("credited_height", share_row, view.credited_height, COUNT,
+           "Height of the link that credits it; null: none yet.", .null = IF_ZERO),
+    INLINE(share_row, view, kind_schema),
+    COLUMN("time", share_row, time, TIME,
+           "When the work was made; null: the share is no longer stored.", .null = IF_ZERO),
+    COLUMN_TEAM(share_row, team.name),
+};
+static const struct schema row_schema =
+    SCHEMA(share_row, row_columns, .name = "ShareRow", .doc = "One share of the share-chain.");
 
-bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
-                   struct script *script)
+static void put_row(void *context, const struct share_view *view)
 {
-    const struct api_value *value = report_value(call, name);
-    struct address_typed typed;
-    char why[ADDRESS_WHY_SIZE];
-    address_typed_read(value->text, strlen(value->text), &typed);
-    if (address_decode(sources->pool->chain, typed.text, typed.size, script) == ADDRESS_OK)
-        return true;
-    address_typed_explain(sources->pool->chain, value->text, why);
-    report_fail(call, 400, name, "\"%s\" is \"%.90s\": %s", name, value->text, why);
-    return false;
-}
-
-static void write_share_row(void *context, const struct share_view *view)
-{
-    const struct report_context *shares = context;
-    struct json_writer *writer = shares->writer;
+    struct sink *sink = context;
+    const struct report_sources *sources = sink->context;
     struct share share;
     struct hash256 pow;
-    bool is_stored = sharechain_share_stored(shares->sources->sharechain, &view->id, &share, &pow);
-    json_begin_object(writer, NULL);
-    report_write_id(writer, "id", &view->id);
-    report_write_payee(writer, shares->sources, &view->payout_script);
-    report_write_aux_payee(writer, shares->sources, &view->aux_script);
-    report_write_u256(writer, "weight", &view->weight);
-    json_write_u64(writer, "link_height", view->link_height);
-    report_write_nonzero(writer, "credited_height", view->credited_height);
-    json_write_bool(writer, "is_link", view->is_link);
-    json_write_bool(writer, "is_detached", view->is_detached);
-    report_write_nonzero(writer, "time", is_stored ? share.info.time : 0);
-    report_write_team(writer, is_stored ? share.info.node_tag : NULL);
-    json_end_object(writer);
+    bool is_stored = sharechain_share_stored(sources->sharechain, &view->id, &share, &pow);
+    struct share_row row = {*view, is_stored ? share.info.time : 0,
+                            team_of(is_stored ? share.info.node_tag : NULL)};
+    SINK_PUT(sink, &row);
 }
 
-static void report_shares(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
+struct shares_page {
+    struct sharechain_counts counts;
+    struct share_browse browse;
+    struct report_next *next; // set by the list
+};
+
+static void put_rows(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    const struct shares_page *page = parent;
+    page->next->from = sharechain_browse(sources->sharechain, &page->browse, put_row, sink);
+}
+
+static const struct column shares_columns[] = {
+    COLUMN("total", shares_page, counts.shares, COUNT, "Valid shares stored here."),
+    COLUMN("loose", shares_page, counts.loose, COUNT,
+           "Of these, shares that no link has credited yet."),
+    LIST("shares", put_rows, row_schema,
+         "Loose shares first, then those of each link, the newest first."),
+    INLINE_AT(shares_page, next, report_next_schema),
+};
+static const struct schema shares_schema =
+    SCHEMA(shares_page, shares_columns, .name = "SharesPage");
+
+static void put_shares(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
 {
     struct script script;
     struct share_browse browse = {
@@ -71,15 +104,9 @@ static void report_shares(const struct report_sources *sources, struct report_ca
             return;
         browse.script = &script;
     }
-    struct report_context context = {sources, writer};
-    struct sharechain_counts counts;
-    sharechain_counts(sources->sharechain, &counts);
-    json_write_u64(writer, "total", counts.shares);
-    json_write_u64(writer, "loose", counts.loose);
-    json_begin_array(writer, "shares");
-    uint64_t next = sharechain_browse(sources->sharechain, &browse, write_share_row, &context);
-    json_end_array(writer);
-    report_write_next(writer, next != 0, next);
+    struct shares_page page = {.browse = browse, .next = &(struct report_next){0}};
+    sharechain_counts(sources->sharechain, &page.counts);
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter shares_parameters[] = {
@@ -93,93 +120,43 @@ const struct report_document report_shares_document = {
               .path = "shares",
               .summary = "Shares of the share-chain, the newest first.",
               .doc = "Pages may overlap, because the chain grows.",
-              API_PARAMETERS(shares_parameters)},
+              API_PARAMETERS(shares_parameters),
+              .schema = &shares_schema},
     .life_ms = 500,
-    .write = report_shares,
+    .put = put_shares,
 };
 
-static void write_bits(struct json_writer *writer, const char *name, uint32_t bits)
-{
-    char text[9];
-    snprintf(text, sizeof(text), "%08x", (unsigned)bits);
-    json_write_text(writer, name, text);
-}
+static const struct column header_columns[] = {
+    COLUMN("version", header, version, INTEGER, NULL),
+    COLUMN("prev", header, prev, BLOCK_ID, "Hash of the coin block before it."),
+    COLUMN("merkle_root", header, merkle_root, BLOCK_ID, NULL),
+    COLUMN("time", header, time, TIME, "Time that the miner put into the header."),
+    COLUMN("bits", header, bits, BITS, "Target of the coin."),
+    COLUMN("nonce", header, nonce, COUNT, NULL),
+};
+static const struct schema header_schema = SCHEMA(header, header_columns);
 
-static void write_header(struct json_writer *writer, const uint8_t bytes[HEADER_SIZE])
-{
-    struct header header;
-    header_decode(bytes, &header);
-    json_begin_object(writer, "header");
-    json_write_i64(writer, "version", header.version);
-    report_write_block_id(writer, "prev", &header.prev);
-    report_write_block_id(writer, "merkle_root", &header.merkle_root);
-    json_write_u64(writer, "time", header.time);
-    write_bits(writer, "bits", header.bits);
-    json_write_u64(writer, "nonce", header.nonce);
-    json_end_object(writer);
-}
+static const struct column info_columns[] = {
+    COLUMN("anchor", share_info, anchor, ID, "Id of the link that the share builds on."),
+    COLUMN("link_height", share_info, link_height, COUNT, LINK_HEIGHT_DOC),
+    COLUMN("time", share_info, time, TIME, "When the node made the work."),
+    COLUMN("link_bits", share_info, link_bits, BITS, "Target of links."),
+    COLUMN("grain_shift", share_info, grain_shift, COUNT,
+           "Bits by which the miner made its grain target harder."),
+    COLUMN("node_tag", share_info, node_tag, HEX,
+           "Chosen by the node: proves its work, or names a team."),
+    COLUMN("body_root", share_info, body_root, ID,
+           "Commitment to the shares that it credits as a link."),
+    COLUMN("aux", share_info, aux, HEX, "Commitment to merge-mined chains; null: none.",
+           .null = UNLESS(share_info, has_aux)),
+};
+static const struct schema info_schema = SCHEMA(share_info, info_columns);
 
-static void write_info(struct json_writer *writer, const struct share_info *info)
-{
-    json_begin_object(writer, "share_info");
-    report_write_id(writer, "anchor", &info->anchor);
-    json_write_u64(writer, "link_height", info->link_height);
-    json_write_u64(writer, "time", info->time);
-    write_bits(writer, "link_bits", info->link_bits);
-    json_write_u64(writer, "grain_shift", info->grain_shift);
-    json_write_hex(writer, "node_tag", info->node_tag, sizeof(info->node_tag));
-    report_write_id(writer, "body_root", &info->body_root);
-    if (info->has_aux)
-        json_write_hex(writer, "aux", info->aux, sizeof(info->aux));
-    else
-        json_write_null(writer, "aux");
-    json_end_object(writer);
-}
-
-static void write_credit(const struct report_sources *sources, const struct share_view *view,
-                         struct json_writer *writer)
-{
-    struct link_view link;
-    if (view->credited_height == 0 ||
-        !sharechain_link_at(sources->sharechain, view->credited_height, &link)) {
-        json_write_null(writer, "credited_by");
-        return;
-    }
-    json_begin_object(writer, "credited_by");
-    json_write_u64(writer, "height", link.height);
-    report_write_id(writer, "id", &link.id);
-    json_end_object(writer);
-}
-
-void report_write_share_outputs(const struct report_sources *sources, const struct hash256 *id,
-                                enum coin coin, struct json_writer *writer)
-{
-    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t count;
-    if (sharechain_share_outputs(sources->sharechain, id, coin, outputs, &count))
-        report_write_outputs(sources, coin, outputs, count, writer);
-    else
-        json_write_null(writer, "outputs"); // no share of ours, or not any more
-}
-
-static void write_stored(const struct report_sources *sources, const struct share *share,
-                         const struct hash256 *pow, struct json_writer *writer)
-{
-    const struct pow_algorithm *algorithm = pow_algorithm(sources->pool->chain->pow);
-    struct header header;
-    struct u256 reached = target_of_hash(pow), target;
-    header_decode(share->header, &header);
-    bool is_block = target_expand(header.bits, &target) && target_is_met(pow, &target);
-    json_write_u64(writer, "time", share->info.time);
-    report_write_team(writer, share->info.node_tag);
-    json_write_bool(writer, "is_block", is_block);
-    json_write_double(writer, "difficulty", target_to_difficulty(&reached, algorithm));
-    report_write_block_id(writer, "proof_of_work", pow);
-    write_header(writer, share->header);
-    write_info(writer, &share->info);
-    report_write_sats(writer, "value_sats", share->coinbase_value);
-    json_write_hex(writer, "extranonce", share->extranonce, sizeof(share->extranonce));
-}
+static const struct column credit_columns[] = {
+    COLUMN("height", link_view, height, COUNT, "Height of that link."),
+    COLUMN("id", link_view, id, ID, "Id of that link."),
+};
+static const struct schema credit_schema = SCHEMA(link_view, credit_columns);
 
 static bool holds(const struct report_sources *sources, const struct window_view *window,
                   uint32_t height)
@@ -201,80 +178,135 @@ static bool counts_next(const struct report_sources *sources, uint32_t height)
            holds(sources, &window, height);
 }
 
-static void write_counted(const struct report_sources *sources, const struct paid_block *paid,
-                          const struct script *payee, struct json_writer *writer)
-{
-    int64_t confirmations;
-    uint64_t amount = 0;
-    const char *place = report_paid_place(sources, paid, &confirmations);
-    for (size_t i = 0; i < paid->outputs_count; i++) {
-        if (script_compare(&paid->outputs[i].script, payee) == 0)
-            amount += paid->outputs[i].amount;
-    }
-    json_begin_object(writer, NULL);
-    report_write_block_id(writer, "id", &paid->id);
-    json_write_i64(writer, "height", paid->height);
-    json_write_u64(writer, "found_at", paid->time);
-    report_write_place(writer, sources, COIN_OWN, place, confirmations);
-    report_write_sats(writer, "amount_sats", amount);
-    json_end_object(writer);
-}
+static const struct column counted_columns[] = {
+    COLUMN("id", report_payment, id, BLOCK_ID, "Hash of the block."),
+    COLUMN("height", report_payment, height, COUNT, "Height of the block."),
+    COLUMN("found_at", report_payment, found_at, TIME, "Time in the header of the block."),
+    INLINE(report_payment, maturity, report_maturity_schema),
+    COLUMN("amount_sats", report_payment, amount_sats, SATS,
+           "What the block paid to the address of the share, for all its work."),
+};
+static const struct schema counted_schema = SCHEMA(report_payment, counted_columns);
 
-// Writes the members "counts_next", "counted_in" (newest first) and "counted_in_total".
-static void write_counted_in(const struct report_sources *sources, const struct share_view *view,
-                             struct json_writer *writer)
+struct share_page {
+    struct share_view view;
+    struct share share;
+    struct hash256 pow;
+    struct header header;
+    struct link_view credited_by;
+    bool is_credited, counts_next, is_block;
+    const struct paid_block *counted_in[COUNTED_SHOWN_MAX]; // the newest first
+    size_t counted_in_total;
+    struct team team;
+    double difficulty;
+    struct column_bytes raw;
+};
+
+static void find_counted_in(const struct report_sources *sources, struct share_page *page)
 {
-    uint32_t height = view->credited_height;
+    uint32_t height = page->view.credited_height;
     struct window_view window;
-    uint64_t total = 0;
-    json_write_bool(writer, "counts_next", counts_next(sources, height));
-    json_begin_array(writer, "counted_in");
     for (size_t i = payout_book_count(sources->payout_book); i > 0 && height > 0; i--) {
         const struct paid_block *paid = payout_book_get(sources->payout_book, i - 1);
         if (paid->link_height <= height ||
             !sharechain_share_window(sources->sharechain, &paid->id, &window) ||
             !holds(sources, &window, height))
             continue;
-        if (total < COUNTED_SHOWN_MAX)
-            write_counted(sources, paid, &view->payout_script, writer);
-        total++;
+        if (page->counted_in_total < COUNTED_SHOWN_MAX)
+            page->counted_in[page->counted_in_total] = paid;
+        page->counted_in_total++;
     }
-    json_end_array(writer);
-    json_write_u64(writer, "counted_in_total", total);
 }
 
-static void report_share(const struct report_sources *sources, struct report_call *call,
-                         struct json_writer *writer)
+static void put_counted_in(struct sink *sink, const void *parent)
 {
-    struct hash256 id = {{0}}, pow;
-    struct share_view view;
-    struct share share;
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer raw;
+    const struct share_page *page = parent;
+    for (size_t i = 0; i < page->counted_in_total && i < COUNTED_SHOWN_MAX; i++) {
+        const struct paid_block *paid = page->counted_in[i];
+        struct report_payment row = {.height = paid->height,
+                                     .id = paid->id,
+                                     .found_at = paid->time,
+                                     .maturity = report_paid_maturity(sink->context, paid)};
+        for (size_t j = 0; j < paid->outputs_count; j++) {
+            if (script_equal(&paid->outputs[j].script, &page->view.payout_script))
+                row.amount_sats += paid->outputs[j].amount;
+        }
+        SINK_PUT(sink, &row);
+    }
+}
+
+static void put_outputs(struct sink *sink, const void *parent)
+{
+    const struct share_page *page = parent;
+    report_put_share_outputs(sink, COIN_OWN, &page->view.id);
+}
+
+static const struct column share_columns[] = {
+    COLUMN("id", share_page, view.id, ID, NULL),
+    COLUMN("block_id", share_page, view.id, BLOCK_ID,
+           "The same id as explorers of the coin show it."),
+    INLINE(share_page, view, work_schema),
+    INLINE(share_page, view, kind_schema),
+    NESTED("credited_by", share_page, credited_by, credit_schema,
+           "Link that credits the share, itself if it is one; null: none yet.",
+           .null = UNLESS(share_page, is_credited)),
+    COLUMN("counts_next", share_page, counts_next, BOOL, "True if the next block pays for it."),
+    LIST("counted_in", put_counted_in, counted_schema,
+         "Blocks that paid for it, the newest first, 50 at most."),
+    COLUMN("counted_in_total", share_page, counted_in_total, COUNT,
+           "Number of all blocks that paid for it."),
+    COLUMN("time", share_page, share.info.time, TIME, "When the node made the work."),
+    COLUMN_TEAM(share_page, team.name),
+    COLUMN("is_block", share_page, is_block, BOOL,
+           "True if the hash also meets the target of the coin."),
+    COLUMN("difficulty", share_page, difficulty, NUMBER, "Difficulty that the hash reached."),
+    COLUMN("proof_of_work", share_page, pow, BLOCK_ID,
+           "Proof-of-work hash. On SHA-256d chains the same as `block_id`."),
+    NESTED("header", share_page, header, header_schema, "Block header of the coin."),
+    NESTED("share_info", share_page, share.info, info_schema,
+           "What the coinbase commits to (protocol section 4)."),
+    COLUMN("value_sats", share_page, share.coinbase_value, SATS,
+           "Value of the coinbase: subsidy and fees."),
+    COLUMN("extranonce", share_page, share.extranonce, HEX,
+           "The 12 bytes of the coinbase that node and miner vary."),
+    LIST("outputs", put_outputs, report_output_schema, "Coinbase outputs; null: unknown.",
+         .null = IF_UNSET),
+    COLUMN("raw", share_page, raw, HEX, "The share as nodes exchange it; null: not stored.",
+           .null = IF_UNSET),
+};
+static const struct schema share_schema = SCHEMA(share_page, share_columns, .name = "Share");
+
+static void put_share(const struct report_sources *sources, struct report_call *call,
+                      struct sink *sink)
+{
+    struct share_page page = {.counted_in_total = 0};
+    struct hash256 id = {{0}};
     report_hash(call, "id", false, &id);
-    if (!sharechain_share(sources->sharechain, &id, &view) ||
-        !sharechain_share_stored(sources->sharechain, &id, &share, &pow)) {
+    if (!sharechain_share(sources->sharechain, &id, &page.view) ||
+        !sharechain_share_stored(sources->sharechain, &id, &page.share, &page.pow)) {
         report_fail(call, 404, "id",
                     "unknown share id: use the wire order, as in the document \"shares\"; shares "
                     "are deleted after two payout windows");
         return;
     }
-    report_write_id(writer, "id", &view.id);
-    report_write_block_id(writer, "block_id", &view.id);
-    report_write_payee(writer, sources, &view.payout_script);
-    report_write_aux_payee(writer, sources, &view.aux_script);
-    report_write_u256(writer, "weight", &view.weight);
-    json_write_bool(writer, "is_link", view.is_link);
-    json_write_bool(writer, "is_detached", view.is_detached);
-    write_credit(sources, &view, writer);
-    write_counted_in(sources, &view, writer);
-    write_stored(sources, &share, &pow, writer);
-    report_write_share_outputs(sources, &id, COIN_OWN, writer);
+    uint32_t height = page.view.credited_height;
+    page.is_credited =
+        height != 0 && sharechain_link_at(sources->sharechain, height, &page.credited_by);
+    page.counts_next = counts_next(sources, height);
+    find_counted_in(sources, &page);
+    page.team = team_of(page.share.info.node_tag);
+
+    struct u256 reached = target_of_hash(&page.pow), target;
+    header_decode(page.share.header, &page.header);
+    page.is_block = target_expand(page.header.bits, &target) && target_is_met(&page.pow, &target);
+    page.difficulty = target_to_difficulty(&reached, pow_algorithm(sources->pool->chain->pow));
+
+    uint8_t bytes[SHARE_SIZE_MAX];
+    struct buffer raw;
     buffer_init_fixed(&raw, bytes, sizeof(bytes));
     if (sharechain_share_bytes(sources->sharechain, &id, &raw))
-        json_write_hex(writer, "raw", raw.data, raw.size);
-    else
-        json_write_null(writer, "raw");
+        page.raw = (struct column_bytes){raw.data, raw.size};
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter share_parameters[] = {
@@ -287,7 +319,8 @@ const struct report_document report_share_document = {
               .summary = "One share in full.",
               .doc = "Shares older than two payout windows are not stored.",
               API_PARAMETERS(share_parameters),
-              .problems = {404}},
+              .problems = {404},
+              .schema = &share_schema},
     .life_ms = 1000,
-    .write = report_share,
+    .put = put_share,
 };

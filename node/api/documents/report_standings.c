@@ -8,7 +8,9 @@
 #include "node/books/standings/standings.h"
 #include "node/base/text/units.h"
 
-#define TEXT_SIZE 96
+#define TEXT_SIZE    96
+#define PERIOD_WORDS "day week all"
+#define KIND_WORDS   "hashrate best_share streak blocks"
 
 static enum standings_period requested_period(const struct report_call *call)
 {
@@ -38,39 +40,57 @@ static bool requested_team(struct report_call *call, const char *name, struct te
     return false;
 }
 
-// The first and last link counted.
-static bool write_view(const struct report_sources *sources, struct json_writer *writer)
-{
-    struct standings_view view;
-    standings_view(sources->standings, &view);
-    if (!view.is_known) {
-        json_write_null(writer, "tip");
-        json_write_null(writer, "since_height");
-        json_write_null(writer, "since_at");
-        return false;
-    }
-    json_begin_object(writer, "tip");
-    json_write_u64(writer, "height", view.height);
-    report_write_id(writer, "id", &view.id);
-    json_write_u64(writer, "at", view.time);
-    json_end_object(writer);
-    json_write_u64(writer, "since_height", view.since);
-    json_write_u64(writer, "since_at", view.since_time);
-    return true;
-}
+static const struct column tip_columns[] = {
+    COLUMN("height", standings_view, height, COUNT, "Height of the link."),
+    COLUMN("id", standings_view, id, ID, "Id of the link."),
+    COLUMN("at", standings_view, time, TIME, "Time of the link."),
+};
+static const struct schema tip_schema = SCHEMA(standings_view, tip_columns);
 
-static void write_period(const struct report_sources *sources, const struct report_call *call,
-                         struct json_writer *writer)
+// The first and the last link that are counted.
+struct counted_links {
+    struct standings_view view;
+};
+
+static const struct column counted_columns[] = {
+    NESTED("tip", counted_links, view, tip_schema,
+           "Newest link that is counted; null: nothing is counted yet.",
+           .null = UNLESS(counted_links, view.is_known)),
+    COLUMN("since_height", counted_links, view.since, COUNT,
+           "First link that is counted; null: nothing is counted yet.",
+           .null = UNLESS(counted_links, view.is_known)),
+    COLUMN("since_at", counted_links, view.since_time, TIME,
+           "Time from which work is counted; null: nothing is counted yet.",
+           .null = UNLESS(counted_links, view.is_known)),
+};
+static const struct schema counted_schema = SCHEMA(counted_links, counted_columns);
+
+struct period_row {
+    const char *name;
+    struct counted_links counted;
+    uint32_t begins_at, seconds;
+};
+
+static const struct column period_columns[] = {
+    COLUMN("period", period_row, name, TEXT, NULL, .words = PERIOD_WORDS),
+    INLINE(period_row, counted, counted_schema),
+    COLUMN("begins_at", period_row, begins_at, TIME,
+           "When the period begins; null: nothing is counted yet.",
+           .null = UNLESS(period_row, counted.view.is_known)),
+    COLUMN("seconds", period_row, seconds, COUNT,
+           "Length of the period, up to the time of the newest link."),
+};
+static const struct schema period_schema = SCHEMA(period_row, period_columns);
+
+static struct period_row make_period(const struct report_sources *sources,
+                                     const struct report_call *call)
 {
-    json_write_text(writer, "period", report_value(call, "period")->text);
-    uint32_t seconds;
-    uint32_t start = standings_period_start(sources->standings, requested_period(call), &seconds);
-    bool is_known = write_view(sources, writer);
-    if (is_known)
-        json_write_u64(writer, "begins_at", start);
-    else
-        json_write_null(writer, "begins_at");
-    json_write_u64(writer, "seconds", is_known ? seconds : 0);
+    struct period_row row = {.name = report_value(call, "period")->text};
+    standings_view(sources->standings, &row.counted.view);
+    if (row.counted.view.is_known)
+        row.begins_at =
+            standings_period_start(sources->standings, requested_period(call), &row.seconds);
+    return row;
 }
 
 static double difficulty_of(const struct report_sources *sources, const struct hash256 *hash)
@@ -79,115 +99,158 @@ static double difficulty_of(const struct report_sources *sources, const struct h
     return target_to_difficulty(&target, pow_algorithm(sources->pool->chain->pow));
 }
 
-// The period of a list.
-struct listing {
-    const struct report_sources *sources;
-    struct json_writer *writer;
-    enum standings_period period;
-    struct u256 work; // of all miners
+// An address, a team, or a member of a team.
+struct rank_row {
+    size_t rank;
+    struct standings_entry entry;
+    struct team team; // of an address: its main one
+    size_t members_count;
+    double part, best_difficulty;
+    bool has_shares;
 };
 
-static void write_numbers(const struct listing *listing, const struct standings_entry *entry)
+static const struct column figures_columns[] = {
+    COLUMN("work", rank_row, entry.work, DECIMAL, "Work credited in the period."),
+    COLUMN("part", rank_row, part, ESTIMATE,
+           "Fraction of the work of all addresses in the period, from 0 to 1."),
+    COLUMN("hashrate", rank_row, entry.hashrate, ESTIMATE,
+           "Credited work per second of the period, in H/s."),
+    COLUMN("shares", rank_row, entry.shares, COUNT, "Shares credited in the period."),
+    COLUMN("blocks", rank_row, entry.blocks, COUNT, "Of these, shares that are coin blocks."),
+    COLUMN("best_hash", rank_row, entry.best, BLOCK_ID,
+           "Lowest proof-of-work hash in the period; null: no share.",
+           .null = UNLESS(rank_row, has_shares)),
+    COLUMN("best_difficulty", rank_row, best_difficulty, NUMBER,
+           "Difficulty of that hash; null: no share.", .null = UNLESS(rank_row, has_shares)),
+    COLUMN("streak_days", rank_row, entry.streak_days, COUNT,
+           "Days in a row with a credited share, up to today or yesterday; 0: none."),
+    COLUMN("streak_longest_days", rank_row, entry.streak_longest_days, COUNT,
+           "Longest such run since counting began."),
+    COLUMN("first_at", rank_row, entry.first_at, TIME,
+           "Time of the first link that credits a share; null: none.", .null = IF_ZERO),
+    COLUMN("last_at", rank_row, entry.last_at, TIME,
+           "Time of the last link that credits a share; null: none.", .null = IF_ZERO),
+};
+static const struct schema figures_schema = SCHEMA(rank_row, figures_columns);
+
+static const struct column address_columns[] = {
+    COLUMN("place", rank_row, rank, COUNT, "Place in the ranking, from 1."),
+    INLINE(rank_row, entry.script, report_payee_schema),
+    COLUMN("team", rank_row, team.name, TEXT,
+           "Team that the address did most work for; null: none. Among the members of a team: the "
+           "team itself.",
+           .null = IF_ZERO),
+    INLINE_SELF(rank_row, figures_schema),
+};
+static const struct schema address_schema = SCHEMA(rank_row, address_columns);
+
+static const struct column name_columns[] = {
+    COLUMN("name", rank_row, team.name, TEXT, "Name of the team."),
+    COLUMN("members_count", rank_row, members_count, COUNT, "Addresses that worked for the team."),
+};
+static const struct schema name_schema = SCHEMA(rank_row, name_columns);
+
+static const struct column team_row_columns[] = {
+    COLUMN("place", rank_row, rank, COUNT, "Place in the ranking, from 1."),
+    INLINE_SELF(rank_row, name_schema),
+    INLINE_SELF(rank_row, figures_schema),
+};
+static const struct schema team_row_schema = SCHEMA(rank_row, team_row_columns);
+
+// all_work: of all miners in the period.
+static struct rank_row make_rank(const struct report_sources *sources,
+                                 const struct standings_entry *entry, double all_work)
 {
-    struct json_writer *writer = listing->writer;
-    double all = u256_to_double(&listing->work);
-    report_write_u256(writer, "work", &entry->work);
-    json_write_estimate(writer, "part", all > 0 ? u256_to_double(&entry->work) / all : 0);
-    json_write_estimate(writer, "hashrate", entry->hashrate);
-    json_write_u64(writer, "shares", entry->shares);
-    json_write_u64(writer, "blocks", entry->blocks);
-    if (entry->shares == 0) {
-        json_write_null(writer, "best_hash");
-        json_write_null(writer, "best_difficulty");
-    } else {
-        report_write_block_id(writer, "best_hash", &entry->best);
-        json_write_double(writer, "best_difficulty", difficulty_of(listing->sources, &entry->best));
+    struct rank_row row = {
+        .entry = *entry,
+        .team = entry->team,
+        .part = all_work > 0 ? u256_to_double(&entry->work) / all_work : 0,
+        .best_difficulty = entry->shares > 0 ? difficulty_of(sources, &entry->best) : 0,
+        .has_shares = entry->shares > 0,
+    };
+    if (entry->subject == STANDINGS_TEAMS)
+        row.members_count = standings_members(sources->standings, &entry->team);
+    if (entry->subject == STANDINGS_ADDRESSES &&
+        !standings_main_team(sources->standings, &entry->script, &row.team))
+        row.team.name[0] = '\0';
+    return row;
+}
+
+// A page of one of the three rankings.
+struct ranking {
+    struct standings_query query;
+    const char *kind;
+    struct rank_row team; // in the document "team"
+    struct period_row period;
+    double all_work;
+    struct standings_entry *entries;
+    size_t count, next;
+    struct report_page page;
+};
+
+static void put_ranks(struct sink *sink, const void *parent)
+{
+    const struct ranking *ranking = parent;
+    for (size_t i = ranking->page.begin; i < ranking->page.end; i++) {
+        struct rank_row row = make_rank(sink->context, &ranking->entries[i], ranking->all_work);
+        row.rank = i + 1;
+        SINK_PUT(sink, &row);
     }
-    json_write_u64(writer, "streak_days", entry->streak_days);
-    json_write_u64(writer, "streak_longest_days", entry->streak_longest_days);
-    report_write_nonzero(writer, "first_at", entry->first_at);
-    report_write_nonzero(writer, "last_at", entry->last_at);
 }
 
-static void write_address(const struct listing *listing, const struct standings_entry *entry)
-{
-    struct team team = entry->team;
-    bool has_team = entry->subject == STANDINGS_MEMBERS ||
-                    standings_main_team(listing->sources->standings, &entry->script, &team);
-    report_write_payee(listing->writer, listing->sources, &entry->script);
-    json_write_text(listing->writer, "team", has_team ? team.name : NULL);
-}
-
-static void write_team(const struct listing *listing, const struct standings_entry *entry)
-{
-    size_t members = standings_members(listing->sources->standings, &entry->team);
-    json_write_text(listing->writer, "name", entry->team.name);
-    json_write_u64(listing->writer, "members_count", members);
-}
-
-// Writes the requested page of a list: members "count", `name` and "next".
-static void write_list(const struct listing *listing, const struct report_call *call,
-                       const struct standings_query *query, const char *name)
-{
-    struct json_writer *writer = listing->writer;
-    size_t count;
-    struct standings_entry *entries = standings_rank(listing->sources->standings, query, &count);
-    struct report_page page = report_page(call, count);
-    json_write_u64(writer, "count", count);
-    json_begin_array(writer, name);
-    for (size_t i = page.begin; i < page.end; i++) {
-        json_begin_object(writer, NULL);
-        json_write_u64(writer, "place", i + 1);
-        if (query->subject == STANDINGS_TEAMS)
-            write_team(listing, &entries[i]);
-        else
-            write_address(listing, &entries[i]);
-        write_numbers(listing, &entries[i]);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-    report_write_next(writer, page.end < count, page.end);
-    free(entries);
-}
-
-static struct listing listing_of(const struct report_sources *sources,
-                                 const struct report_call *call, struct json_writer *writer)
+static struct ranking make_ranking(const struct report_sources *sources,
+                                   const struct report_call *call, enum standings_subject subject)
 {
     enum standings_period period = requested_period(call);
-    return (struct listing){
-        .sources = sources,
-        .writer = writer,
-        .period = period,
-        .work = standings_work(sources->standings, period),
+    struct u256 work = standings_work(sources->standings, period);
+    return (struct ranking){
+        .query = {.subject = subject, .kind = STANDINGS_HASHRATE, .period = period},
+        .period = make_period(sources, call),
+        .all_work = u256_to_double(&work),
     };
 }
 
-static void report_standings(const struct report_sources *sources, struct report_call *call,
-                             struct json_writer *writer)
+static void put_ranking(struct sink *sink, const struct report_call *call, struct ranking *ranking)
 {
-    struct listing listing = listing_of(sources, call, writer);
-    struct standings_query query = {
-        .subject = STANDINGS_ADDRESSES,
-        .kind = requested_kind(call),
-        .period = listing.period,
-    };
-    if (report_value(call, "team")->is_given) {
-        query.subject = STANDINGS_MEMBERS;
-        if (!requested_team(call, "team", &query.team))
-            return;
-    }
-    json_write_text(writer, "kind", report_value(call, "kind")->text);
-    json_write_text(writer, "team", query.subject == STANDINGS_MEMBERS ? query.team.name : NULL);
-    write_period(sources, call, writer);
-    write_list(&listing, call, &query, "standings");
+    const struct report_sources *sources = sink->context;
+    ranking->entries = standings_rank(sources->standings, &ranking->query, &ranking->count);
+    ranking->page = report_page(call, ranking->count);
+    ranking->next = ranking->page.end < ranking->count ? ranking->page.end : 0;
+    SINK_PUT(sink, ranking);
+    free(ranking->entries);
+}
+
+#define COUNT_DOC "Number of entries on all pages together."
+
+static const struct column standings_columns[] = {
+    COLUMN("kind", ranking, kind, TEXT, "What the ranking is by.", .words = KIND_WORDS),
+    COLUMN("team", ranking, query.team.name, TEXT,
+           "Team whose members are listed; null: all addresses.", .null = IF_ZERO),
+    INLINE(ranking, period, period_schema),
+    COLUMN("count", ranking, count, COUNT, COUNT_DOC),
+    LIST("standings", put_ranks, address_schema, "The best first."),
+    COLUMN_NEXT(ranking, next),
+};
+static const struct schema standings_schema =
+    SCHEMA(ranking, standings_columns, .name = "Standings");
+
+static void put_standings(const struct report_sources *sources, struct report_call *call,
+                          struct sink *sink)
+{
+    bool has_team = report_value(call, "team")->is_given;
+    struct ranking ranking =
+        make_ranking(sources, call, has_team ? STANDINGS_MEMBERS : STANDINGS_ADDRESSES);
+    ranking.kind = report_value(call, "kind")->text;
+    ranking.query.kind = requested_kind(call);
+    if (!has_team || requested_team(call, "team", &ranking.query.team))
+        put_ranking(sink, call, &ranking);
 }
 
 #define PARAMETER_PERIOD                                                                           \
-    "period", API_WORD, .words = "day week all", .meaning = "Time span, back from the newest link."
+    "period", API_WORD, .words = PERIOD_WORDS, .meaning = "Time span, back from the newest link."
 
 static const struct api_parameter standings_parameters[] = {
-    {"kind", API_WORD, .words = "hashrate best_share streak blocks",
-     .meaning = "What the ranking is by."},
+    {"kind", API_WORD, .words = KIND_WORDS, .meaning = "What the ranking is by."},
     {PARAMETER_PERIOD},
     {"team", API_NAME, .min = 1, .max = 64,
      .meaning = "Only members of this team, ranked by their work for it."},
@@ -200,19 +263,25 @@ const struct report_document report_standings_document = {
               .path = "standings",
               .summary = "Ranking of addresses, computed from the share-chain alone.",
               .doc = "docs/standings.md defines each number.",
-              API_PARAMETERS(standings_parameters)},
+              API_PARAMETERS(standings_parameters),
+              .schema = &standings_schema},
     .life_ms = 1000,
-    .write = report_standings,
+    .put = put_standings,
 };
 
-static void report_teams(const struct report_sources *sources, struct report_call *call,
-                         struct json_writer *writer)
+static const struct column teams_columns[] = {
+    INLINE(ranking, period, period_schema),
+    COLUMN("count", ranking, count, COUNT, COUNT_DOC),
+    LIST("teams", put_ranks, team_row_schema, "By credited work, the largest first."),
+    COLUMN_NEXT(ranking, next),
+};
+static const struct schema teams_schema = SCHEMA(ranking, teams_columns, .name = "Teams");
+
+static void put_teams(const struct report_sources *sources, struct report_call *call,
+                      struct sink *sink)
 {
-    struct listing listing = listing_of(sources, call, writer);
-    struct standings_query query = {
-        .subject = STANDINGS_TEAMS, .kind = STANDINGS_HASHRATE, .period = listing.period};
-    write_period(sources, call, writer);
-    write_list(&listing, call, &query, "teams");
+    struct ranking ranking = make_ranking(sources, call, STANDINGS_TEAMS);
+    put_ranking(sink, call, &ranking);
 }
 
 static const struct api_parameter teams_parameters[] = {
@@ -222,29 +291,37 @@ const struct report_document report_teams_document = {
     .route = {.name = "teams",
               .path = "teams",
               .summary = "Teams by credited work, the largest first.",
-              API_PARAMETERS(teams_parameters)},
+              API_PARAMETERS(teams_parameters),
+              .schema = &teams_schema},
     .life_ms = 1000,
-    .write = report_teams,
+    .put = put_teams,
 };
 
-static void report_team(const struct report_sources *sources, struct report_call *call,
-                        struct json_writer *writer)
+static const struct column team_columns[] = {
+    INLINE(ranking, team, name_schema),
+    INLINE(ranking, period, period_schema),
+    INLINE(ranking, team, figures_schema),
+    COLUMN("count", ranking, count, COUNT, COUNT_DOC),
+    LIST("members", put_ranks, address_schema,
+         "Members by their work for the team, the largest first."),
+    COLUMN_NEXT(ranking, next),
+};
+static const struct schema team_schema = SCHEMA(ranking, team_columns, .name = "Team");
+
+static void put_team(const struct report_sources *sources, struct report_call *call,
+                     struct sink *sink)
 {
-    struct listing listing = listing_of(sources, call, writer);
-    struct standings_query query = {
-        .subject = STANDINGS_MEMBERS, .kind = STANDINGS_HASHRATE, .period = listing.period};
-    struct standings_entry team = {.subject = STANDINGS_TEAMS};
-    if (!requested_team(call, "name", &query.team))
+    struct ranking ranking = make_ranking(sources, call, STANDINGS_MEMBERS);
+    if (!requested_team(call, "name", &ranking.query.team))
         return;
-    team.team = query.team;
-    if (!standings_find(sources->standings, &team, listing.period, &team)) {
-        report_fail(call, 404, "name", "no work was credited to a team \"%s\"", query.team.name);
+    struct standings_entry team = {.subject = STANDINGS_TEAMS, .team = ranking.query.team};
+    if (!standings_find(sources->standings, &team, ranking.query.period, &team)) {
+        report_fail(call, 404, "name", "no work was credited to a team \"%s\"",
+                    ranking.query.team.name);
         return;
     }
-    write_team(&listing, &team);
-    write_period(sources, call, writer);
-    write_numbers(&listing, &team);
-    write_list(&listing, call, &query, "members");
+    ranking.team = make_rank(sources, &team, ranking.all_work);
+    put_ranking(sink, call, &ranking);
 }
 
 static const struct api_parameter team_parameters[] = {
@@ -259,9 +336,10 @@ const struct report_document report_team_document = {
               .path = "teams/{name}",
               .summary = "One team and its members.",
               API_PARAMETERS(team_parameters),
-              .problems = {404}},
+              .problems = {404},
+              .schema = &team_schema},
     .life_ms = 1000,
-    .write = report_team,
+    .put = put_team,
 };
 
 static void milestone_text(const struct report_sources *sources, const struct milestone *milestone,
@@ -288,48 +366,83 @@ static void milestone_text(const struct report_sources *sources, const struct mi
     }
 }
 
-static void write_milestone(const struct report_sources *sources, const struct milestone *milestone,
-                            struct json_writer *writer)
+struct milestone_row {
+    struct milestone milestone;
+    const char *kind;
+    char text[TEXT_SIZE];
+    double difficulty;
+};
+
+static const struct column milestone_columns[] = {
+    COLUMN("number", milestone_row, milestone.number, COUNT,
+           "Number in the order in which milestones happened, from 1."),
+    COLUMN("kind", milestone_row, kind, TEXT, NULL,
+           .words = "first_grain grains block best_share streak"),
+    COLUMN("text", milestone_row, text, TEXT, "The milestone for people, such as \"100 grains\"."),
+    INLINE(milestone_row, milestone.script, report_payee_schema),
+    COLUMN("value", milestone_row, milestone.value, COUNT,
+           "Number of grains, blocks, records or days, by kind."),
+    COLUMN("share", milestone_row, milestone.share, ID, "Id of the share that reached it."),
+    COLUMN("difficulty", milestone_row, difficulty, NUMBER,
+           "Difficulty that the hash of this share reached."),
+    COLUMN("link_height", milestone_row, milestone.height, COUNT,
+           "Height of the link that credits the share."),
+    COLUMN("at", milestone_row, milestone.time, TIME, "Time of that link."),
+};
+static const struct schema milestone_schema = SCHEMA(milestone_row, milestone_columns);
+
+struct milestones_page {
+    struct counted_links counted;
+    const struct script *script; // NULL: of all addresses
+    uint64_t from, limit;
+    struct report_next *next; // set by the list
+};
+
+static void put_milestone_rows(struct sink *sink, const void *parent)
 {
-    char text[TEXT_SIZE] = "";
-    milestone_text(sources, milestone, text);
-    json_begin_object(writer, NULL);
-    json_write_u64(writer, "number", milestone->number);
-    json_write_text(writer, "kind", milestone_kind_text(milestone->kind));
-    json_write_text(writer, "text", text);
-    report_write_payee(writer, sources, &milestone->script);
-    json_write_u64(writer, "value", milestone->value);
-    report_write_id(writer, "share", &milestone->share);
-    json_write_double(writer, "difficulty", difficulty_of(sources, &milestone->pow));
-    json_write_u64(writer, "link_height", milestone->height);
-    json_write_u64(writer, "at", milestone->time);
-    json_end_object(writer);
+    const struct report_sources *sources = sink->context;
+    const struct milestones_page *page = parent;
+    struct milestone_row row = {.kind = NULL};
+    uint64_t count = 0;
+    for (size_t i = 0; standings_milestone(sources->standings, i, &row.milestone); i++) {
+        if ((page->from != 0 && row.milestone.number > page->from) ||
+            (page->script != NULL && !script_equal(&row.milestone.script, page->script)))
+            continue;
+        if (count++ == page->limit) {
+            page->next->from = row.milestone.number;
+            return;
+        }
+        row.kind = milestone_kind_text(row.milestone.kind);
+        row.difficulty = difficulty_of(sources, &row.milestone.pow);
+        milestone_text(sources, &row.milestone, row.text);
+        SINK_PUT(sink, &row);
+    }
 }
 
-static void report_milestones(const struct report_sources *sources, struct report_call *call,
-                              struct json_writer *writer)
+static const struct column milestones_columns[] = {
+    INLINE(milestones_page, counted, counted_schema),
+    LIST("milestones", put_milestone_rows, milestone_schema,
+         "The newest first; the last 4096 are kept."),
+    INLINE_AT(milestones_page, next, report_next_schema),
+};
+static const struct schema milestones_schema =
+    SCHEMA(milestones_page, milestones_columns, .name = "Milestones");
+
+static void put_milestones(const struct report_sources *sources, struct report_call *call,
+                           struct sink *sink)
 {
-    struct milestone milestone;
-    struct script script = {.size = 0};
+    struct script script;
     bool has_address = report_value(call, "address")->is_given;
     if (has_address && !report_script(sources, call, "address", &script))
         return;
-    uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
-    uint64_t next = 0, written = 0;
-    write_view(sources, writer);
-    json_begin_array(writer, "milestones");
-    for (size_t i = 0; standings_milestone(sources->standings, i, &milestone) && next == 0; i++) {
-        if ((from != 0 && milestone.number > from) ||
-            (has_address && !script_equal(&milestone.script, &script)))
-            continue;
-        if (written == limit)
-            next = milestone.number;
-        else
-            write_milestone(sources, &milestone, writer);
-        written++;
-    }
-    json_end_array(writer);
-    report_write_next(writer, next != 0, next);
+    struct milestones_page page = {
+        .script = has_address ? &script : NULL,
+        .from = report_number(call, "from"),
+        .limit = report_number(call, "limit"),
+        .next = &(struct report_next){0},
+    };
+    standings_view(sources->standings, &page.counted.view);
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter milestones_parameters[] = {
@@ -342,7 +455,8 @@ const struct report_document report_milestones_document = {
     .route = {.name = "milestones",
               .path = "milestones",
               .summary = "First grains, blocks, best shares and streaks, the newest first.",
-              API_PARAMETERS(milestones_parameters)},
+              API_PARAMETERS(milestones_parameters),
+              .schema = &milestones_schema},
     .life_ms = 1000,
-    .write = report_milestones,
+    .put = put_milestones,
 };

@@ -1,6 +1,5 @@
-// The documents "template" (the block that miners work on) and "config" (the configuration).
+// The document "template": the block that miners work on.
 #include <string.h>
-#include "node/config/config_table.h"
 #include "node/api/documents/report_parts.h"
 
 #define DEVICES_MAX 64
@@ -33,115 +32,118 @@ static void add_device(void *context, const struct stratum_session_view *session
     devices->items[i].connections++;
 }
 
-static void write_coinbase(const struct report_sources *sources, struct json_writer *writer)
+static const struct column device_columns[] = {
+    COLUMN("device", device_limit, kind, TEXT, "Kind of device."),
+    COLUMN("connections", device_limit, connections, COUNT, NULL),
+    COLUMN("coinbase_max", device_limit, coinbase_max, COUNT,
+           "Largest coinbase for them, in bytes; null: unknown or unlimited.", .null = IF_ZERO),
+};
+static const struct schema device_schema = SCHEMA(device_limit, device_columns);
+
+static void put_devices(struct sink *sink, const void *parent)
 {
-    const struct mint *mint = sources->work->mint;
+    const struct report_sources *sources = sink->context;
     struct device_limits devices = {.count = 0};
+    (void)parent;
+    stratum_each_session(sources->stratum, net_loop_now(sources->loop), add_device, &devices);
+    for (size_t i = 0; i < devices.count; i++)
+        SINK_PUT(sink, &devices.items[i]);
+}
+
+struct coinbase_row {
+    size_t size, outputs_count;
+};
+
+static const struct column coinbase_columns[] = {
+    COLUMN("size", coinbase_row, size, COUNT, "Bytes of the coinbase without witness data."),
+    COLUMN("outputs", coinbase_row, outputs_count, COUNT, "Payouts in the coinbase."),
+    LIST("devices", put_devices, device_schema, "Connected devices by kind and largest coinbase."),
+};
+static const struct schema coinbase_schema = SCHEMA(coinbase_row, coinbase_columns);
+
+static struct coinbase_row make_coinbase(const struct mint *mint)
+{
     // If each miner's own script receives everything: assume the largest kind of script.
     const struct payee own = {.payout = {.size = 34, .bytes = {0x51, 0x20}}};
     struct buffer prefix;
     buffer_init(&prefix, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(mint, &own, &prefix);
-    stratum_each_session(sources->stratum, net_loop_now(sources->loop), add_device, &devices);
-    json_begin_object(writer, "coinbase");
-    // In bytes, without witness data.
-    json_write_u64(writer, "size", prefix.failed ? 0 : coinbase_size(prefix.size));
-    json_write_u64(writer, "outputs", mint->is_solo ? 1 : payout_plan_count(mint->plan));
+    size_t size = prefix.failed ? 0 : coinbase_size(prefix.size);
     buffer_clear(&prefix);
-    json_begin_array(writer, "devices");
-    for (size_t i = 0; i < devices.count; i++) {
-        const struct device_limit *device = &devices.items[i];
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "device", device->kind);
-        json_write_u64(writer, "connections", device->connections);
-        report_write_nonzero(writer, "coinbase_max", device->coinbase_max);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-    json_end_object(writer);
+    return (struct coinbase_row){size, mint->is_solo ? 1 : payout_plan_count(mint->plan)};
 }
 
-static void write_transactions(const struct block_template *block_template,
-                               struct json_writer *writer)
-{
-    uint64_t fees = 0, weight = 0, sigops = 0;
-    for (size_t i = 0; i < block_template->txs_count; i++) {
-        fees += block_template->txs[i].fee;
-        weight += block_template->txs[i].weight;
-        sigops += block_template->txs[i].sigops;
-    }
-    report_write_sats(writer, "fees_sats", fees);
-    json_write_u64(writer, "transactions", block_template->txs_count);
-    json_write_u64(writer, "transactions_dropped", block_template->txs_dropped);
-    json_write_u64(writer, "weight", weight);
-    json_write_u64(writer, "sigops", sigops);
-}
+static const struct column job_columns[] = {
+    COLUMN("link_height", mint, info.link_height, COUNT,
+           "Height of the link that the work can become."),
+    COLUMN("grains", mint, grains_count, COUNT, "Shares that this link would credit."),
+    COLUMN("is_solo", mint, is_solo, BOOL, "True while a block pays only the miner that finds it."),
+};
+static const struct schema job_schema = SCHEMA(mint, job_columns);
 
-static void report_template(const struct report_sources *sources, struct report_call *call,
-                            struct json_writer *writer)
-{
-    const struct block_template *block_template = sources->work->block_template;
-    struct backend_view view;
-    (void)call;
-    if (block_template == NULL || sources->work->mint == NULL) {
-        json_write_null(writer, "template");
-        return;
-    }
-    backend_get_view(sources->daemons->backend, &view);
-    json_begin_object(writer, "template");
-    json_write_i64(writer, "height", block_template->height);
-    report_write_block_id(writer, "prev", &block_template->prev);
-    report_write_sats(writer, "value_sats", block_template->coinbase_value);
-    write_transactions(block_template, writer);
-    json_write_bool(writer, "has_witness", block_template->has_witness);
-    json_write_i64(writer, "age_ms", view.template_age_ms);
-    json_write_u64(writer, "link_height", sources->work->mint->info.link_height);
-    json_write_u64(writer, "grains", sources->work->mint->grains_count);
-    json_write_bool(writer, "is_solo", sources->work->mint->is_solo);
-    write_coinbase(sources, writer);
-    json_end_object(writer);
-}
-
-const struct report_document report_template_document = {
-    .route = {.name = "template", .path = "template", .summary = "The block that miners work on."},
-    .life_ms = 500,
-    .write = report_template,
+struct template_row {
+    struct block_template block;
+    uint64_t fees_sats, weight, sigops;
+    int64_t age_ms;
+    const struct mint *mint;
+    struct coinbase_row coinbase;
 };
 
-static void report_config(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
+static const struct column block_columns[] = {
+    COLUMN("height", template_row, block.height, COUNT, "Height of the block."),
+    COLUMN("prev", template_row, block.prev, BLOCK_ID, "Hash of the block before it."),
+    COLUMN("value_sats", template_row, block.coinbase_value, SATS,
+           "Value of the coinbase: subsidy and fees."),
+    COLUMN("fees_sats", template_row, fees_sats, SATS, "Fees of its transactions."),
+    COLUMN("transactions", template_row, block.txs_count, COUNT,
+           "Transactions without the coinbase."),
+    COLUMN("transactions_dropped", template_row, block.txs_dropped, COUNT,
+           "Transactions of the daemon left out to make room for the coinbase."),
+    COLUMN("weight", template_row, weight, COUNT, "Weight units of its transactions (BIP 141)."),
+    COLUMN("sigops", template_row, sigops, COUNT, "Signature operations of its transactions."),
+    COLUMN("has_witness", template_row, block.has_witness, BOOL,
+           "True if the block has a witness commitment."),
+    COLUMN("age_ms", template_row, age_ms, INTEGER, "Time since the template was requested."),
+    INLINE_AT(template_row, mint, job_schema),
+    NESTED("coinbase", template_row, coinbase, coinbase_schema, NULL),
+};
+static const struct schema block_schema = SCHEMA(template_row, block_columns);
+
+static void put_block(struct sink *sink, const void *parent)
 {
-    static const char *const layers[] = {[CONFIG_LAYER_DEFAULT] = "default",
-                                         [CONFIG_LAYER_SETUP] = "setup",
-                                         [CONFIG_LAYER_FILE] = "file",
-                                         [CONFIG_LAYER_ENVIRONMENT] = "environment",
-                                         [CONFIG_LAYER_FLAG] = "flag"};
-    const struct config_row *row;
-    (void)call;
-    json_begin_array(writer, "values");
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
-        struct buffer value;
-        buffer_init(&value, CONFIG_LIST_MAX * (CONFIG_TEXT_SIZE + 2));
-        config_row_write(row, sources->config, &value);
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "key", config_row_key(row));
-        json_write_text(writer, "name", row->name);
-        json_write_text_sized(writer, "value", (const char *)value.data, value.size);
-        json_write_text(writer, "source", layers[sources->config->given[i]]);
-        json_write_bool(writer, "can_reload", row->reload != CONFIG_RESTART);
-        json_write_text(writer, "meaning", row->help);
-        json_write_text(writer, "right", row->range);
-        json_end_object(writer);
-        buffer_clear(&value);
+    const struct report_sources *sources = sink->context;
+    const struct node_work *work = sources->work;
+    struct backend_view view;
+    (void)parent;
+    if (work->block_template == NULL || work->mint == NULL)
+        return;
+    backend_get_view(sources->daemons->backend, &view);
+    struct template_row row = {
+        .block = *work->block_template,
+        .age_ms = view.template_age_ms,
+        .mint = work->mint,
+        .coinbase = make_coinbase(work->mint),
+    };
+    for (size_t i = 0; i < row.block.txs_count; i++) {
+        row.fees_sats += row.block.txs[i].fee;
+        row.weight += row.block.txs[i].weight;
+        row.sigops += row.block.txs[i].sigops;
     }
-    json_end_array(writer);
+    SINK_PUT(sink, &row);
 }
 
-const struct report_document report_config_document = {
-    .route = {.name = "config",
-              .path = "config",
-              .role = API_VIEWER,
-              .summary = "Configuration in force."},
-    .life_ms = 1000,
-    .write = report_config,
+static const struct column template_columns[] = {
+    NESTED_BY("template", put_block, block_schema,
+              "The block that miners work on; null: no work yet.", .null = IF_UNSET),
+};
+static const struct schema template_schema =
+    SCHEMA(report_call, template_columns, .name = "Template");
+
+const struct report_document report_template_document = {
+    .route = {.name = "template",
+              .path = "template",
+              .summary = "The block that miners work on.",
+              .schema = &template_schema},
+    .life_ms = 500,
+
 };

@@ -1,0 +1,123 @@
+// The document "luck": the blocks that the pool found, compared with those its work finds on
+// average.
+#include <math.h>
+#include "node/api/documents/report_parts.h"
+
+#define DAY_S      86400
+#define LUCK_LINKS 32
+
+struct luck_span {
+    const char *name;
+    int64_t length_s; // 0: all
+    int64_t since;
+    uint64_t found, found_here;
+    double expected, luck;
+};
+
+static const struct column span_columns[] = {
+    COLUMN("name", luck_span, name, TEXT, NULL, .words = "day week all"),
+    COLUMN("since", luck_span, since, TIME,
+           "When the span begins: not before the oldest link whose credits are known."),
+    COLUMN("found", luck_span, found, COUNT, "Blocks that the pool found."),
+    COLUMN("found_here", luck_span, found_here, COUNT, "Of these, found by miners of this node."),
+    COLUMN("expected", luck_span, expected, ESTIMATE,
+           "Blocks that the credited work finds on average."),
+    COLUMN("luck", luck_span, luck, ESTIMATE,
+           "Found blocks divided by expected ones; null: no credited work.", .null = IF_UNSET),
+};
+static const struct schema span_schema = SCHEMA(luck_span, span_columns);
+
+// The work of a block when this link was found; 0 if unknown.
+static double block_work_at(const struct report_sources *sources, const struct link_view *link)
+{
+    struct header_chain *headers = sharechain_headers(sources->sharechain);
+    const struct header_node *header = header_chain_find(headers, &link->tip);
+    return header == NULL ? 0 : payout_block_work(header_chain_plain_bits(headers, header));
+}
+
+static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
+                             const struct link_view *older, const struct link_view *newer)
+{
+    for (size_t i = 0; i < spans_count; i++) {
+        if ((int64_t)older->time < spans[i].since && (int64_t)newer->time >= spans[i].since)
+            return false;
+    }
+    return true;
+}
+
+// The average number of blocks for the credited work. Links with the same difficulty and spans are
+// taken LUCK_LINKS at a time.
+static void add_expected(const struct report_sources *sources, struct luck_span *spans,
+                         size_t spans_count)
+{
+    struct link_view link, first;
+    for (uint32_t height = sharechain_tip_height(sources->sharechain);
+         height > 0 && sharechain_link_at(sources->sharechain, height, &link);
+         height = first.height - 1) {
+        double work = block_work_at(sources, &link);
+        if (height <= LUCK_LINKS ||
+            !sharechain_link_at(sources->sharechain, height - LUCK_LINKS + 1, &first) ||
+            block_work_at(sources, &first) != work ||
+            !is_in_same_spans(spans, spans_count, &first, &link))
+            first = link;
+        struct u256 credits = u256_subtract(&link.credits_to, &first.credits_to);
+        credits = u256_add(&credits, &first.credits);
+        double part = work > 0 ? u256_to_double(&credits) / work : 0;
+        for (size_t i = 0; i < spans_count; i++)
+            spans[i].expected += (int64_t)link.time >= spans[i].since ? part : 0;
+    }
+}
+
+static void add_found(const struct report_sources *sources, struct luck_span *spans,
+                      size_t spans_count)
+{
+    for (size_t i = 0; i < payout_book_count(sources->payout_book); i++) {
+        const struct paid_block *paid = payout_book_get(sources->payout_book, i);
+        for (size_t j = 0; j < spans_count; j++)
+            spans[j].found += (int64_t)paid->time >= spans[j].since ? 1 : 0;
+    }
+    for (size_t i = 0; i < sources->blocks->count; i++) {
+        const struct found_block *block = &sources->blocks->items[i];
+        for (size_t j = 0; j < spans_count && !block->is_solo; j++)
+            spans[j].found_here += block->found_at >= spans[j].since ? 1 : 0;
+    }
+}
+
+static void put_spans(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    (void)parent;
+    struct luck_span spans[] = {{.name = "day", .length_s = DAY_S},
+                                {.name = "week", .length_s = 7 * DAY_S},
+                                {.name = "all"}};
+    const size_t count = sizeof(spans) / sizeof(spans[0]);
+    int64_t now = wall_seconds(net_loop_now(sources->loop).wall);
+    struct link_view first;
+    bool has_first = sharechain_link_at(sources->sharechain, report_first_known(sources), &first);
+    // Earlier work is unknown, so earlier blocks do not count.
+    int64_t known_since = has_first ? (int64_t)first.time : now;
+    for (size_t i = 0; i < count; i++) {
+        int64_t begin = spans[i].length_s == 0 ? 0 : now - spans[i].length_s;
+        spans[i].since = begin > known_since ? begin : known_since;
+    }
+    add_expected(sources, spans, count);
+    add_found(sources, spans, count);
+    for (size_t i = 0; i < count; i++) {
+        spans[i].luck = spans[i].expected > 0 ? (double)spans[i].found / spans[i].expected : NAN;
+        SINK_PUT(sink, &spans[i]);
+    }
+}
+
+static const struct column luck_columns[] = {LIST("spans", put_spans, span_schema, NULL)};
+static const struct schema luck_schema = SCHEMA(report_call, luck_columns, .name = "Luck");
+
+const struct report_document report_luck_document = {
+    .route = {.name = "luck",
+              .path = "luck",
+              .summary =
+                  "Found blocks compared with those that the credited work finds on average.",
+              .doc = "Counted since the oldest link whose credits are known.",
+              .schema = &luck_schema},
+    .life_ms = 2000,
+
+};
