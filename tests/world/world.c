@@ -133,3 +133,11 @@ const char *world_folder(const struct world *world)
 {
     return world->folder;
 }
+
+void world_assert_contains(const char *text, const char *part, const char *file, int line)
+{
+    if (strstr(text, part) != NULL)
+        return;
+    print_error("\"%s\" is not in: %s\n", part, text);
+    _fail(file, line);
+}

@@ -51,6 +51,10 @@ void world_keep_waiting(struct world *world, int64_t since, int64_t limit_ms, co
 // Milliseconds since the world began.
 int64_t world_elapsed(const struct world *world);
 
+// Fails the test, and prints the text, unless it contains the part.
+#define assert_contains(text, part) world_assert_contains(text, part, __FILE__, __LINE__)
+void world_assert_contains(const char *text, const char *part, const char *file, int line);
+
 // Seeded random numbers and a silent log.
 const struct env *world_env(struct world *world);
 // A temporary folder, removed with the world.

@@ -8,9 +8,8 @@
 #include "testnet/devchain/http.h"
 #include "testnet/devchain/open_script.h"
 
-#define RPC_PORT     8332
 #define PEERS_MAX    8
-#define TRANSACTIONS 2 // in a block, so that it has fees and a merkle branch
+#define TRANSACTIONS 2 // in each template, so that it has fees and a merkle branch
 
 #define SHA256D_LINK_BITS 0x2000ffffu // 256 hashes
 #define SCRYPT_LINK_BITS  0x2007ffffu // 32
@@ -45,11 +44,19 @@ static bool copy_blocks(const struct coin_daemon *from, struct coin_daemon *to)
     return chain_tip(to->core->chain) != old_tip;
 }
 
+static void refill_mempool(struct daemon *core)
+{
+    size_t waiting = mempool_count(core->mempool);
+    if (waiting < TRANSACTIONS)
+        generator_add(core->generator, core->chain, core->mempool, TRANSACTIONS - waiting);
+}
+
 static void relay(void *context) // NOLINT(misc-no-recursion): ends when all have the blocks
 {
     struct coin_daemon *daemon = context;
     if (daemon->server == NULL)
         return;
+    refill_mempool(daemon->core);
     http_wake(daemon->server);
     for (size_t i = 0; i < daemon->peers_count; i++) {
         struct coin_daemon *peer = daemon->peers[i];
@@ -68,7 +75,7 @@ static void relay_both_ways(struct coin_daemon *daemon)
 void coin_daemon_start(struct coin_daemon *daemon)
 {
     const struct http_options options = {.bind = "0.0.0.0",
-                                         .port = RPC_PORT,
+                                         .port = COIN_DAEMON_PORT,
                                          .password = daemon->login,
                                          .tick_ms = 5 * SECOND,
                                          .requested = relay,
@@ -128,7 +135,7 @@ struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const
     struct coin_daemon *daemon = memory_new(1, sizeof *daemon);
     daemon->world = world;
     daemon->loop = host_loop(host);
-    daemon->url = world_text(world, "http://%s:%d/", host_ip(host), RPC_PORT);
+    daemon->url = world_text(world, "http://%s:%d/", host_ip(host), COIN_DAEMON_PORT);
     daemon->core = daemon_new(world_env(world), &options, net_loop_now(daemon->loop), error);
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);

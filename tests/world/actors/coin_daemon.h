@@ -7,6 +7,8 @@
 #include "testnet/devchain/fault.h"
 #include "tests/world/world.h"
 
+#define COIN_DAEMON_PORT 8332
+
 // Blocks are cheap, and still harder than the links of coin_daemon_pool.
 #define COIN_DAEMON_SHA256D_BITS 0x1f03ffffu // 16384 hashes
 #define COIN_DAEMON_SCRYPT_BITS  0x2000ffffu // 256

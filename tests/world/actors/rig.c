@@ -202,7 +202,14 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
 
 struct rig *rig_start(struct shoal *node, const char *name)
 {
-    struct rig *rig = rig_new(node, &(struct rig_options){.name = name});
+    return rig_start_with(node, name, RIG_V1, NULL);
+}
+
+struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protocol protocol,
+                           const char *password)
+{
+    const struct rig_options options = {.name = name, .protocol = protocol, .password = password};
+    struct rig *rig = rig_new(node, &options);
     if (!rig_connect(rig))
         fail_msg("the miner %s cannot connect: %s", name, rig->error);
     world_until(rig->world, rig_has_job(rig), MINUTE);

@@ -36,6 +36,9 @@ const char *owner_address(struct world *world, const char *chain, const char *na
 
 // A miner of Stratum V1 that has a job of the node; the test fails if it gets none.
 struct rig *rig_start(struct shoal *node, const char *name);
+// The same with a protocol and a password as in struct rig_options.
+struct rig *rig_start_with(struct shoal *node, const char *name, enum rig_protocol protocol,
+                           const char *password);
 // A miner that is not connected yet.
 struct rig *rig_new(struct shoal *node, const struct rig_options *options);
 // Advances until the login has ended; true if it succeeded. The node may have no job yet.

@@ -1,0 +1,232 @@
+// When miners of a node without own work go to a fall-back pool, and when they return.
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/command.h"
+
+#define AFTER_MS (20 * SECOND) // the defaults of upstream-after and upstream-back
+#define BACK_MS  (5 * MINUTE)
+
+static struct foreign_pool *add_fall_back(const struct scene *scene)
+{
+    struct foreign_pool *other = foreign_pool_new(scene->world, "other");
+    shoal_configure(scene->node, "upstream-url = %s", foreign_pool_url(other));
+    return other;
+}
+
+// Starts the node while its daemon is down, and connects the scene's miner.
+static void start_without_work(struct scene *scene)
+{
+    coin_daemon_stop(scene->daemon);
+    shoal_start(scene->node);
+    scene->rig = rig_new(scene->node, &(struct rig_options){.name = "ana.rig"});
+    assert_true(rig_connect(scene->rig));
+}
+
+static void assert_mines_for(struct world *world, struct rig *rig, struct foreign_pool *other)
+{
+    size_t before = foreign_pool_credited(other, rig_user(rig));
+    world_until(world, rig_works_on(rig, foreign_pool_tip(other)), MINUTE);
+    rig_submit(rig, SHARE_FOREIGN);
+    assert_int_equal(foreign_pool_credited(other, rig_user(rig)), before + 1);
+}
+
+static void assert_mines_for_its_node(const struct scene *scene, struct rig *rig)
+{
+    int64_t before = integer_at(shoal_ask(scene->node, "status"), "found.links");
+    assert_true(rig_works_on(rig, coin_daemon_tip(scene->daemon).id));
+    rig_submit(rig, SHARE_LINK);
+    assert_int_equal(integer_at(shoal_ask(scene->node, "status"), "found.links"), before + 1);
+}
+
+WORLD_TEST(miners_of_each_protocol_leave_and_return_on_their_connections)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    scene_start(&scene);
+    struct rig *rigs[] = {scene.rig,
+                          rig_start_with(scene.node, "ana.standard", RIG_V2_STANDARD, NULL),
+                          rig_start_with(scene.node, "ben.extended", RIG_V2_EXTENDED, NULL)};
+
+    coin_daemon_stop(scene.daemon);
+    for (size_t i = 0; i < 3; i++)
+        assert_mines_for(world, rigs[i], other);
+    assert_int_equal(foreign_pool_counts(other).rejected, 0);
+
+    coin_daemon_start(scene.daemon);
+    world_until(world, foreign_pool_counts(other).open == 0, BACK_MS + MINUTE);
+    for (size_t i = 0; i < 3; i++)
+        assert_mines_for_its_node(&scene, rigs[i]);
+    assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "stratum.connections"), 3);
+}
+
+WORLD_TEST(miners_leave_and_return_at_the_configured_times)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    scene_start(&scene);
+    world_advance(world, 10 * MINUTE);
+
+    // The time counts from the last poll that the daemon answered.
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, AFTER_MS / 2);
+    assert_int_equal(foreign_pool_counts(other).connections, 0);
+    world_advance(world, AFTER_MS / 2 + SECOND);
+    assert_true(rig_works_on(scene.rig, foreign_pool_tip(other)));
+
+    coin_daemon_start(scene.daemon);
+    scene_await_work(scene.node);
+    world_advance(world, BACK_MS - 5 * SECOND);
+    assert_in_range(integer_at(shoal_ask(scene.node, "status"), "upstream.back_s"), 0, 5);
+    assert_mines_for(world, scene.rig, other);
+    world_advance(world, 6 * SECOND);
+    assert_mines_for_its_node(&scene, scene.rig);
+}
+
+WORLD_TEST(miners_return_at_once_when_the_fall_back_pool_fails)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    start_without_work(&scene);
+    assert_mines_for(world, scene.rig, other);
+    coin_daemon_start(scene.daemon);
+    scene_await_work(scene.node);
+
+    foreign_pool_stop(other);
+    world_advance(world, 10 * SECOND);
+    assert_mines_for_its_node(&scene, scene.rig);
+}
+
+WORLD_TEST(operator_sees_where_the_miners_work)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    scene_start(&scene);
+    coin_daemon_stop(scene.daemon);
+    assert_mines_for(world, scene.rig, other);
+
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "banner.text"),
+                        "No coin daemon is ready. Miners work for other.");
+    assert_false(truth_at(status, "stratum.is_paused"));
+    assert_string_equal(text_at(status, "upstream.pool"), foreign_pool_url(other));
+    assert_string_equal(text_at(shoal_ask(scene.node, "miners"), "miners.0.upstream"),
+                        foreign_pool_url(other));
+    assert_int_equal(shoal_logged(scene.node, "do not pay the miner's address directly"), 1);
+}
+
+WORLD_TEST(node_that_starts_without_work_serves_early_and_late_miners)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    start_without_work(&scene);
+    assert_mines_for(world, scene.rig, other);
+
+    world_advance(world, 2 * MINUTE);
+    assert_mines_for(world, rig_start(scene.node, "ben.late"), other);
+    assert_mines_for(world, scene.rig, other);
+}
+
+WORLD_TEST(drained_node_has_no_fall_back)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    start_without_work(&scene);
+    assert_mines_for(world, scene.rig, other);
+
+    shoal_run(scene.node, "drain");
+    world_advance(world, MINUTE);
+    assert_int_equal(foreign_pool_counts(other).open, 0);
+    assert_false(rig_is_connected(scene.rig));
+    assert_false(rig_connect(scene.rig));
+
+    shoal_run(scene.node, "undrain");
+    assert_true(rig_connect(scene.rig));
+    assert_mines_for(world, scene.rig, other);
+}
+
+// The daemon is ready long before the share-chain.
+WORLD_TEST(miners_work_elsewhere_until_the_share_chain_is_synchronised)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *peer = scene.node;
+    for (int i = 0; i < 4; i++)
+        rig_submit(scene.rig, SHARE_LINK);
+    scene.node = scene_add_node(&scene, "new");
+    struct foreign_pool *other = add_fall_back(&scene);
+    shoal_seed(scene.node, peer);
+    world_cut(world, shoal_host(scene.node), shoal_host(peer));
+    shoal_start(scene.node);
+    rig_move(scene.rig, scene.node);
+    assert_true(rig_connect(scene.rig));
+    assert_mines_for(world, scene.rig, other);
+    assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "daemons.ready"), 1);
+
+    world_heal(world);
+    scene_await_work(scene.node);
+    world_advance(world, BACK_MS + SECOND);
+    assert_mines_for_its_node(&scene, scene.rig);
+    assert_int_equal(integer_at(shoal_ask(peer, "status"), "tip.height"), 5);
+}
+
+// Without work from anywhere, miners must fail over by themselves.
+static void assert_miners_are_given_up(const struct scene *scene, struct foreign_pool *other)
+{
+    world_advance(scene->world, AFTER_MS + 30 * SECOND);
+    assert_true(rig_is_connected(scene->rig));
+    assert_contains(text_at(shoal_ask(scene->node, "status"), "stratum.pause_effect"),
+                    "wait for work of a fall-back pool");
+
+    world_advance(scene->world, 35 * SECOND);
+    assert_false(rig_is_connected(scene->rig));
+    assert_false(rig_connect(scene->rig));
+    struct json_value status = shoal_ask(scene->node, "status");
+    assert_true(truth_at(status, "stratum.is_paused"));
+    assert_contains(text_at(status, "stratum.pause_effect"), "backup pool");
+    assert_contains(text_at(status, "upstream.problem"), foreign_pool_url(other));
+}
+
+static void assert_miners_are_served_again(const struct scene *scene, struct foreign_pool *other)
+{
+    world_until(scene->world, !truth_at(shoal_ask(scene->node, "status"), "stratum.is_paused"),
+                200 * SECOND);
+    assert_true(rig_connect(scene->rig));
+    assert_mines_for(scene->world, scene->rig, other);
+}
+
+WORLD_TEST(miners_are_refused_while_the_only_pool_is_down)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    foreign_pool_stop(other);
+    start_without_work(&scene);
+    assert_miners_are_given_up(&scene, other);
+    foreign_pool_start(other);
+    assert_miners_are_served_again(&scene, other);
+}
+
+// As ckpool does while its own daemon is down.
+WORLD_TEST(miners_are_refused_while_the_only_pool_refuses_all_users)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    foreign_pool_settings(other)->fault = FOREIGN_REFUSES;
+    start_without_work(&scene);
+    assert_miners_are_given_up(&scene, other);
+    foreign_pool_settings(other)->fault = FOREIGN_WORKS;
+    assert_miners_are_served_again(&scene, other);
+}
+
+// Otherwise miners would continue with the last work of the old process, which is soon worthless.
+WORLD_TEST(upgrade_without_a_daemon_leads_to_the_fall_back_pool)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *other = add_fall_back(&scene);
+    scene_start(&scene);
+    coin_daemon_stop(scene.daemon);
+    assert_true(shoal_upgrade(scene.node));
+    assert_mines_for(world, scene.rig, other);
+
+    assert_true(shoal_upgrade(scene.node));
+    foreign_pool_send_job(other, true);
+    assert_mines_for(world, scene.rig, other);
+}
