@@ -163,8 +163,7 @@ static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
     if (node->access == NULL)
         return false;
     snprintf(error, NODE_ERROR_SIZE, "the system provides no thread");
-    if (!access_serve(node->access, core->loop))
-        return false;
+    access_serve(node->access, core->loop);
     node->sources = report_sources_of(&node->mining, &node->upgrade);
     node->sources.access = node->access;
     node->meter = meter_new(&node->sources, node->options.log_output);

@@ -4,7 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/io/net/worker.h"
+#include "node/base/ring.h"
+#include "node/io/net/lane.h"
 
 #define KEYS_PER_RUN 8 // made in advance while no handshake waits
 
@@ -18,9 +19,9 @@ struct handshake_answer {
     struct v2_noise_keys keys;
 };
 
-// What the worker thread uses. The loop does not touch it while `is_running`.
+// What the lane's thread uses. The loop does not touch it while `is_running`.
 struct run {
-    struct env env; // a copy: the run may end after the node
+    struct env env;
     uint8_t authority_secret[CURVE_SECRET_SIZE];
     struct v2_noise_server server;
     struct v2_key_stock stock;
@@ -33,13 +34,14 @@ struct run {
 struct handshakes {
     struct handshakes_options options;
     char authority[V2_URL_KEY_SIZE];
-    struct net_worker *worker;
-    struct hello *waiting; // ring buffer
-    size_t waiting_first, waiting_count;
+    struct net_lane *lane;
+    // Hellos wait here, not in the lane: the loop takes a few per turn, and skips the sessions that
+    // have closed meanwhile.
+    struct hello *waiting;
+    struct ring ring;
     struct wall_time now; // of the latest hello
     struct run run;
     bool is_running;
-    bool is_freed; // by the node; the end of the run frees the memory
 };
 
 static void renew_certificate(struct run *run)
@@ -53,10 +55,10 @@ static void renew_certificate(struct run *run)
     assert(is_signed);
 }
 
-static void run_work(void *request)
+static void run_work(void *data, struct net_call *call)
 {
-    struct handshakes *handshakes = request;
-    struct run *run = &handshakes->run;
+    struct run *run = data;
+    (void)call;
     for (size_t i = 0; run->count == 0 && i < KEYS_PER_RUN; i++)
         v2_key_stock_add(&run->stock, &run->env);
     if (run->count > 0)
@@ -69,73 +71,58 @@ static void run_work(void *request)
     }
 }
 
-static void destroy(struct handshakes *handshakes)
-{
-    free(handshakes->waiting);
-    sodium_memzero(handshakes, sizeof(*handshakes));
-    free(handshakes);
-}
-
 static void start(struct handshakes *handshakes);
 
-static void on_done(void *request, bool was_run)
+static void on_done(void *context, void *data)
 {
-    struct handshakes *handshakes = request;
-    struct run *run = &handshakes->run;
+    struct handshakes *handshakes = context;
+    struct run *run = data;
     const struct handshakes_options *options = &handshakes->options;
-    for (size_t i = 0; was_run && !handshakes->is_freed && i < run->count; i++)
+    for (size_t i = 0; i < run->count; i++)
         options->answered(options->context, run->hellos[i].session, run->answers[i].bytes,
                           &run->answers[i].keys);
     sodium_memzero(run->answers, sizeof(run->answers));
+    run->count = 0;
     handshakes->is_running = false; // only after the answers: one of them may add the next hello
-    if (handshakes->is_freed)
-        destroy(handshakes);
-    else
-        start(handshakes);
+    start(handshakes);
 }
 
-// Copies the oldest hellos and returns how many places of the queue they take. They stay there
-// until the worker has accepted the run.
-static size_t fill_run(const struct handshakes *handshakes, struct run *run)
+// Takes the oldest hellos of open sessions.
+static void fill_run(struct handshakes *handshakes, struct run *run)
 {
     const struct handshakes_options *options = &handshakes->options;
-    size_t i = 0;
     run->now = handshakes->now;
-    run->count = 0;
-    for (; i < handshakes->waiting_count && run->count < HANDSHAKES_TURN_MAX; i++) {
+    while (handshakes->ring.count > 0 && run->count < HANDSHAKES_TURN_MAX) {
         const struct hello *hello =
-            &handshakes->waiting[(handshakes->waiting_first + i) % HANDSHAKES_WAITING_MAX];
+            &handshakes->waiting[ring_pop(&handshakes->ring, HANDSHAKES_WAITING_MAX)];
         if (options->is_open(options->context, hello->session))
             run->hellos[run->count++] = *hello;
     }
-    return i;
 }
 
 static void start(struct handshakes *handshakes)
 {
     struct run *run = &handshakes->run;
     if (handshakes->is_running ||
-        (handshakes->waiting_count == 0 && run->stock.count == V2_KEY_STOCK_MAX))
+        (handshakes->ring.count == 0 && run->stock.count == V2_KEY_STOCK_MAX))
         return;
-    size_t count = fill_run(handshakes, run);
+    fill_run(handshakes, run);
+    const struct net_task task = {
+        .run = run_work, .done = on_done, .context = handshakes, .data = run};
     // Fails only without a thread. The hellos then wait for the next one, or for the end of their
     // sessions.
-    if (!net_worker_submit(handshakes->worker, run_work, on_done, handshakes))
-        return;
-    handshakes->is_running = true;
-    handshakes->waiting_first = (handshakes->waiting_first + count) % HANDSHAKES_WAITING_MAX;
-    handshakes->waiting_count -= count;
+    handshakes->is_running = net_lane_submit(handshakes->lane, &task);
 }
 
 bool handshakes_add(struct handshakes *handshakes, uint64_t session,
                     const uint8_t hello[V2_NOISE_HELLO_SIZE], struct now now)
 {
-    if (handshakes->waiting_count == HANDSHAKES_WAITING_MAX)
+    if (handshakes->ring.count == HANDSHAKES_WAITING_MAX)
         return false;
-    size_t place = (handshakes->waiting_first + handshakes->waiting_count) % HANDSHAKES_WAITING_MAX;
-    handshakes->waiting[place].session = session;
-    memcpy(handshakes->waiting[place].bytes, hello, V2_NOISE_HELLO_SIZE);
-    handshakes->waiting_count++;
+    struct hello *waiting =
+        &handshakes->waiting[ring_push(&handshakes->ring, HANDSHAKES_WAITING_MAX)];
+    waiting->session = session;
+    memcpy(waiting->bytes, hello, V2_NOISE_HELLO_SIZE);
     handshakes->now = now.wall;
     start(handshakes);
     return true;
@@ -147,7 +134,8 @@ struct handshakes *handshakes_new(const struct handshakes_options *options)
     struct handshakes *handshakes = memory_new(1, sizeof(*handshakes));
     handshakes->options = *options;
     handshakes->waiting = memory_new(HANDSHAKES_WAITING_MAX, sizeof(*handshakes->waiting));
-    handshakes->worker = net_worker_new(options->loop, 1);
+    handshakes->lane = net_lane_new(
+        &(struct net_lane_options){.loop = options->loop, .load_max = 1, .is_low_priority = true});
     struct run *run = &handshakes->run;
     run->env = *options->env;
     memcpy(run->authority_secret, options->authority_secret, CURVE_SECRET_SIZE);
@@ -163,10 +151,10 @@ void handshakes_free(struct handshakes *handshakes)
 {
     if (handshakes == NULL)
         return;
-    handshakes->is_freed = true;
-    net_worker_free(handshakes->worker);
-    if (!handshakes->is_running)
-        destroy(handshakes);
+    (void)net_lane_free(handshakes->lane, NET_LANE_FOREVER);
+    free(handshakes->waiting);
+    sodium_memzero(handshakes, sizeof(*handshakes));
+    free(handshakes);
 }
 
 const char *handshakes_authority(const struct handshakes *handshakes)

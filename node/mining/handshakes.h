@@ -1,4 +1,4 @@
-// Answers the handshakes of Stratum V2 on a worker thread. One takes as much CPU as ten shares, so
+// Answers the handshakes of Stratum V2 on another thread. One takes as much CPU as ten shares, so
 // thousands of miners that return after an outage would otherwise delay those that mine.
 //
 // Owns the node's keys: the authority key (authority_file.h), the static key, which lasts until the
@@ -11,7 +11,8 @@
 #include "stratum/v2_noise.h"
 #include "stratum/v2_url.h"
 
-// The engine admits 4000 connections at once, then 1000 a second; a worker answers more than that.
+// The engine admits 4000 connections at once, then 1000 a second; one thread answers more than
+// that.
 #define HANDSHAKES_WAITING_MAX 16384
 #define HANDSHAKES_TURN_MAX    4 // answers in one turn of the loop
 
@@ -19,7 +20,7 @@ struct handshakes;
 
 struct handshakes_options {
     struct net_loop *loop;
-    const struct env *env; // copied; its random numbers are also used on the worker thread
+    const struct env *env;           // copied; its random numbers are also used on that thread
     const uint8_t *authority_secret; // CURVE_SECRET_SIZE bytes, valid; copied
     // Called on the loop, in the order of handshakes_add. `answer` and `keys` are borrowed.
     void (*answered)(void *context, uint64_t session, const uint8_t answer[V2_NOISE_ANSWER_SIZE],

@@ -2,22 +2,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/io/net/worker.h"
+#include "node/io/net/lane.h"
 #include "node/coin/pow/scrypt.h"
 
 #define BATCH_HEADERS_MAX 16
-#define BATCHES           2
-#define QUEUE_MAX         4096
-
-struct hash_request {
-    uint64_t token;
-    uint8_t header[HEADER_SIZE];
-};
+#define THREADS           2
+#define QUEUE_MAX         4096 // headers
 
 struct header_batch {
-    struct hasher *hasher;
-    struct pow_memory *memory;
-    bool is_running;
+    struct pow_memory *const *memories; // one for each thread
     size_t count;
     uint64_t tokens[BATCH_HEADERS_MAX];
     uint8_t headers[BATCH_HEADERS_MAX][HEADER_SIZE];
@@ -28,35 +21,26 @@ struct hasher {
     struct net_loop *loop;
     hasher_done *done;
     void *context;
-    struct net_worker *worker;
-    struct header_batch batches[BATCHES];
-    struct hash_request *queue; // ring buffer
-    size_t queue_first, queue_count;
-    bool is_freed; // the node is closed; the last running batch frees the hasher
-    unsigned running;
+    struct net_lane *lane;
+    struct pow_memory *memories[THREADS];
+    size_t batch_size;            // as many headers as SIMD hashes at once
+    size_t batches_count;         // in the lane
+    struct header_batch *filling; // NULL if no header waits outside the lane
 };
-
-static void hasher_destroy(struct hasher *hasher)
-{
-    for (size_t i = 0; i < BATCHES; i++)
-        pow_memory_free(hasher->batches[i].memory);
-    free(hasher->queue);
-    free(hasher);
-}
 
 struct hasher *hasher_new(struct net_loop *loop, enum pow_kind pow, hasher_done *done,
                           void *context)
 {
     struct hasher *hasher = memory_new(1, sizeof(*hasher));
-    hasher->loop = loop;
-    hasher->done = done;
-    hasher->context = context;
-    hasher->queue = memory_new(QUEUE_MAX, sizeof(*hasher->queue));
-    hasher->worker = net_worker_new(loop, BATCHES);
-    for (size_t i = 0; i < BATCHES; i++) {
-        hasher->batches[i].hasher = hasher;
-        hasher->batches[i].memory = pow_memory_new(pow);
-    }
+    *hasher = (struct hasher){.loop = loop, .done = done, .context = context};
+    hasher->batch_size = scrypt_lanes() < BATCH_HEADERS_MAX ? scrypt_lanes() : BATCH_HEADERS_MAX;
+    const struct net_lane_options options = {.loop = loop,
+                                             .load_max = QUEUE_MAX + THREADS * BATCH_HEADERS_MAX,
+                                             .threads_max = THREADS,
+                                             .is_low_priority = true};
+    hasher->lane = net_lane_new(&options);
+    for (size_t i = 0; i < THREADS; i++)
+        hasher->memories[i] = pow_memory_new(pow);
     return hasher;
 }
 
@@ -64,75 +48,65 @@ void hasher_free(struct hasher *hasher)
 {
     if (hasher == NULL)
         return;
-    hasher->is_freed = true;
-    net_worker_free(hasher->worker);
-    if (hasher->running == 0)
-        hasher_destroy(hasher);
+    (void)net_lane_free(hasher->lane, NET_LANE_FOREVER);
+    for (size_t i = 0; i < THREADS; i++)
+        pow_memory_free(hasher->memories[i]);
+    free(hasher->filling);
+    free(hasher);
 }
 
-static void batch_run(void *request)
+static void run_batch(void *data, struct net_call *call)
 {
-    struct header_batch *batch = request;
-    pow_hash_many(batch->memory, (const uint8_t(*)[HEADER_SIZE])batch->headers, batch->count,
-                  batch->hashes);
+    struct header_batch *batch = data;
+    pow_hash_many(batch->memories[net_call_thread(call)],
+                  (const uint8_t(*)[HEADER_SIZE])batch->headers, batch->count, batch->hashes);
 }
 
-static void hasher_start(struct hasher *hasher);
+static void on_batch_done(void *context, void *data);
 
-static void batch_done(void *request, bool was_run)
+// A batch fills up only while all threads are busy. If the lane refuses it, it stays for the next
+// call.
+static void submit_if_due(struct hasher *hasher)
 {
-    struct header_batch *batch = request;
-    struct hasher *hasher = batch->hasher;
-    hasher->running--;
-    if (hasher->is_freed) {
-        if (hasher->running == 0)
-            hasher_destroy(hasher);
+    struct header_batch *batch = hasher->filling;
+    if (batch == NULL || (batch->count < hasher->batch_size && hasher->batches_count >= THREADS))
         return;
-    }
+    const struct net_task task = {.run = run_batch,
+                                  .done = on_batch_done,
+                                  .free_data = free,
+                                  .context = hasher,
+                                  .data = batch,
+                                  .load = batch->count};
+    if (!net_lane_submit(hasher->lane, &task))
+        return;
+    hasher->filling = NULL;
+    hasher->batches_count++;
+}
+
+static void on_batch_done(void *context, void *data)
+{
+    struct hasher *hasher = context;
+    struct header_batch *batch = data;
     struct now now = net_loop_now(hasher->loop);
-    for (size_t i = 0; was_run && i < batch->count; i++)
+    for (size_t i = 0; i < batch->count; i++)
         hasher->done(hasher->context, batch->tokens[i], &batch->hashes[i], now);
-    batch->is_running = false; // only after the results: a result may add the next request
-    hasher_start(hasher);
-}
-
-// Copies the oldest requests. They stay in the queue until the worker has accepted the batch.
-static void batch_fill(const struct hasher *hasher, struct header_batch *batch)
-{
-    size_t lanes = scrypt_lanes() < BATCH_HEADERS_MAX ? scrypt_lanes() : BATCH_HEADERS_MAX;
-    batch->count = hasher->queue_count < lanes ? hasher->queue_count : lanes;
-    for (size_t i = 0; i < batch->count; i++) {
-        const struct hash_request *request = &hasher->queue[(hasher->queue_first + i) % QUEUE_MAX];
-        batch->tokens[i] = request->token;
-        memcpy(batch->headers[i], request->header, HEADER_SIZE);
-    }
-}
-
-static void hasher_start(struct hasher *hasher)
-{
-    for (size_t i = 0; i < BATCHES && hasher->queue_count > 0; i++) {
-        struct header_batch *batch = &hasher->batches[i];
-        if (batch->is_running)
-            continue;
-        batch_fill(hasher, batch);
-        // The worker's queue has room for every batch, so this fails only without a thread. The
-        // requests then wait for the next call.
-        if (!net_worker_submit(hasher->worker, batch_run, batch_done, batch))
-            return;
-        batch->is_running = true;
-        hasher->running++;
-        hasher->queue_first = (hasher->queue_first + batch->count) % QUEUE_MAX;
-        hasher->queue_count -= batch->count;
-    }
+    free(batch);
+    hasher->batches_count--; // only after the results, so that requests that they add share a batch
+    submit_if_due(hasher);
 }
 
 void hasher_add(struct hasher *hasher, uint64_t token, const uint8_t header[HEADER_SIZE])
 {
-    if (hasher->queue_count == QUEUE_MAX)
+    submit_if_due(hasher); // makes room if the lane has refused a full batch
+    if (hasher->filling == NULL) {
+        hasher->filling = memory_new(1, sizeof(*hasher->filling));
+        hasher->filling->memories = hasher->memories;
+    }
+    struct header_batch *batch = hasher->filling;
+    if (batch->count == hasher->batch_size)
         return;
-    size_t place = (hasher->queue_first + hasher->queue_count) % QUEUE_MAX;
-    hasher->queue[place].token = token;
-    memcpy(hasher->queue[place].header, header, HEADER_SIZE);
-    hasher->queue_count++;
-    hasher_start(hasher);
+    batch->tokens[batch->count] = token;
+    memcpy(batch->headers[batch->count], header, HEADER_SIZE);
+    batch->count++;
+    submit_if_due(hasher);
 }

@@ -1,5 +1,5 @@
 // Computes slow proofs of work (scrypt) for the Stratum engine or sync. Collects headers into
-// batches, one header per SIMD lane, and hashes them on worker threads.
+// batches, one header per SIMD lane, and hashes them on two threads.
 #ifndef SHOAL_NODE_MINING_HASHER_H
 #define SHOAL_NODE_MINING_HASHER_H
 

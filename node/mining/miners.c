@@ -27,17 +27,9 @@ struct miner_socket {
     bool is_paused;   // by the engine, which must receive nothing meanwhile
 };
 
-static struct hash256 session_key(uint64_t session)
-{
-    struct hash256 key = {{0}};
-    memcpy(key.bytes, &session, sizeof(session));
-    return key;
-}
-
 static struct miner_socket *find_socket(const struct node_miners *miners, uint64_t session)
 {
-    struct hash256 key = session_key(session);
-    return map_find(miners->sockets, &key);
+    return map_find_number(miners->sockets, session);
 }
 
 struct net_connection *miners_connection(const struct node_miners *miners, uint64_t session)
@@ -69,8 +61,7 @@ static void on_drained(void *context, struct net_connection *connection)
 
 static void forget_session(struct miner_socket *socket)
 {
-    struct hash256 key = session_key(socket->session);
-    map_remove(socket->miners->sockets, &key);
+    map_remove_number(socket->miners->sockets, socket->session);
     socket->session = 0;
 }
 
@@ -145,8 +136,7 @@ static void log_refused(struct node_miners *miners, const struct stratum_peer *p
 
 static void add_socket(struct miner_socket *socket)
 {
-    struct hash256 key = session_key(socket->session);
-    map_set(socket->miners->sockets, &key, socket);
+    map_set_number(socket->miners->sockets, socket->session, socket);
 }
 
 // Returns NULL if the engine refuses the miner.

@@ -16,7 +16,7 @@
 #define TOKEN_BEGIN "shoal_"
 #define SCHEME      "Bearer "
 
-#define QUEUE_SIZE_MAX (4 * LOCKOUT_SAVED_MAX)
+#define QUEUE_SIZE_MAX (8 * LOCKOUT_SAVED_MAX)
 #define LAST_WAIT_MS   3000
 
 int access_lock(const struct access *access)
@@ -56,12 +56,7 @@ static bool open_parts(struct access *access, const char *data, char error[API_P
     access->book = access_book_read(access->path, error);
     if (access->book == NULL)
         return false;
-    const struct net_writer_options options = {.queue_size_max = QUEUE_SIZE_MAX};
-    access->writer = net_writer_new(&options);
-    if (access->writer == NULL) {
-        snprintf(error, API_PROBLEM_SIZE, "accounts: cannot start a thread");
-        return false;
-    }
+    access->writer = net_lane_new(&(struct net_lane_options){.load_max = QUEUE_SIZE_MAX});
     snprintf(path, sizeof(path), "%s/audit.log", data);
     access->audit = audit_open(path, AUDIT_SIZE_MAX, access->writer, error);
     if (access->audit == NULL)
@@ -90,8 +85,10 @@ void access_close(struct access *access)
     if (access == NULL)
         return;
     bool is_idle = access_tasks_close(access, LAST_WAIT_MS);
+    if (access->writer != NULL && is_idle)
+        (void)net_lane_wait(access->writer, LAST_WAIT_MS);
     // Not freed: the thread of an unresponsive disk still uses it, and the process is about to end.
-    if (!net_writer_free(access->writer, is_idle ? LAST_WAIT_MS : 0) || !is_idle)
+    if (!is_idle || !net_lane_free(access->writer, 0))
         return;
     access_book_free(access->book);
     buffer_clear(&access->saved_locks);

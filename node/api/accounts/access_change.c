@@ -54,14 +54,14 @@ static bool take_back(const struct access *access, struct access_change *change,
 // First writes the new file and the audit line, which can fail on a full disk, then renames the
 // file, which cannot.
 bool access_change_save(const struct access *access, struct access_change *change,
-                        struct net_blocking_call *call)
+                        struct net_call *call)
 {
     struct api_problem *problem = &change->problem;
     bool has_book = change->book != NULL;
     if (has_book && !access_book_prepare(access->path, change->book, problem))
         return false;
     bool is_written = write_line(access, change, "done", problem);
-    bool is_awaited = is_written && (call == NULL || net_blocking_commit(call));
+    bool is_awaited = is_written && (call == NULL || net_call_commit(call));
     if (!is_awaited && has_book)
         private_file_abandon(access->path);
     if (!is_awaited)

@@ -1,8 +1,10 @@
 // Saves lock-outs beside accounts.json, so that a restart does not help an attacker. The file
 // contains no names or addresses.
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
+#include "node/base/memory.h"
 #include "node/io/private_file.h"
 
 static void locks_path(const struct access *access, char path[ACCESS_PATH_SIZE])
@@ -30,21 +32,36 @@ struct lockout *access_logins(struct access *access, struct now now)
     return access->logins;
 }
 
-// Runs on the writer's thread.
-static bool write_locks(void *context, const void *data, size_t size)
+struct locks_file {
+    char path[ACCESS_PATH_SIZE];
+    struct buffer bytes;
+};
+
+static void write_locks(void *data, struct net_call *call)
 {
-    const struct access *access = context;
-    char path[ACCESS_PATH_SIZE], error[PRIVATE_FILE_ERROR_SIZE];
-    locks_path(access, path);
-    return private_file_write(path, data, size, error);
+    const struct locks_file *file = data;
+    char error[PRIVATE_FILE_ERROR_SIZE];
+    (void)call;
+    (void)private_file_write(file->path, file->bytes.data, file->bytes.size, error);
+}
+
+static void free_locks(void *data)
+{
+    struct locks_file *file = data;
+    buffer_clear(&file->bytes);
+    free(file);
 }
 
 void access_keep_locks(struct access *access, struct now now)
 {
-    struct buffer saved;
-    buffer_init(&saved, LOCKOUT_SAVED_MAX);
-    lockout_save(access->logins, now, &saved);
-    if (!saved.failed)
-        (void)net_writer_put(access->writer, write_locks, access, saved.data, saved.size);
-    buffer_clear(&saved);
+    struct locks_file *file = memory_new(1, sizeof(*file));
+    locks_path(access, file->path);
+    buffer_init(&file->bytes, LOCKOUT_SAVED_MAX);
+    lockout_save(access->logins, now, &file->bytes);
+    const struct net_task task = {.run = write_locks,
+                                  .free_data = free_locks,
+                                  .data = file,
+                                  .load = sizeof(*file) + file->bytes.size};
+    if (file->bytes.failed || !net_lane_submit(access->writer, &task))
+        free_locks(file);
 }

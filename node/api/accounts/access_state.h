@@ -7,8 +7,8 @@
 #include "node/api/accounts/access.h"
 #include "node/api/accounts/access_task.h"
 #include "node/api/accounts/lockout.h"
-#include "node/io/net/blocking.h"
-#include "node/io/net/writer.h"
+#include "node/base/ring.h"
+#include "node/io/net/lane.h"
 
 #define ACCESS_HASH_SIZE     32
 #define ACCESS_TOKEN_ID_SIZE 17
@@ -63,11 +63,11 @@ struct totp_begun {
 // The tasks of access_task.c.
 struct access_tasks {
     struct net_loop *loop; // NULL: no loop runs, and tasks run at once
-    struct net_blocking *reads, *writes;
+    struct net_lane *reads, *writes;
     struct net_timer *turn; // starts the next task
     struct access_task *running;
     struct access_task *waiting[ACCESS_TASKS_MAX]; // in order
-    size_t waiting_count;
+    struct ring ring;
 };
 
 struct access {
@@ -75,7 +75,7 @@ struct access {
     char path[ACCESS_PATH_SIZE]; // of accounts.json
     int lock;                    // a file that is locked until access_close
     struct access_book *book;
-    struct net_writer *writer; // writes that anonymous clients can cause
+    struct net_lane *writer; // writes that anonymous clients can cause
     struct audit *audit;
     struct lockout *logins, *tokens; // wrong attempts by password and by token
     struct buffer saved_locks;       // as read at the start; empty after the first use
@@ -142,7 +142,7 @@ struct access_book *access_change_begin(const struct access *access);
 // Saves the change; `call` may be NULL. Blocks on the disk and uses no state of the event loop.
 // False with the problem, and nothing is changed.
 bool access_change_save(const struct access *access, struct access_change *change,
-                        struct net_blocking_call *call);
+                        struct net_call *call);
 // Puts the saved change into effect.
 void access_change_apply(struct access *access, struct access_change *change);
 void access_change_clear(struct access_change *change);

@@ -39,7 +39,7 @@ static void refuse_blocked(struct access_task *task)
 
 static void start_next(struct access_tasks *tasks)
 {
-    if (tasks->turn != NULL && tasks->running == NULL && tasks->waiting_count > 0)
+    if (tasks->turn != NULL && tasks->running == NULL && tasks->ring.count > 0)
         net_timer_start(tasks->turn, net_loop_now(tasks->loop).mono);
 }
 
@@ -55,8 +55,7 @@ static void end(struct access_task *task)
 }
 
 // Runs the job on another thread if there is a loop. The task is refused if that is impossible.
-static bool run_aside(struct access_task *task, struct net_blocking *blocking,
-                      struct net_blocking_job *job)
+static bool run_aside(struct access_task *task, struct net_lane *lane, struct net_task *job)
 {
     job->context = task->access;
     if (task->access->tasks.loop == NULL) {
@@ -64,8 +63,9 @@ static bool run_aside(struct access_task *task, struct net_blocking *blocking,
         job->done(job->context, job->data);
         return true;
     }
-    job->wait_ms = task->until.ms - net_loop_now(task->access->tasks.loop).mono.ms;
-    return net_blocking_start(blocking, job);
+    int64_t left_ms = task->until.ms - net_loop_now(task->access->tasks.loop).mono.ms;
+    job->limit_ms = left_ms > 0 ? left_ms : 1;
+    return net_lane_submit(lane, job);
 }
 
 // Owned by the thread during the save.
@@ -82,7 +82,7 @@ static void free_saving(void *data)
     free(saving);
 }
 
-static void run_saving(void *data, struct net_blocking_call *call)
+static void run_saving(void *data, struct net_call *call)
 {
     struct access_save *saving = data;
     (void)access_change_save(saving->access, &saving->change, call);
@@ -113,7 +113,7 @@ static void save(struct access_task *task)
     *saving = (struct access_save){task->access, task->who, task->change};
     saving->change.who = &saving->who;
     task->change.book = NULL;
-    struct net_blocking_job job = {
+    struct net_task job = {
         .run = run_saving, .done = on_saved, .free_data = free_saving, .data = saving};
     if (run_aside(task, task->access->tasks.writes, &job))
         return;
@@ -149,7 +149,7 @@ static void on_read(void *context, void *files)
 static void read_files(struct access_task *task)
 {
     void *files = task->files;
-    struct net_blocking_job job = {
+    struct net_task job = {
         .run = task->read, .done = on_read, .free_data = task->free_files, .data = files};
     task->files = NULL;
     if (run_aside(task, task->access->tasks.reads, &job))
@@ -185,18 +185,14 @@ static void begin(struct access_task *task)
 
 static struct access_task *take_first(struct access_tasks *tasks)
 {
-    struct access_task *task = tasks->waiting[0];
-    tasks->waiting_count--;
-    memmove(&tasks->waiting[0], &tasks->waiting[1],
-            tasks->waiting_count * sizeof(tasks->waiting[0]));
-    return task;
+    return tasks->waiting[ring_pop(&tasks->ring, ACCESS_TASKS_MAX)];
 }
 
 static void on_turn(void *context, struct now now)
 {
     struct access *access = context;
     struct access_tasks *tasks = &access->tasks;
-    if (tasks->running != NULL || tasks->waiting_count == 0)
+    if (tasks->running != NULL || tasks->ring.count == 0)
         return;
     struct access_task *task = take_first(tasks);
     task->change.now = now;
@@ -219,22 +215,20 @@ void access_task_run(struct access *access, struct access_task *task)
         begin(task);
         return;
     }
-    if (tasks->waiting_count == ACCESS_TASKS_MAX)
+    if (tasks->ring.count == ACCESS_TASKS_MAX)
         refuse_first(tasks); // it has waited for longest
     task->until = mono_after(net_loop_now(tasks->loop).mono, ACCESS_TASK_MS);
-    tasks->waiting[tasks->waiting_count] = task;
-    tasks->waiting_count++;
+    tasks->waiting[ring_push(&tasks->ring, ACCESS_TASKS_MAX)] = task;
     start_next(tasks);
 }
 
-bool access_serve(struct access *access, struct net_loop *loop)
+void access_serve(struct access *access, struct net_loop *loop)
 {
     struct access_tasks *tasks = &access->tasks;
     tasks->loop = loop;
-    tasks->reads = net_blocking_new(loop);
-    tasks->writes = net_blocking_new(loop);
+    tasks->reads = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
+    tasks->writes = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
     tasks->turn = net_timer_new(loop, on_turn, access);
-    return tasks->reads != NULL && tasks->writes != NULL && tasks->turn != NULL;
 }
 
 bool access_is_busy(const struct access *access)
@@ -242,14 +236,24 @@ bool access_is_busy(const struct access *access)
     return access->tasks.running != NULL;
 }
 
+// False if a task is still blocked after wait_ms.
+static bool close_lane(struct net_lane *lane, int64_t wait_ms)
+{
+    if (lane == NULL)
+        return true;
+    (void)net_lane_wait(lane, wait_ms);
+    net_lane_settle(lane);
+    return net_lane_free(lane, 0);
+}
+
 bool access_tasks_close(struct access *access, int64_t wait_ms)
 {
     struct access_tasks *tasks = &access->tasks;
     net_timer_free(tasks->turn);
-    tasks->turn = NULL;                                 // no other task begins
-    bool has_read = net_blocking_free(tasks->reads, 0); // may start to save
-    bool has_saved = net_blocking_free(tasks->writes, wait_ms);
-    while (tasks->waiting_count > 0)
+    tasks->turn = NULL;                          // no other task begins
+    bool has_read = close_lane(tasks->reads, 0); // may start to save
+    bool has_saved = close_lane(tasks->writes, wait_ms);
+    while (tasks->ring.count > 0)
         refuse_first(tasks);
     return has_read && has_saved;
 }

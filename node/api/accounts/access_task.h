@@ -14,7 +14,7 @@
 #define SHOAL_NODE_API_ACCOUNTS_ACCESS_TASK_H
 
 #include "node/api/accounts/access.h"
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 
 #define ACCESS_TASKS_MAX 64    // waiting; at the limit the oldest is refused
 #define ACCESS_TASK_MS   10000 // a client waits for 15 s
@@ -36,7 +36,7 @@ struct access_task {
     struct api_identity who;     // change.who points to it
     struct buffer document;
 
-    net_blocking_run *read; // gets `files`, and uses nothing else
+    net_task_run *read; // gets `files`, and uses nothing else
     void (*free_files)(void *files);
     void *files;
     bool (*check)(struct access_task *task); // false with the problem
@@ -48,8 +48,8 @@ struct access_task {
     struct mono_time until;
 };
 
-// From now on runs tasks on the loop. False if the system lacks resources.
-bool access_serve(struct access *access, struct net_loop *loop);
+// From now on runs tasks on the loop.
+void access_serve(struct access *access, struct net_loop *loop);
 // True while a task uses files.
 bool access_is_busy(const struct access *access);
 

@@ -18,7 +18,7 @@ struct audit {
     char path[AUDIT_PATH_SIZE];
     char old_path[AUDIT_PATH_SIZE + 2]; // audit.log.1
     uint64_t size_max;
-    struct net_writer *writer;
+    struct net_lane *writer;
     atomic_uint_fast64_t dropped_count; // notes that were not queued; they leave a gap
     pthread_mutex_t mutex;              // guards the rest; held during writes
     int file;                           // -1 if it could not be reopened
@@ -128,7 +128,7 @@ static bool open_file(struct audit *audit)
     return false;
 }
 
-struct audit *audit_open(const char *path, uint64_t size_max, struct net_writer *writer,
+struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
                          char error[API_PROBLEM_SIZE])
 {
     struct audit *audit = memory_new(1, sizeof(*audit));
@@ -227,15 +227,21 @@ static int append_numbered(struct audit *audit, const char *line, size_t size)
     return be_ready(audit, size) && append(audit->file, whole, size) ? 0 : errno;
 }
 
-// Runs on the writer's thread.
-static bool write_note(void *context, const void *data, size_t size)
+struct audit_note {
+    struct audit *audit;
+    size_t size;
+    char line[];
+};
+
+static void write_note(void *data, struct net_call *call)
 {
-    struct audit *audit = context;
+    const struct audit_note *note = data;
+    struct audit *audit = note->audit;
+    (void)call;
     pthread_mutex_lock(&audit->mutex);
-    int error = append_numbered(audit, data, size);
-    audit->next_number++;
+    (void)append_numbered(audit, note->line, note->size);
+    audit->next_number++; // a line that was not written leaves a gap
     pthread_mutex_unlock(&audit->mutex);
-    return error == 0;
 }
 
 void audit_note(struct audit *audit, const struct audit_entry *entry, struct now now)
@@ -244,13 +250,20 @@ void audit_note(struct audit *audit, const struct audit_entry *entry, struct now
     struct buffer line;
     buffer_init_fixed(&line, bytes, sizeof(bytes));
     write_line(entry, now, &line);
-    if (line.failed || !net_writer_put(audit->writer, write_note, audit, line.data, line.size))
-        atomic_fetch_add(&audit->dropped_count, 1);
+    struct audit_note *note = memory_new(1, sizeof(*note) + line.size);
+    *note = (struct audit_note){audit, line.size};
+    memcpy(note->line, line.data, line.size);
+    const struct net_task task = {
+        .run = write_note, .free_data = free, .data = note, .load = sizeof(*note) + line.size};
+    if (!line.failed && net_lane_submit(audit->writer, &task))
+        return;
+    atomic_fetch_add(&audit->dropped_count, 1);
+    free(note);
 }
 
 static bool await_notes(struct audit *audit)
 {
-    return net_writer_flush(audit->writer, NOTES_WAIT_MS);
+    return net_lane_wait(audit->writer, NOTES_WAIT_MS);
 }
 
 bool audit_write(struct audit *audit, const struct audit_entry *entry, struct now now,

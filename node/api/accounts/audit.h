@@ -12,7 +12,7 @@
 #include "node/api/routing/parameter.h"
 #include "node/base/json.h"
 #include "node/base/time.h"
-#include "node/io/net/writer.h"
+#include "node/io/net/lane.h"
 
 #define AUDIT_SIZE_MAX      ((uint64_t)4 << 20) // of each of the two files
 #define AUDIT_LINE_SIZE_MAX 4096
@@ -28,8 +28,9 @@ struct audit_entry {
 };
 
 // Opens the log and continues its numbers. NULL with a sentence. size_max: of a file,
-// AUDIT_SIZE_MAX. `writer` is borrowed; free it before audit_close.
-struct audit *audit_open(const char *path, uint64_t size_max, struct net_writer *writer,
+// AUDIT_SIZE_MAX. `writer`, a lane for the notes with its load in bytes, is borrowed; free it
+// before audit_close.
+struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
                          char error[API_PROBLEM_SIZE]);
 void audit_close(struct audit *audit); // NULL is allowed
 

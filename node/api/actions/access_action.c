@@ -148,7 +148,7 @@ struct audit_page {
     struct buffer document;
 };
 
-static void read_page(void *files, struct net_blocking_call *call)
+static void read_page(void *files, struct net_call *call)
 {
     struct audit_page *page = files;
     struct json_writer writer;

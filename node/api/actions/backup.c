@@ -38,7 +38,7 @@ static void end_document(struct backup_part *part)
     write_text(out, "\"}");
 }
 
-static void read_part(void *files, struct net_blocking_call *call)
+static void read_part(void *files, struct net_call *call)
 {
     struct backup_part *part = files;
     (void)call;

@@ -45,7 +45,7 @@ static bool read_config(struct reload_files *files)
            can_be_read_again("http-tls-key", fresh->http_tls_key, problem);
 }
 
-static void read_files(void *data, struct net_blocking_call *call)
+static void read_files(void *data, struct net_call *call)
 {
     struct reload_files *files = data;
     (void)call;

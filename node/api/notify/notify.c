@@ -168,11 +168,11 @@ void notify_apply(struct notify *notify, const struct event *event)
     if (event->kind != EVENT_CHAIN_REPLACED && event->kind != EVENT_DEEP_FORK)
         return;
     const struct notify_fact fact = {.links_left = event->links_left};
-    const struct notify_event news = {
-        .kind = event->kind == EVENT_DEEP_FORK ? "deep_fork" : "chain_replaced",
-        .at = now_of(notify).wall,
-        .facts = &fact,
-        .count = 1};
+    const struct notify_event news = {.kind = event->kind == EVENT_DEEP_FORK ? "deep_fork"
+                                                                             : "chain_replaced",
+                                      .at = now_of(notify).wall,
+                                      .facts = &fact,
+                                      .count = 1};
     if (notify->to_count > 0)
         on_event(notify, &news);
 }
@@ -311,10 +311,7 @@ static struct to *open_to(struct notify *notify, const char *text, bool is_confi
     to->queue.waiting_max = is_for_owners(to) ? OUTBOX_TOPICS_MAX : OUTBOX_QUEUE_MAX;
     outbox_open_queue(notify->outbox, &to->queue);
     to->sender = sender_new(notify->client, &to->receiver, on_answered, to);
-    if (to->sender != NULL)
-        return to;
-    free_to(to, 0);
-    return NULL;
+    return to;
 }
 
 static struct to *add(struct notify *notify, const char *text, bool is_configured)

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/json.h"
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 #include "node/io/http/mail.h"
 #include "node/base/memory.h"
 
@@ -31,7 +31,7 @@ struct sender {
     void *context;
     struct buffer body;
     struct http_exchange *exchange;
-    struct net_blocking *mails; // NULL for HTTP
+    struct net_lane *mails; // NULL for HTTP
     struct mail_job *job;
 };
 
@@ -41,13 +41,10 @@ struct sender *sender_new(struct http_client *client, const struct receiver *rec
     struct sender *sender = memory_new(1, sizeof(*sender));
     *sender = (struct sender){
         .client = client, .receiver = receiver, .answered = answered, .context = context};
-    if (receiver->kind != RECEIVER_MAIL)
-        return sender;
-    sender->mails = net_blocking_new(http_client_loop(client));
-    if (sender->mails != NULL)
-        return sender;
-    free(sender);
-    return NULL;
+    if (receiver->kind == RECEIVER_MAIL)
+        sender->mails = net_lane_new(
+            &(struct net_lane_options){.loop = http_client_loop(client), .load_max = 1});
+    return sender;
 }
 
 void sender_cancel(struct sender *sender)
@@ -63,7 +60,7 @@ void sender_free(struct sender *sender, int64_t wait_ms)
     http_exchange_cancel(sender->exchange);
     sender_cancel(sender);
     sender->answered = NULL;
-    (void)net_blocking_free(sender->mails, wait_ms); // a blocked thread uses only its own data
+    (void)net_lane_free(sender->mails, wait_ms); // a blocked thread uses only its own data
     buffer_clear(&sender->body);
     free(sender);
 }
@@ -161,7 +158,7 @@ static void free_job(void *data)
     free(job);
 }
 
-static void run_mail(void *data, struct net_blocking_call *call)
+static void run_mail(void *data, struct net_call *call)
 {
     struct mail_job *job = data;
     (void)call;
@@ -209,14 +206,14 @@ static bool start_mail(struct sender *sender)
     job->receiver = *sender->receiver;
     job->text = sender->body;
     buffer_init(&sender->body, 0);
-    struct net_blocking_job blocking = {.run = run_mail,
-                                        .done = on_mail,
-                                        .free_data = free_job,
-                                        .context = sender,
-                                        .data = job,
-                                        .wait_ms = 2 * MAIL_TIMEOUT_MS};
+    struct net_task task = {.run = run_mail,
+                            .done = on_mail,
+                            .free_data = free_job,
+                            .context = sender,
+                            .data = job,
+                            .limit_ms = 2 * MAIL_TIMEOUT_MS};
     sender->job = job;
-    if (net_blocking_start(sender->mails, &blocking))
+    if (net_lane_submit(sender->mails, &task))
         return true;
     sender->job = NULL;
     free_job(job);

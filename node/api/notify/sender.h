@@ -12,7 +12,7 @@ struct sender;
 // Called once, in a later turn of the loop. wait_ms: what the receiver asks for; 0: nothing.
 typedef void sender_answered(void *context, const struct outbox_answer *answer, int64_t wait_ms);
 
-// receiver and client are borrowed. NULL if the system lacks resources.
+// receiver and client are borrowed.
 struct sender *sender_new(struct http_client *client, const struct receiver *receiver,
                           sender_answered *answered, void *context);
 // Makes a running mail end soon, before sender_free waits for it.

@@ -6,15 +6,18 @@
 #include "node/api/accounts/access_task.h"
 #include "node/api/routing/parameter.h"
 #include "node/api/server/dashboard.h"
-#include "node/api/server/web_passwords.h"
 #include "node/api/server/web_server.h"
 #include "node/base/memory.h"
+#include "node/io/net/lane.h"
 
 #define ROUTES_COUNT 5
 
+// Waiting and running. One at a time is hashed: each takes 50 to 100 ms and 64 MiB.
+#define PASSWORDS_MAX 4
+
 struct web_login {
     struct node_dashboard *dashboard;
-    struct web_passwords *passwords;
+    struct net_lane *passwords;
     struct api_route routes[ROUTES_COUNT];
 };
 
@@ -83,15 +86,25 @@ static void on_login_answer(struct access_task *task)
 
 static bool check_enter(struct access_task *task);
 
-// The change is made even if the client has disconnected.
-static void on_password(void *context, bool was_run)
+static void run_password(void *data, struct net_call *call)
 {
-    struct waiting_login *held = context;
+    struct waiting_login *held = data;
+    (void)call;
+    password_job_run(&held->attempt.job);
+}
+
+static void free_held(void *data)
+{
+    struct waiting_login *held = data;
+    access_task_free(&held->task);
+}
+
+// The change is made even if the client has disconnected.
+static void on_password(void *context, void *data)
+{
+    struct waiting_login *held = data;
     struct access_task *task = &held->task;
-    if (!was_run) { // the dashboard was closed, perhaps with the node
-        access_task_free(task);
-        return;
-    }
+    (void)context;
     struct access *access = held->dashboard->access;
     task->change.now = net_loop_now(held->dashboard->loop);
     if (task->check != check_enter ||
@@ -135,7 +148,9 @@ static void hold(const struct web_login *login, struct waiting_login *held,
     struct api_problem full = {.status = 429, .retry_after_s = 1};
     snprintf(full.detail, sizeof(full.detail),
              "The node is busy checking passwords. Try again in a second.");
-    reply->is_held = web_passwords_add(login->passwords, &held->attempt.job, on_password, held);
+    const struct net_task task = {
+        .run = run_password, .done = on_password, .free_data = free_held, .data = held};
+    reply->is_held = net_lane_submit(login->passwords, &task);
     if (!reply->is_held)
         refuse(held, &full, reply);
 }
@@ -314,7 +329,8 @@ struct web_login *web_login_new(struct node_dashboard *dashboard, struct web_ser
     };
     struct web_login *login = memory_new(1, sizeof(*login));
     login->dashboard = dashboard;
-    login->passwords = web_passwords_new(dashboard->loop);
+    login->passwords = net_lane_new(&(struct net_lane_options){
+        .loop = dashboard->loop, .load_max = PASSWORDS_MAX, .is_low_priority = true});
     _Static_assert(sizeof(routes) == sizeof(login->routes), "ROUTES_COUNT");
     for (size_t i = 0; i < ROUTES_COUNT; i++) {
         login->routes[i] = routes[i];
@@ -328,6 +344,6 @@ void web_login_free(struct web_login *login)
 {
     if (login == NULL)
         return;
-    web_passwords_free(login->passwords);
+    (void)net_lane_free(login->passwords, NET_LANE_FOREVER);
     free(login);
 }

@@ -155,10 +155,6 @@ static int run_program(struct program *program)
     takeover_begin(program->takeover);
     const struct config *config = &program->line->config;
     program->output = log_output_new(STDERR_FILENO, config->log_level, config->log_form);
-    if (program->output == NULL) {
-        fprintf(stderr, "shoal: cannot start the log: no thread\n");
-        return EXIT_FAILED;
-    }
     program->log = log_output_log(program->output);
     program->loop = net_loop_new();
     if (program->loop == NULL) {

@@ -13,7 +13,7 @@
 #include "node/io/http/http_server.h"
 #include "node/io/net/log_output.h"
 #include "node/io/net/service.h"
-#include "node/io/net/worker.h"
+#include "node/io/net/lane.h"
 #include "node/cli/setup/job.h"
 
 #define BODY_SIZE_MAX  (2 * LIMIT_POOL_FILE_SIZE + 16384)
@@ -33,7 +33,7 @@ struct setup {
     struct http_server *http;
     struct api_rate *rate;
     struct web_files *files;
-    struct net_worker *worker;
+    struct net_lane *jobs;
     struct net_timer *leave;
     char code[SETUP_CODE_SIZE]; // normalised
     bool is_complete, is_stopped;
@@ -42,7 +42,6 @@ struct setup {
 // A job with the request that waits for it.
 struct waiting_request {
     struct setup_job job;
-    struct setup *setup;
     uint64_t ticket;
 };
 
@@ -51,23 +50,25 @@ bool setup_is_needed(const struct config *config)
     return config->setup && !config_is_complete(config);
 }
 
-static void held_free(struct waiting_request *held)
+static void held_free(void *data)
 {
+    struct waiting_request *held = data;
     setup_wish_clear(&held->job.wish);
     buffer_clear(&held->job.document);
     free(held);
 }
 
-static void run(void *request)
+static void run(void *data, struct net_call *call)
 {
-    struct waiting_request *held = request;
+    struct waiting_request *held = data;
+    (void)call;
     setup_job_run(&held->job);
 }
 
-static void on_done(void *request, bool was_run)
+static void on_done(void *context, void *data)
 {
-    struct waiting_request *held = request;
-    struct setup *setup = held->setup;
+    struct setup *setup = context;
+    struct waiting_request *held = data;
     struct buffer text;
     struct http_reply reply;
     buffer_init(&text, REPLY_SIZE_MAX);
@@ -77,9 +78,8 @@ static void on_done(void *request, bool was_run)
         write_bytes(&text, held->job.document.data, held->job.document.size);
     else
         http_reply_fail(&reply, 400, held->job.problem.about, held->job.problem.text);
-    if (was_run && setup->http != NULL)
-        http_server_answer(setup->http, held->ticket, &reply);
-    if (held->job.is_good && held->job.task == SETUP_FINISH && setup->leave != NULL) {
+    http_server_answer(setup->http, held->ticket, &reply);
+    if (held->job.is_good && held->job.task == SETUP_FINISH) {
         setup->is_complete = true;
         net_timer_start(setup->leave, mono_after(net_loop_now(setup->loop).mono, LEAVE_AFTER_MS));
     }
@@ -92,14 +92,15 @@ static void answer_task(struct setup *setup, enum setup_task task,
 {
     struct setup_problem problem = {"", "The node is busy with another request. Try again."};
     struct waiting_request *held = memory_new(1, sizeof(*held));
-    held->setup = setup;
     held->ticket = request->ticket;
     held->job.task = task;
     held->job.config = setup->config;
     buffer_init(&held->job.document, REPLY_SIZE_MAX);
+    const struct net_task job = {
+        .run = run, .done = on_done, .free_data = held_free, .context = setup, .data = held};
     reply->is_held =
         setup_wish_read(&held->job.wish, request->body, request->body_size, &problem) &&
-        !setup->is_complete && net_worker_submit(setup->worker, run, on_done, held);
+        !setup->is_complete && net_lane_submit(setup->jobs, &job);
     if (reply->is_held)
         return;
     http_reply_fail(reply, 400, problem.about, problem.text);
@@ -252,7 +253,7 @@ static bool open_all(struct setup *setup)
         return false;
     setup->rate = api_rate_new(&setup->env);
     setup->files = web_files_new();
-    setup->worker = net_worker_new(setup->loop, 1);
+    setup->jobs = net_lane_new(&(struct net_lane_options){.loop = setup->loop, .load_max = 1});
     setup->leave = net_timer_new(setup->loop, on_leave, setup);
     if (!choose_code(setup, code)) {
         log_plain(setup->log, LOG_ERROR, "setup", "setup-code has fewer than 8 letters and digits");
@@ -285,17 +286,15 @@ bool setup_run(const struct config *config, int *status)
     // The code must be in the log, whatever its level.
     enum log_level level = config->log_level < LOG_INFO ? LOG_INFO : config->log_level;
     setup.output = log_output_new(STDERR_FILENO, level, config->log_form);
-    setup.log = setup.output == NULL ? NULL : log_output_log(setup.output);
-    bool is_open = setup.log != NULL && check_pool(&setup) && open_all(&setup);
+    setup.log = log_output_log(setup.output);
+    bool is_open = check_pool(&setup) && open_all(&setup);
     *status = is_open ? 0 : 1;
     if (is_open)
         net_loop_run(setup.loop);
     http_server_close(setup.http);
     net_timer_free(setup.leave);
-    setup.http = NULL; // a job may end after this
-    setup.leave = NULL;
     net_service_free(setup.service);
-    net_worker_free(setup.worker);
+    (void)net_lane_free(setup.jobs, NET_LANE_FOREVER); // each call to a daemon has a time limit
     net_loop_free(setup.loop);
     web_files_free(setup.files);
     api_rate_free(setup.rate);

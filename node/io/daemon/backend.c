@@ -289,7 +289,9 @@ static bool make_parts(struct backend *backend, char error[BACKEND_ERROR_SIZE])
 {
     snprintf(error, BACKEND_ERROR_SIZE, "the system lacks resources for the HTTP client");
     backend->http = http_client_new(backend->loop);
-    backend->worker = net_worker_new(backend->loop, JOBS_MAX);
+    // Two threads: the answer to a long-poll does not wait behind that to a request.
+    backend->parser = net_lane_new(&(struct net_lane_options){
+        .loop = backend->loop, .load_max = JOBS_MAX, .threads_max = 2, .is_low_priority = true});
     backend->timer = net_timer_new(backend->loop, backend_tick, backend);
     if (backend->http == NULL)
         return false;
@@ -340,7 +342,7 @@ void backend_free(struct backend *backend)
         daemon_link_clear(&backend->daemons[i].link);
     }
     http_client_free(backend->http);
-    net_worker_free(backend->worker);
+    (void)net_lane_free(backend->parser, NET_LANE_FOREVER);
     net_timer_free(backend->timer);
     free(backend);
 }

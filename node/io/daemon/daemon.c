@@ -54,7 +54,7 @@ bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_conf
 void daemon_link_clear(struct daemon_link *link)
 {
     assert(LIST_EMPTY(&link->waiting));
-    (void)net_blocking_free(link->reader, 0); // a blocked thread uses only its own data
+    (void)net_lane_free(link->reader, 0); // a blocked thread uses only its own data
     link->reader = NULL;
     explicit_bzero(&link->url, sizeof(link->url));
 }
@@ -244,7 +244,7 @@ static ssize_t read_file(const char *path, char bytes[FILE_SIZE_MAX])
     return size;
 }
 
-static void cookie_read(void *data, struct net_blocking_call *call)
+static void cookie_read(void *data, struct net_call *call)
 {
     struct cookie *cookie = data;
     (void)call;
@@ -344,18 +344,19 @@ static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SI
 {
     struct daemon_link *link = call->link;
     if (link->reader == NULL)
-        link->reader = net_blocking_new(http_client_loop(link->http));
-    if (!link->is_reading && link->reader != NULL) {
+        link->reader = net_lane_new(
+            &(struct net_lane_options){.loop = http_client_loop(link->http), .load_max = 1});
+    if (!link->is_reading) {
         struct cookie *cookie = memory_new(1, sizeof(*cookie));
         memcpy(cookie->path, link->cookie_file, sizeof(cookie->path));
         cookie->daemon_name = link->params->daemon_name;
-        const struct net_blocking_job job = {.run = cookie_read,
-                                             .done = on_cookie,
-                                             .free_data = cookie_free,
-                                             .context = link,
-                                             .data = cookie,
-                                             .wait_ms = link->connect_timeout_ms};
-        link->is_reading = net_blocking_start(link->reader, &job);
+        const struct net_task task = {.run = cookie_read,
+                                      .done = on_cookie,
+                                      .free_data = cookie_free,
+                                      .context = link,
+                                      .data = cookie,
+                                      .limit_ms = link->connect_timeout_ms};
+        link->is_reading = net_lane_submit(link->reader, &task);
         if (!link->is_reading)
             cookie_free(cookie);
     }

@@ -6,7 +6,7 @@
 #include <sys/queue.h>
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/rpc.h"
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 #include "node/io/http/http_client.h"
 
 #define COOKIE_PATH_SIZE 512
@@ -19,7 +19,7 @@ struct daemon_link {
     char shown[128];                    // the URL for messages, truncated if it is long
     char cookie_file[COOKIE_PATH_SIZE]; // empty: user and password are configured
     unsigned cookies_count;             // number of different cookies read so far
-    struct net_blocking *reader;        // of the cookie file; NULL before the first reading
+    struct net_lane *reader;            // of the cookie file; NULL before the first reading
     bool is_reading;
     LIST_HEAD(, daemon_call) waiting; // calls until the cookie file is read
 };

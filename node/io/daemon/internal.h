@@ -10,7 +10,7 @@
 #include "node/io/daemon/daemon.h"
 #include "node/io/daemon/many.h"
 #include "node/base/log.h"
-#include "node/io/net/worker.h"
+#include "node/io/net/lane.h"
 
 #define NO_DAEMON SIZE_MAX
 
@@ -69,8 +69,7 @@ struct templates_state {
     struct call_slot get;
     struct call_slot longpoll;
     struct call_slot poll;
-    LIST_HEAD(, template_job) jobs; // all running ones
-    struct template_job *get_job;   // of the last getblocktemplate; NULL if none runs
+    struct template_job *get_job; // of the last getblocktemplate; NULL if none runs
     bool wants_template;
     bool wants_poll; // before poll_at
     struct mono_time wanted_at;
@@ -154,7 +153,7 @@ struct backend {
     struct backend_config config; // defaults filled in; its texts are not used after backend_new
     struct backend_events events;
     struct http_client *http;
-    struct net_worker *worker;
+    struct net_lane *parser; // of templates
     struct net_timer *timer;
     struct coin_daemon daemons[LIMIT_DAEMONS];
     size_t active; // NO_DAEMON if none works

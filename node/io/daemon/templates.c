@@ -11,8 +11,6 @@
 // A getblocktemplate reply that is parsed on another thread. Megabytes of JSON and transactions
 // would block the event loop and with it the miners.
 struct template_job {
-    LIST_ENTRY(template_job) link;
-    struct backend *backend; // NULL after it is freed
     // About the call.
     uint64_t session;
     uint64_t number;
@@ -260,9 +258,10 @@ static void receive_job(struct backend *backend, struct template_job *job)
 }
 
 // Runs on the other thread.
-static void parse_job(void *request)
+static void parse_job(void *data, struct net_call *call)
 {
-    struct template_job *job = request;
+    struct template_job *job = data;
+    (void)call;
     const char *text = (const char *)job->body.data;
     struct json *json = json_parse(text, job->body.size, LIMIT_RPC_TOKENS);
     job->is_reply = json != NULL && rpc_read_reply(json_root(json), &job->reply);
@@ -275,21 +274,24 @@ static void parse_job(void *request)
     buffer_clear(&job->body);
 }
 
-static void on_job_done(void *request, bool was_run)
+static void free_job(void *data)
 {
-    struct template_job *job = request;
-    struct backend *backend = job->backend;
-    if (backend != NULL) {
-        LIST_REMOVE(job, link);
-        if (backend->templates.get_job == job)
-            backend->templates.get_job = NULL;
-        if (was_run && job->session == backend->templates.session && backend->active != NO_DAEMON)
-            receive_job(backend, job);
-        backend_wake(backend);
-    }
+    struct template_job *job = data;
     block_template_release(job->block_template);
     buffer_clear(&job->body);
     free(job);
+}
+
+static void on_job_done(void *context, void *data)
+{
+    struct backend *backend = context;
+    struct template_job *job = data;
+    if (backend->templates.get_job == job)
+        backend->templates.get_job = NULL;
+    if (job->session == backend->templates.session && backend->active != NO_DAEMON)
+        receive_job(backend, job);
+    backend_wake(backend);
+    free_job(job);
 }
 
 static bool parse(struct backend *backend, const struct call_slot *slot,
@@ -299,7 +301,6 @@ static bool parse(struct backend *backend, const struct call_slot *slot,
     struct mono_time now = net_loop_now(backend->loop).mono;
     bool is_longpoll = slot == &templates->longpoll;
     struct template_job *job = memory_new(1, sizeof(*job));
-    job->backend = backend;
     job->body = *answer->body;
     job->session = templates->session;
     job->number = ++templates->answers_count;
@@ -311,12 +312,16 @@ static bool parse(struct backend *backend, const struct call_slot *slot,
     job->params = backend->config.params;
     job->needs = (struct coinbase_needs){.weight = backend->config.coinbase_weight,
                                          .sigops = backend->config.coinbase_sigops};
-    if (!net_worker_submit(backend->worker, parse_job, on_job_done, job)) {
+    const struct net_task task = {.run = parse_job,
+                                  .done = on_job_done,
+                                  .free_data = free_job,
+                                  .context = backend,
+                                  .data = job};
+    if (!net_lane_submit(backend->parser, &task)) {
         free(job);
         return false;
     }
     buffer_init(answer->body, LIMIT_RPC_REPLY_SIZE); // the job owns its memory now
-    LIST_INSERT_HEAD(&templates->jobs, job, link);
     templates->get_job = is_longpoll ? templates->get_job : job;
     return true;
 }
@@ -456,10 +461,6 @@ void templates_add_deadlines(const struct backend *backend, struct mono_time *ne
 void templates_clear(struct backend *backend)
 {
     struct templates_state *templates = &backend->templates;
-    struct template_job *job;
-    LIST_FOREACH(job, &templates->jobs, link)
-        job->backend = NULL; // each ends by itself
-    LIST_INIT(&templates->jobs);
     call_slot_clear(&templates->get);
     call_slot_clear(&templates->longpoll);
     call_slot_clear(&templates->poll);

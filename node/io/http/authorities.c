@@ -3,7 +3,7 @@
 #include <openssl/ssl.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 #include "node/base/memory.h"
 
 #define WAIT_MS 5000
@@ -15,7 +15,7 @@
 
 struct authorities {
     struct net_loop *loop;
-    struct net_blocking *blocking;
+    struct net_lane *lane;
     void (*ready)(void *context);
     void *context;
     X509_STORE *store; // NULL: not read yet, or libcurl reads them itself
@@ -29,7 +29,7 @@ struct authorities_read {
     X509_STORE *store;
 };
 
-static void run(void *data, struct net_blocking_call *call)
+static void run(void *data, struct net_call *call)
 {
     struct authorities_read *reading = data;
     (void)call;
@@ -67,19 +67,16 @@ struct authorities *authorities_new(struct net_loop *loop, void (*ready)(void *c
                                     void *context)
 {
     struct authorities *authorities = memory_new(1, sizeof(*authorities));
-    *authorities = (struct authorities){
-        .loop = loop, .blocking = net_blocking_new(loop), .ready = ready, .context = context};
-    if (authorities->blocking != NULL)
-        return authorities;
-    free(authorities);
-    return NULL;
+    *authorities = (struct authorities){.loop = loop, .ready = ready, .context = context};
+    authorities->lane = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
+    return authorities;
 }
 
 void authorities_free(struct authorities *authorities)
 {
     if (authorities == NULL)
         return;
-    (void)net_blocking_free(authorities->blocking, 0);
+    (void)net_lane_free(authorities->lane, 0);
     X509_STORE_free(authorities->store);
     free(authorities);
 }
@@ -93,14 +90,13 @@ bool authorities_are_ready(struct authorities *authorities)
     const curl_version_info_data *info = curl_version_info(CURLVERSION_NOW);
     if (info->ssl_version != NULL && strncmp(info->ssl_version, "OpenSSL/", 8) == 0)
         reading->path = info->cainfo;
-    const struct net_blocking_job job = {.run = run,
-                                         .done = done,
-                                         .free_data = free_reading,
-                                         .context = authorities,
-                                         .data = reading,
-                                         .wait_ms = WAIT_MS};
-    authorities->is_reading =
-        reading->path != NULL && net_blocking_start(authorities->blocking, &job);
+    const struct net_task task = {.run = run,
+                                  .done = done,
+                                  .free_data = free_reading,
+                                  .context = authorities,
+                                  .data = reading,
+                                  .limit_ms = WAIT_MS};
+    authorities->is_reading = reading->path != NULL && net_lane_submit(authorities->lane, &task);
     if (!authorities->is_reading)
         free(reading);
     return !authorities->is_reading;

@@ -9,7 +9,6 @@
 
 struct authorities;
 
-// NULL if the system lacks resources.
 struct authorities *authorities_new(struct net_loop *loop, void (*ready)(void *context),
                                     void *context);
 void authorities_free(struct authorities *authorities); // accepts NULL

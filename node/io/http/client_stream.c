@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 #include "node/io/net/internal.h"
 #include "node/base/memory.h"
 
@@ -22,7 +22,7 @@ struct client_stream {
     struct net_loop *loop;
     struct client_stream_events events;
     void *context;
-    struct net_blocking *blocking;
+    struct net_lane *lane;
     struct stream_dial *dial; // NULL while connecting
     uv_poll_t poll;
     curl_socket_t descriptor;
@@ -76,7 +76,7 @@ static struct stream_dial *dial_new(const struct client_stream_options *options)
     return NULL;
 }
 
-static void run(void *data, struct net_blocking_call *call)
+static void run(void *data, struct net_call *call)
 {
     struct stream_dial *dial = data;
     (void)call;
@@ -164,10 +164,8 @@ static void done(void *context, void *data)
 {
     struct client_stream *stream = context;
     struct stream_dial *dial = data;
-    if (stream->is_closed || dial == NULL) {
-        free_dial(dial);
-        if (!stream->is_closed)
-            stream->events.closed(stream->context, "no connection in time");
+    if (dial == NULL) {
+        stream->events.closed(stream->context, "no connection in time");
         return;
     }
     stream->dial = dial;
@@ -193,16 +191,16 @@ struct client_stream *client_stream_open(struct net_loop *loop,
     stream->loop = loop;
     stream->events = *events;
     stream->context = context;
-    stream->blocking = net_blocking_new(loop);
+    stream->lane = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
     struct stream_dial *dial = dial_new(options);
-    const struct net_blocking_job job = {.run = run,
-                                         .done = done,
-                                         .free_data = free_dial,
-                                         .context = stream,
-                                         .data = dial,
-                                         // Only if a resolver blocks longer than libcurl allows.
-                                         .wait_ms = options->timeout_ms + GRACE_MS};
-    if (stream->blocking != NULL && dial != NULL && net_blocking_start(stream->blocking, &job))
+    const struct net_task task = {.run = run,
+                                  .done = done,
+                                  .free_data = free_dial,
+                                  .context = stream,
+                                  .data = dial,
+                                  // Only if a resolver blocks longer than libcurl allows.
+                                  .limit_ms = options->timeout_ms + GRACE_MS};
+    if (dial != NULL && net_lane_submit(stream->lane, &task))
         return stream;
     free_dial(dial);
     client_stream_close(stream);
@@ -225,7 +223,7 @@ void client_stream_close(struct client_stream *stream)
     if (stream == NULL)
         return;
     stream->is_closed = true;
-    (void)net_blocking_free(stream->blocking, 0);
+    (void)net_lane_free(stream->lane, 0);
     if (stream->is_polling)
         uv_close((uv_handle_t *)&stream->poll, on_poll_closed);
     else

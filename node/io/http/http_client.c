@@ -229,7 +229,7 @@ struct http_client *http_client_new(struct net_loop *loop)
     client->multi = curl_multi_init();
     client->timer = net_timer_new(loop, on_timer, client);
     client->authorities = authorities_new(loop, on_authorities_ready, client);
-    if (client->multi == NULL || client->authorities == NULL) {
+    if (client->multi == NULL) {
         http_client_free(client);
         return NULL;
     }

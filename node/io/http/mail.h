@@ -1,5 +1,5 @@
 // Sends one mail by SMTP (libcurl). Blocks until the server has answered, so run it on a thread of
-// its own (blocking.h). The caller writes the whole message with its headers.
+// its own (lane.h). The caller writes the whole message with its headers.
 #ifndef SHOAL_NODE_IO_HTTP_MAIL_H
 #define SHOAL_NODE_IO_HTTP_MAIL_H
 

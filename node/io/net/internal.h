@@ -80,6 +80,8 @@ struct net_connection {
 
 // loop.c. For uv_close: frees the struct that handle->data points to.
 void net_handle_free(uv_handle_t *handle);
+// Whether net_loop_run goes on only because this wake-up may still come; at first it does.
+void net_wake_keep_loop(struct net_wake *wake, bool keeps);
 
 // turn.c. True for the first patient connection that is accepted or read in this turn.
 bool net_turn_is_free(struct net_loop *loop);

@@ -5,6 +5,7 @@
 #include <sys/queue.h>
 #include <sys/resource.h>
 #include "node/base/memory.h"
+#include "node/io/net/internal.h"
 #include "node/io/net/thread.h"
 
 #define NICENESS 4 // of low priority: after the event loop, before web pages (http_server.c)
@@ -31,6 +32,7 @@ struct lane_thread {
 struct net_lane {
     struct net_lane_options options;
     struct lane_thread *threads;
+    size_t awaited_count;  // tasks whose `done` is to come; used by the loop only
     bool *is_freed;        // of the report in progress, whose `done` may free the lane
     pthread_mutex_t mutex; // guards the rest; never held during a callback
     pthread_cond_t has_work, has_ended;
@@ -129,6 +131,14 @@ static void *run_thread(void *context)
     return NULL;
 }
 
+// The loop goes on running while it awaits a task.
+static void count_awaited(struct net_lane *lane, bool is_added)
+{
+    lane->awaited_count = is_added ? lane->awaited_count + 1 : lane->awaited_count - 1;
+    if (lane->wake != NULL)
+        net_wake_keep_loop(lane->wake, lane->awaited_count > 0);
+}
+
 // What the loop does for a task, after it has released the mutex.
 struct call_report {
     struct net_task task;
@@ -143,9 +153,10 @@ static struct call_report withdraw(struct net_call *call)
     struct call_report report = {.task = call->task,
                                  .has_result = call->state == CALL_ENDED,
                                  .has_data = call->state != CALL_RUNNING};
-    if (call->timer != NULL)
-        net_timer_free(call->timer);
+    net_timer_free(call->timer);
     call->timer = NULL;
+    if (call->task.done != NULL && !call->is_given_up)
+        count_awaited(call->lane, false);
     call->is_given_up = true;
     if (report.has_data) {
         leave(call);
@@ -233,6 +244,8 @@ struct net_lane *net_lane_new(const struct net_lane_options *options)
         TAILQ_INIT(&lane->calls[i]);
     if (options->loop != NULL)
         lane->wake = net_wake_new(options->loop, on_wake, lane);
+    if (lane->wake != NULL)
+        net_wake_keep_loop(lane->wake, false);
     return lane;
 }
 
@@ -271,6 +284,8 @@ bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
         return false;
     }
     pthread_cond_signal(&lane->has_work);
+    if (task->done != NULL)
+        count_awaited(lane, true);
     if (task->limit_ms != 0) { // the call has a `done`, so only the loop can free it
         call->timer = net_timer_new(loop, on_limit, call);
         net_timer_start(call->timer, mono_after(net_loop_now(loop).mono, task->limit_ms));

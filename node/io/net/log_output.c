@@ -2,25 +2,39 @@
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 #include "node/io/net/loop.h"
-#include "node/io/net/writer.h"
+#include "node/io/net/lane.h"
 #include "node/base/memory.h"
 
-#define QUEUE_SIZE_MAX (1u << 20)
+#define QUEUE_SIZE_MAX (2u << 20)
+#define LINE_OVERHEAD  128 // memory that a queued line takes beside its text
 #define LAST_WAIT_MS   3000
 #define CRASH_WAIT_MS  200
 
 struct log_output {
     struct log *log;
-    struct net_writer *writer;
-    // The following fields are used by the writer's thread only.
+    struct net_lane *lane;
+    atomic_size_t queued_count;
+    atomic_uint_fast64_t refused_count; // lines that came after the queued ones and did not fit
+    atomic_uint_fast64_t dropped_count; // lines refused or not written, since the start
+    // The following fields are used by the lane's thread only.
+    uint64_t unreported_count; // of dropped lines
     int file;
     struct log *reports; // reports dropped lines; writes to the file directly
     bool is_reported;
     bool is_torn; // the file ends in the middle of a line
+};
+
+struct queued_line {
+    struct log_output *output;
+    uint64_t refused_before; // lines missing between the previous one and this one
+    size_t size;
+    char text[];
 };
 
 static bool write_bytes_out(int file, const char *bytes, size_t size, bool *is_torn)
@@ -45,9 +59,8 @@ static bool write_bytes_out(int file, const char *bytes, size_t size, bool *is_t
 }
 
 // Writes a line with one call, so that lines of several processes on one terminal do not mix.
-static bool write_line(void *context, const void *line, size_t size)
+static bool write_line(struct log_output *output, const char *line, size_t size)
 {
-    struct log_output *output = context;
     if (output->is_torn && !write_bytes_out(output->file, "\n", 1, &output->is_torn))
         return false;
     return write_bytes_out(output->file, line, size, &output->is_torn);
@@ -60,15 +73,33 @@ static void write_report(void *context, enum log_level level, const char *line, 
     output->is_reported = write_line(output, line, size);
 }
 
-static bool report_dropped(void *context, uint64_t count)
+// A report that cannot be written is repeated with the next line.
+static void report_dropped(struct log_output *output, uint64_t count)
 {
-    struct log_output *output = context;
+    output->unreported_count += count;
+    if (output->unreported_count == 0)
+        return;
     log_event(output->reports, LOG_WARN, "log", "log lines dropped, output was blocked",
-              LOG_U64("count", count));
-    return output->is_reported;
+              LOG_U64("count", output->unreported_count));
+    if (output->is_reported)
+        output->unreported_count = 0;
 }
 
-// The writer's thread continues during the wait. The signal then has its default effect.
+static void write_queued(void *data, struct net_call *call)
+{
+    const struct queued_line *line = data;
+    struct log_output *output = line->output;
+    (void)call;
+    report_dropped(output, line->refused_before);
+    if (!write_line(output, line->text, line->size)) {
+        output->unreported_count++;
+        atomic_fetch_add(&output->dropped_count, 1);
+    }
+    if (atomic_fetch_sub(&output->queued_count, 1) == 1)
+        report_dropped(output, atomic_exchange(&output->refused_count, 0));
+}
+
+// The lane's thread continues during the wait. The signal then has its default effect.
 static void on_crash(int number)
 {
     struct timespec wait = {.tv_nsec = CRASH_WAIT_MS * 1000000L};
@@ -76,27 +107,42 @@ static void on_crash(int number)
     raise(number);
 }
 
+static bool queue_line(struct log_output *output, const char *text, size_t size)
+{
+    struct queued_line *line = memory_new(1, sizeof(*line) + size);
+    *line = (struct queued_line){output, atomic_exchange(&output->refused_count, 0), size};
+    memcpy(line->text, text, size);
+    const struct net_task task = {
+        .run = write_queued, .free_data = free, .data = line, .load = size + LINE_OVERHEAD};
+    atomic_fetch_add(&output->queued_count, 1);
+    if (net_lane_submit(output->lane, &task))
+        return true;
+    atomic_fetch_sub(&output->queued_count, 1);
+    atomic_fetch_add(&output->refused_count, line->refused_before);
+    free(line);
+    return false;
+}
+
 static void put_line(void *context, enum log_level level, const char *line, size_t size)
 {
     struct log_output *output = context;
     (void)level;
-    // The writer counts and reports dropped lines.
-    (void)net_writer_put(output->writer, write_line, output, line, size);
+    // After a refusal the queue drains first, so that the log has one gap instead of many.
+    bool is_draining =
+        atomic_load(&output->refused_count) > 0 && atomic_load(&output->queued_count) > 0;
+    if (!is_draining && queue_line(output, line, size))
+        return;
+    atomic_fetch_add(&output->refused_count, 1);
+    atomic_fetch_add(&output->dropped_count, 1);
 }
 
 struct log_output *log_output_new(int file, enum log_level level_max, enum log_form form)
 {
     struct log_output *output = memory_new(1, sizeof(*output));
-    struct net_writer_options options = {
-        .queue_size_max = QUEUE_SIZE_MAX, .report = report_dropped, .context = output};
     output->file = file;
     output->log = log_new(level_max, form, put_line, net_wall_clock, output);
     output->reports = log_new(LOG_DEBUG, form, write_report, net_wall_clock, output);
-    output->writer = net_writer_new(&options);
-    if (output->writer == NULL) {
-        log_output_free(output);
-        return NULL;
-    }
+    output->lane = net_lane_new(&(struct net_lane_options){.load_max = QUEUE_SIZE_MAX});
     static const int faults[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
         struct sigaction before, waiting = {.sa_handler = on_crash, .sa_flags = (int)SA_RESETHAND};
@@ -114,13 +160,15 @@ struct log *log_output_log(const struct log_output *output)
 
 uint64_t log_output_dropped(const struct log_output *output)
 {
-    return net_writer_dropped(output->writer);
+    return atomic_load(&output->dropped_count);
 }
 
 void log_output_free(struct log_output *output)
 {
-    // A blocked thread still uses the output.
-    if (output == NULL || !net_writer_free(output->writer, LAST_WAIT_MS))
+    if (output == NULL)
+        return;
+    (void)net_lane_wait(output->lane, LAST_WAIT_MS);
+    if (!net_lane_free(output->lane, 0)) // a blocked thread still uses the output
         return;
     log_free(output->log);
     log_free(output->reports);

@@ -9,8 +9,7 @@
 
 struct log_output;
 
-// NULL if the system lacks resources. Also installs a crash handler that gives the writer a moment
-// to write the last lines.
+// Also installs a crash handler that gives the thread a moment to write the last lines.
 struct log_output *log_output_new(int file, enum log_level level_max, enum log_form form);
 struct log *log_output_log(const struct log_output *output);  // valid as long as the output
 uint64_t log_output_dropped(const struct log_output *output); // lines since the start

@@ -271,6 +271,14 @@ void net_wake_send(struct net_wake *wake)
     uv_async_send(&wake->handle);
 }
 
+void net_wake_keep_loop(struct net_wake *wake, bool keeps)
+{
+    if (keeps)
+        uv_ref((uv_handle_t *)&wake->handle);
+    else
+        uv_unref((uv_handle_t *)&wake->handle);
+}
+
 void net_wake_free(struct net_wake *wake)
 {
     if (wake != NULL)

@@ -21,7 +21,7 @@ void net_loop_run(struct net_loop *loop);
 // Makes net_loop_run return after the current turn. Call it from the loop's thread.
 void net_loop_stop(struct net_loop *loop);
 // All objects on the loop must have been freed or closed before. Pending callbacks (closed
-// connections, cancelled work) run inside this call.
+// connections, cancelled look-ups of names) run inside this call.
 void net_loop_free(struct net_loop *loop);
 // Both clocks, read once per turn.
 struct now net_loop_now(struct net_loop *loop);

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/backoff.h"
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 #include "node/io/net/router.h"
 #include "node/base/memory.h"
 
@@ -27,7 +27,7 @@ struct net_port_map {
     char *router_url;
     uint16_t port;
     uint32_t lease_s;
-    struct net_blocking *talks;
+    struct net_lane *talks;
     struct net_timer *timer;
     bool is_talking;
     struct router router;
@@ -45,7 +45,7 @@ static void talk_free(void *data)
     free(talk);
 }
 
-static void talk_run(void *data, struct net_blocking_call *call)
+static void talk_run(void *data, struct net_call *call)
 {
     struct talk *talk = data;
     (void)call;
@@ -74,12 +74,12 @@ static void on_talk_done(void *context, void *data);
 static void begin_talk(struct net_port_map *map, bool is_removal)
 {
     struct talk *talk = memory_new(1, sizeof(*talk));
-    const struct net_blocking_job job = {.run = talk_run,
-                                         .done = on_talk_done,
-                                         .free_data = talk_free,
-                                         .context = map,
-                                         .data = talk,
-                                         .wait_ms = TALK_MS};
+    const struct net_task task = {.run = talk_run,
+                                  .done = on_talk_done,
+                                  .free_data = talk_free,
+                                  .context = map,
+                                  .data = talk,
+                                  .limit_ms = TALK_MS};
     talk->is_removal = is_removal;
     talk->router = map->router;
     talk->mapping.port = map->port;
@@ -87,7 +87,7 @@ static void begin_talk(struct net_port_map *map, bool is_removal)
     talk->mapping.lease_s = map->lease_s;
     if (map->router_url != NULL)
         talk->router_url = memory_copy(map->router_url, strlen(map->router_url) + 1);
-    map->is_talking = net_blocking_start(map->talks, &job);
+    map->is_talking = net_lane_submit(map->talks, &task);
     if (map->is_talking)
         return;
     talk_free(talk);
@@ -165,12 +165,8 @@ struct net_port_map *net_port_map_new(struct net_loop *loop,
     map->lease_s = options->lease_s > 0 ? options->lease_s : NET_PORT_MAP_LEASE_S;
     if (options->router_url != NULL)
         map->router_url = memory_copy(options->router_url, strlen(options->router_url) + 1);
-    map->talks = net_blocking_new(loop);
+    map->talks = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});
     map->timer = net_timer_new(loop, on_timer, map);
-    if (map->talks == NULL) {
-        net_port_map_free(map);
-        return NULL;
-    }
     net_timer_start(map->timer, net_loop_now(loop).mono);
     return map;
 }
@@ -190,7 +186,7 @@ void net_port_map_free(struct net_port_map *map)
     if (map == NULL)
         return;
     map->is_stopping = true;
-    (void)net_blocking_free(map->talks, 0); // a running exchange uses only its own data
+    (void)net_lane_free(map->talks, 0); // a running exchange uses only its own data
     net_timer_free(map->timer);
     free(map->router_url);
     free(map);

@@ -33,7 +33,7 @@ struct net_port_map_options {
     struct net_port_map_events events;
 };
 
-// Starts at once. NULL if the system lacks resources.
+// Starts at once.
 struct net_port_map *net_port_map_new(struct net_loop *loop,
                                       const struct net_port_map_options *options);
 // Starts to remove the mapping. No event follows.

@@ -1,13 +1,13 @@
 #include "node/io/net/tls_stream.h"
 #include <errno.h>
 #include <gnutls/gnutls.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include "node/base/bytes.h"
 #include "node/io/net/internal.h"
-#include "node/io/net/worker.h"
+#include "node/io/net/lane.h"
 #include "node/base/memory.h"
 
-// The threads also hash shares.
 #define HANDSHAKES_AT_ONCE 2
 // Of a client. A ClientHello with a post-quantum key has 2 KB.
 #define HANDSHAKE_SIZE_MAX 16384
@@ -22,24 +22,23 @@ struct tls_stream {
     const struct net_connection_events *events;
     void *context;
     struct tls_identity *identity;
-    gnutls_session_t session;      // while is_busy, only the worker uses it, `in` and `out`
-    struct reader in;              // received bytes that GnuTLS has not read yet
-    struct buffer out;             // encrypted bytes
-    uint8_t *held;                 // copy of received bytes during the handshake
-    STAILQ_ENTRY(tls_stream) link; // in the queue
-    int result;                    // of the last step of the handshake
-    bool is_busy;                  // in the queue or at the worker
-    bool is_open;                  // the handshake is over
-    bool is_paused;                // by the owner
+    gnutls_session_t session; // while is_busy, only the lane uses it, `in` and `out`
+    struct reader in;         // received bytes that GnuTLS has not read yet
+    struct buffer out;        // encrypted bytes
+    uint8_t *held;            // copy of received bytes during the handshake
+    atomic_bool is_closed;    // spares the lane a step that waits
+    int result;               // of the last step of the handshake
+    bool is_busy;             // a step is in the lane
+    bool is_open;             // the handshake is over
+    bool is_paused;           // by the owner
 };
 
 struct tls_server {
-    struct net_worker *worker;
+    struct net_lane *handshakes;
     tls_refused *refused;
     void *context;
     gnutls_priority_t priorities;
     gnutls_datum_t ticket_key;
-    STAILQ_HEAD(, tls_stream) queue; // of handshakes
     size_t streams_count;
     bool is_freed; // by its owner; the last stream frees the memory
     // Decrypted bytes have less size than what was received: one read, after a part of a record.
@@ -75,8 +74,11 @@ struct tls_server *tls_server_new(struct net_loop *loop, tls_refused *refused, v
     struct tls_server *server = memory_new(1, sizeof(*server));
     server->refused = refused;
     server->context = context;
-    server->worker = net_worker_new(loop, HANDSHAKES_AT_ONCE);
-    STAILQ_INIT(&server->queue);
+    // The number of connections bounds the queue: each has one step at most.
+    server->handshakes = net_lane_new(&(struct net_lane_options){.loop = loop,
+                                                                 .load_max = SIZE_MAX,
+                                                                 .threads_max = HANDSHAKES_AT_ONCE,
+                                                                 .is_low_priority = true});
     if (gnutls_priority_init(&server->priorities, TLS_PRIORITIES, NULL) == 0 &&
         gnutls_session_ticket_key_generate(&server->ticket_key) == 0)
         return server;
@@ -88,17 +90,8 @@ void tls_server_free(struct tls_server *server)
 {
     if (server == NULL)
         return;
-    server->streams_count++; // keeps the server until the end of this function
-    while (!STAILQ_EMPTY(&server->queue)) {
-        struct tls_stream *stream = STAILQ_FIRST(&server->queue);
-        STAILQ_REMOVE_HEAD(&server->queue, link);
-        stream->is_busy = false;
-        if (stream->connection == NULL)
-            free_stream(stream);
-    }
-    net_worker_free(server->worker);
+    (void)net_lane_free(server->handshakes, NET_LANE_FOREVER);
     server->is_freed = true;
-    server->streams_count--;
     free_server_if_unused(server);
 }
 
@@ -207,10 +200,12 @@ static void after_step(struct tls_stream *stream)
     net_connection_pause(connection, stream->is_paused);
 }
 
-// Runs on a worker thread.
-static void run_step(void *request)
+static void run_step(void *data, struct net_call *call)
 {
-    struct tls_stream *stream = request;
+    struct tls_stream *stream = data;
+    (void)call;
+    if (atomic_load(&stream->is_closed))
+        return;
     do {
         stream->result = gnutls_handshake(stream->session);
     } while (stream->result == GNUTLS_E_WARNING_ALERT_RECEIVED);
@@ -218,42 +213,36 @@ static void run_step(void *request)
         gnutls_alert_send_appropriate(stream->session, stream->result);
 }
 
-static void start_steps(struct tls_server *server);
-
-static void on_step_done(void *request, bool was_run)
+static void release_step(void *data)
 {
-    struct tls_stream *stream = request;
+    struct tls_stream *stream = data;
     stream->is_busy = false;
-    start_steps(stream->server);
     if (stream->connection == NULL)
         free_stream(stream);
-    else if (was_run)
-        after_step(stream);
 }
 
-static void start_steps(struct tls_server *server)
+static void on_step_done(void *context, void *data)
 {
-    while (!STAILQ_EMPTY(&server->queue)) {
-        struct tls_stream *stream = STAILQ_FIRST(&server->queue);
-        if (stream->connection != NULL &&
-            !net_worker_submit(server->worker, run_step, on_step_done, stream))
-            return;
-        STAILQ_REMOVE_HEAD(&server->queue, link);
-        if (stream->connection == NULL)
-            free_stream(stream);
-    }
+    struct tls_stream *stream = data;
+    bool is_connected = stream->connection != NULL;
+    (void)context;
+    release_step(stream);
+    if (is_connected)
+        after_step(stream);
 }
 
 // Nothing is read from the client until the step is done.
 static void add_step(struct tls_stream *stream, const uint8_t *data, size_t size)
 {
-    struct tls_server *server = stream->server;
+    const struct net_task task = {
+        .run = run_step, .done = on_step_done, .free_data = release_step, .data = stream};
     stream->held = memory_copy(data, size);
     stream->in = reader_init(stream->held, size);
-    stream->is_busy = true;
     net_connection_pause(stream->connection, true);
-    STAILQ_INSERT_TAIL(&server->queue, stream, link);
-    start_steps(server);
+    stream->is_busy =
+        !stream->server->is_freed && net_lane_submit(stream->server->handshakes, &task);
+    if (!stream->is_busy)
+        net_connection_reset(stream->connection);
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -281,6 +270,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     struct tls_stream *stream = context;
     stream->events->closed(stream->context, connection, reason);
     stream->connection = NULL;
+    atomic_store(&stream->is_closed, true);
     if (!stream->is_busy)
         free_stream(stream);
 }

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
-#include "node/io/net/blocking.h"
+#include "node/io/net/lane.h"
 #include "node/io/net/inherited.h"
 #include "node/io/net/internal.h"
 #include "node/base/memory.h"
@@ -30,6 +30,28 @@ static struct socket_file *file_new(const char *path)
     return file;
 }
 
+static void on_done(void *context, void *data)
+{
+    bool *has_ended = context;
+    *has_ended = data != NULL;
+}
+
+// False if the call does not end within wait_ms; free_file then frees the file.
+static bool await_call(net_task_run *run, void (*free_file)(void *), struct socket_file *file,
+                       int64_t wait_ms)
+{
+    bool has_ended = false;
+    const struct net_task task = {
+        .run = run, .done = on_done, .free_data = free_file, .context = &has_ended, .data = file};
+    struct net_lane *lane = net_lane_new(&(struct net_lane_options){.load_max = 1});
+    if (!net_lane_submit(lane, &task))
+        free_file(file);
+    (void)net_lane_wait(lane, wait_ms);
+    net_lane_settle(lane);
+    (void)net_lane_free(lane, 0); // a blocked thread uses only the file
+    return has_ended;
+}
+
 static int open_socket(void)
 {
     return socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
@@ -50,7 +72,7 @@ static bool is_dead(const struct sockaddr_un *address)
     return is_dead;
 }
 
-static void run_bind(void *data, struct net_blocking_call *call)
+static void run_bind(void *data, struct net_call *call)
 {
     struct socket_file *file = data;
     (void)call;
@@ -81,11 +103,7 @@ int net_unix_bind(const struct net_loop *loop, const char *path, int *descriptor
         free(file);
         return 0;
     }
-    const struct net_blocking_job job = {.run = run_bind,
-                                         .free_data = free_bound,
-                                         .data = file,
-                                         .wait_ms = loop->is_running ? WAIT_MS : WAIT_START_MS};
-    if (!net_blocking_wait(&job))
+    if (!await_call(run_bind, free_bound, file, loop->is_running ? WAIT_MS : WAIT_START_MS))
         return UV_ETIMEDOUT;
     int result = file->result;
     if (result != 0) {
@@ -97,7 +115,7 @@ int net_unix_bind(const struct net_loop *loop, const char *path, int *descriptor
     return 0;
 }
 
-static void run_remove(void *data, struct net_blocking_call *call)
+static void run_remove(void *data, struct net_call *call)
 {
     const struct socket_file *file = data;
     (void)call;
@@ -107,8 +125,6 @@ static void run_remove(void *data, struct net_blocking_call *call)
 void net_unix_remove(const char *path)
 {
     struct socket_file *file = file_new(path);
-    const struct net_blocking_job job = {
-        .run = run_remove, .free_data = free, .data = file, .wait_ms = WAIT_MS};
-    if (net_blocking_wait(&job))
+    if (await_call(run_remove, free, file, WAIT_MS))
         free(file);
 }

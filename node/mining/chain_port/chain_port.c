@@ -205,15 +205,11 @@ static bool has_to_wait(struct chain_port *port, const struct share *share, stru
 // them.
 static bool may_hash(struct chain_port *port, const struct share *share, struct now now)
 {
-    const int64_t one_us = 1000000 / WAITING_HASHES_SECOND;
-    int64_t now_us = now.mono.ms * 1000;
+    static const struct token_limit limit = {
+        .count = WAITING_HASHES_SECOND, .per_ms = 1000, .burst = WAITING_HASHES_BURST};
     if (!pow_algorithm(port->pool->chain->pow)->is_slow || !has_to_wait(port, share, now))
         return true;
-    int64_t full_us = (port->hashes_full_us > now_us ? port->hashes_full_us : now_us) + one_us;
-    if (full_us - now_us > WAITING_HASHES_BURST * one_us)
-        return false;
-    port->hashes_full_us = full_us;
-    return true;
+    return token_bucket_take(&port->waiting_hashes, &limit, 1, now.mono);
 }
 
 enum clock_test {

@@ -146,8 +146,8 @@ static bool is_own_block(const struct chain_port *port, const struct block_share
 
 void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits)
 {
-    port->aux_tips[port->aux_tip_next] = (struct aux_tip){*id, bits};
-    port->aux_tip_next = (port->aux_tip_next + 1) % CHAIN_PORT_AUX_TIPS;
+    port->aux_tips[ring_push(&port->aux_tips_ring, CHAIN_PORT_AUX_TIPS)] =
+        (struct aux_tip){*id, bits};
 }
 
 // The share-chain does not check tip and bits, so only those that the local daemon has named count.

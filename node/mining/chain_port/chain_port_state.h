@@ -6,6 +6,8 @@
 
 #include "node/base/log.h"
 #include "node/base/map.h"
+#include "node/base/ring.h"
+#include "node/base/token_bucket.h"
 #include "node/mining/chain_port/chain_port.h"
 #include "node/coin/pow/pow.h"
 
@@ -72,9 +74,9 @@ struct chain_port {
         struct hash256 id;
         uint32_t bits; // of the next block; 0: none
     } aux_tips[CHAIN_PORT_AUX_TIPS];
-    size_t aux_tip_next;
+    struct ring aux_tips_ring;
     struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
-    int64_t hashes_full_us; // when the full burst is available again: see may_hash
+    struct token_bucket waiting_hashes; // see may_hash
     uint64_t ignored;
     uint64_t deep_forks_refused, deep_forks_logged;
 };

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
@@ -84,8 +85,7 @@ static void finish(struct device *device, const void *text, size_t size)
         device->way++;
     } else {
         device->way = device->has_figures ? device->way : AXEOS;
-        device->wait_ms =
-            2 * device->wait_ms < INTERVAL_MS_MAX ? 2 * device->wait_ms : INTERVAL_MS_MAX;
+        device->wait_ms = backoff_next(device->wait_ms, interval_ms, INTERVAL_MS_MAX);
     }
     device->next_at = mono_after(now, device->wait_ms);
 }

@@ -384,9 +384,8 @@ static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         .port = swarm->listen_port,
         .events = {.context = swarm, .mapped = on_mapped, .failed = on_unmapped},
     };
-    snprintf(error, NODE_ERROR_SIZE, "the system provides no thread for UPnP");
     swarm->port_map = net_port_map_new(swarm->core->loop, &options);
-    return swarm->port_map != NULL;
+    return true;
 }
 
 struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,

@@ -20,7 +20,7 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
     // A share with the tag of a team proves nothing.
     if (share->is_own &&
         memcmp(share->share->info.node_tag, swarm->node_tag, SHARE_NODE_TAG_SIZE) == 0) {
-        swarm->own[swarm->own_count++ % SWARM_OWN_MAX] = share->id;
+        swarm->own[ring_push(&swarm->own_ring, SWARM_OWN_MAX)] = share->id;
         swarm->proof_due.ms = now.mono.ms + PROOF_EVERY_MS;
     }
     if (swarm->network != NULL)
@@ -109,13 +109,13 @@ static void follow_headers(struct swarm *swarm)
 static void name_work(struct swarm *swarm, struct now now)
 {
     struct hash256 found;
-    size_t count = swarm->own_count < SWARM_OWN_MAX ? swarm->own_count : SWARM_OWN_MAX;
+    const struct ring *ring = &swarm->own_ring;
     bool is_credited = false;
-    if (!swarm->has_tip_moved || swarm->own_count == 0 || now.mono.ms < swarm->work_due.ms)
+    if (!swarm->has_tip_moved || ring->count == 0 || now.mono.ms < swarm->work_due.ms)
         return;
     swarm->has_tip_moved = false;
-    for (size_t i = 1; i <= count && !is_credited; i++) {
-        found = swarm->own[(swarm->own_count - i) % SWARM_OWN_MAX];
+    for (size_t i = 0; i < ring->count && !is_credited; i++) {
+        found = swarm->own[ring_from_newest(ring, i, SWARM_OWN_MAX)];
         is_credited =
             sharechain_is_credited(swarm->core->sharechain, &found, CHAIN_PORT_WORK_LINKS);
     }

@@ -1,11 +1,10 @@
 // The node's identity: loaded from the data directory, or created. The proof of work is searched on
-// a worker thread in small steps, so that the node can stop at any time.
+// another thread in small steps, so that the node can stop at any time.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/io/net/blocking.h"
-#include "node/io/net/worker.h"
+#include "node/io/net/lane.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm_state.h"
 
@@ -14,23 +13,22 @@
 #define LAST_WAIT_MS    1000
 
 struct identity_maker {
-    struct swarm *swarm; // NULL if the swarm was freed
-    struct net_worker *worker;
     struct identity identity;
     unsigned puzzle_bits;
     bool is_found;
 };
 
-static void maker_free(struct identity_maker *maker)
+static void maker_free(void *data)
 {
+    struct identity_maker *maker = data;
     identity_clear(&maker->identity);
-    net_worker_free(maker->worker);
     free(maker);
 }
 
-static void maker_run(void *request)
+static void maker_run(void *data, struct net_call *call)
 {
-    struct identity_maker *maker = request;
+    struct identity_maker *maker = data;
+    (void)call;
     maker->is_found = identity_search(&maker->identity, maker->puzzle_bits, TRIES_PER_SLICE);
 }
 
@@ -43,7 +41,7 @@ struct identity_save {
     char error[IDENTITY_FILE_ERROR_SIZE];
 };
 
-static void saving_run(void *data, struct net_blocking_call *call)
+static void saving_run(void *data, struct net_call *call)
 {
     struct identity_save *saving = data;
     (void)call;
@@ -81,57 +79,65 @@ static void on_saved(void *context, void *data)
 static void save_identity(struct swarm *swarm)
 {
     struct identity_save *saving = memory_new(1, sizeof(*saving));
-    swarm->identity_file = net_blocking_new(swarm->core->loop);
-    const struct net_blocking_job job = {.run = saving_run,
-                                         .done = on_saved,
-                                         .free_data = saving_free,
-                                         .context = swarm,
-                                         .data = saving,
-                                         .wait_ms = SAVE_MS};
+    const struct net_task task = {.run = saving_run,
+                                  .done = on_saved,
+                                  .free_data = saving_free,
+                                  .context = swarm,
+                                  .data = saving,
+                                  .limit_ms = SAVE_MS};
     memcpy(saving->data, swarm->core->config->data, sizeof(saving->data));
     saving->identity = swarm->identity;
-    if (swarm->identity_file != NULL && net_blocking_start(swarm->identity_file, &job))
+    if (net_lane_submit(swarm->identity_lane, &task))
         return;
     log_not_saved(swarm, "the system provides no thread");
     saving_free(saving);
 }
 
-static void maker_done(void *request, bool was_run)
+static void maker_done(void *context, void *data);
+
+// Searches one more slice. Frees the maker if that is impossible.
+static bool search_on(struct swarm *swarm, struct identity_maker *maker)
 {
-    struct identity_maker *maker = request;
-    struct swarm *swarm = maker->swarm;
-    if (swarm != NULL && was_run && !maker->is_found &&
-        net_worker_submit(maker->worker, maker_run, maker_done, maker))
-        return;
-    if (swarm != NULL) {
-        swarm->maker = NULL;
-        if (maker->is_found) {
-            swarm->identity = maker->identity;
-            swarm->has_identity = true;
-            save_identity(swarm);
-            swarm_begin_if_ready(swarm);
-        }
-    }
+    const struct net_task task = {.run = maker_run,
+                                  .done = maker_done,
+                                  .free_data = maker_free,
+                                  .context = swarm,
+                                  .data = maker};
+    if (net_lane_submit(swarm->identity_lane, &task))
+        return true;
     maker_free(maker);
+    return false;
+}
+
+static void maker_done(void *context, void *data)
+{
+    struct swarm *swarm = context;
+    struct identity_maker *maker = data;
+    if (!maker->is_found) {
+        (void)search_on(swarm, maker); // the lane is empty and has its thread
+        return;
+    }
+    swarm->identity = maker->identity;
+    swarm->has_identity = true;
+    maker_free(maker);
+    save_identity(swarm);
+    swarm_begin_if_ready(swarm);
 }
 
 static bool make_identity(struct swarm *swarm)
 {
     struct identity_maker *maker = memory_new(1, sizeof(*maker));
-    maker->swarm = swarm;
     maker->puzzle_bits = swarm->membership.puzzle_bits;
-    maker->worker = net_worker_new(swarm->core->loop, 1);
+    swarm->identity_lane = net_lane_new(&(struct net_lane_options){
+        .loop = swarm->core->loop, .load_max = 1, .is_low_priority = true});
     identity_begin(&maker->identity, swarm->core->env);
     // The keys are final; only the nonce is still searched.
     swarm->identity = maker->identity;
-    if (!net_worker_submit(maker->worker, maker_run, maker_done, maker)) {
-        maker_free(maker);
+    if (!search_on(swarm, maker))
         return false;
-    }
-    swarm->maker = maker;
     log_event(swarm->core->log, LOG_INFO, "network",
               "creating the node identity, only at the first start",
-              LOG_U64("puzzle_bits", maker->puzzle_bits));
+              LOG_U64("puzzle_bits", swarm->membership.puzzle_bits));
     return true;
 }
 
@@ -173,10 +179,10 @@ bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 
 void swarm_identity_close(struct swarm *swarm)
 {
-    if (swarm->maker != NULL) { // `done` frees it
-        swarm->maker->swarm = NULL;
-        swarm->maker = NULL;
+    if (swarm->identity_lane != NULL && swarm->has_identity) { // it may not be saved yet
+        (void)net_lane_wait(swarm->identity_lane, LAST_WAIT_MS);
+        net_lane_settle(swarm->identity_lane);
     }
-    (void)net_blocking_free(swarm->identity_file, LAST_WAIT_MS);
+    (void)net_lane_free(swarm->identity_lane, swarm->has_identity ? 0 : NET_LANE_FOREVER);
     identity_clear(&swarm->identity);
 }

@@ -3,6 +3,7 @@
 #define SHOAL_NODE_MINING_SWARM_SWARM_STATE_H
 
 #include "dht/transport/contact.h"
+#include "node/base/ring.h"
 #include "node/config/config_check.h"
 #include "node/io/net/port_map.h"
 #include "node/io/net/resolve.h"
@@ -40,8 +41,6 @@ struct swarm_seed {
     const char *failure;         // error of the last lookup, or NULL
 };
 
-struct identity_maker;
-
 struct swarm {
     const struct node_core *core;
     struct stopwatch *stopwatch;
@@ -50,9 +49,8 @@ struct swarm {
     struct membership membership;
     struct identity identity;
     bool has_identity;
-    struct identity_maker *maker;       // NULL unless the proof of work is being searched
-    struct net_blocking *identity_file; // being written; NULL unless the identity is new
-    struct network *network;            // NULL until it has started
+    struct net_lane *identity_lane; // searches and saves a new identity; else NULL
+    struct network *network;        // NULL until it has started
     struct network_chain chain;
     struct chain_port *port;       // NULL until the swarm is open
     struct hasher *hasher;         // for the port; NULL if the proof of work is fast
@@ -91,8 +89,8 @@ struct swarm {
     uint8_t work_salt[RECORD_SALT_SIZE];
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     struct hash256 own[SWARM_OWN_MAX]; // shares that may prove our work
-    size_t own_count;                  // total; new entries overwrite the oldest
-    bool has_own_share;                // since the last swarm_flush
+    struct ring own_ring;
+    bool has_own_share; // since the last swarm_flush
     bool has_tip_moved;
     size_t waiting, waiting_bytes; // as last reported to the engine
     struct mono_time work_due;     // when to name a newer share

@@ -34,32 +34,22 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
     return true;
 }
 
-static struct hash256 stream_key(uint32_t number)
-{
-    struct hash256 key = {{0}};
-    memcpy(key.bytes, &number, sizeof(number));
-    return key;
-}
-
 struct swarm_stream *swarm_stream_find(const struct swarm *swarm, uint32_t number)
 {
-    struct hash256 key = stream_key(number);
-    return map_find(swarm->streams, &key);
+    return map_find_number(swarm->streams, number);
 }
 
 static void forget(struct swarm_stream *stream)
 {
-    struct hash256 key = stream_key(stream->number);
-    map_remove(stream->swarm->streams, &key);
+    map_remove_number(stream->swarm->streams, stream->number);
     stream->number = 0;
     stopwatch_stream_gone(stream->swarm->stopwatch, &stream->shares_owed);
 }
 
 static void remember(struct swarm_stream *stream, uint32_t number)
 {
-    struct hash256 key = stream_key(number);
     stream->number = number;
-    map_set(stream->swarm->streams, &key, stream);
+    map_set_number(stream->swarm->streams, number, stream);
 }
 
 static void on_connected(void *context, struct net_connection *connection)

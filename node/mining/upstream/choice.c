@@ -1,5 +1,6 @@
 #include "node/mining/upstream/choice.h"
 #include <assert.h>
+#include "node/base/backoff.h"
 
 void choice_init(struct pool_choice *choice, size_t count, struct now now)
 {
@@ -47,12 +48,8 @@ void choice_worked(struct pool_choice *choice, size_t pool, struct now now)
 void choice_failed(struct pool_choice *choice, size_t pool, struct now now)
 {
     struct choice_pool *state = &choice->pools[pool];
-    int64_t wait_ms = CHOICE_RETRY_MS;
-    for (unsigned i = 0; i < state->failures && wait_ms < CHOICE_RETRY_MAX_MS; i++)
-        wait_ms *= 2;
-    if (wait_ms > CHOICE_RETRY_MAX_MS)
-        wait_ms = CHOICE_RETRY_MAX_MS;
     state->failures++;
+    int64_t wait_ms = backoff_after(state->failures, CHOICE_RETRY_MS, CHOICE_RETRY_MAX_MS);
     state->retry_at = mono_after(now.mono, wait_ms);
     bool was_healthy = state->healthy_since.ms != INT64_MAX;
     state->healthy_since = MONO_NEVER;

@@ -42,13 +42,6 @@ struct feeds {
     char warned[CONFIG_TEXT_SIZE]; // URL of the pool in the last warning about its payments
 };
 
-static struct hash256 key_of(uint64_t id)
-{
-    struct hash256 key = {.bytes = {0}};
-    memcpy(key.bytes, &id, sizeof(id));
-    return key;
-}
-
 static struct now now_of(const struct feeds *feeds)
 {
     return net_loop_now(feeds->options.loop);
@@ -56,14 +49,12 @@ static struct now now_of(const struct feeds *feeds)
 
 static struct feed_connection *find_link(const struct feeds *feeds, uint64_t id)
 {
-    struct hash256 key = key_of(id);
-    return map_find(feeds->links, &key);
+    return map_find_number(feeds->links, id);
 }
 
 static struct feed_miner *find_member(const struct feeds *feeds, uint64_t session)
 {
-    struct hash256 key = key_of(session);
-    return map_find(feeds->members, &key);
+    return map_find_number(feeds->members, session);
 }
 
 static void wake(struct feeds *feeds)
@@ -152,8 +143,7 @@ static struct feed_connection *open_link(struct feeds *feeds, uint64_t id)
     struct feed_connection *link = memory_new(1, sizeof(*link));
     *link = (struct feed_connection){
         .id = id, .feed = foreign_work_open(feeds->upstreams), .idle_since = now_of(feeds).mono};
-    struct hash256 key = key_of(id);
-    map_set(feeds->links, &key, link);
+    map_set_number(feeds->links, id, link);
     const struct upstream_job *job = upstreams_job(feeds->upstreams, id);
     if (job != NULL)
         on_job(feeds, id, job);
@@ -163,9 +153,8 @@ static struct feed_connection *open_link(struct feeds *feeds, uint64_t id)
 // Its last miner has left.
 static void close_link(struct feeds *feeds, struct feed_connection *link)
 {
-    struct hash256 key = key_of(link->id);
     set_working(feeds, link, false);
-    map_remove(feeds->links, &key);
+    map_remove_number(feeds->links, link->id);
     stratum_feed_close(feeds->options.stratum, link->feed, now_of(feeds));
     free(link);
 }
@@ -173,8 +162,7 @@ static void close_link(struct feeds *feeds, struct feed_connection *link)
 static void leave(struct feeds *feeds, struct feed_miner *member)
 {
     struct feed_connection *link = member->link;
-    struct hash256 key = key_of(member->session);
-    map_remove(feeds->members, &key);
+    map_remove_number(feeds->members, member->session);
     free(member);
     link->miners--;
     if (feeds->has_given_up && feeds->probe == 0) {
@@ -192,10 +180,9 @@ static void join(struct feeds *feeds, uint64_t session, uint64_t id)
     struct feed_miner *member = memory_new(1, sizeof(*member));
     if (link == NULL)
         link = open_link(feeds, id);
-    struct hash256 key = key_of(session);
     *member = (struct feed_miner){session, link};
     link->miners++;
-    map_set(feeds->members, &key, member);
+    map_set_number(feeds->members, session, member);
     stratum_feed_assign(feeds->options.stratum, session, link->feed, now_of(feeds));
 }
 

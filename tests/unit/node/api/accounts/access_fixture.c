@@ -160,7 +160,7 @@ char *access_fixture_read(const char *path)
 
 char *access_fixture_log(const struct access_fixture *fixture)
 {
-    assert_true(net_writer_flush(fixture->access->writer, WAIT_MS));
+    assert_true(net_lane_wait(fixture->access->writer, WAIT_MS));
     return access_fixture_read(fixture->audit_path);
 }
 

@@ -44,7 +44,7 @@ static int set_up(void **state)
     test->loop = net_loop_new();
     pthread_mutex_init(&test->gate, NULL);
     sem_init(&test->freed, 0, 0);
-    assert_true(access_serve(test->fixture->access, test->loop));
+    access_serve(test->fixture->access, test->loop);
     *state = test;
     return 0;
 }
@@ -140,7 +140,7 @@ static void session_that_an_earlier_task_has_ended_changes_nothing(void **state)
     assert_false(has_account(test, "eve"));
 }
 
-static void pass_gate(void *files, struct net_blocking_call *call)
+static void pass_gate(void *files, struct net_call *call)
 {
     struct test *test = *(struct test **)files;
     (void)call;
@@ -183,9 +183,10 @@ struct late {
     struct access_change change;
 };
 
-static void save_late(void *data, struct net_blocking_call *call)
+static void save_late(void *data, struct net_call *call)
 {
     struct late *late = data;
+    sem_post(&late->test->freed); // it has started
     pthread_mutex_lock(&late->test->gate);
     pthread_mutex_unlock(&late->test->gate);
     assert_false(access_change_save(late->test->fixture->access, &late->change, call));
@@ -202,9 +203,8 @@ static void free_late(void *data)
 
 static void on_late(void *context, void *data)
 {
-    struct test *test = context;
+    (void)context;
     assert_null(data);
-    net_loop_stop(test->loop);
 }
 
 static void change_that_is_saved_too_late_is_taken_back(void **state)
@@ -212,19 +212,21 @@ static void change_that_is_saved_too_late_is_taken_back(void **state)
     struct test *test = *state;
     struct access_fixture *fixture = test->fixture;
     struct late *late = calloc(1, sizeof(*late));
-    struct net_blocking *blocking = net_blocking_new(test->loop);
-    const struct net_blocking_job job = {
+    struct net_lane *lane =
+        net_lane_new(&(struct net_lane_options){.loop = test->loop, .load_max = 1});
+    const struct net_task job = {
         .run = save_late, .done = on_late, .free_data = free_late, .context = test, .data = late};
     late->test = test;
     late->change = (struct access_change){.who = &fixture->local, .now = fixture->now};
     assert_true(access_account_add(fixture->access, &late->change, "bob", API_ADMIN,
                                    access_fixture_hash()));
     pthread_mutex_lock(&test->gate);
-    assert_true(net_blocking_start(blocking, &job));
-    net_loop_run(test->loop); // until it is given up
+    assert_true(net_lane_submit(lane, &job));
+    sem_wait(&test->freed);
+    net_lane_settle(lane);
     pthread_mutex_unlock(&test->gate);
     sem_wait(&test->freed);
-    assert_true(net_blocking_free(blocking, LONG_MS));
+    assert_true(net_lane_free(lane, LONG_MS));
     assert_true(access_fixture_has_line(fixture, "\"result\":\"done\""));
     assert_true(access_fixture_has_line(fixture, "\"result\":\"not done: the disk did not"));
     access_fixture_reopen(fixture);

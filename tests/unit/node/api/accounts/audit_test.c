@@ -21,7 +21,7 @@
 struct fixture {
     char folder[64];
     char path[128], old_path[160];
-    struct net_writer *writer;
+    struct net_lane *writer;
     struct audit *audit;
     struct api_problem problem;
     struct buffer text;
@@ -30,9 +30,10 @@ struct fixture {
 static void reopen(struct fixture *fixture, uint64_t size_max)
 {
     char error[API_PROBLEM_SIZE];
-    net_writer_free(fixture->writer, WAIT_MS);
+    assert_true(fixture->writer == NULL || net_lane_wait(fixture->writer, WAIT_MS));
+    net_lane_free(fixture->writer, WAIT_MS);
     audit_close(fixture->audit);
-    fixture->writer = net_writer_new(&(struct net_writer_options){.queue_size_max = 65536});
+    fixture->writer = net_lane_new(&(struct net_lane_options){.load_max = 65536});
     fixture->audit = audit_open(fixture->path, size_max, fixture->writer, error);
     assert_non_null(fixture->audit);
 }
@@ -53,7 +54,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
-    net_writer_free(fixture->writer, WAIT_MS);
+    net_lane_free(fixture->writer, WAIT_MS);
     audit_close(fixture->audit);
     unlink(fixture->path);
     unlink(fixture->old_path);
@@ -193,13 +194,11 @@ static void log_that_was_moved_away_is_made_anew(void **state)
     assert_non_null(strstr(text, "{\"number\":2,"));
 }
 
-static bool pass_gate(void *context, const void *data, size_t size)
+static void pass_gate(void *gate, struct net_call *call)
 {
-    (void)data;
-    (void)size;
-    pthread_mutex_lock(context);
-    pthread_mutex_unlock(context);
-    return true;
+    (void)call;
+    pthread_mutex_lock(gate);
+    pthread_mutex_unlock(gate);
 }
 
 // A closed gate stands for the slow disk.
@@ -211,7 +210,8 @@ static void notes_do_not_wait_for_the_disk(void **state)
     struct audit_entry entry = {&who, "session", "", "refused"};
     char text[1024];
     pthread_mutex_lock(&gate);
-    assert_true(net_writer_put(fixture->writer, pass_gate, &gate, "", 0));
+    assert_true(
+        net_lane_submit(fixture->writer, &(struct net_task){.run = pass_gate, .data = &gate}));
     audit_note(fixture->audit, &entry, NOW);
     audit_note(fixture->audit, &entry, NOW);
     read_log(fixture, text, sizeof(text));

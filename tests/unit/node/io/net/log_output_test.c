@@ -1,5 +1,6 @@
 // A log whose reader pauses, and the last lines before a crash.
 #include "node/io/net/log_output.h"
+#include <sched.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -18,7 +19,7 @@
 static void write_lines(struct log *log, uint64_t count)
 {
     for (uint64_t i = 0; i < count; i++)
-        log_event(log, LOG_INFO, "test", "a line that is long enough to fill a queue of a mebibyte",
+        log_event(log, LOG_INFO, "test", "a line that is long enough to fill a queue of 2 MiB",
                   LOG_U64("number", i));
 }
 
@@ -55,7 +56,6 @@ static void unread_pipe_does_not_block_logging(void **state)
     int ends[2];
     assert_int_equal(pipe(ends), 0);
     struct log_output *output = log_output_new(ends[1], LOG_INFO, LOG_FORM_TEXT);
-    assert_non_null(output);
     write_lines(log_output_log(output), LINES_COUNT);
     uint64_t dropped = log_output_dropped(output);
     assert_in_range(dropped, 1, LINES_COUNT - 1);
@@ -69,13 +69,33 @@ static void unread_pipe_does_not_block_logging(void **state)
     fclose(reader);
 }
 
+// A limit of the process stands for the full disk.
+static void lines_that_were_not_written_are_reported_once_writing_works(void **state)
+{
+    (void)state;
+    struct rlimit old, none;
+    FILE *file = tmpfile();
+    struct log_output *output = log_output_new(fileno(file), LOG_INFO, LOG_FORM_TEXT);
+    assert_int_equal(getrlimit(RLIMIT_FSIZE, &old), 0);
+    none = (struct rlimit){.rlim_max = old.rlim_max};
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &none), 0);
+    write_lines(log_output_log(output), 3);
+    while (log_output_dropped(output) < 3)
+        sched_yield();
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &old), 0);
+    log_event(log_output_log(output), LOG_INFO, "test", "next", LOG_U64("number", 3));
+    log_output_free(output);
+    rewind(file);
+    assert_int_equal(read_lines(file, 4), 3);
+    fclose(file);
+}
+
 static void crash(int file)
 {
     struct rlimit none = {0, 0};
     setrlimit(RLIMIT_CORE, &none);
     struct log_output *output = log_output_new(file, LOG_INFO, LOG_FORM_TEXT);
-    if (output != NULL)
-        write_lines(log_output_log(output), 100);
+    write_lines(log_output_log(output), 100);
     abort();
 }
 
@@ -101,6 +121,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(unread_pipe_does_not_block_logging),
+        cmocka_unit_test(lines_that_were_not_written_are_reported_once_writing_works),
         cmocka_unit_test(lines_before_a_crash_are_written),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
