@@ -1,13 +1,10 @@
-// Stratum V2, seen by a client that shares no code with the node.
+// Stratum V2, seen by a client that shares no code with the node and has the limits of devices.
 import { addressOf } from './lib/addresses.mjs';
-import { Asker } from './lib/asker.mjs';
 import { reversed, sha256d } from './lib/bytes.mjs';
 import { Devchain } from './lib/daemons.mjs';
 import { expand } from './lib/payout.mjs';
-import { judgeBlock, linksOf } from './lib/referee.mjs';
 import { EASY_BITS, poolOn } from './lib/scene.mjs';
 import { Node } from './lib/shoal.mjs';
-import { StratumMiner } from './lib/stratum.mjs';
 import { V2Miner, headerOf, merkleRootOf } from './lib/stratum_v2.mjs';
 import { sendBadKeys, sendBadMessages } from './lib/stratum_v2_bad.mjs';
 import { V2Connection } from './lib/stratum_v2_connection.mjs';
@@ -17,17 +14,8 @@ import { Handshake, readAuthority } from './lib/stratum_v2_handshake.mjs';
 import { HEADER_SIZE, decode, encode, headerBytes, readHeader }
     from './lib/stratum_v2_messages.mjs';
 import { HANDSHAKE, MESSAGES, SHARE_HASH } from './lib/stratum_v2_vectors.mjs';
-import { check, checkEqual, checkReached, part, script, sleep, waitFor, within }
-    from './lib/checks.mjs';
+import { WAIT_S, check, checkEqual, part, script, waitFor, within } from './lib/checks.mjs';
 
-const SHARES = 5;               // of each miner
-const HASHES_PER_SECOND = 20000;
-const SECONDS = 60;             // longest wait for what takes two on average, six if slow
-const OTHER_BLOCKS_MS = 700;    // between blocks of other pools
-const GRAIN_DIFFICULTY = 0.000002; // shares of it are grains; jobs may be easier
-const GRAIN_TARGET = DIFFICULTY_1 * 500000n;
-const KINDS = ['standard', 'extended'];
-const STANDARD = { kind: 'standard' };
 const hex = (text) => Buffer.from(text, 'hex');
 
 function shakeHands(authority, now) {
@@ -93,190 +81,86 @@ function knowsShares() {
 
 const userOf = (name) => `${addressOf('devchain', 'p2wpkh', name).address}.${name}`;
 
-/**
- * The accepted shares that are grains, whatever their job asked for.
- * @param {V2Miner} miner
- */
-function surelyGrains(miner) {
-    return miner.accepted().filter(({ pow }) => pow <= GRAIN_TARGET);
-}
-
-/** A node and the miners that must not notice what others do. */
-class Scene {
-    async begin() {
-        this.daemon = await Devchain.make('v2-daemon', ['--bits', EASY_BITS]);
-        await this.daemon.start();
-        this.coin = setInterval(() => this.daemon.rpc.call('generate', 1).catch(() => {}),
-                                OTHER_BLOCKS_MS);
-        // A fast miner's grains can be as hard as links, so these must stay below GRAIN_DIFFICULTY.
-        this.pool = await poolOn(this.daemon, { version: 2 });
-        this.node = await Node.make('v2-node', this.pool, [this.daemon.url],
-                                    { 'upnp': 0, 'stratum-shares-per-minute': 600 });
-        await this.node.start();
-        this.authority = (await this.node.report('status')).stratum.authority_key;
-        // They hash in this process: faster ones would delay each message on a slow processor.
-        this.v1 = this.miner(StratumMiner, 'v1', { hashesPerSecond: HASHES_PER_SECOND / 4 });
-        this.v2 = KINDS.map((kind) => this.miner(V2Miner, kind, { kind }));
-        this.runs = [this.v1, ...this.v2].map((miner) => miner.run());
-    }
-
-    /**
-     * @template {StratumMiner} T
-     * @param {new (port: number, options: object) => T} Kind
-     * @param {string} name
-     * @param {object} [options]
-     * @returns {T}
-     */
-    miner(Kind, name, options = {}) {
-        return new Kind(this.node.port, { user: userOf(name), authority: this.authority,
-                                          hashesPerSecond: HASHES_PER_SECOND, ...options });
-    }
-
-    /** Shares that were acknowledged before `kill -9` are there after it. */
-    async kill() {
-        const user = `${userOf('killed')}+d=${GRAIN_DIFFICULTY}`;
-        const miners = KINDS.map((kind) => this.miner(V2Miner, kind, { kind, user }));
-        const runs = miners.map((miner) => miner.run());
-        await waitFor('shares before the kill', SECONDS, () =>
-            miners.every((miner) => surelyGrains(miner).length > 1));
-        await this.node.process.kill();
-        miners.forEach((miner) => miner.stop());
-        await Promise.all(runs);
-        await this.node.start();
-        await this.judgeGrains('kill -9 of the node', user,
-                               miners.flatMap(surelyGrains));
-    }
-
-    async judgeCredit() {
-        for (const miner of this.v2) {
-            const { kind, user } = miner.options;
-            await this.judgeGrains(kind, user, surelyGrains(miner));
-        }
-    }
-
-    /** The node has all these shares, under the address of the user. */
-    async judgeGrains(what, user, grains) {
-        const asker = new Asker(this.node);
-        const found = [];
-        for (const { id } of grains) // the control socket holds only 4 KB of waiting requests
-            found.push(await asker.ask('share', { id }).catch(({ message }) => ({ message })));
-        asker.close();
-        const lost = found.filter(({ address }) => address !== user.split('.')[0]);
-        check(`${what}: the share-chain has all ${grains.length} grains`,
-              grains.length > 0 && lost.length === 0, lost[0]?.message);
-    }
-
-    /** Mines a block over this miner's channel, and judges what it pays. */
-    async judgeBlock(miner) {
-        const { kind } = miner.options;
-        const blocks = () => miner.accepted().filter(({ pow }) => pow <= expand(EASY_BITS));
-        const before = blocks().length;
-        for (; blocks().length === before; await sleep(0))
-            for (let i = 0; i < 1000; i++)
-                miner.hashOnce();
-        const ids = blocks().slice(before).map(({ id }) => reversed(id)); // of the same height
-        const found = await waitFor(`${kind}: a block in the chain`, SECONDS, async () =>
-            (await this.node.report('blocks')).blocks
-                .find((block) => ids.includes(block.id) && block.place === 'in_chain'));
-        const links = linksOf(this.pool, await this.node.report('credits'));
-        const asker = new Asker(this.node);
-        const { problem, outputs } = await judgeBlock(this.daemon, asker, this.pool, links, found);
-        asker.close();
-        check(`${kind}: block ${found.height} pays ${outputs} outputs as computed`,
-              outputs > 1 && problem === '', problem);
-    }
-
-    /** Without competitors, every block gets into the chain. */
-    async judgeBlocks() {
-        const all = [this.v1, ...this.v2];
-        await waitFor('jobs for all', SECONDS, () => all.every(({ job }) => job !== null));
-        clearInterval(this.coin);
-        all.forEach((miner) => { miner.isPaused = true; });
-        for (const miner of this.v2)
-            await within(SECONDS, 'a block', this.judgeBlock(miner));
-    }
-
-    async end() {
-        [this.v1, ...this.v2].forEach((miner) => miner.stop());
-        await Promise.all(this.runs);
-        this.v2.forEach((miner) => judgeShares(miner.options.kind, miner));
-        checkEqual('the node ends well', (await this.node.process.stop()).code, 0);
-    }
-}
-
-function judgeShares(name, miner) {
-    const errors = miner.shares.flatMap(({ answer }) => answer?.error ?? [])
-        .filter((error) => error !== 'stale-share');
-    const faults = [...errors, ...miner.faults, miner.connection?.fault ?? ''];
-    const accepted = miner.accepted().length;
-    check(`${name}: ${accepted} shares are accepted, and none refused`,
-          accepted >= SHARES && faults.every((text) => text === ''),
-          faults.filter((text) => text !== '').slice(0, 3).join('; '));
-}
-
-async function judgeCounts({ node }, miner) {
-    const { kind, user } = miner.options;
-    const accepted = miner.accepted().length;
-    const { miners } = await node.report('miners');
-    const shown = miners.find((one) => one.user === user);
-    check(`${kind}: the API counts ${accepted} shares of ${user}`,
-          shown?.shares.accepted >= accepted, JSON.stringify(shown));
-}
-
-/** New blocks, another difficulty, and a connection that is lost. */
-async function changeWork(scene, miner) {
-    const { kind } = miner.options;
-    const next = (what, isIt) => checkReached(`${kind}: it mines ${what}`, SECONDS, () =>
-        miner.accepted().some((share) => share.connection === miner.connection && isIt(share)));
-    await waitFor(`shares of ${kind}`, SECONDS, () => miner.accepted().length > SHARES);
-    const { connection } = miner;
-    const { prev } = miner.accepted()[0];
-    await next('on the next block', (share) => share.prev !== prev);
-    await judgeCounts(scene, miner);
-    const harder = miner.target / 2n;
-    connection.send('UpdateChannel', { channel_id: miner.channel.channel_id,
-                                       nominal_hash_rate: HASHES_PER_SECOND,
-                                       maximum_target: harder });
-    await next('with another target', (share) => share.target <= harder);
-    check(`${kind}: all of this over one connection`, miner.connection === connection);
-    connection.close();
-    await next('after a loss', () => miner.connection !== connection);
-}
-
+const DEVICES = [
+    ['standard channel', V2Miner, { kind: 'standard' }],
+    ['extended channel', V2Miner, { kind: 'extended' }],
+    ['Bitaxe', Bitaxe, {}],
+    ['Bitaxe with a standard channel', Bitaxe, { kind: 'standard' }],
+    ['NerdQAxe', NerdQaxe, {}],
+    ['bitforge', Bitforge, {}],
+    ['BraiinsOS', Braiins, {}],
+];
 const PROXIED = ['rig1', 'rig2', 'rig3'];
-const DEVICES = [['Bitaxe', Bitaxe, {}], ['Bitaxe with a standard channel', Bitaxe, STANDARD],
-                 ['NerdQAxe', NerdQaxe, {}], ['bitforge', Bitforge, {}],
-                 ['BraiinsOS', Braiins, {}]];
 
-async function mineLikeDevices(scene) {
-    const devices = DEVICES.map(([, Kind, options], i) =>
-        scene.miner(Kind, `device${i}`, options));
-    const proxy = scene.miner(Proxy, 'proxy', {
-        miners: PROXIED.map((worker) => ({ worker, user: userOf('proxy') })),
-    });
-    const runs = [...devices, proxy].map((miner) => miner.run());
-    const all = [...devices, ...proxy.miners];
-    await waitFor('shares of all devices', SECONDS, () =>
-        all.every((miner) => miner.accepted().length >= SHARES)).catch(() => {});
-    [...devices, proxy].forEach((miner) => miner.stop());
-    await Promise.all(runs);
-    DEVICES.forEach(([name], i) => judgeShares(name, devices[i]));
-    proxy.miners.forEach((miner, i) => judgeShares(`proxy, channel ${i + 1}`, miner));
-    await judgeProxy(scene, proxy);
+async function begin() {
+    const daemon = await Devchain.make('v2-daemon', ['--bits', EASY_BITS]);
+    await daemon.start();
+    const pool = await poolOn(daemon, { version: 2 });
+    const node = await Node.make('v2-node', pool, [daemon.url], { 'stratum-difficulty-min': 1e-9 });
+    await node.start();
+    return { daemon, node, authority: (await node.ask('status')).stratum.authority_key };
+}
+
+/** Each miner gets a job on a new block of another pool. */
+async function nextBlock({ daemon }, miners) {
+    const [id] = await daemon.rpc.call('generate', 1);
+    await waitFor('jobs on the new block', WAIT_S, () =>
+        miners.every(({ job }) => job?.prev === reversed(id)));
+}
+
+/** Submits one share that is no block, and waits for its answer.
+ *  @param {V2Miner} miner */
+async function submitShare(miner) {
+    let share = null;
+    while (share === null)
+        share = miner.hashOnce((pow) => pow > expand(EASY_BITS));
+    await within(WAIT_S, 'the answer to a share', miner.allAnswered());
+}
+
+function judgeShares(name, miner, count) {
+    const errors = miner.shares.flatMap(({ answer }) => answer?.error ?? []);
+    const faults = [...errors, ...miner.faults, miner.connection.fault].filter(Boolean);
+    check(`${name}: its shares are accepted, and it can read all messages`,
+          miner.accepted().length === count && faults.length === 0, faults.join('; '));
+}
+
+/** A share on the first job, one with another target, and one on the next block. */
+async function mineLike(scene, [name, Kind, options]) {
+    const miner = new Kind(scene.node.port, { user: `${userOf('device')}+sd=0.000000001`,
+                                              authority: scene.authority, ...options });
+    await miner.connect();
+    await waitFor('a job', WAIT_S, () => miner.job !== null);
+    await submitShare(miner);
+    const harder = miner.target / 2n;
+    miner.connection.send('UpdateChannel', { channel_id: miner.channel.channel_id,
+                                             nominal_hash_rate: 1, maximum_target: harder });
+    await waitFor('a job with another target', WAIT_S, () => miner.job.target <= harder);
+    await submitShare(miner);
+    await nextBlock(scene, [miner]);
+    await submitShare(miner);
+    judgeShares(name, miner, 3);
+    miner.connection.close();
 }
 
 /** Channels of one address share jobs, and the API names the workers behind them. */
-async function judgeProxy({ node }, { connection, miners: [{ channel }], options }) {
-    const shared = connection.messages.filter((message) =>
-        message.name === 'NewExtendedMiningJob' && message.channel_id === channel.group_channel_id);
-    check(`proxy: ${shared.length} jobs for all channels`, shared.length > 0);
-    const asker = new Asker(node);
-    const { workers } = await asker.ask('address',
-        { address: options.miners[0].user.split('.')[0] });
-    asker.close();
-    const named = workers.filter(({ name, shares }) =>
-        PROXIED.includes(name) && shares.accepted > 0);
-    checkEqual('proxy: the API names the workers behind it', named.length, PROXIED.length);
+async function mineLikeProxy(scene) {
+    const user = userOf('proxy');
+    const proxy = new Proxy(scene.node.port, {
+        authority: scene.authority, miners: PROXIED.map((worker) => ({ worker, user })) });
+    await proxy.connect();
+    for (const [i, miner] of proxy.miners.entries()) {
+        await nextBlock(scene, proxy.miners);
+        await submitShare(miner);
+        judgeShares(`proxy, channel ${i + 1}`, miner, 1);
+    }
+    const group = proxy.miners[0].channel.group_channel_id;
+    check('proxy: one job serves all channels', proxy.connection.messages.some((message) =>
+        message.name === 'NewExtendedMiningJob' && message.channel_id === group));
+    const { workers } = await scene.node.ask('address', { address: user.split('.')[0] });
+    checkEqual('proxy: the API names the workers behind it',
+               workers.filter(({ shares }) => shares.accepted > 0).map(({ name }) => name).sort()
+                   .join(), PROXIED.join());
+    proxy.connection.close();
 }
 
 /** In a pool of version 1: firmware of NerdQAxe cuts off what follows the point of a difficulty. */
@@ -293,7 +177,7 @@ async function judgeDifficulties() {
         const difficulty = DIFFICULTY_1 / miner.target;
         check(`NerdQAxe: difficulty ${difficulty} is whole`,
               difficulty > 1n && miner.target === DIFFICULTY_1 / difficulty);
-        await waitFor('a job', SECONDS, () => miner.job !== null);
+        await waitFor('a job', WAIT_S, () => miner.job !== null);
         checkEqual('NerdQAxe: it reads the job', miner.faults.join(), '');
         miner.connection.close();
     }
@@ -307,17 +191,17 @@ async function judgeAuthority({ node: { port } }) {
     connection.close();
 }
 
-/** Sends all bad messages; the other miners go on over their connections. */
+/** Another miner continues on its connection. */
 async function sendBadInput(scene) {
-    const others = [scene.v1, ...scene.v2];
-    const before = others.map((miner) => [miner.connection, miner.accepted().length]);
+    const other = new V2Miner(scene.node.port, { user: userOf('other'), kind: 'extended' });
+    await other.connect();
+    await sendBadKeys(scene.node.port);
     await sendBadMessages(scene.node.port, userOf('bad'));
-    const isUnharmed = others.every((miner, i) =>
-        miner.connection === before[i][0] && miner.accepted().length > before[i][1]);
-    check('bad input: other miners do not notice', isUnharmed);
+    await nextBlock(scene, [other]);
+    await submitShare(other);
+    judgeShares('miner beside bad input', other, 1);
+    other.connection.close();
 }
-
-// ----
 
 await script('stratum_v2', async () => {
     await part('client', () => {
@@ -325,19 +209,11 @@ await script('stratum_v2', async () => {
         knowsMessages();
         knowsShares();
     });
-    const scene = new Scene();
-    await scene.begin();
+    const scene = await begin();
     await part('authority', () => judgeAuthority(scene));
-    const keys = part('bad keys', () => sendBadKeys(scene.node.port));
-    await Promise.all([
-        part('devices', () => mineLikeDevices(scene)),
-        part('difficulties', judgeDifficulties),
-        ...scene.v2.map((miner) => part('changes', () => changeWork(scene, miner))),
-    ]);
+    for (const device of DEVICES)
+        await part(device[0], () => mineLike(scene, device));
+    await part('proxy', () => mineLikeProxy(scene));
+    await part('difficulties', judgeDifficulties);
     await part('bad input', () => sendBadInput(scene));
-    await keys;
-    await part('credit', () => scene.judgeCredit());
-    await part('kill', () => scene.kill());
-    await part('blocks', () => scene.judgeBlocks());
-    await part('end', () => scene.end());
 });

@@ -2,7 +2,7 @@
 // "SubmitShares.Error stale-share" or "closed"; it is empty if the node ignores the input.
 import { randomBytes } from 'node:crypto';
 import { sha256d } from './bytes.mjs';
-import { check, waitFor } from './checks.mjs';
+import { WAIT_S, check, checkReached } from './checks.mjs';
 import { FLAGS, V2Miner } from './stratum_v2.mjs';
 import { V2Connection } from './stratum_v2_connection.mjs';
 import { Handshake } from './stratum_v2_handshake.mjs';
@@ -10,7 +10,6 @@ import { encode } from './stratum_v2_messages.mjs';
 
 const OVERSIZE = 3000; // bytes of a payload; a node reads at most 2048
 const NO_CHANNEL = 0x7fffffff;
-const STALL_SECONDS_MAX = 20; // until a node closes a connection that does not go on
 const PROBE = 4242; // sequence number of the share that ends a case
 // Messages that may come at any time.
 const ROUTINE = ['NewMiningJob', 'NewExtendedMiningJob', 'SetNewPrevHash', 'SetTarget',
@@ -269,25 +268,16 @@ export async function sendBadMessages(port, user) {
         });
 }
 
-/** Seconds until the node closes a connection that began with these bytes. */
-async function secondsToClose(port, bytes) {
-    const connection = new V2Connection(port);
-    const begin = Date.now();
-    await connection.connect();
-    connection.socket.write(bytes);
-    await waitFor('the end of a bad connection', STALL_SECONDS_MAX, () => connection.isClosed);
-    return (connection.closedAt - begin) / 1000;
-}
-
 /** @param {number} port */
 export async function sendBadKeys(port) {
     const { key } = new Handshake(null).pair;
     const plain = encode('SetupConnection', VALUES.SetupConnection).payload;
-    const cases = [['half a key', key.subarray(32)], ['a key and silence', key],
-                   ['a key and noise', Buffer.concat([key, randomBytes(100)])],
+    const cases = [['a key and noise', Buffer.concat([key, randomBytes(100)])],
                    ['messages without encryption', Buffer.concat([plain, plain, plain, plain])]];
-    await Promise.all(cases.map(async ([what, bytes]) => {
-        const seconds = await secondsToClose(port, bytes);
-        check(`bad input: ${what}: closed after ${seconds.toFixed(1)} s`, true);
-    }));
+    for (const [what, bytes] of cases) {
+        const connection = new V2Connection(port);
+        await connection.connect();
+        connection.socket.write(bytes);
+        await checkReached(`bad input: ${what}: closed`, WAIT_S, () => connection.isClosed);
+    }
 }

@@ -2,7 +2,6 @@
 // such a device becomes a fault.
 import { FLAGS, V2Miner } from './stratum_v2.mjs';
 import { workerBytes } from './stratum_v2_messages.mjs';
-import { sleep } from './checks.mjs';
 
 /** @typedef {import('./stratum_v2_connection.mjs').Message} Message */
 
@@ -165,24 +164,5 @@ export class Proxy extends V2Miner {
             miner.options.shared = this.connection;
             return miner.connect();
         }));
-    }
-
-    /** Mines on all channels, and reports their hashrate every second. */
-    async mine() {
-        const mining = Promise.all(this.miners.map((miner) => miner.mine()));
-        while (!this.isStopped && !this.connection.isClosed) {
-            for (const { channel, options } of this.miners)
-                this.connection.send('UpdateChannel',
-                    { channel_id: channel.channel_id, maximum_target: options.maxTarget,
-                      nominal_hash_rate: options.hashesPerSecond });
-            await sleep(1000);
-        }
-        this.stop();
-        await mining;
-    }
-
-    stop() {
-        super.stop();
-        this.miners.forEach((miner) => miner.stop());
     }
 }
