@@ -12,7 +12,7 @@
 #define SAVED_VERSION  2
 #define SAVED_CHECKSUM 16
 #define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + 64)
-#define SETTLE_ROUNDS  (4 * STREAMS_MAX + 4 * OUTBOX_MAX) // more rounds are an endless loop
+#define SETTLE_ROUNDS  (4 * STREAMS_MAX + 4 * RELAY_QUEUE_MAX) // more rounds are an endless loop
 
 static void make_parts(struct network *network, struct now now)
 {
@@ -84,14 +84,14 @@ static void save(struct network *network, struct now now)
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
 }
 
-static void remove_first(struct relay_queue *outbox)
+static void remove_first(struct relay_queue *queue)
 {
-    struct queued_share *first = outbox->first;
-    outbox->first = first->next;
-    if (outbox->first == NULL)
-        outbox->last = NULL;
-    outbox->count--;
-    outbox->bytes -= first->size;
+    struct queued_share *first = queue->first;
+    queue->first = first->next;
+    if (queue->first == NULL)
+        queue->last = NULL;
+    queue->count--;
+    queue->bytes -= first->size;
     free(first);
 }
 
@@ -109,7 +109,7 @@ static const uint8_t *copy(struct queued_share *queued, const uint8_t *bytes, si
 static void queue_share(struct network *network, const struct new_share *share,
                         const struct chain_block *block)
 {
-    struct relay_queue *outbox = &network->outbox;
+    struct relay_queue *queue = &network->relay_queue;
     size_t size = share->size + share->body_size + block->size;
     struct queued_share *queued = memory_resize(NULL, 1, sizeof *queued + size);
     *queued = (struct queued_share){.share = *share, .block = *block};
@@ -118,16 +118,16 @@ static void queue_share(struct network *network, const struct new_share *share,
     queued->share.body = copy(queued, share->body, share->body_size);
     queued->block.data = copy(queued, block->data, block->size);
     // Drop the oldest: peers request the shares they lack.
-    while (outbox->count > 0 &&
-           (outbox->count >= OUTBOX_MAX || outbox->bytes + size > OUTBOX_BYTES))
-        remove_first(outbox);
-    if (outbox->last == NULL)
-        outbox->first = queued;
+    while (queue->count > 0 &&
+           (queue->count >= RELAY_QUEUE_MAX || queue->bytes + size > RELAY_QUEUE_BYTES))
+        remove_first(queue);
+    if (queue->last == NULL)
+        queue->first = queued;
     else
-        outbox->last->next = queued;
-    outbox->last = queued;
-    outbox->count++;
-    outbox->bytes += queued->size;
+        queue->last->next = queued;
+    queue->last = queued;
+    queue->count++;
+    queue->bytes += queued->size;
 }
 
 static void begin(struct network *network, struct now now)
@@ -143,13 +143,13 @@ static bool has_news(struct network *network, struct now now)
         network_end_marked(network, now);
         return true;
     }
-    if (network->outbox.first != NULL) {
-        const struct queued_share *first = network->outbox.first;
+    if (network->relay_queue.first != NULL) {
+        const struct queued_share *first = network->relay_queue.first;
         if (first->block.data == NULL)
             gossip_announce(network->gossip, &first->share, now);
         else
             gossip_announce_block(network->gossip, &first->share, &first->block, now);
-        remove_first(&network->outbox);
+        remove_first(&network->relay_queue);
         return true;
     }
     if (network->has_moved) {
@@ -169,7 +169,7 @@ static bool has_news(struct network *network, struct now now)
 
 static struct mono_time deadline_of(struct network *network)
 {
-    if (network->outbox.first != NULL || network->has_moved)
+    if (network->relay_queue.first != NULL || network->has_moved)
         return network->now.mono;
     struct mono_time deadline = mono_min(network->wake_at, network->save_at);
     deadline = mono_min(deadline, mono_min(network->alone_at, network->silent_at));
@@ -201,9 +201,8 @@ static void watch_loneliness(struct network *network, struct now now)
 // Second step of each call, see network_state.h.
 static void settle(struct network *network, struct now now)
 {
-    unsigned rounds = 0;
-    while (has_news(network, now))
-        assert(++rounds < SETTLE_ROUNDS);
+    for (unsigned rounds = 1; has_news(network, now); rounds++)
+        assert(rounds < SETTLE_ROUNDS);
     if (network->wants_dial && !network->is_stopped)
         network_dial(network, now);
     network_write_all(network, now);
@@ -256,7 +255,8 @@ void network_stop(struct network *network, struct now now)
     network->is_stopped = true;
     network->wants_dial = false;
     for (size_t i = 0; i < network->streams_count; i++)
-        network_end_bye(network->places[i].stream, PEER_BYE_STOPPING, "this node is shutting down");
+        network_end_bye(network->summaries[i].stream, PEER_BYE_STOPPING,
+                        "this node is shutting down");
     settle(network, now);
 }
 
@@ -265,8 +265,8 @@ void network_free(struct network *network)
     if (network == NULL)
         return;
     network_streams_free(network);
-    while (network->outbox.first != NULL)
-        remove_first(&network->outbox);
+    while (network->relay_queue.first != NULL)
+        remove_first(&network->relay_queue);
     gossip_free(network->gossip);
     sync_free(network->sync);
     dht_free(network->dht);
@@ -389,7 +389,7 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
     begin(network, now);
     peers_ban(network->peers, address, ms, now);
     for (size_t i = 0; i < network->streams_count; i++) {
-        struct stream *stream = network->places[i].stream;
+        struct stream *stream = network->summaries[i].stream;
         if (stream->end.reason != NULL ||
             !peers_is_banned(network->peers, &stream->endpoint.address, now))
             continue;
@@ -415,7 +415,7 @@ void network_flush(struct network *network, struct now now)
 {
     // While the engine is busy, the current call sends them.
     if (network->is_busy || network->is_stopped ||
-        (network->outbox.first == NULL && !network->has_moved))
+        (network->relay_queue.first == NULL && !network->has_moved))
         return;
     begin(network, now);
     settle(network, now);

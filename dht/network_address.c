@@ -354,7 +354,7 @@ static size_t collect_witnesses(const struct network *network, bool asks_strange
     struct address_group from[STREAMS_MAX];
     size_t count = 0;
     for (size_t i = 0; i < network->streams_count; i++) {
-        struct stream *stream = network->places[i].stream;
+        struct stream *stream = network->summaries[i].stream;
         if ((stream->kind == STREAM_INBOUND && !asks_strangers) || !is_witness(stream, now))
             continue;
         from[count] = network_voter(network, &stream->endpoint);

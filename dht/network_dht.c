@@ -25,7 +25,7 @@ static void on_joined(void *context, struct now now)
 }
 
 // Free slot for the id of another search, or NULL.
-static uint64_t *free_place(struct network *network)
+static uint64_t *free_slot(struct network *network)
 {
     for (size_t i = 0; i < DISCOVERIES_MAX; i++) {
         if (network->discovery.searches[i] == 0)
@@ -37,9 +37,9 @@ static uint64_t *free_place(struct network *network)
 static void find_records(struct network *network, const struct hash256 *key, unsigned paths,
                          struct now now)
 {
-    uint64_t *place = free_place(network);
-    if (place != NULL)
-        *place = dht_find(network->dht, DHT_SEARCH_RECORDS, key, paths, now);
+    uint64_t *slot = free_slot(network);
+    if (slot != NULL)
+        *slot = dht_find(network->dht, DHT_SEARCH_RECORDS, key, paths, now);
 }
 
 static void discover(struct network *network, struct now now)
@@ -53,10 +53,10 @@ static void discover(struct network *network, struct now now)
         find_records(network, &key, DHT_PATHS_CAREFUL, now);
     }
     // Nodes that are new to the DHT send their records anyway; ask some of the others for theirs.
-    uint64_t *place = free_place(network);
+    uint64_t *slot = free_slot(network);
     env_random_bytes(&network->env, key.bytes, sizeof key.bytes);
-    if (place != NULL)
-        *place = dht_find(network->dht, DHT_SEARCH_NODES, &key, DHT_PATHS_ROUTINE, now);
+    if (slot != NULL)
+        *slot = dht_find(network->dht, DHT_SEARCH_NODES, &key, DHT_PATHS_ROUTINE, now);
 }
 
 static bool is_ours(struct network *network, uint64_t search)

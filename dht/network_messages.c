@@ -481,7 +481,7 @@ static size_t answers_size(const struct network *network)
 {
     size_t size = 0;
     for (size_t i = 0; i < network->streams_count; i++)
-        size += network->places[i].stream->answer_size;
+        size += network->summaries[i].stream->answer_size;
     return size;
 }
 
@@ -538,7 +538,7 @@ static struct stream *next_ready(struct network *network, struct now now)
 {
     struct stream *next = NULL;
     for (size_t i = 0; i < network->streams_count && network->requests_count > 0; i++) {
-        struct stream *stream = network->places[i].stream;
+        struct stream *stream = network->summaries[i].stream;
         if ((next == NULL || stream->turn < next->turn) && is_ready(stream, now))
             next = stream;
     }

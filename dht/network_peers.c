@@ -158,7 +158,7 @@ static void send_records(struct stream *stream, struct now now)
 void network_announce_record(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
-        struct stream *stream = network->places[i].stream;
+        struct stream *stream = network->summaries[i].stream;
         if (stream->phase == STREAM_OPEN && stream->end.reason == NULL)
             send_records(stream, now);
     }

@@ -4,8 +4,9 @@
 // answers (network_messages.c), DHT (network_dht.c), own address and clock (network_address.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
-// to be ended and put shares into the outbox. Then `settle` in network.c ends those streams, sends
-// those shares, dials, answers and writes. So no engine is entered twice, and the order is fixed.
+// to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
+// sends those shares, dials, answers and writes. So no engine is entered twice, and the order is
+// fixed.
 #ifndef SHOAL_DHT_NETWORK_STATE_H
 #define SHOAL_DHT_NETWORK_STATE_H
 
@@ -15,25 +16,25 @@
 #include "dht/network.h"
 #include "node/base/token_bucket.h"
 
-#define STREAMS_MAX     640   // enough for half-open streams, connections and dials together
-#define CONNECT_MS      5000  // to open a TCP connection
-#define GREETING_MS     10000 // from the handshake to HELLO
-#define HALF_OPEN_MS    1000  // after it, a new handshake may replace an old one
-#define HELLO_AGAIN_MS  10000 // between two HELLO to one peer
-#define ASSEMBLY_MS     120000
-#define WRITE_STUCK_MS  120000 // a peer that does not read its data for this long is disconnected
-#define WRITE_PIECE     (16u << 10)  // passed to a connection at once
-#define WRITE_TURN      (128u << 10) // per connection, before others get their turn
-#define PEER_QUEUE_MAX  (160u << 10) // bytes queued for one peer: one answer, and shares
-#define REQUESTS_MAX    (52u << 10)  // bytes of waiting requests of one peer
-#define BLOCKS_ARRIVING 2            // incoming blocks at a time of each coin, over all peers
-#define ANSWERS_TURN    (1u << 20)   // bytes of answers per turn
-#define ANSWERS_MAX     (16u << 20)  // bytes of outgoing answers to all peers
-#define UPLOAD_GUESSED  (512 << 10)  // initial rate of answers, in bytes per second
-#define OUTBOX_MAX      4096         // shares waiting to be sent; peers request the rest
-#define OUTBOX_BYTES    (64u << 20)
-#define VOTES_MAX       16 // per address family
-#define DISCOVERIES_MAX 8  // parallel searches
+#define STREAMS_MAX       640   // enough for half-open streams, connections and dials together
+#define CONNECT_MS        5000  // to open a TCP connection
+#define GREETING_MS       10000 // from the handshake to HELLO
+#define HALF_OPEN_MS      1000  // after it, a new handshake may replace an old one
+#define HELLO_AGAIN_MS    10000 // between two HELLO to one peer
+#define ASSEMBLY_MS       120000
+#define WRITE_STUCK_MS    120000 // a peer that does not read its data for this long is disconnected
+#define WRITE_PIECE       (16u << 10)  // passed to a connection at once
+#define WRITE_TURN        (128u << 10) // per connection, before others get their turn
+#define PEER_QUEUE_MAX    (160u << 10) // bytes queued for one peer: one answer, and shares
+#define REQUESTS_MAX      (52u << 10)  // bytes of waiting requests of one peer
+#define BLOCKS_ARRIVING   2            // incoming blocks at a time of each coin, over all peers
+#define ANSWERS_TURN      (1u << 20)   // bytes of answers per turn
+#define ANSWERS_MAX       (16u << 20)  // bytes of outgoing answers to all peers
+#define UPLOAD_GUESSED    (512 << 10)  // initial rate of answers, in bytes per second
+#define RELAY_QUEUE_MAX   4096         // shares waiting to be sent; peers request the rest
+#define RELAY_QUEUE_BYTES (64u << 20)
+#define VOTES_MAX         16 // per address family
+#define DISCOVERIES_MAX   8  // parallel searches
 
 enum stream_kind { STREAM_INBOUND, STREAM_OUTBOUND, STREAM_DIAL_BACK };
 
@@ -176,7 +177,7 @@ struct upload {
 };
 
 // What each call needs to know about all other streams.
-struct stream_place {
+struct stream_summary {
     struct stream *stream;
     struct mono_time deadline; // valid unless is_touched
     uint32_t number;
@@ -202,7 +203,7 @@ struct network {
     size_t streams_count;
     size_t requests_count; // waiting requests of all streams
     uint64_t answers_count;
-    struct relay_queue outbox;
+    struct relay_queue relay_queue;
     struct upload upload;
     struct mono_time wake_at; // time of the next unfinished work
     struct mono_time deadline;
@@ -228,7 +229,7 @@ struct network {
     uint64_t bytes_received, bytes_sent; // of closed streams
     struct network_traffic traffic[NETWORK_TYPES_COUNT];
 
-    struct stream_place places[STREAMS_MAX]; // ordered by stream number
+    struct stream_summary summaries[STREAMS_MAX]; // ordered by stream number
 };
 
 // network.c.

@@ -65,35 +65,36 @@ static const struct transport_events transport_handlers = {
 
 static bool is_before(const void *item, const void *number)
 {
-    return ((const struct stream_place *)item)->number < *(const uint32_t *)number;
+    return ((const struct stream_summary *)item)->number < *(const uint32_t *)number;
 }
 
 // Index of this stream, or where it would be inserted.
 static size_t index_of(const struct network *network, uint32_t number)
 {
-    return sorted_index(&number, network->places, network->streams_count, sizeof *network->places,
-                        is_before);
+    return sorted_index(&number, network->summaries, network->streams_count,
+                        sizeof *network->summaries, is_before);
 }
 
 struct stream *network_stream(const struct network *network, uint32_t number)
 {
-    const struct stream_place *place = &network->places[index_of(network, number)];
-    bool is_there = place < network->places + network->streams_count && place->number == number;
-    return is_there && place->stream->end.reason == NULL ? place->stream : NULL;
+    const struct stream_summary *summary = &network->summaries[index_of(network, number)];
+    bool is_there =
+        summary < network->summaries + network->streams_count && summary->number == number;
+    return is_there && summary->stream->end.reason == NULL ? summary->stream : NULL;
 }
 
 void network_touch(struct stream *stream)
 {
     struct network *network = stream->network;
     size_t index = index_of(network, stream->number);
-    assert(index < network->streams_count && network->places[index].stream == stream);
-    network->places[index].is_touched = true;
+    assert(index < network->streams_count && network->summaries[index].stream == stream);
+    network->summaries[index].is_touched = true;
 }
 
 void network_touch_all(struct network *network)
 {
     for (size_t i = 0; i < network->streams_count; i++)
-        network->places[i].is_touched = true;
+        network->summaries[i].is_touched = true;
 }
 
 struct stream *network_stream_new(struct network *network, enum stream_kind kind,
@@ -109,8 +110,8 @@ struct stream *network_stream_new(struct network *network, enum stream_kind kind
     stream->endpoint = *endpoint;
     stream->since = now.mono;
     stream->unsent_since = MONO_NEVER;
-    network->places[network->streams_count++] =
-        (struct stream_place){.stream = stream, .number = stream->number, .is_touched = true};
+    network->summaries[network->streams_count++] =
+        (struct stream_summary){.stream = stream, .number = stream->number, .is_touched = true};
     return stream;
 }
 
@@ -147,10 +148,10 @@ static struct stream *refuse(const struct network *network, const struct endpoin
 
 // When all handshake slots are in use, replaces the oldest handshake, if it has had its minimum
 // time. So idle connections cannot block new peers.
-static bool give_place_away(struct network *network, struct now now)
+static bool free_handshake_slot(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count; i++) { // ordered by age
-        struct stream *stream = network->places[i].stream;
+        struct stream *stream = network->summaries[i].stream;
         if (!stream->is_half_open || stream->end.reason != NULL)
             continue;
         if (now.mono.ms - stream->since.ms < HALF_OPEN_MS)
@@ -171,7 +172,7 @@ struct stream *network_accept(struct network *network, const struct endpoint *fr
     if (peers_is_banned(network->peers, &from->address, now))
         return refuse(network, from, "connection refused: banned", now);
     enum half_open_verdict verdict = half_open_enter(network->half_open, &counted_as, now.mono);
-    if (verdict == HALF_OPEN_FULL && give_place_away(network, now))
+    if (verdict == HALF_OPEN_FULL && free_handshake_slot(network, now))
         verdict = half_open_enter(network->half_open, &counted_as, now.mono);
     if (verdict != HALF_OPEN_ADMITTED)
         return refuse(network, from, half_open_verdict_text(verdict), now);
@@ -303,9 +304,9 @@ static void write_stream(struct stream *stream, struct now now)
 void network_write_all(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
-        if (!network->places[i].is_touched)
+        if (!network->summaries[i].is_touched)
             continue;
-        struct stream *stream = network->places[i].stream;
+        struct stream *stream = network->summaries[i].stream;
         if (stream->transport != NULL && stream->end.reason == NULL)
             write_stream(stream, now);
     }
@@ -368,11 +369,11 @@ static void free_stream(struct stream *stream)
 
 static void end_stream(struct network *network, size_t index, struct now now)
 {
-    struct stream *stream = network->places[index].stream;
+    struct stream *stream = network->summaries[index].stream;
     send_bye(stream, now);
     size_t after = --network->streams_count - index;
-    memmove(&network->places[index], &network->places[index + 1],
-            after * sizeof network->places[0]);
+    memmove(&network->summaries[index], &network->summaries[index + 1],
+            after * sizeof network->summaries[0]);
     network->ending_count--;
     network->open_count -= stream->phase == STREAM_OPEN;
     network->wants_dial = true;
@@ -389,7 +390,7 @@ static void end_stream(struct network *network, size_t index, struct now now)
 void network_end_marked(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count;) {
-        if (network->places[i].stream->end.reason != NULL)
+        if (network->summaries[i].stream->end.reason != NULL)
             end_stream(network, i, now);
         else
             i++;
@@ -399,7 +400,7 @@ void network_end_marked(struct network *network, struct now now)
 void network_streams_free(struct network *network)
 {
     while (network->streams_count > 0)
-        free_stream(network->places[--network->streams_count].stream);
+        free_stream(network->summaries[--network->streams_count].stream);
 }
 
 static struct mono_time hello_deadline(const struct stream *stream)
@@ -449,12 +450,12 @@ static void stream_tick(struct stream *stream, struct now now)
 void network_streams_tick(struct network *network, struct now now)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
-        struct stream_place *place = &network->places[i];
-        bool may_be_due = place->is_touched || place->deadline.ms <= now.mono.ms;
-        if (!may_be_due || place->stream->end.reason != NULL)
+        struct stream_summary *summary = &network->summaries[i];
+        bool may_be_due = summary->is_touched || summary->deadline.ms <= now.mono.ms;
+        if (!may_be_due || summary->stream->end.reason != NULL)
             continue;
-        place->is_touched = true;
-        stream_tick(place->stream, now);
+        summary->is_touched = true;
+        stream_tick(summary->stream, now);
     }
 }
 
@@ -472,15 +473,15 @@ struct mono_time network_streams_deadline(struct network *network)
 {
     struct mono_time deadline = MONO_NEVER;
     for (size_t i = 0; i < network->streams_count; i++) {
-        struct stream_place *place = &network->places[i];
-        if (place->is_touched) {
-            const struct stream *stream = place->stream;
-            place->deadline = deadline_of(stream);
-            place->is_touched = stream->transport != NULL &&
-                                stream->queued < NETWORK_WRITE_QUEUED &&
-                                transport_has_output(stream->transport);
+        struct stream_summary *summary = &network->summaries[i];
+        if (summary->is_touched) {
+            const struct stream *stream = summary->stream;
+            summary->deadline = deadline_of(stream);
+            summary->is_touched = stream->transport != NULL &&
+                                  stream->queued < NETWORK_WRITE_QUEUED &&
+                                  transport_has_output(stream->transport);
         }
-        deadline = mono_min(deadline, place->deadline);
+        deadline = mono_min(deadline, summary->deadline);
     }
     return deadline;
 }

@@ -19,7 +19,7 @@ static void view_stream(const struct network *network, const struct stream *stre
         view->peer.connection.way = stream->kind == STREAM_OUTBOUND ? PEER_OUTBOUND : PEER_INBOUND;
         view->peer.connection.endpoint = stream->endpoint;
         view->peer.connection.key = stream->dial.key;
-        view->peer.place = stream->dial.place;
+        view->peer.role = stream->dial.role;
         view->peer.since = stream->since;
     }
     gossip_peer(network->gossip, stream->number, &view->gossip);
@@ -31,7 +31,7 @@ bool network_next_peer(const struct network *network, uint32_t *cursor,
                        struct network_peer_view *view)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
-        const struct stream *stream = network->places[i].stream;
+        const struct stream *stream = network->summaries[i].stream;
         if (stream->number <= *cursor || stream->kind == STREAM_DIAL_BACK)
             continue;
         *cursor = stream->number;
@@ -54,7 +54,7 @@ static size_t count_bans(const struct network *network)
 static void add_streams(const struct network *network, struct network_stats *stats)
 {
     for (size_t i = 0; i < network->streams_count; i++) {
-        const struct stream *stream = network->places[i].stream;
+        const struct stream *stream = network->summaries[i].stream;
         struct transport_stats one;
         stats->memory += sizeof *stream + stream->answer_size + stream->requests_bytes +
                          stream->requests_count * sizeof(struct stored_request);
@@ -91,7 +91,7 @@ void network_stats(const struct network *network, struct network_stats *stats)
     add_streams(network, stats);
     stats->is_reachable =
         stats->own_ipv4.address.family != IP_NONE || stats->own_ipv6.address.family != IP_NONE;
-    stats->memory += network->outbox.bytes + stats->gossip.memory + stats->sync.memory;
+    stats->memory += network->relay_queue.bytes + stats->gossip.memory + stats->sync.memory;
 }
 
 const struct dht *network_dht(const struct network *network)

@@ -13,7 +13,7 @@ endfunction()
 add_subdirectory(coin/pow) # its files depend on the processor
 add_subdirectory(web)
 
-shoal_layer(base PkgConfig::SODIUM m)
+shoal_layer(base PkgConfig::SODIUM Threads::Threads m)
 shoal_layer(coin shoal_base shoal_pow PkgConfig::SECP256K1)
 shoal_layer(config shoal_base)
 shoal_layer(io shoal_config shoal_sharechain PkgConfig::UV PkgConfig::CURL PkgConfig::OPENSSL

@@ -9,7 +9,7 @@
 
 struct descent {
     const struct header_chain *chain;
-    struct header_place at;
+    struct header_ref at;
     size_t reads;
 };
 
@@ -26,7 +26,7 @@ static bool step_down(struct descent *walk, struct buffer *passed)
     }
     if (passed != NULL)
         write_bytes(passed, node->bytes, HEADER_SIZE);
-    walk->at = (struct header_place){node->height - 1, header_prev_of(node->bytes)};
+    walk->at = (struct header_ref){node->height - 1, header_prev_of(node->bytes)};
     return true;
 }
 
@@ -37,15 +37,15 @@ static bool is_best(const struct descent *walk)
 }
 
 // If it does not reach the fork, the rest is left in `unmarked`.
-static void mark_down(struct header_chain *chain, struct header_place from)
+static void mark_down(struct header_chain *chain, struct header_ref from)
 {
     struct descent walk = {chain, from, 0};
     bool is_moving = true;
     while (is_moving && !is_best(&walk)) {
-        struct header_place place = walk.at;
+        struct header_ref ref = walk.at;
         is_moving = step_down(&walk, NULL);
         if (is_moving)
-            header_index_set_best(chain->index, &place);
+            header_index_set_best(chain->index, &ref);
     }
     if (!is_moving)
         chain->unmarked = walk.at;
@@ -63,7 +63,7 @@ void header_branch_switch(struct header_chain *chain, const struct header_node *
 {
     for (int64_t height = old->height; height > chain->best->height; height--)
         header_index_clear_best(chain->index, height);
-    mark_down(chain, header_place_of(chain->best));
+    mark_down(chain, header_ref_of(chain->best));
     header_store_save_index(chain);
 }
 
@@ -73,7 +73,7 @@ static bool descend(const struct header_node *tip, int64_t height, struct descen
     if (height > tip->height || height < walk->chain->anchor->height)
         return false;
     const struct header_node *node = header_node_ancestor(tip, height);
-    walk->at = header_place_of(node != NULL ? node : tip);
+    walk->at = header_ref_of(node != NULL ? node : tip);
     while (walk->at.height > height && !is_best(walk)) {
         if (!step_down(walk, NULL))
             return false;
@@ -90,7 +90,7 @@ bool header_chain_is_on_branch(const struct header_chain *chain, const struct he
         return false;
     return walk.at.height == height
                ? hash_equal(&walk.at.id, id)
-               : header_index_is_best(chain->index, &(struct header_place){height, *id});
+               : header_index_is_best(chain->index, &(struct header_ref){height, *id});
 }
 
 bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
@@ -155,17 +155,17 @@ static int64_t common_height(const struct header_chain *chain, const struct coin
                              const struct locator *locator)
 {
     for (size_t i = 0; i < locator->count; i++) {
-        struct header_place place = {.id = locator->ids[i]};
+        struct header_ref ref = {.id = locator->ids[i]};
         struct hash256 id;
-        if (!header_index_find(chain->index, 0, &place))
+        if (!header_index_find(chain->index, 0, &ref))
             continue;
-        if (header_index_is_best(chain->index, &place))
-            return place.height < branch->fork ? place.height : branch->fork;
-        if (place.height <= branch->fork || place.height > branch->height)
+        if (header_index_is_best(chain->index, &ref))
+            return ref.height < branch->fork ? ref.height : branch->fork;
+        if (ref.height <= branch->fork || ref.height > branch->height)
             continue;
-        header_id(side_header(branch, place.height), &id);
-        if (hash_equal(&id, &place.id))
-            return place.height;
+        header_id(side_header(branch, ref.height), &id);
+        if (hash_equal(&id, &ref.id))
+            return ref.height;
     }
     return chain->anchor->height;
 }

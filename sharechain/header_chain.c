@@ -141,7 +141,7 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
     chain->anchor = anchor_new(pool);
     chain->best = chain->anchor;
     header_cache_add(chain, chain->anchor);
-    struct header_place anchor = header_place_of(chain->anchor);
+    struct header_ref anchor = header_ref_of(chain->anchor);
     chain->index = header_index_new(env, &anchor);
     return chain;
 }
@@ -288,10 +288,10 @@ static void attach(struct header_chain *chain, const struct header_node *parent,
     node->median_time = median_time_of(chain->pool, node);
     node->child_subsidy = chain_subsidy(chain->pool->chain, node->height + 1);
     set_period(chain->pool, node);
-    struct header_place place = header_place_of(node);
+    struct header_ref ref = header_ref_of(node);
     const struct header_node *best = chain->best;
     header_cache_add(chain, node);
-    header_index_add(chain->index, &place);
+    header_index_add(chain->index, &ref);
     header_store_put(chain, node);
     if (u256_compare(&node->chainwork, &best->chainwork) > 0) {
         chain->best = node;
@@ -392,10 +392,9 @@ static bool is_known(const struct header_chain *chain, const struct hash256 *id,
                      const struct hash256 *prev)
 {
     const struct header_node *parent = map_find(chain->cache->nodes, prev);
-    struct header_place place = {.id = *id};
-    return header_index_find(chain->index, parent != NULL ? parent->height + 1 : 0, &place) &&
-           (!header_index_is_lost(chain->index, &place) ||
-            map_find(chain->cache->nodes, id) != NULL);
+    struct header_ref ref = {.id = *id};
+    return header_index_find(chain->index, parent != NULL ? parent->height + 1 : 0, &ref) &&
+           (!header_index_is_lost(chain->index, &ref) || map_find(chain->cache->nodes, id) != NULL);
 }
 
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],

@@ -20,7 +20,7 @@ struct index_page {
 };
 
 struct header_index {
-    struct header_place anchor;
+    struct header_ref anchor;
     uint8_t salt[SALT_SIZE];
     struct index_page *pages;
     size_t pages_count, pages_capacity;
@@ -56,10 +56,10 @@ static size_t page_offset(const struct header_index *index, int64_t height)
 }
 
 // The entry of a header, without flags.
-static uint64_t entry_of(const struct header_index *index, const struct header_place *place)
+static uint64_t entry_of(const struct header_index *index, const struct header_ref *ref)
 {
-    return fingerprint_of(index, &place->id) << FINGERPRINT_SHIFT |
-           page_offset(index, place->height) << OFFSET_SHIFT;
+    return fingerprint_of(index, &ref->id) << FINGERPRINT_SHIFT | page_offset(index, ref->height)
+                                                                      << OFFSET_SHIFT;
 }
 
 // The position of the first entry that is not below this one. Fingerprints are evenly spread, so
@@ -74,13 +74,12 @@ static size_t position_of(const struct index_page *page, uint64_t entry)
     return at;
 }
 
-static uint64_t *find_entry(const struct header_index *index, const struct header_place *place)
+static uint64_t *find_entry(const struct header_index *index, const struct header_ref *ref)
 {
-    if (place->height < index->anchor.height ||
-        page_number(index, place->height) >= index->pages_count)
+    if (ref->height < index->anchor.height || page_number(index, ref->height) >= index->pages_count)
         return NULL;
-    const struct index_page *page = &index->pages[page_number(index, place->height)];
-    uint64_t entry = entry_of(index, place);
+    const struct index_page *page = &index->pages[page_number(index, ref->height)];
+    uint64_t entry = entry_of(index, ref);
     size_t at = position_of(page, entry);
     bool is_found = at < page->count && page->entries[at] >> OFFSET_SHIFT == entry >> OFFSET_SHIFT;
     return is_found ? &page->entries[at] : NULL;
@@ -121,7 +120,7 @@ void header_index_cut(struct header_index *index, size_t pages_count)
     header_index_set_best(index, &index->anchor);
 }
 
-struct header_index *header_index_new(const struct env *env, const struct header_place *anchor)
+struct header_index *header_index_new(const struct env *env, const struct header_ref *anchor)
 {
     struct header_index *index = memory_new(1, sizeof(*index));
     index->anchor = *anchor;
@@ -147,15 +146,15 @@ size_t header_index_count(const struct header_index *index)
     return count;
 }
 
-void header_index_add(struct header_index *index, const struct header_place *place)
+void header_index_add(struct header_index *index, const struct header_ref *ref)
 {
-    uint64_t *present = find_entry(index, place);
+    uint64_t *present = find_entry(index, ref);
     if (present != NULL) {
         *present &= ~(uint64_t)ENTRY_IS_LOST;
         return;
     }
-    struct index_page *page = change_page(index, place->height);
-    uint64_t entry = entry_of(index, place);
+    struct index_page *page = change_page(index, ref->height);
+    uint64_t entry = entry_of(index, ref);
     size_t at = position_of(page, entry);
     page->entries = memory_grow(page->entries, page->count, &page->capacity, sizeof(entry));
     memmove(page->entries + at + 1, page->entries + at, (page->count - at) * sizeof(entry));
@@ -178,32 +177,31 @@ static bool search_page(struct header_index *index, size_t number, uint64_t fing
     return true;
 }
 
-bool header_index_find(struct header_index *index, int64_t lowest, struct header_place *place)
+bool header_index_find(struct header_index *index, int64_t lowest, struct header_ref *ref)
 {
-    uint64_t fingerprint = fingerprint_of(index, &place->id);
+    uint64_t fingerprint = fingerprint_of(index, &ref->id);
     size_t first = lowest > index->anchor.height ? page_number(index, lowest) : 0;
     bool is_found = index->last_found < index->pages_count &&
-                    search_page(index, index->last_found, fingerprint, &place->height);
+                    search_page(index, index->last_found, fingerprint, &ref->height);
     for (size_t i = index->pages_count; i > first && !is_found; i--)
-        is_found = search_page(index, i - 1, fingerprint, &place->height);
-    return is_found && place->height >= lowest;
+        is_found = search_page(index, i - 1, fingerprint, &ref->height);
+    return is_found && ref->height >= lowest;
 }
 
-static bool has_flag(const struct header_index *index, const struct header_place *place,
-                     uint64_t flag)
+static bool has_flag(const struct header_index *index, const struct header_ref *ref, uint64_t flag)
 {
-    const uint64_t *entry = find_entry(index, place);
+    const uint64_t *entry = find_entry(index, ref);
     return entry != NULL && (*entry & flag) != 0;
 }
 
-bool header_index_is_best(const struct header_index *index, const struct header_place *place)
+bool header_index_is_best(const struct header_index *index, const struct header_ref *ref)
 {
-    return has_flag(index, place, ENTRY_IS_BEST);
+    return has_flag(index, ref, ENTRY_IS_BEST);
 }
 
-bool header_index_is_lost(const struct header_index *index, const struct header_place *place)
+bool header_index_is_lost(const struct header_index *index, const struct header_ref *ref)
 {
-    return has_flag(index, place, ENTRY_IS_LOST);
+    return has_flag(index, ref, ENTRY_IS_LOST);
 }
 
 void header_index_clear_best(struct header_index *index, int64_t height)
@@ -216,20 +214,20 @@ void header_index_clear_best(struct header_index *index, int64_t height)
     }
 }
 
-void header_index_set_best(struct header_index *index, const struct header_place *place)
+void header_index_set_best(struct header_index *index, const struct header_ref *ref)
 {
-    uint64_t *entry = find_entry(index, place);
+    uint64_t *entry = find_entry(index, ref);
     if (entry == NULL)
         return;
-    const struct index_page *page = change_page(index, place->height);
+    const struct index_page *page = change_page(index, ref->height);
     if (page->count > page->heights)
-        header_index_clear_best(index, place->height);
+        header_index_clear_best(index, ref->height);
     *entry |= ENTRY_IS_BEST;
 }
 
-void header_index_set_lost(struct header_index *index, const struct header_place *place)
+void header_index_set_lost(struct header_index *index, const struct header_ref *ref)
 {
-    uint64_t *entry = find_entry(index, place);
+    uint64_t *entry = find_entry(index, ref);
     if (entry != NULL)
         *entry |= ENTRY_IS_LOST;
 }

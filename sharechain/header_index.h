@@ -15,8 +15,8 @@
 
 #define HEADER_PAGE_HEIGHTS 2016
 
-// A header's place in the tree.
-struct header_place {
+// Names a header in the tree.
+struct header_ref {
     int64_t height;
     struct hash256 id;
 };
@@ -24,21 +24,21 @@ struct header_place {
 struct header_index;
 
 // The anchor is its first entry.
-struct header_index *header_index_new(const struct env *env, const struct header_place *anchor);
+struct header_index *header_index_new(const struct env *env, const struct header_ref *anchor);
 void header_index_free(struct header_index *index);
 size_t header_index_count(const struct header_index *index);
 
 // Adds a header whose parent is present, or clears its mark of being lost.
-void header_index_add(struct header_index *index, const struct header_place *place);
-// Sets place->height by place->id. Returns false if there is no such header at or above `lowest`.
-bool header_index_find(struct header_index *index, int64_t lowest, struct header_place *place);
+void header_index_add(struct header_index *index, const struct header_ref *ref);
+// Sets ref->height by ref->id. Returns false if there is no such header at or above `lowest`.
+bool header_index_find(struct header_index *index, int64_t lowest, struct header_ref *ref);
 
 // Of an absent header, both return false.
-bool header_index_is_best(const struct header_index *index, const struct header_place *place);
-bool header_index_is_lost(const struct header_index *index, const struct header_place *place);
+bool header_index_is_best(const struct header_index *index, const struct header_ref *ref);
+bool header_index_is_lost(const struct header_index *index, const struct header_ref *ref);
 // Marks a present header as the one of the best chain at its height, or as lost from the store.
-void header_index_set_best(struct header_index *index, const struct header_place *place);
-void header_index_set_lost(struct header_index *index, const struct header_place *place);
+void header_index_set_best(struct header_index *index, const struct header_ref *ref);
+void header_index_set_lost(struct header_index *index, const struct header_ref *ref);
 // Records that the best chain has no header at this height.
 void header_index_clear_best(struct header_index *index, int64_t height);
 

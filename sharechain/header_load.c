@@ -60,7 +60,7 @@ static void add_batch(struct header_chain *chain, struct stored_headers *batch)
 static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
 {
     struct stored_headers *batch = memory_new(1, sizeof(*batch));
-    header_store_key(&(struct header_place){.height = height}, batch->from);
+    header_store_key(&(struct header_ref){.height = height}, batch->from);
     batch->from_size = HEADER_KEY_SIZE;
     bool is_read = false;
     do {

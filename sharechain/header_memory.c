@@ -39,13 +39,13 @@ static struct header_node *find_from(const struct header_chain *chain, int64_t l
 {
     struct header_cache *cache = chain->cache;
     struct header_node *node = map_find(cache->nodes, id);
-    struct header_place place = {.id = *id};
+    struct header_ref ref = {.id = *id};
     struct header_node stored;
-    if (node != NULL || !header_index_find(chain->index, lowest, &place))
+    if (node != NULL || !header_index_find(chain->index, lowest, &ref))
         return node;
-    bool is_below = place.height < cache->kept;
+    bool is_below = ref.height < cache->kept;
     if ((is_below && cache->recalled >= HEADER_CHAIN_RECALLED_MAX) ||
-        !header_store_get(chain, &place, &stored))
+        !header_store_get(chain, &ref, &stored))
         return NULL;
     cache->reads++;
     cache->recalled += is_below ? 1 : 0;
@@ -82,10 +82,9 @@ bool header_cache_fill(struct header_chain *chain, const struct hash256 *id)
 
 bool header_chain_has(const struct header_chain *chain, const struct hash256 *id)
 {
-    struct header_place place = {.id = *id};
+    struct header_ref ref = {.id = *id};
     return map_find(chain->cache->nodes, id) != NULL ||
-           (header_index_find(chain->index, 0, &place) &&
-            !header_index_is_lost(chain->index, &place));
+           (header_index_find(chain->index, 0, &ref) && !header_index_is_lost(chain->index, &ref));
 }
 
 bool header_chain_lost(const struct header_chain *chain, struct hash256 *id)

@@ -33,9 +33,9 @@ struct header_chain {
     struct pow_memory *pow_memory;
     struct header_cache *cache;
     struct header_index *index;
-    struct header_place unmarked; // the index lacks the best chain from here down; height 0: no
-    struct map *waiting;          // id -> struct waiting_header
-    struct map *children;         // parent's id -> first struct waiting_header in its ring
+    struct header_ref unmarked; // the index lacks the best chain from here down; height 0: no
+    struct map *waiting;        // id -> struct waiting_header
+    struct map *children;       // parent's id -> first struct waiting_header in its ring
     struct hash_set invalid;
     struct waiting_header *oldest;
     struct waiting_header *newest;
@@ -45,9 +45,9 @@ struct header_chain {
 
 #define MEDIAN_SPAN 11
 
-static inline struct header_place header_place_of(const struct header_node *node)
+static inline struct header_ref header_ref_of(const struct header_node *node)
 {
-    return (struct header_place){node->height, node->id};
+    return (struct header_ref){node->height, node->id};
 }
 
 static inline struct hash256 header_prev_of(const uint8_t bytes[HEADER_SIZE])
@@ -70,10 +70,10 @@ void header_cache_sweep(struct header_chain *chain, int64_t height);
 
 // header_store.c
 #define HEADER_KEY_SIZE (4 + 32)
-void header_store_key(const struct header_place *place, uint8_t key[HEADER_KEY_SIZE]);
+void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE]);
 void header_store_put(const struct header_chain *chain, const struct header_node *node);
 // Fills a node, without its pointers. Returns false if the record is damaged or not read in time.
-bool header_store_get(const struct header_chain *chain, const struct header_place *place,
+bool header_store_get(const struct header_chain *chain, const struct header_ref *ref,
                       struct header_node *node);
 // Appends up to `count` headers of the best chain from this height on. Returns their number.
 size_t header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,

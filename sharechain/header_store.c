@@ -17,12 +17,12 @@ void header_chain_use_store(struct header_chain *chain, struct store *store)
     chain->store = store;
 }
 
-void header_store_key(const struct header_place *place, uint8_t key[HEADER_KEY_SIZE])
+void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE])
 {
     struct buffer buffer;
     buffer_init_fixed(&buffer, key, HEADER_KEY_SIZE);
-    write_u32_be(&buffer, (uint32_t)place->height);
-    write_bytes(&buffer, place->id.bytes, sizeof(place->id.bytes));
+    write_u32_be(&buffer, (uint32_t)ref->height);
+    write_bytes(&buffer, ref->id.bytes, sizeof(ref->id.bytes));
 }
 
 void header_store_put(const struct header_chain *chain, const struct header_node *node)
@@ -30,9 +30,9 @@ void header_store_put(const struct header_chain *chain, const struct header_node
     if (chain->store == NULL || chain->is_restoring)
         return;
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX], work[32];
-    struct header_place place = header_place_of(node);
+    struct header_ref ref = header_ref_of(node);
     struct buffer record;
-    header_store_key(&place, key);
+    header_store_key(&ref, key);
     u256_to_bytes_le(&node->chainwork, work);
     buffer_init_fixed(&record, bytes, sizeof(bytes));
     write_bytes(&record, node->bytes, HEADER_SIZE);
@@ -45,13 +45,13 @@ void header_store_put(const struct header_chain *chain, const struct header_node
 }
 
 // Returns false if the record is not that of this header.
-static bool decode(const struct header_chain *chain, const struct header_place *place,
+static bool decode(const struct header_chain *chain, const struct header_ref *ref,
                    struct bytes_view record, struct header_node *node)
 {
     struct reader reader = reader_init(record.data, record.size);
     uint8_t work[32] = {0};
     struct header header;
-    *node = (struct header_node){.height = place->height};
+    *node = (struct header_node){.height = ref->height};
     read_bytes(&reader, node->bytes, HEADER_SIZE);
     node->median_time = read_u32(&reader);
     node->period_bits = read_u32(&reader);
@@ -65,22 +65,22 @@ static bool decode(const struct header_chain *chain, const struct header_place *
     node->chainwork = u256_from_bytes_le(work);
     node->time = header.time;
     node->bits = header.bits;
-    node->child_subsidy = chain_subsidy(chain->pool->chain, place->height + 1);
-    return hash_equal(&node->id, &place->id);
+    node->child_subsidy = chain_subsidy(chain->pool->chain, ref->height + 1);
+    return hash_equal(&node->id, &ref->id);
 }
 
-static void note_lost(const struct header_chain *chain, const struct header_place *place)
+static void note_lost(const struct header_chain *chain, const struct header_ref *ref)
 {
-    header_index_set_lost(chain->index, place);
-    chain->cache->lost = place->id;
+    header_index_set_lost(chain->index, ref);
+    chain->cache->lost = ref->id;
     if (chain->cache->is_damage_logged)
         return;
     chain->cache->is_damage_logged = true;
     log_event(chain->env->log, LOG_WARN, "sharechain",
-              "stored coin header is damaged, fetching it again", LOG_I64("height", place->height));
+              "stored coin header is damaged, fetching it again", LOG_I64("height", ref->height));
 }
 
-bool header_store_get(const struct header_chain *chain, const struct header_place *place,
+bool header_store_get(const struct header_chain *chain, const struct header_ref *ref,
                       struct header_node *node)
 {
     if (chain->store == NULL)
@@ -88,14 +88,14 @@ bool header_store_get(const struct header_chain *chain, const struct header_plac
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX];
     struct buffer record;
     uint64_t refused = store_reads_refused(chain->store);
-    header_store_key(place, key);
+    header_store_key(ref, key);
     buffer_init_fixed(&record, bytes, sizeof(bytes));
-    if (!header_index_is_lost(chain->index, place) &&
+    if (!header_index_is_lost(chain->index, ref) &&
         store_get(chain->store, STORE_HEADERS, key, sizeof(key), &record) && !record.failed &&
-        decode(chain, place, (struct bytes_view){bytes, record.size}, node))
+        decode(chain, ref, (struct bytes_view){bytes, record.size}, node))
         return true;
     if (store_reads_refused(chain->store) == refused)
-        note_lost(chain, place);
+        note_lost(chain, ref);
     return false;
 }
 
@@ -110,16 +110,15 @@ static bool visit_best(void *context, const void *key, size_t key_size, const vo
 {
     struct best_walk *walk = context;
     struct reader reader = reader_init(key, key_size);
-    struct header_place place = {.height = read_u32_be(&reader)};
+    struct header_ref ref = {.height = read_u32_be(&reader)};
     struct header_node node;
-    read_bytes(&reader, place.id.bytes, sizeof(place.id.bytes));
-    if (!header_index_is_best(walk->chain->index, &place) ||
-        !decode(walk->chain, &place, (struct bytes_view){value, value_size}, &node))
+    read_bytes(&reader, ref.id.bytes, sizeof(ref.id.bytes));
+    if (!header_index_is_best(walk->chain->index, &ref) ||
+        !decode(walk->chain, &ref, (struct bytes_view){value, value_size}, &node))
         return true;
-    if (place.height > walk->next) { // a gap, whose last header this one names
+    if (ref.height > walk->next) { // a gap, whose last header this one names
         walk->chain->cache->gaps_met++;
-        note_lost(walk->chain,
-                  &(struct header_place){place.height - 1, header_prev_of(node.bytes)});
+        note_lost(walk->chain, &(struct header_ref){ref.height - 1, header_prev_of(node.bytes)});
         return false;
     }
     write_bytes(walk->out, node.bytes, HEADER_SIZE);
@@ -131,7 +130,7 @@ size_t header_store_read_best(const struct header_chain *chain, int64_t height, 
 {
     uint8_t key[HEADER_KEY_SIZE];
     struct best_walk walk = {chain, height, height + (int64_t)count, out};
-    header_store_key(&(struct header_place){.height = height}, key);
+    header_store_key(&(struct header_ref){.height = height}, key);
     if (chain->store != NULL && count > 0)
         store_each(chain->store, STORE_HEADERS, key, sizeof(key), visit_best, &walk);
     return (size_t)(walk.next - height);

@@ -477,7 +477,7 @@ void mint_write_prefix(const struct mint *mint, const struct payee *payee, struc
 // The share_info of a miner's shares. shift <= grain_shift_max.
 void mint_share_info(const struct mint *mint, const struct payee *payee, uint8_t grain_shift,
                      struct share_info *info);
-// A share of this mint without extranonce, header and the place of the extranonce.
+// A share of this mint without extranonce, header and the offset of the extranonce.
 void mint_share(const struct mint *mint, const struct share_info *info, struct share *share);
 // The grain target for a shift.
 void mint_grain_target(const struct mint *mint, uint8_t grain_shift, struct u256 *target);

@@ -107,11 +107,11 @@ enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out
 {
     lmdb_file_await(copy->file, copy->awaited);
     copy->awaited = 0;
-    uint64_t until_us = lmdb_thread_clock_us() + PART_US;
+    uint64_t until_us = thread_clock_us() + PART_US;
     while (copy->range.table < STORE_TABLES_COUNT && out->size < PART_BYTES) {
         if (!add_entries(copy, out))
             return STORE_COPY_FAILED;
-        if (lmdb_thread_clock_us() >= until_us)
+        if (thread_clock_us() >= until_us)
             break;
     }
     bool is_latest = copy->log_used == copy->log.size;

@@ -188,7 +188,7 @@ static int rescue(struct lmdb_disk *disk)
 static void give_up_pass(struct lmdb_disk *disk)
 {
     end_pass(disk);
-    disk->resting_until_us = lmdb_thread_clock_us() + REST_US;
+    disk->resting_until_us = thread_clock_us() + REST_US;
 }
 
 // Keeps the part that a compaction has copied up to date.
@@ -229,7 +229,7 @@ static bool needs_compaction(const struct lmdb_disk *disk)
 
 bool lmdb_disk_has_chore(const struct lmdb_disk *disk)
 {
-    if (lmdb_thread_clock_us() < disk->resting_until_us)
+    if (thread_clock_us() < disk->resting_until_us)
         return false;
     return disk->is_broken || disk->has_pass || disk->has_damaged_records ||
            (disk->has_committed && !disk->snapshot.is_sealed) || needs_compaction(disk);

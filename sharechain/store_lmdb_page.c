@@ -118,36 +118,37 @@ static struct lmdb_key key_of(const uint8_t *page, size_t index)
     return (struct lmdb_key){node + NODE_HEADER_SIZE, u16_at(node + NODE_KEY_SIZE)};
 }
 
-struct lmdb_place lmdb_page_child(const uint8_t *page, const struct lmdb_place *place, size_t index)
+struct lmdb_page_ref lmdb_page_child(const uint8_t *page, const struct lmdb_page_ref *ref,
+                                     size_t index)
 {
-    return (struct lmdb_place){
+    return (struct lmdb_page_ref){
         .number = lmdb_page_node(page, index).page,
-        .content = place->content,
-        .height = place->height - 1,
-        .low = index == 0 ? place->low : key_of(page, index),
-        .high = index + 1 == lmdb_page_count(page) ? place->high : key_of(page, index + 1)};
+        .content = ref->content,
+        .height = ref->height - 1,
+        .low = index == 0 ? ref->low : key_of(page, index),
+        .high = index + 1 == lmdb_page_count(page) ? ref->high : key_of(page, index + 1)};
 }
 
-static bool has_valid_header(const uint8_t *page, size_t page_size, const struct lmdb_place *place)
+static bool has_valid_header(const uint8_t *page, size_t page_size, const struct lmdb_page_ref *ref)
 {
     size_t slots_end = u16_at(page + PAGE_SLOTS_END), nodes = u16_at(page + PAGE_NODES);
-    return lmdb_number_at(page, 8) == place->number &&
-           u16_at(page + PAGE_FLAGS) == (place->height == 1 ? IS_LEAF : IS_BRANCH) &&
+    return lmdb_number_at(page, 8) == ref->number &&
+           u16_at(page + PAGE_FLAGS) == (ref->height == 1 ? IS_LEAF : IS_BRANCH) &&
            slots_end > LMDB_HEADER_SIZE && slots_end % SLOT_SIZE == 0 && slots_end <= nodes &&
            nodes <= page_size;
 }
 
-static bool has_valid_nodes(const uint8_t *page, size_t page_size, const struct lmdb_place *place)
+static bool has_valid_nodes(const uint8_t *page, size_t page_size, const struct lmdb_page_ref *ref)
 {
     size_t nodes = u16_at(page + PAGE_NODES), used = 0;
     for (size_t i = 0; i < lmdb_page_count(page); i++) {
         size_t offset = offset_of(page, i);
-        size_t size = node_size(page, page_size, offset, place->height == 1);
+        size_t size = node_size(page, page_size, offset, ref->height == 1);
         if (offset < nodes || size == 0)
             return false;
         size_t flags = u16_at(page + offset + NODE_FLAGS);
-        if (place->height == 1 &&
-            (place->content == LMDB_TABLE_NAMES ? flags != IS_TABLE : flags > HAS_OWN_PAGES))
+        if (ref->height == 1 &&
+            (ref->content == LMDB_TABLE_NAMES ? flags != IS_TABLE : flags > HAS_OWN_PAGES))
             return false;
         used += size;
     }
@@ -155,32 +156,32 @@ static bool has_valid_nodes(const uint8_t *page, size_t page_size, const struct 
 }
 
 // The first key of a branch has no meaning.
-static bool has_valid_keys(const uint8_t *page, const struct lmdb_place *place)
+static bool has_valid_keys(const uint8_t *page, const struct lmdb_page_ref *ref)
 {
-    struct lmdb_key before = place->low;
-    for (size_t i = place->height == 1 ? 0 : 1; i < lmdb_page_count(page); i++) {
+    struct lmdb_key before = ref->low;
+    for (size_t i = ref->height == 1 ? 0 : 1; i < lmdb_page_count(page); i++) {
         struct lmdb_key key = key_of(page, i);
         if (key.size == 0 || key.size > STORE_KEY_SIZE_MAX ||
-            (place->content == LMDB_FREE_PAGES && key.size != sizeof(uint64_t)))
+            (ref->content == LMDB_FREE_PAGES && key.size != sizeof(uint64_t)))
             return false;
-        int order = before.size == 0 ? -1 : lmdb_key_compare(place->content, before, key);
+        int order = before.size == 0 ? -1 : lmdb_key_compare(ref->content, before, key);
         if (order > 0 || (order == 0 && i > 0))
             return false;
         before = key;
     }
-    return before.size == 0 || place->high.size == 0 ||
-           lmdb_key_compare(place->content, before, place->high) < 0;
+    return before.size == 0 || ref->high.size == 0 ||
+           lmdb_key_compare(ref->content, before, ref->high) < 0;
 }
 
-int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_place *place, uint8_t *page)
+int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref, uint8_t *page)
 {
-    if (place->number < LMDB_META_PAGES || place->number >= pages->count)
+    if (ref->number < LMDB_META_PAGES || ref->number >= pages->count)
         return LMDB_DAMAGED;
-    int result = lmdb_pages_read(pages, place->number * pages->size, page, pages->size);
+    int result = lmdb_pages_read(pages, ref->number * pages->size, page, pages->size);
     if (result != 0)
         return result;
-    bool is_valid = has_valid_header(page, pages->size, place) &&
-                    has_valid_nodes(page, pages->size, place) && has_valid_keys(page, place);
+    bool is_valid = has_valid_header(page, pages->size, ref) &&
+                    has_valid_nodes(page, pages->size, ref) && has_valid_keys(page, ref);
     return is_valid ? 0 : LMDB_DAMAGED;
 }
 

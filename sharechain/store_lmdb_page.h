@@ -29,7 +29,7 @@ enum lmdb_content {
 };
 
 // What its parent states about a page.
-struct lmdb_place {
+struct lmdb_page_ref {
     uint64_t number;
     enum lmdb_content content;
     unsigned height;      // 1: a leaf
@@ -50,13 +50,13 @@ int lmdb_key_compare(enum lmdb_content content, struct lmdb_key a, struct lmdb_k
 int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size);
 
 // Reads a page, and checks its header, the layout of its nodes and the order of its keys.
-int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_place *place, uint8_t *page);
+int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref, uint8_t *page);
 // The next three functions take a loaded page.
 size_t lmdb_page_count(const uint8_t *page);
 struct lmdb_node lmdb_page_node(const uint8_t *page, size_t index);
-// The place of a child of a branch. Its keys are borrowed from the page and its place.
-struct lmdb_place lmdb_page_child(const uint8_t *page, const struct lmdb_place *place,
-                                  size_t index);
+// What a branch states about a child. The keys are borrowed from the page and from `ref`.
+struct lmdb_page_ref lmdb_page_child(const uint8_t *page, const struct lmdb_page_ref *ref,
+                                     size_t index);
 
 // For a page that may be damaged or no leaf: finds the next bytes that may be a node, from slot
 // *index on. Only a checksum can confirm them. Returns false at the end.

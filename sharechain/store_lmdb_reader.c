@@ -3,12 +3,12 @@
 #include <errno.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "node/base/token_bucket.h"
 #include "sharechain/store_lmdb_thread.h"
 
-// The event loop waits for the disk this long at once, and for a tenth of its time in all. Reads
+// The event loop waits for the disk 200 ms at once, and for a tenth of its time in all. Reads
 // that end sooner than WAIT_FREE_US are not counted.
-#define WAIT_MAX_US  200000
-#define WAIT_PART    10
+static const struct token_limit wait_us_allowed = {.count = 100, .per_ms = 1, .burst = 200000};
 #define WAIT_FREE_US 1000
 
 #define KEPT_MAX   256u
@@ -24,8 +24,7 @@ struct lmdb_reader {
     bool has_failed;              // written by the thread: `requested` could not be read
     struct lmdb_range *kept[KEPT_MAX];
     bool is_limited;
-    int64_t wait_us; // for which the event loop may wait now
-    uint64_t filled_us;
+    struct token_bucket wait_us; // for which the event loop may wait
     uint64_t refused;
 };
 
@@ -134,8 +133,7 @@ bool lmdb_reader_is_busy(struct lmdb_reader *reader)
 void lmdb_reader_limit(struct lmdb_reader *reader)
 {
     reader->is_limited = true;
-    reader->wait_us = WAIT_MAX_US;
-    reader->filled_us = lmdb_thread_clock_us();
+    reader->wait_us = (struct token_bucket){0};
 }
 
 uint64_t lmdb_reader_refused(const struct lmdb_reader *reader)
@@ -150,13 +148,10 @@ static bool await(struct lmdb_reader *reader)
         reader->has_failed = !lmdb_file_read(reader->file, reader->requested);
         return true;
     }
-    uint64_t begun_us = lmdb_thread_clock_us();
-    reader->wait_us += (int64_t)(begun_us - reader->filled_us) / WAIT_PART;
-    reader->filled_us = begun_us;
-    if (reader->wait_us > WAIT_MAX_US)
-        reader->wait_us = WAIT_MAX_US;
-    struct timespec until =
-        lmdb_thread_after_us(reader->wait_us > 0 ? (uint64_t)reader->wait_us : 0);
+    uint64_t begun_us = thread_clock_us();
+    struct mono_time begun = {(int64_t)(begun_us / 1000)};
+    double left_us = token_bucket_fill(&reader->wait_us, &wait_us_allowed, begun);
+    struct timespec until = thread_after_us(left_us > 0 ? (uint64_t)left_us : 0);
     pthread_mutex_lock(&reader->thread.mutex);
     reader->is_reading = true;
     pthread_cond_signal(&reader->thread.changed);
@@ -165,9 +160,9 @@ static bool await(struct lmdb_reader *reader)
         continue;
     bool is_done = !reader->is_reading;
     pthread_mutex_unlock(&reader->thread.mutex);
-    uint64_t waited_us = lmdb_thread_clock_us() - begun_us;
+    uint64_t waited_us = thread_clock_us() - begun_us;
     if (waited_us > WAIT_FREE_US)
-        reader->wait_us -= (int64_t)waited_us;
+        token_bucket_charge(&reader->wait_us, &wait_us_allowed, (double)waited_us);
     return is_done;
 }
 

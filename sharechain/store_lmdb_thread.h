@@ -1,16 +1,13 @@
-// What the two threads of an LMDB store have in common: start, stop, clock, waiting.
+// What the two threads of an LMDB store have in common: start, stop and the conditions on which
+// they and the event loop wait. They are no lanes (node/io/net/lane.h): the writer forms its
+// batches by its own clock and repeats a commit that failed, and the event loop waits for the
+// reader.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_THREAD_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_THREAD_H
 
 #include <pthread.h>
 #include <stdbool.h>
-#include <stdint.h>
-#include <time.h>
-
-// Monotonic time.
-uint64_t lmdb_thread_clock_us(void);
-// The time for pthread_cond_timedwait with a condition of struct lmdb_thread.
-struct timespec lmdb_thread_after_us(uint64_t us);
+#include "node/base/thread.h"
 
 struct lmdb_thread {
     pthread_t id;

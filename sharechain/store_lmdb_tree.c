@@ -13,10 +13,10 @@ struct walker {
     bool is_over;
 };
 
-static struct lmdb_place root_of(const struct lmdb_snapshot *snapshot, unsigned tree)
+static struct lmdb_page_ref root_of(const struct lmdb_snapshot *snapshot, unsigned tree)
 {
-    struct lmdb_place root = {.number = snapshot->trees[tree].root,
-                              .height = snapshot->trees[tree].height};
+    struct lmdb_page_ref root = {.number = snapshot->trees[tree].root,
+                                 .height = snapshot->trees[tree].height};
     if (tree >= STORE_TABLES_COUNT)
         root.content = tree == LMDB_TREE_FREE ? LMDB_FREE_PAGES : LMDB_TABLE_NAMES;
     return root;
@@ -30,15 +30,14 @@ static int check_tree(const struct lmdb_snapshot *snapshot, unsigned tree)
 }
 
 // In a leaf, the first node that is not below the key. In a branch, the child that may contain it.
-static size_t seek(const uint8_t *page, const struct lmdb_place *place, struct lmdb_key key)
+static size_t seek(const uint8_t *page, const struct lmdb_page_ref *ref, struct lmdb_key key)
 {
-    bool is_leaf = place->height == 1;
+    bool is_leaf = ref->height == 1;
     size_t low = is_leaf ? 0 : 1, high = lmdb_page_count(page);
     while (low < high) {
         size_t middle = (low + high) / 2;
         struct lmdb_item item = lmdb_page_node(page, middle).item;
-        int order =
-            lmdb_key_compare(place->content, (struct lmdb_key){item.key, item.key_size}, key);
+        int order = lmdb_key_compare(ref->content, (struct lmdb_key){item.key, item.key_size}, key);
         if (order < 0 || (order == 0 && !is_leaf))
             low = middle + 1;
         else
@@ -86,19 +85,18 @@ static void visit(struct walker *walker, struct lmdb_node node)
 }
 
 // Each call is one height lower. NOLINTNEXTLINE(misc-no-recursion)
-static void walk_page(struct walker *walker, const struct lmdb_place *place, struct lmdb_key from)
+static void walk_page(struct walker *walker, const struct lmdb_page_ref *ref, struct lmdb_key from)
 {
-    uint8_t *page = walker->path + (place->height - 1) * walker->pages->size;
-    if (!note(walker, lmdb_page_load(walker->pages, place, page)))
+    uint8_t *page = walker->path + (ref->height - 1) * walker->pages->size;
+    if (!note(walker, lmdb_page_load(walker->pages, ref, page)))
         return;
-    mark(walker, place->number, 1);
+    mark(walker, ref->number, 1);
     size_t count = lmdb_page_count(page);
-    for (size_t i = from.size > 0 ? seek(page, place, from) : 0; i < count && !walker->is_over;
-         i++) {
-        if (place->height == 1) {
+    for (size_t i = from.size > 0 ? seek(page, ref, from) : 0; i < count && !walker->is_over; i++) {
+        if (ref->height == 1) {
             visit(walker, lmdb_page_node(page, i));
         } else {
-            struct lmdb_place child = lmdb_page_child(page, place, i);
+            struct lmdb_page_ref child = lmdb_page_child(page, ref, i);
             walk_page(walker, &child, from);
             from.size = 0;
         }
@@ -107,7 +105,7 @@ static void walk_page(struct walker *walker, const struct lmdb_place *place, str
 
 int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk *walk)
 {
-    struct lmdb_place root = root_of(snapshot, walk->tree);
+    struct lmdb_page_ref root = root_of(snapshot, walk->tree);
     struct walker walker = {
         .pages = &snapshot->pages, .walk = walk, .result = check_tree(snapshot, walk->tree)};
     if (walker.result != 0 || root.height == 0)
@@ -137,7 +135,7 @@ static size_t copy_key(struct lmdb_key key, uint8_t *out)
 }
 
 static int check_leaf(const struct lmdb_pages *pages, const uint8_t *page,
-                      const struct lmdb_place *place, struct lmdb_span *span)
+                      const struct lmdb_page_ref *ref, struct lmdb_span *span)
 {
     struct lmdb_node node = {.page = 0};
     int result = 0;
@@ -145,28 +143,28 @@ static int check_leaf(const struct lmdb_pages *pages, const uint8_t *page,
         node = lmdb_page_node(page, i);
         result = lmdb_node_find_value(pages, &node);
     }
-    span->low_size = copy_key(place->low, span->low);
-    span->high_size = copy_key(place->high, span->high);
+    span->low_size = copy_key(ref->low, span->low);
+    span->high_size = copy_key(ref->high, span->high);
     span->last_size = copy_key((struct lmdb_key){node.item.key, node.item.key_size}, span->last);
     return result;
 }
 
 // Goes from a loaded branch to its child for the key, which it loads behind the branch.
-static int descend(const struct lmdb_pages *pages, uint8_t *page, struct lmdb_place *place,
+static int descend(const struct lmdb_pages *pages, uint8_t *page, struct lmdb_page_ref *ref,
                    struct lmdb_key key)
 {
     size_t count = lmdb_page_count(page);
-    size_t index = key.size > 0 ? seek(page, place, key) : count - 1;
+    size_t index = key.size > 0 ? seek(page, ref, key) : count - 1;
     const size_t children[] = {index - 1, index + 1, index}; // index - 1 may wrap
-    struct lmdb_place child = *place;
+    struct lmdb_page_ref child = *ref;
     int result = 0;
     for (size_t i = 0; i < 3 && result == 0; i++) {
         if (children[i] >= count)
             continue;
-        child = lmdb_page_child(page, place, children[i]);
+        child = lmdb_page_child(page, ref, children[i]);
         result = lmdb_page_load(pages, &child, page + pages->size);
     }
-    *place = child;
+    *ref = child;
     return result;
 }
 
@@ -174,19 +172,19 @@ int lmdb_tree_check_path(const struct lmdb_snapshot *snapshot, unsigned tree, st
                          struct lmdb_span *span)
 {
     const struct lmdb_pages *pages = &snapshot->pages;
-    struct lmdb_place place = root_of(snapshot, tree);
+    struct lmdb_page_ref ref = root_of(snapshot, tree);
     int result = check_tree(snapshot, tree);
-    if (result != 0 || contains(span, place.content, key))
+    if (result != 0 || contains(span, ref.content, key))
         return result;
     *span = (struct lmdb_span){.is_set = true};
-    if (place.height == 0)
+    if (ref.height == 0)
         return 0;
-    uint8_t *path = memory_resize(NULL, place.height, pages->size), *page = path;
-    result = lmdb_page_load(pages, &place, page);
-    for (; result == 0 && place.height > 1; page += pages->size)
-        result = descend(pages, page, &place, key);
+    uint8_t *path = memory_resize(NULL, ref.height, pages->size), *page = path;
+    result = lmdb_page_load(pages, &ref, page);
+    for (; result == 0 && ref.height > 1; page += pages->size)
+        result = descend(pages, page, &ref, key);
     if (result == 0)
-        result = check_leaf(pages, page, &place, span);
+        result = check_leaf(pages, page, &ref, span);
     span->is_set = result == 0;
     free(path);
     return result;

@@ -85,7 +85,7 @@ static void wake(struct lmdb_writer *writer)
 static void tend(struct lmdb_writer *writer)
 {
     writer->may_have_chore = false;
-    writer->begun_us = lmdb_thread_clock_us();
+    writer->begun_us = thread_clock_us();
     pthread_mutex_unlock(&writer->thread.mutex);
     bool has_chore = lmdb_file_has_chore(writer->options.file);
     if (has_chore)
@@ -104,7 +104,7 @@ static bool wait_for_batch(struct lmdb_writer *writer)
 {
     struct lmdb_thread *thread = &writer->thread;
     while (!thread->is_stopping) {
-        uint64_t due_us = batch_due_us(writer), now_us = lmdb_thread_clock_us();
+        uint64_t due_us = batch_due_us(writer), now_us = thread_clock_us();
         if (due_us <= now_us)
             return true;
         if (writer->may_have_chore && !writer->is_held) {
@@ -112,7 +112,7 @@ static bool wait_for_batch(struct lmdb_writer *writer)
         } else if (due_us == UINT64_MAX) {
             pthread_cond_wait(&thread->changed, &thread->mutex);
         } else {
-            struct timespec until = lmdb_thread_after_us(due_us - now_us);
+            struct timespec until = thread_after_us(due_us - now_us);
             (void)pthread_cond_timedwait(&thread->changed, &thread->mutex, &until);
         }
     }
@@ -130,7 +130,7 @@ static struct commit_batch take_batch(struct lmdb_writer *writer)
         batch.bytes += store_entry_size(batch.last);
     }
     flush(writer); // the rest follows without delay
-    writer->begun_us = lmdb_thread_clock_us();
+    writer->begun_us = thread_clock_us();
     writer->gathered_us = writer->begun_us + GATHER_MS * 1000;
     return batch;
 }
@@ -143,7 +143,7 @@ static void note_commit(struct lmdb_writer *writer, const struct commit_batch *b
 
 static void wait_for_retry(struct lmdb_writer *writer)
 {
-    struct timespec until = lmdb_thread_after_us(writer->options.retry_ms * UINT64_C(1000));
+    struct timespec until = thread_after_us(writer->options.retry_ms * UINT64_C(1000));
     while (!writer->thread.is_stopping &&
            pthread_cond_timedwait(&writer->thread.changed, &writer->thread.mutex, &until) !=
                ETIMEDOUT)
@@ -159,7 +159,7 @@ static void *run(void *context)
         pthread_mutex_unlock(&writer->thread.mutex);
         int result = lmdb_file_commit(writer->options.file, batch.first, batch.last);
         pthread_mutex_lock(&writer->thread.mutex);
-        batch.duration_us = lmdb_thread_clock_us() - writer->begun_us;
+        batch.duration_us = thread_clock_us() - writer->begun_us;
         writer->begun_us = 0;
         bool is_news = result == 0 || result != writer->trouble;
         writer->trouble = result;
@@ -227,7 +227,7 @@ uint64_t lmdb_writer_add(struct lmdb_writer *writer, struct store_entry *entry)
     if (writer->delayed_bytes >= FLUSH_BYTES || sequence - writer->flushed >= FLUSH_ENTRIES) {
         flush(writer);
     } else if (sequence == writer->flushed + 1) {
-        writer->delayed_us = lmdb_thread_clock_us() + writer->options.delay_ms * UINT64_C(1000);
+        writer->delayed_us = thread_clock_us() + writer->options.delay_ms * UINT64_C(1000);
         if (writer->waiting == entry)
             pthread_cond_signal(&writer->thread.changed);
     }
@@ -286,7 +286,7 @@ uint64_t lmdb_writer_pending_bytes(struct lmdb_writer *writer)
 int lmdb_writer_trouble(struct lmdb_writer *writer)
 {
     pthread_mutex_lock(&writer->thread.mutex);
-    bool hangs = writer->begun_us != 0 && lmdb_thread_clock_us() - writer->begun_us > HANG_US;
+    bool hangs = writer->begun_us != 0 && thread_clock_us() - writer->begun_us > HANG_US;
     int trouble = hangs ? ETIMEDOUT : writer->trouble;
     pthread_mutex_unlock(&writer->thread.mutex);
     return trouble;
@@ -314,7 +314,7 @@ bool lmdb_writer_hold(struct lmdb_writer *writer, bool is_held)
 
 bool lmdb_writer_settle(struct lmdb_writer *writer, unsigned timeout_ms)
 {
-    struct timespec until = lmdb_thread_after_us(timeout_ms * UINT64_C(1000));
+    struct timespec until = thread_after_us(timeout_ms * UINT64_C(1000));
     pthread_mutex_lock(&writer->thread.mutex);
     writer->is_hurried = true;
     flush(writer);

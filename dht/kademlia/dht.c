@@ -78,18 +78,18 @@ struct routing_table *dht_table_of(const struct dht *dht, const struct endpoint 
 
 bool dht_add_seed(struct dht *dht, const struct endpoint *endpoint, const struct dht_key *key)
 {
-    size_t place = dht->seeds_count;
+    size_t index = dht->seeds_count;
     for (size_t i = dht->seeds_count; i-- > 0;) {
         bool is_same = dht_key_equal(&dht->seeds[i].key, key);
         if (is_same && endpoint_equal(&dht->seeds[i].endpoint, endpoint))
             return true;
         if (is_same && dht->seeds_count == DHT_SEEDS_MAX)
-            place = i;
+            index = i;
     }
-    if (place == DHT_SEEDS_MAX)
+    if (index == DHT_SEEDS_MAX)
         return false;
-    dht->seeds[place] = (struct hint){.key = *key, .endpoint = *endpoint};
-    dht->seeds_count += place == dht->seeds_count;
+    dht->seeds[index] = (struct hint){.key = *key, .endpoint = *endpoint};
+    dht->seeds_count += index == dht->seeds_count;
     return true;
 }
 
@@ -181,8 +181,9 @@ void dht_tick(struct dht *dht, struct now now)
 
 int64_t dht_clock_ahead_ms(const struct dht *dht, struct now now)
 {
-    int64_t jumped_ms = now.wall.ms - now.mono.ms - dht->told.clock_ms;
-    return jumped_ms > -DHT_CLOCK_JUMP_MS && jumped_ms < DHT_CLOCK_JUMP_MS ? dht->told.ahead_ms : 0;
+    int64_t jumped_ms = now.wall.ms - now.mono.ms - dht->reported.clock_ms;
+    return jumped_ms > -DHT_CLOCK_JUMP_MS && jumped_ms < DHT_CLOCK_JUMP_MS ? dht->reported.ahead_ms
+                                                                           : 0;
 }
 
 void dht_clock_was_set(struct dht *dht, struct now now)
@@ -369,7 +370,7 @@ static size_t population_of(const struct routing_table *table)
     unsigned first = 0;
     size_t count = 0;
     while (first < FULL_BUCKETS_MAX &&
-           routing_table_bucket_count(table, first) >= routing_bucket_places(first))
+           routing_table_bucket_count(table, first) >= routing_bucket_capacity(first))
         first++;
     for (unsigned i = first; i < 8 * sizeof(struct node_id); i++)
         count += routing_table_bucket_count(table, i);
@@ -392,8 +393,8 @@ bool dht_next_contact(const struct dht *dht, size_t *cursor, struct contact *con
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         size_t count = dht->tables[i] == NULL ? 0 : routing_table_count(dht->tables[i]);
         if (*cursor < before + count) {
-            size_t place = *cursor - before;
-            *contact = routing_table_next(dht->tables[i], &place)->contact;
+            size_t index = *cursor - before;
+            *contact = routing_table_next(dht->tables[i], &index)->contact;
             (*cursor)++;
             return true;
         }

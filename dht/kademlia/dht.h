@@ -124,7 +124,7 @@ uint64_t dht_find(struct dht *dht, enum dht_search_kind kind, const struct hash2
 // Queries all seeds, even if the tables are full: without peers, the tables may hold only dead or
 // partitioned nodes.
 void dht_query_seeds(struct dht *dht, struct now now);
-// Adds a connected peer, as described by the record it sent: queries it if the tables have a place
+// Adds a connected peer, as described by the record it sent: queries it if the tables have a slot
 // for it. This way, connections repair a partitioned DHT.
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now);
 // Asks a known node of this family to connect to `port` at our address. False if no node is known.

@@ -1,7 +1,7 @@
 // Fills the routing tables while the node joins.
 //
-// Answers contain other nodes. Those that fit a free place are queried directly, and asked for more
-// nodes of the same bucket. This takes one message per place. Look-ups bucket by bucket would need
+// Answers contain other nodes. Those that fit a free slot are queried directly, and asked for more
+// nodes of the same bucket. This takes one message per slot. Look-ups bucket by bucket would need
 // three times as many, one after the other.
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +19,7 @@
 
 #define QUERIED_SLOTS 1024 // a power of two, more than twice REQUESTED_MAX
 
-// The place that a named node would fill.
+// The slot that a named node would fill.
 struct bucket_gap {
     uint8_t family;
     uint8_t bucket;
@@ -30,7 +30,7 @@ struct fill {
     // Nodes named in answers. The arrays share their indexes; the searched fields are in arrays of
     // their own.
     struct hint hints[HINTS_MAX];
-    struct bucket_gap places[HINTS_MAX];
+    struct bucket_gap gaps[HINTS_MAX];
     uint64_t keys[HINTS_MAX]; // key_of
     size_t count;
     uint8_t counts[TABLES_COUNT][BUCKETS]; // hints per table and bucket
@@ -41,9 +41,10 @@ struct fill {
     // Queries in flight that are not late: all of them, and those to new nodes by bucket.
     size_t waiting_count;
     uint8_t waiting[TABLES_COUNT][BUCKETS];
-    // Places that are neither taken nor reserved for a queried node, as computed by count_places.
+    // Slots that are neither taken nor reserved for a queried node, as computed by
+    // count_free_slots.
     uint8_t free[TABLES_COUNT][BUCKETS];
-    bool has_spare;    // enough queries are left for more than the usual places
+    bool has_spare;    // enough queries are left for more than the usual slots
     unsigned searched; // computed by first_searched
     // Per bucket: unsuccessful queries in a row for more nodes.
     uint8_t explored[TABLES_COUNT][BUCKETS];
@@ -55,7 +56,7 @@ void dht_fill_begin(struct dht *dht)
         return;
     dht->fill = memory_new(1, sizeof *dht->fill);
     for (unsigned i = 0; i < TABLES_COUNT * BUCKETS; i++)
-        dht->fill->free[i / BUCKETS][i % BUCKETS] = (uint8_t)routing_bucket_places(i % BUCKETS);
+        dht->fill->free[i / BUCKETS][i % BUCKETS] = (uint8_t)routing_bucket_capacity(i % BUCKETS);
 }
 
 void dht_fill_end(struct dht *dht)
@@ -86,14 +87,14 @@ static unsigned buckets_used(const struct routing_table *table)
 static void count_free(struct dht *dht, unsigned family, unsigned bucket)
 {
     struct fill *fill = dht->fill;
-    size_t places = routing_bucket_places(bucket);
+    size_t capacity = routing_bucket_capacity(bucket);
     size_t taken =
         fill->waiting[family][bucket] + routing_table_bucket_count(dht->tables[family], bucket);
-    fill->free[family][bucket] = (uint8_t)(taken < places ? places - taken : 0);
+    fill->free[family][bucket] = (uint8_t)(taken < capacity ? capacity - taken : 0);
 }
 
 // Call after the tables may have changed.
-static void count_places(struct dht *dht)
+static void count_free_slots(struct dht *dht)
 {
     for (unsigned family = 0; family < TABLES_COUNT; family++) {
         for (unsigned bucket = buckets_used(dht->tables[family]); bucket-- > 0;)
@@ -121,10 +122,10 @@ void dht_fill_waits_no_more(struct dht *dht, const struct query *query)
 
 static void remove_named(struct fill *fill, size_t i)
 {
-    fill->counts[fill->places[i].family][fill->places[i].bucket]--;
+    fill->counts[fill->gaps[i].family][fill->gaps[i].bucket]--;
     fill->count--;
     fill->hints[i] = fill->hints[fill->count];
-    fill->places[i] = fill->places[fill->count];
+    fill->gaps[i] = fill->gaps[fill->count];
     fill->keys[i] = fill->keys[fill->count];
 }
 
@@ -165,11 +166,11 @@ void dht_fill_queried(struct dht *dht, const struct dht_key *asked)
     *slot = key;
     size_t named = find_named(fill, key);
     if (named < fill->count)
-        fill->places[named].is_asked = true;
+        fill->gaps[named].is_asked = true;
 }
 
 // Whether the node is already listed, or was queried during this join. In the latter case it is in
-// a table, found no place, or is dead, although others still return it.
+// a table, found no slot, or is dead, although others still return it.
 static bool is_known(struct fill *fill, uint64_t key)
 {
     return *find_queried(fill, key) != 0 || find_named(fill, key) < fill->count;
@@ -180,7 +181,7 @@ void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count)
     struct fill *fill = dht->fill;
     uint8_t taken[BUCKETS] = {0};
     if (fill != NULL)
-        count_places(dht);
+        count_free_slots(dht);
     for (size_t i = 0; fill != NULL && i < count && fill->count < HINTS_MAX; i++) {
         const struct hint *hint = &hints[i];
         unsigned family = family_of(hint);
@@ -193,23 +194,23 @@ void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count)
         fill->explored[family][bucket] = 0;
         fill->counts[family][bucket]++;
         fill->hints[fill->count] = *hint;
-        fill->places[fill->count] = (struct bucket_gap){(uint8_t)family, (uint8_t)bucket, false};
+        fill->gaps[fill->count] = (struct bucket_gap){(uint8_t)family, (uint8_t)bucket, false};
         fill->keys[fill->count++] = key;
     }
 }
 
-// How urgently a bucket needs another node. Places of the usual size come first. The extra places
+// How urgently a bucket needs another node. Slots of the usual size come first. The extra slots
 // of the first two buckets are filled only while enough queries are left. 0: full.
 static size_t urgency_of(const struct fill *fill, unsigned family, unsigned bucket)
 {
     size_t free = fill->free[family][bucket];
-    size_t beyond = routing_bucket_places(bucket) - ROUTING_BUCKET_MAX;
+    size_t beyond = routing_bucket_capacity(bucket) - ROUTING_BUCKET_MAX;
     if (free > beyond)
         return ROUTING_BUCKET_0_MAX + free - beyond;
     return fill->has_spare ? free : 0;
 }
 
-// Whether more queries are left than the usual places of all buckets may need, with a loss of one
+// Whether more queries are left than the usual slots of all buckets may need, with a loss of one
 // in five.
 static bool has_spare(const struct dht *dht)
 {
@@ -218,7 +219,7 @@ static bool has_spare(const struct dht *dht)
     for (unsigned family = 0; family < TABLES_COUNT; family++) {
         for (unsigned bucket = buckets_used(dht->tables[family]); bucket-- > 0;) {
             size_t free = fill->free[family][bucket];
-            size_t beyond = routing_bucket_places(bucket) - ROUTING_BUCKET_MAX;
+            size_t beyond = routing_bucket_capacity(bucket) - ROUTING_BUCKET_MAX;
             if (free > beyond && fill->explored[family][bucket] < EXPLORED)
                 lacking += free - beyond;
         }
@@ -252,12 +253,12 @@ static size_t choose(struct fill *fill)
     size_t best = SIZE_MAX;
     size_t best_urgency = 0;
     for (size_t i = fill->count; i-- > 0;) {
-        const struct bucket_gap *place = &fill->places[i];
-        size_t urgency = urgency_of(fill, place->family, place->bucket);
-        if (place->is_asked || fill->free[place->family][place->bucket] == 0) {
+        const struct bucket_gap *gap = &fill->gaps[i];
+        size_t urgency = urgency_of(fill, gap->family, gap->bucket);
+        if (gap->is_asked || fill->free[gap->family][gap->bucket] == 0) {
             remove_named(fill, i);
             best = best == fill->count ? i : best;
-        } else if (urgency > best_urgency && place->bucket < fill->searched) {
+        } else if (urgency > best_urgency && gap->bucket < fill->searched) {
             best = i;
             best_urgency = urgency;
         }
@@ -276,7 +277,7 @@ static void query_hint(struct dht *dht, const struct hint *hint, const struct ha
     count_waiting(dht, &dht->queries[dht->queries_count - 1], 1);
 }
 
-// For a bucket with free places but no candidates: asks a known node for more.
+// For a bucket with free slots but no candidates: asks a known node for more.
 static void explore(struct dht *dht, unsigned family, unsigned bucket, struct now now)
 {
     struct fill *fill = dht->fill;
@@ -300,7 +301,7 @@ bool dht_fill_pump(struct dht *dht, struct now now)
     struct hash256 key;
     if (fill == NULL)
         return false;
-    count_places(dht);
+    count_free_slots(dht);
     fill->searched = first_searched(dht);
     while (fill->waiting_count < AT_ONCE && fill->queries < QUERIES_SUM &&
            dht->queries_count < QUERIES_UPKEEP) {
@@ -309,9 +310,9 @@ bool dht_fill_pump(struct dht *dht, struct now now)
         if (chosen == fill->count)
             break;
         struct hint hint = fill->hints[chosen];
-        struct bucket_gap place = fill->places[chosen];
+        struct bucket_gap gap = fill->gaps[chosen];
         remove_named(fill, chosen);
-        routing_table_random_id(dht->tables[place.family], &dht->env, place.bucket, &key);
+        routing_table_random_id(dht->tables[gap.family], &dht->env, gap.bucket, &key);
         query_hint(dht, &hint, &key, now);
     }
     // From the nearest bucket to the farthest.

@@ -134,8 +134,8 @@ static bool prove_id(struct dht *dht, struct query *query, const struct dht_answ
     if (query->purpose == QUERY_BOOT &&
         (verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR)) {
         int64_t signed_ms = 1000 * ((int64_t)record.expiry - RECORD_LIFETIME_SECONDS);
-        dht->told.ahead_ms = now.wall.ms - signed_ms;
-        dht->told.clock_ms = now.wall.ms - now.mono.ms;
+        dht->reported.ahead_ms = now.wall.ms - signed_ms;
+        dht->reported.clock_ms = now.wall.ms - now.mono.ms;
     }
     if (verdict != RECORD_VALID || !dht_key_equal(&record.dht_key, &query->to.key))
         return false;

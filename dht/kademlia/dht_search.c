@@ -72,7 +72,7 @@ void dht_search_lost(const struct query *query)
         lookup_lost(query->search->lookup, query->path, &query->to.key);
 }
 
-// Keeps the newest record of each node. Returns the kept one, or NULL if there is no place.
+// Keeps the newest record of each node. Returns the kept one, or NULL if there is no slot.
 static const struct node_record *keep_record(struct dht_search *search,
                                              const struct node_record *record)
 {

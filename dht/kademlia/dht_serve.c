@@ -143,7 +143,7 @@ static enum dht_status dial_back(struct dht *dht, const struct dht_request *requ
         return DHT_TOKEN_WANTED;
     if (request->port == 0)
         return DHT_REFUSED;
-    struct dial_back *place = NULL;
+    struct dial_back *slot = NULL;
     for (size_t i = 0; i < DIALS_MAX; i++) {
         struct dial_back *dial = &dht->dials[i];
         bool is_running = dial->ticket != 0 && dial->expires.ms > now.mono.ms;
@@ -154,17 +154,17 @@ static enum dht_status dial_back(struct dht *dht, const struct dht_request *requ
         if (is_running && is_same)
             return DHT_FULL;
         if (!is_running)
-            place = dial;
+            slot = dial;
     }
-    if (place == NULL)
+    if (slot == NULL)
         return DHT_FULL;
-    *place = (struct dial_back){.ticket = ++dht->next_number,
-                                .requester = *asked->from,
-                                .transaction = asked->head->transaction,
-                                .key = asked->key,
-                                .expires.ms = now.mono.ms + DHT_DIAL_BACK_GIVE_UP_MS};
+    *slot = (struct dial_back){.ticket = ++dht->next_number,
+                               .requester = *asked->from,
+                               .transaction = asked->head->transaction,
+                               .key = asked->key,
+                               .expires.ms = now.mono.ms + DHT_DIAL_BACK_GIVE_UP_MS};
     struct endpoint to = {asked->from->address, request->port};
-    dht->events.dial_back_requested(dht->config.context, place->ticket, &to, now);
+    dht->events.dial_back_requested(dht->config.context, slot->ticket, &to, now);
     return DHT_OK;
 }
 
@@ -186,7 +186,7 @@ void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now
 }
 
 // A node enters the table only after it has answered a query of ours. So a new requester is queried
-// if there is a place for it.
+// if there is a slot for it.
 static void probe(struct dht *dht, const struct contact *contact, struct now now)
 {
     const struct routing_table *table = dht_table_of(dht, &contact->endpoint);

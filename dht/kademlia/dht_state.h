@@ -26,7 +26,7 @@ enum query_purpose {
     QUERY_PING,
     QUERY_BOOT,  // to a seed or a saved node
     QUERY_PROBE, // to a node that sent us a request
-    QUERY_FILL,  // to a node that may fill a free place
+    QUERY_FILL,  // to a node that may fill a free slot
     QUERY_SEARCH,
     QUERY_PUT,
     QUERY_DIAL_BACK
@@ -141,7 +141,7 @@ struct dht {
     struct fill *fill;         // NULL unless joining
     struct mono_time answered; // last answer to any of our queries
     struct dht_stats stats;
-    struct reported_time told;
+    struct reported_time reported;
     struct dht_events events;
     size_t own_size;
     struct mono_time own_signed;
@@ -212,7 +212,7 @@ void dht_fill_queried(struct dht *dht, const struct dht_key *asked);
 void dht_fill_waits_no_more(struct dht *dht, const struct query *query);
 // Adds nodes from an answer.
 void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count);
-// Queries candidates for free places. True while answers are outstanding.
+// Queries candidates for free slots. True while answers are outstanding.
 bool dht_fill_pump(struct dht *dht, struct now now);
 
 // A node of earlier days answered after joining: queries the nodes it returned that are unknown.

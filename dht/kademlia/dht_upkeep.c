@@ -91,7 +91,7 @@ static void join_filling(struct dht *dht, struct now now)
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         for (unsigned bucket = 0; dht->tables[i] != NULL && bucket < FILLED_BUCKETS; bucket++) {
             if (2 * routing_table_bucket_count(dht->tables[i], bucket) >=
-                routing_bucket_places(bucket))
+                routing_bucket_capacity(bucket))
                 routing_table_looked_up(dht->tables[i], bucket, now.mono);
         }
     }
@@ -157,7 +157,7 @@ static void remember(struct dht *dht, struct now now)
 {
     size_t count = nodes_count(dht);
     size_t cursor = count == 0 ? 0 : (size_t)env_random_below(&dht->env, count);
-    size_t place = dht->saved_count < DHT_SAVED_ASKED
+    size_t index = dht->saved_count < DHT_SAVED_ASKED
                        ? dht->saved_count
                        : (size_t)env_random_below(&dht->env, DHT_SAVED_ASKED);
     struct contact contact;
@@ -168,8 +168,8 @@ static void remember(struct dht *dht, struct now now)
         if (dht_key_equal(&dht->saved[i].key, &contact.key))
             return;
     }
-    dht->saved[place] = contact;
-    dht->saved_count += place == dht->saved_count;
+    dht->saved[index] = contact;
+    dht->saved_count += index == dht->saved_count;
 }
 
 void dht_upkeep_answered(struct dht *dht, const struct dht_answer *answer, struct now now)

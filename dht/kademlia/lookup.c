@@ -16,7 +16,7 @@ struct lookup_candidate {
     uint64_t key;              // first bits of its dht key
     struct address_group near; // network of the address
     uint8_t state;             // enum lookup_state
-    uint8_t place;             // index of its node
+    uint8_t node_index;
 };
 
 struct lookup_node {
@@ -66,14 +66,15 @@ void lookup_free(struct lookup *lookup)
 static bool is_key_of(const struct path *path, const struct lookup_candidate *candidate,
                       uint64_t start, const struct dht_key *key)
 {
-    return candidate->key == start && dht_key_equal(&path->nodes[candidate->place].hint.key, key);
+    return candidate->key == start &&
+           dht_key_equal(&path->nodes[candidate->node_index].hint.key, key);
 }
 
 static bool is_endpoint_of(const struct path *path, const struct lookup_candidate *candidate,
                            struct address_group near, const struct endpoint *endpoint)
 {
     return candidate->near.value == near.value &&
-           endpoint_equal(&path->nodes[candidate->place].hint.endpoint, endpoint);
+           endpoint_equal(&path->nodes[candidate->node_index].hint.endpoint, endpoint);
 }
 
 static struct lookup_candidate *find(struct path *path, const struct dht_key *key)
@@ -114,7 +115,7 @@ static void take(struct lookup *lookup, struct lookup_candidate *candidate, enum
 static bool is_taken(const struct lookup *lookup, const struct path *own,
                      const struct lookup_candidate *candidate)
 {
-    const struct hint *hint = &own->nodes[candidate->place].hint;
+    const struct hint *hint = &own->nodes[candidate->node_index].hint;
     if (!is_marked(&lookup->taken, candidate->key) &&
         !is_marked(&lookup->taken, mark_of(candidate->near)))
         return false;
@@ -165,7 +166,7 @@ static bool is_refused(const struct lookup *lookup, const struct path *path,
 }
 
 // A nearer candidate replaces the farthest one that was not queried or was lost. path->count: none.
-static size_t find_place(const struct path *path, uint64_t distance)
+static size_t find_position(const struct path *path, uint64_t distance)
 {
     if (path->count < LOOKUP_CANDIDATES_MAX)
         return path->count;
@@ -177,7 +178,7 @@ static size_t find_place(const struct path *path, uint64_t distance)
     return LOOKUP_CANDIDATES_MAX;
 }
 
-// Moves the candidate at `at` to its place in the order.
+// Moves the candidate at `at` to its position in the order.
 static void sort_in(struct path *path, size_t at)
 {
     struct lookup_candidate moved = path->candidates[at];
@@ -196,13 +197,13 @@ static void offer(struct lookup *lookup, struct path *path, const struct hint *h
                                          .key = key_start(hint->key.bytes),
                                          .near = address_group_near(&hint->endpoint.address),
                                          .state = NEW};
-    size_t at = find_place(path, candidate.distance);
+    size_t at = find_position(path, candidate.distance);
     if (at == LOOKUP_CANDIDATES_MAX || is_refused(lookup, path, &candidate, hint))
         return;
     bool is_more = at == path->count;
-    candidate.place = is_more ? (uint8_t)at : path->candidates[at].place;
+    candidate.node_index = is_more ? (uint8_t)at : path->candidates[at].node_index;
     path->candidates[at] = candidate;
-    path->nodes[candidate.place] =
+    path->nodes[candidate.node_index] =
         (struct lookup_node){.hint = *hint, .hops = hops, .round_trip_ms = round_trip_ms};
     path->count += is_more;
     sort_in(path, at);
@@ -226,7 +227,7 @@ static struct lookup_candidate *quickest_of(const struct lookup *lookup, struct 
         return NULL;
     for (size_t i = 0; i < path->count && i < LOOKUP_QUICK_AMONG; i++) {
         struct lookup_candidate *candidate = &path->candidates[i];
-        uint32_t round_trip_ms = path->nodes[candidate->place].round_trip_ms;
+        uint32_t round_trip_ms = path->nodes[candidate->node_index].round_trip_ms;
         if (candidate->state == NEW && round_trip_ms != 0 && round_trip_ms < below_ms &&
             !is_taken(lookup, path, candidate)) {
             quickest = candidate;
@@ -278,7 +279,7 @@ bool lookup_next(struct lookup *lookup, struct hint *hint, unsigned *path)
             continue;
         take(lookup, next, ASKED);
         own->queries++;
-        *hint = own->nodes[next->place].hint;
+        *hint = own->nodes[next->node_index].hint;
         *path = at;
         return true;
     }
@@ -318,7 +319,7 @@ void lookup_answered(struct lookup *lookup, unsigned path, const struct contact 
     candidate->state = ANSWERED;
     own->has_answer = true;
     own->is_idle = false;
-    struct lookup_node *node = &own->nodes[candidate->place];
+    struct lookup_node *node = &own->nodes[candidate->node_index];
     node->id = contact->id;
     node->hint = hint_of(contact);
     unsigned hops = node->hops + 1;
@@ -380,7 +381,7 @@ size_t lookup_results(const struct lookup *lookup, struct contact out[LOOKUP_RES
         const struct path *path = &lookup->paths[i];
         for (size_t k = 0; k < path->count; k++) {
             if (path->candidates[k].state == ANSWERED)
-                add_result(out, &count, &path->nodes[path->candidates[k].place], target);
+                add_result(out, &count, &path->nodes[path->candidates[k].node_index], target);
         }
     }
     return count;
@@ -402,7 +403,7 @@ unsigned lookup_hops(const struct lookup *lookup)
             if (candidate->state != ANSWERED || candidate->distance >= nearest)
                 continue;
             nearest = candidate->distance;
-            hops = path->nodes[candidate->place].hops;
+            hops = path->nodes[candidate->node_index].hops;
         }
     }
     return hops;

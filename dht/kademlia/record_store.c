@@ -40,7 +40,7 @@ void record_store_free(struct record_store *store)
 }
 
 // How a new record fits into the store.
-struct record_census {
+struct record_counts {
     struct stored *same; // from the same node under the same key
     struct stored *furthest;
     size_t near;
@@ -52,22 +52,22 @@ static uint64_t distance_of(const struct record_store *store, const struct hash2
     return id_distance(id_start_of(&store->config.own.hash), id_start_of(key));
 }
 
-static struct record_census take_census(struct record_store *store, const struct record_put *put)
+static struct record_counts count_records(struct record_store *store, const struct record_put *put)
 {
-    struct record_census census = {0};
+    struct record_counts counts = {0};
     uint64_t group = address_group_near(&put->requester).value;
     for (size_t i = 0; i < store->count; i++) {
         struct stored *stored = &store->records[i];
         bool is_under_key = hash_equal(&stored->key, &put->key);
-        census.under_key += is_under_key;
-        census.near += stored->near.value == group;
+        counts.under_key += is_under_key;
+        counts.near += stored->near.value == group;
         if (is_under_key && memcmp(&stored->maker, &put->maker, sizeof put->maker) == 0)
-            census.same = stored;
-        if (census.furthest == NULL ||
-            distance_of(store, &stored->key) > distance_of(store, &census.furthest->key))
-            census.furthest = stored;
+            counts.same = stored;
+        if (counts.furthest == NULL ||
+            distance_of(store, &stored->key) > distance_of(store, &counts.furthest->key))
+            counts.furthest = stored;
     }
-    return census;
+    return counts;
 }
 
 static void fill(struct stored *stored, const struct record_put *put, struct now now)
@@ -87,21 +87,21 @@ enum dht_status record_store_put(struct record_store *store, const struct record
 {
     assert(put->record.size <= RECORD_SIZE_MAX);
     record_store_expire(store, now);
-    struct record_census census = take_census(store, put);
-    if (census.same != NULL) {
+    struct record_counts counts = count_records(store, put);
+    if (counts.same != NULL) {
         // The same record again extends its life. Two different records with the same seq are
         // invalid.
-        bool is_equal = census.same->seq == put->seq && census.same->size == put->record.size &&
-                        memcmp(census.same->bytes, put->record.data, put->record.size) == 0;
-        if (!is_equal && put->seq <= census.same->seq)
+        bool is_equal = counts.same->seq == put->seq && counts.same->size == put->record.size &&
+                        memcmp(counts.same->bytes, put->record.data, put->record.size) == 0;
+        if (!is_equal && put->seq <= counts.same->seq)
             return DHT_OLD;
-        struct address_group near = census.same->near;
-        fill(census.same, put, now);
-        census.same->near = near; // the first requester stays charged
+        struct address_group near = counts.same->near;
+        fill(counts.same, put, now);
+        counts.same->near = near; // the first requester stays charged
         return DHT_OK;
     }
-    if (census.under_key >= RECORD_STORE_KEY_MAX ||
-        (!store->config.is_crowded && census.near >= RECORD_STORE_NEAR_MAX))
+    if (counts.under_key >= RECORD_STORE_KEY_MAX ||
+        (!store->config.is_crowded && counts.near >= RECORD_STORE_NEAR_MAX))
         return DHT_FULL;
     if (store->count < store->config.count_max) {
         store->records =
@@ -109,10 +109,10 @@ enum dht_status record_store_put(struct record_store *store, const struct record
         fill(&store->records[store->count++], put, now);
         return DHT_OK;
     }
-    assert(census.furthest != NULL); // a full store has records
-    if (distance_of(store, &put->key) >= distance_of(store, &census.furthest->key))
+    assert(counts.furthest != NULL); // a full store has records
+    if (distance_of(store, &put->key) >= distance_of(store, &counts.furthest->key))
         return DHT_FULL;
-    fill(census.furthest, put, now);
+    fill(counts.furthest, put, now);
     return DHT_OK;
 }
 

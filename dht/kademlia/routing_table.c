@@ -122,7 +122,7 @@ static bool is_crowded(const struct routing_table *table, unsigned bucket,
     return crowd.near >= ROUTING_TABLE_NEAR_MAX;
 }
 
-// Whether a new node may enter the bucket. ROUTING_REPLACEMENT: once a place is free.
+// Whether a new node may enter the bucket. ROUTING_REPLACEMENT: once a slot is free.
 static enum routing_result check(const struct routing_table *table, unsigned i,
                                  const struct contact *contact, bool is_inbound)
 {
@@ -133,9 +133,9 @@ static enum routing_result check(const struct routing_table *table, unsigned i,
     for (size_t k = 0; is_inbound && k < list->count; k++)
         inbound_count += list->nodes[k].is_inbound;
     // At most half of a bucket may be nodes that contacted us first.
-    if (is_inbound && inbound_count >= routing_bucket_places(i) / 2)
+    if (is_inbound && inbound_count >= routing_bucket_capacity(i) / 2)
         return ROUTING_INBOUND_ENOUGH;
-    return list->count < routing_bucket_places(i) ? ROUTING_ADDED : ROUTING_REPLACEMENT;
+    return list->count < routing_bucket_capacity(i) ? ROUTING_ADDED : ROUTING_REPLACEMENT;
 }
 
 // After an answer, the node's data is current and it is not suspect.
@@ -160,7 +160,7 @@ static enum routing_result keep_replacement(struct routing_list *list,
                 slowest = i;
         }
         if (rtt_ms(&node->rtt) >= rtt_ms(&list->nodes[slowest].rtt))
-            return ROUTING_NO_PLACE;
+            return ROUTING_NO_ROOM;
         routing_list_remove(list, slowest);
     }
     routing_list_add(list, node);
@@ -222,7 +222,7 @@ bool routing_table_wants(const struct routing_table *table, const struct contact
                          bool is_inbound)
 {
     unsigned i = bucket_of(table, &contact->id.hash);
-    if (i == BUCKETS_COUNT || table->nodes[i].count >= routing_bucket_places(i) ||
+    if (i == BUCKETS_COUNT || table->nodes[i].count >= routing_bucket_capacity(i) ||
         routing_table_find(table, &contact->id) != NULL)
         return false;
     return check(table, i, contact, is_inbound) == ROUTING_ADDED;

@@ -19,7 +19,7 @@
 #define ROUTING_BUCKET_MAX       16
 #define ROUTING_BUCKET_0_MAX     64
 #define ROUTING_BUCKET_1_MAX     32
-#define ROUTING_REPLACEMENTS_MAX 10 // per bucket: nodes that answered but found no place
+#define ROUTING_REPLACEMENTS_MAX 10 // per bucket: nodes that answered but found no slot
 #define ROUTING_BUCKET_NEAR_MAX  2  // per bucket and /24 or /48
 #define ROUTING_BUCKET_WIDE_MAX  4  // per bucket and /16 or /32
 #define ROUTING_TABLE_NEAR_MAX   10 // per table and /24 or /48
@@ -57,11 +57,11 @@ struct routing_answer {
 enum routing_result {
     ROUTING_ADDED,
     ROUTING_KNOWN,          // already in the table; updated
-    ROUTING_REPLACEMENT,    // stored for when a place becomes free
+    ROUTING_REPLACEMENT,    // stored for when a slot becomes free
     ROUTING_SELF,           // our own id
     ROUTING_NEIGHBOURS,     // too many nodes of its network
     ROUTING_INBOUND_ENOUGH, // half of the bucket are inbound nodes already
-    ROUTING_NO_PLACE,       // slower than all replacements
+    ROUTING_NO_ROOM,        // slower than all replacements
 };
 
 struct routing_table *routing_table_new(const struct routing_config *config);
@@ -70,7 +70,7 @@ void routing_table_free(struct routing_table *table);
 enum routing_result routing_table_answered(struct routing_table *table,
                                            const struct routing_answer *answer,
                                            struct mono_time now);
-// Whether to query this node so that it can enter: it is unknown, and a place is free.
+// Whether to query this node so that it can enter: it is unknown, and a slot is free.
 bool routing_table_wants(const struct routing_table *table, const struct contact *contact,
                          bool is_inbound);
 // A query to this node was lost. It is now suspect: not returned by routing_table_closest, and not
@@ -112,7 +112,7 @@ void routing_table_looked_up(struct routing_table *table, unsigned bucket, struc
 
 size_t routing_table_count(const struct routing_table *table);
 // Capacity of a bucket.
-static inline size_t routing_bucket_places(unsigned bucket)
+static inline size_t routing_bucket_capacity(unsigned bucket)
 {
     if (bucket > 1)
         return ROUTING_BUCKET_MAX;

@@ -7,20 +7,20 @@
 #include "dht/peers/peers_state.h"
 #include "node/base/memory.h"
 
-const char *peer_place_text(enum peer_place place)
+const char *peer_role_text(enum peer_role role)
 {
-    switch (place) {
-    case PEER_PLACE_NONE:
+    switch (role) {
+    case PEER_ROLE_NONE:
         return "inbound";
-    case PEER_PLACE_TRIED:
+    case PEER_ROLE_TRIED:
         return "tried";
-    case PEER_PLACE_NEAR:
+    case PEER_ROLE_NEAR:
         return "near";
-    case PEER_PLACE_RANDOM:
+    case PEER_ROLE_RANDOM:
         return "random";
-    case PEER_PLACE_KEPT:
+    case PEER_ROLE_KEPT:
         return "kept";
-    case PEER_PLACE_SEED:
+    case PEER_ROLE_SEED:
         return "fixed";
     }
     return "?";
@@ -124,12 +124,12 @@ static void set_address(const struct peers *peers, struct connected_peer *connec
 }
 
 static void add_connection(struct peers *peers, const struct peers_connection *from,
-                           enum peer_place place, struct now now)
+                           enum peer_role role, struct now now)
 {
     peers->connections = peers_grow(peers->connections, peers->connections_count,
                                     &peers->connections_capacity, sizeof *peers->connections);
     struct connected_peer *connection = &peers->connections[peers->connections_count++];
-    *connection = (struct connected_peer){.connection = *from, .place = place, .since = now.mono};
+    *connection = (struct connected_peer){.connection = *from, .role = role, .since = now.mono};
     set_address(peers, connection);
     scores_restore(peers, connection, now);
 }
@@ -146,16 +146,16 @@ static bool new_one_stays(const struct peers *peers, const struct peers_connecti
     return (new->way == PEER_OUTBOUND) == we_are_smaller;
 }
 
-// The remaining connection inherits the place of the dialled one, so the order of arrival does not
+// The remaining connection inherits the role of the dialled one, so the order of arrival does not
 // matter. It also inherits the statistics of the other one.
 static enum peers_admission check_duplicate(struct peers *peers, struct connected_peer *old,
-                                            const struct peers_connection *new,
-                                            enum peer_place place, uint32_t *evicted)
+                                            const struct peers_connection *new, enum peer_role role,
+                                            uint32_t *evicted)
 {
     bool has_work = old->connection.has_work || new->has_work;
     struct peers_connection first = old->connection;
-    if (old->place == PEER_PLACE_NONE)
-        old->place = place;
+    if (old->role == PEER_ROLE_NONE)
+        old->role = role;
     if (new_one_stays(peers, &first, new)) {
         *evicted = first.peer;
         old->connection = *new;
@@ -168,13 +168,13 @@ static enum peers_admission check_duplicate(struct peers *peers, struct connecte
         old->connection.sign_key = named->sign_key;
     }
     old->connection.has_work = has_work;
-    if (old->place != PEER_PLACE_NONE)
+    if (old->role != PEER_ROLE_NONE)
         outbound_opened(peers, &old->connection);
     return old->connection.peer == new->peer ? PEERS_DUPLICATE_EVICTS : PEERS_DUPLICATE;
 }
 
 static enum peers_admission admit(struct peers *peers, const struct peers_connection *connection,
-                                  enum peer_place place, struct now now, uint32_t *evicted)
+                                  enum peer_role role, struct now now, uint32_t *evicted)
 {
     struct connected_peer *loser = NULL;
     enum peers_admission admission = PEERS_ADMITTED;
@@ -186,35 +186,35 @@ static enum peers_admission admit(struct peers *peers, const struct peers_connec
         *evicted = loser->connection.peer;
         peers_remove_connection(peers, loser, now);
     }
-    add_connection(peers, connection, place, now);
-    if (place != PEER_PLACE_NONE)
+    add_connection(peers, connection, role, now);
+    if (role != PEER_ROLE_NONE)
         outbound_opened(peers, connection);
     return admission;
 }
 
-// Connections that were not requested by peers_next_dial have no reserved place.
-static enum peer_place place_of(struct peers *peers, const struct peers_connection *connection,
-                                bool *has_place)
+// Connections that were not requested by peers_next_dial have no reserved slot.
+static enum peer_role role_of(struct peers *peers, const struct peers_connection *connection,
+                              bool *has_slot)
 {
     size_t ours = 0;
-    *has_place = true;
+    *has_slot = true;
     if (connection->way == PEER_INBOUND)
-        return PEER_PLACE_NONE;
+        return PEER_ROLE_NONE;
     struct peer_dial dial = outbound_take_dial(peers, &connection->key);
-    if (dial.place != PEER_PLACE_NONE)
-        return dial.place;
+    if (dial.role != PEER_ROLE_NONE)
+        return dial.role;
     for (size_t i = 0; i < peers->connections_count; i++)
-        ours += peers->connections[i].place != PEER_PLACE_NONE;
-    *has_place = ours + peers->dials_count < peers->config.outbound_max + PEERS_EXTRA;
-    return PEER_PLACE_TRIED;
+        ours += peers->connections[i].role != PEER_ROLE_NONE;
+    *has_slot = ours + peers->dials_count < peers->config.outbound_max + PEERS_EXTRA;
+    return PEER_ROLE_TRIED;
 }
 
 enum peers_admission peers_opened(struct peers *peers, const struct peers_connection *connection,
                                   struct now now, uint32_t *evicted)
 {
-    bool has_place;
+    bool has_slot;
     enum peers_admission admission;
-    enum peer_place place = place_of(peers, connection, &has_place);
+    enum peer_role role = role_of(peers, connection, &has_slot);
     peers_look_again(peers);
     struct connected_peer *other = peers_find_node(peers, &connection->id, &connection->key);
     if (id_equal(&connection->id, &peers->config.own))
@@ -222,12 +222,12 @@ enum peers_admission peers_opened(struct peers *peers, const struct peers_connec
     else if (bans_hit_connection(peers, connection, now))
         admission = PEERS_BANNED;
     else if (other != NULL)
-        return check_duplicate(peers, other, connection, place, evicted);
+        return check_duplicate(peers, other, connection, role, evicted);
     else
-        admission = has_place ? admit(peers, connection, place, now, evicted) : PEERS_FULL;
+        admission = has_slot ? admit(peers, connection, role, now, evicted) : PEERS_FULL;
     bool is_in = admission == PEERS_ADMITTED || admission == PEERS_ADMITTED_EVICTS;
-    if (!is_in && place != PEER_PLACE_NONE)
-        outbound_lost(peers, &(struct connected_peer){.connection = *connection, .place = place}, 0,
+    if (!is_in && role != PEER_ROLE_NONE)
+        outbound_lost(peers, &(struct connected_peer){.connection = *connection, .role = role}, 0,
                       now);
     return admission;
 }
@@ -237,7 +237,7 @@ void peers_closed(struct peers *peers, uint32_t peer, struct now now)
     struct connected_peer *connection = peers_find_connection(peers, peer);
     if (connection == NULL)
         return;
-    if (connection->place != PEER_PLACE_NONE)
+    if (connection->role != PEER_ROLE_NONE)
         outbound_lost(peers, connection, now.mono.ms - connection->since.ms, now);
     peers_remove_connection(peers, connection, now);
 }
@@ -286,7 +286,7 @@ bool peers_view(const struct peers *peers, uint32_t peer, struct peers_view *vie
         return false;
     *view = (struct peers_view){
         .connection = connection->connection,
-        .place = connection->place,
+        .role = connection->role,
         .since = connection->since,
         .round_trip_ms = connection->round_trip_ms == UNMEASURED_MS ? 0 : connection->round_trip_ms,
         .score = connection->score,

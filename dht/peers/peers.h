@@ -47,15 +47,15 @@ struct peers;
 
 enum peer_way { PEER_INBOUND, PEER_OUTBOUND };
 // Purpose of an outbound connection.
-enum peer_place {
-    PEER_PLACE_NONE,
-    PEER_PLACE_TRIED,
-    PEER_PLACE_NEAR,
-    PEER_PLACE_RANDOM,
-    PEER_PLACE_KEPT,
-    PEER_PLACE_SEED
+enum peer_role {
+    PEER_ROLE_NONE,
+    PEER_ROLE_TRIED,
+    PEER_ROLE_NEAR,
+    PEER_ROLE_RANDOM,
+    PEER_ROLE_KEPT,
+    PEER_ROLE_SEED
 };
-const char *peer_place_text(enum peer_place place);
+const char *peer_role_text(enum peer_role role);
 
 struct peers_config {
     struct node_id own;
@@ -70,8 +70,8 @@ struct peers *peers_new(const struct env *env, const struct peers_config *config
 void peers_free(struct peers *peers);
 
 // Adds a verified record to the book. Private endpoints are left out, except in crowded pools.
-// False if the record is outdated, our own, banned, without an endpoint, or if there is no place
-// for it. Per network there are PEERS_BOOK_NEAR_MAX and PEERS_BOOK_WIDE_MAX places. A full book
+// False if the record is outdated, our own, banned, without an endpoint, or if there is no room
+// for it. Per network there are PEERS_BOOK_NEAR_MAX and PEERS_BOOK_WIDE_MAX slots. A full book
 // first removes nodes that fail, then unreached nodes of the most frequent network.
 bool peers_add_record(struct peers *peers, const struct node_record *record, const uint8_t *bytes,
                       size_t size, struct now now);
@@ -96,8 +96,8 @@ bool peers_load(struct peers *peers, const void *data, size_t size, struct now n
 struct peers_dial {
     struct endpoint endpoint;
     struct transport_key key;
-    enum peer_place place;
-    bool has_id; // false for PEER_PLACE_SEED: only its key is known
+    enum peer_role role;
+    bool has_id; // false for PEER_ROLE_SEED: only its key is known
     struct node_id id;
     struct sign_key sign_key;
 };
@@ -169,7 +169,7 @@ bool peers_unban(struct peers *peers, const struct ip *address);
 
 struct peers_view {
     struct peers_connection connection;
-    enum peer_place place;
+    enum peer_role role;
     struct mono_time since;
     uint32_t round_trip_ms; // 0: not measured
     unsigned score;         // as of the last fault

@@ -55,7 +55,7 @@ static void forget_old(struct peers *peers, struct now now)
 
 // Slot for a new ban: that of the previous ban of the same node and address, else a new one, else
 // that of the ban which ends first.
-static struct ban *find_place(struct peers *peers, const struct ban *new)
+static struct ban *find_slot(struct peers *peers, const struct ban *new)
 {
     struct ban *first = NULL;
     for (size_t i = 0; i < peers->bans_count; i++) {
@@ -76,7 +76,7 @@ static struct ban *find_place(struct peers *peers, const struct ban *new)
 static void set_ban(struct peers *peers, const struct ban *ban, struct now now)
 {
     forget_old(peers, now);
-    *find_place(peers, ban) = *ban;
+    *find_slot(peers, ban) = *ban;
     book_remove_banned(peers, ban);
 }
 

@@ -79,7 +79,7 @@ static bool is_connected(const struct peers *peers, const struct book_node *node
 {
     const struct connected_peer *connection =
         peers_find_node(peers, &node->record->id, &node->record->key);
-    return connection != NULL && connection->place != PEER_PLACE_NONE;
+    return connection != NULL && connection->role != PEER_ROLE_NONE;
 }
 
 struct book_node *book_find(const struct peers *peers, const struct node_id *id)
@@ -93,7 +93,7 @@ struct book_node *book_find(const struct peers *peers, const struct node_id *id)
 }
 
 // Stores a node at index `i`.
-static void place(struct peers *peers, size_t i, const struct book_node *node)
+static void put_at(struct peers *peers, size_t i, const struct book_node *node)
 {
     peers->book[i] = *node;
     peers->book_keys[i] = (struct book_key){id_start_of(&node->record->id.hash), node->wide};
@@ -105,7 +105,7 @@ void book_remove(struct peers *peers, struct book_node *node)
     const struct book_node *last = &peers->book[--peers->book_count];
     free(node->record);
     if (node != last)
-        place(peers, (size_t)(node - peers->book), last);
+        put_at(peers, (size_t)(node - peers->book), last);
     peers->crowd.count = 0;
 }
 
@@ -260,14 +260,14 @@ static bool add(struct peers *peers, struct book_node *node)
         peers->book_keys = peers_grow(peers->book_keys, count, &peers->book_keys_capacity,
                                       sizeof *peers->book_keys);
         peers->book = peers_grow(peers->book, count, &peers->book_capacity, sizeof *peers->book);
-        place(peers, count, node);
+        put_at(peers, count, node);
         node->record = NULL;
         return true;
     }
     if (loser == NULL)
         return false;
     struct book_record *replaced = loser->record;
-    place(peers, (size_t)(loser - peers->book), node);
+    put_at(peers, (size_t)(loser - peers->book), node);
     node->record = replaced;
     return true;
 }
@@ -296,7 +296,7 @@ static bool renew(struct peers *peers, struct book_node *known, struct book_node
     }
     if (has_moved)
         peers_look_again(peers);
-    place(peers, (size_t)(known - peers->book), &new);
+    put_at(peers, (size_t)(known - peers->book), &new);
     node->record = old;
     return true;
 }

@@ -1,7 +1,7 @@
 // Finds the nearest peers by a trial, and chooses which connections to close.
 //
 // The trial dials nodes without a measured round trip, a few at a time, until PEERS_TRIED are
-// measured or none is left. The nearest peers have the place `near` from the beginning. Of the
+// measured or none is left. The nearest peers have the role `near` from the beginning. Of the
 // others, `tried`, the slowest is closed when its slot is needed: during the trial for the next
 // candidate, afterwards if there are too many outbound connections. In a small pool, all stay.
 #include "dht/peers/peers.h"
@@ -18,21 +18,20 @@ static bool is_worse(const struct connected_peer *a, const struct connected_peer
 {
     uint64_t brought_a = a->delivered - a->delivered_before;
     uint64_t brought_b = b->delivered - b->delivered_before;
-    if (a->place == PEER_PLACE_RANDOM && brought_a != brought_b)
+    if (a->role == PEER_ROLE_RANDOM && brought_a != brought_b)
         return brought_a < brought_b;
     if (slowness(a) != slowness(b))
         return slowness(a) > slowness(b);
     return a->connection.peer > b->connection.peer;
 }
 
-static struct connected_peer *find_worst(const struct peers *peers, enum peer_place place)
+static struct connected_peer *find_worst(const struct peers *peers, enum peer_role role)
 {
     struct connected_peer *worst = NULL;
     for (size_t i = 0; i < peers->connections_count; i++) {
         struct connected_peer *connection = &peers->connections[i];
         // A tried peer that is not measured yet may still be among the nearest.
-        if (connection->place != place ||
-            (place == PEER_PLACE_TRIED && connection->round_trip_ms == 0))
+        if (connection->role != role || (role == PEER_ROLE_TRIED && connection->round_trip_ms == 0))
             continue;
         if (worst == NULL || is_worse(connection, worst))
             worst = connection;
@@ -40,23 +39,23 @@ static struct connected_peer *find_worst(const struct peers *peers, enum peer_pl
     return worst;
 }
 
-static void rank_near(struct peers *peers, size_t places)
+static void rank_near(struct peers *peers, size_t slots)
 {
     for (size_t i = 0; i < peers->connections_count; i++) {
-        if (peers->connections[i].place == PEER_PLACE_NEAR)
-            peers->connections[i].place = PEER_PLACE_TRIED;
+        if (peers->connections[i].role == PEER_ROLE_NEAR)
+            peers->connections[i].role = PEER_ROLE_TRIED;
     }
-    while (places-- > 0) {
+    while (slots-- > 0) {
         struct connected_peer *best = NULL;
         for (size_t i = 0; i < peers->connections_count; i++) {
             struct connected_peer *connection = &peers->connections[i];
-            if (connection->place == PEER_PLACE_TRIED && slowness(connection) != UNMEASURED_MS &&
+            if (connection->role == PEER_ROLE_TRIED && slowness(connection) != UNMEASURED_MS &&
                 (best == NULL || is_worse(best, connection)))
                 best = connection;
         }
         if (best == NULL)
             return;
-        best->place = PEER_PLACE_NEAR;
+        best->role = PEER_ROLE_NEAR;
     }
 }
 
@@ -64,36 +63,36 @@ static bool has_candidate(const struct peers *peers, enum wish wish,
                           const struct connected_peer *leaving, struct now now)
 {
     struct dial_choice found;
-    choice_find(peers, wish, leaving, now, &found);
+    outbound_find(peers, wish, leaving, now, &found);
     return found.best != BOOK_NONE;
 }
 
-// If there are too many: peers that were only tried go first, then those whose places were filled
+// If there are too many: peers that were only tried go first, then those whose slots were filled
 // by others.
 static struct connected_peer *find_surplus(const struct peers *peers,
-                                           const struct outbound_counts *census)
+                                           const struct outbound_counts *counts)
 {
-    if (census->connections <= peers->config.outbound_max + census->more)
+    if (counts->connections <= peers->config.outbound_max + counts->more)
         return NULL;
-    struct connected_peer *worst = find_worst(peers, PEER_PLACE_TRIED);
-    if (worst == NULL && census->random > choice_random_places(census))
-        worst = find_worst(peers, PEER_PLACE_RANDOM);
-    if (worst == NULL && census->kept > choice_kept_places(census))
-        worst = find_worst(peers, PEER_PLACE_KEPT);
+    struct connected_peer *worst = find_worst(peers, PEER_ROLE_TRIED);
+    if (worst == NULL && counts->random > outbound_random_slots(counts))
+        worst = find_worst(peers, PEER_ROLE_RANDOM);
+    if (worst == NULL && counts->kept > outbound_kept_slots(counts))
+        worst = find_worst(peers, PEER_ROLE_KEPT);
     return worst;
 }
 
 // Every ten minutes, the worst random peer is replaced if the book has another candidate.
-static struct connected_peer *rotate(struct peers *peers, const struct outbound_counts *census,
+static struct connected_peer *rotate(struct peers *peers, const struct outbound_counts *counts,
                                      struct now now)
 {
-    struct connected_peer *worst = find_worst(peers, PEER_PLACE_RANDOM);
+    struct connected_peer *worst = find_worst(peers, PEER_ROLE_RANDOM);
     if (now.mono.ms < peers->rotate_at.ms)
         return NULL;
     peers->rotate_at.ms = now.mono.ms + PEERS_ROTATE_MS;
     for (size_t i = 0; i < peers->connections_count; i++)
         peers->connections[i].delivered_before = peers->connections[i].delivered;
-    if (worst == NULL || census->connections < peers->config.outbound_max ||
+    if (worst == NULL || counts->connections < peers->config.outbound_max ||
         !has_candidate(peers, WISH_RANDOM, worst, now))
         return NULL;
     return worst;
@@ -108,7 +107,7 @@ static struct mono_time drop_deadline(const struct peers *peers, bool is_running
     for (size_t i = 0; i < peers->connections_count; i++) {
         const struct connected_peer *connection = &peers->connections[i];
         struct mono_time silent = {connection->since.ms + PEERS_MEASURE_MS};
-        if (connection->place == PEER_PLACE_TRIED && connection->round_trip_ms == 0)
+        if (connection->role == PEER_ROLE_TRIED && connection->round_trip_ms == 0)
             deadline = mono_min(deadline, silent);
     }
     return deadline;
@@ -123,23 +122,23 @@ bool peers_next_drop(struct peers *peers, struct now now, uint32_t *peer)
     for (size_t i = 0; i < peers->connections_count; i++) {
         struct connected_peer *silent = &peers->connections[i];
         // A peer that answers no ping counts as the slowest of the trial.
-        if (silent->place == PEER_PLACE_TRIED && silent->round_trip_ms == 0 &&
+        if (silent->role == PEER_ROLE_TRIED && silent->round_trip_ms == 0 &&
             now.mono.ms - silent->since.ms >= PEERS_MEASURE_MS)
             outbound_measured(peers, silent, UNMEASURED_MS);
     }
-    struct outbound_counts census = choice_census(peers, now);
-    rank_near(peers, choice_near_places(&census));
-    bool is_running = peers->measured < PEERS_TRIED && census.places > 0 &&
-                      (census.unmeasured > 0 || has_candidate(peers, WISH_TRIED, NULL, now));
-    bool is_full = census.chosen >= census.places + PEERS_EXTRA;
+    struct outbound_counts counts = outbound_count(peers, now);
+    rank_near(peers, outbound_near_slots(&counts));
+    bool is_running = peers->measured < PEERS_TRIED && counts.slots > 0 &&
+                      (counts.unmeasured > 0 || has_candidate(peers, WISH_TRIED, NULL, now));
+    bool is_full = counts.chosen >= counts.slots + PEERS_EXTRA;
     struct connected_peer *connection = NULL;
     int64_t rest_ms = PEERS_RETRY_MIN_MS;
     if (!is_running)
-        connection = find_surplus(peers, &census);
+        connection = find_surplus(peers, &counts);
     else if (is_full)
-        connection = find_worst(peers, PEER_PLACE_TRIED);
+        connection = find_worst(peers, PEER_ROLE_TRIED);
     if (connection == NULL && !is_running) {
-        connection = rotate(peers, &census, now);
+        connection = rotate(peers, &counts, now);
         rest_ms = PEERS_RETRY_MAX_MS; // the next draw could return the same node again
     }
     if (connection == NULL) {

@@ -98,7 +98,7 @@ static struct connected_peer *find_loser(const struct eviction_candidates *candi
     return loser;
 }
 
-static size_t work_places(const struct peers *peers)
+static size_t work_slots(const struct peers *peers)
 {
     return peers->config.inbound_max * PEERS_INBOUND_WORK / PEERS_INBOUND;
 }
@@ -108,13 +108,13 @@ static struct connected_peer *choose_evicted(const struct peers *peers)
     struct eviction_candidates candidates = {.count = 0};
     for (size_t i = 0; i < peers->connections_count; i++) {
         struct connected_peer *connection = &peers->connections[i];
-        if (connection->place == PEER_PLACE_NONE && candidates.count < PEERS_INBOUND_LIMIT)
+        if (connection->role == PEER_ROLE_NONE && candidates.count < PEERS_INBOUND_LIMIT)
             candidates.connections[candidates.count++] = connection;
     }
     protect(&candidates, PROTECTED_NETWORKS, rank_network);
     protect(&candidates, PROTECTED_NEAR, rank_near);
     protect(&candidates, PROTECTED_DELIVERING, rank_delivery);
-    protect(&candidates, work_places(peers), rank_work);
+    protect(&candidates, work_slots(peers), rank_work);
     protect(&candidates, candidates.count / 2, rank_equal);
     return find_loser(&candidates);
 }
@@ -126,7 +126,7 @@ enum peers_admission inbound_admit(const struct peers *peers,
     size_t inbound = 0;
     size_t without_work = 0;
     for (size_t i = 0; i < peers->connections_count; i++) {
-        if (peers->connections[i].place != PEER_PLACE_NONE)
+        if (peers->connections[i].role != PEER_ROLE_NONE)
             continue;
         inbound++;
         without_work += !peers->connections[i].connection.has_work;
@@ -134,9 +134,9 @@ enum peers_admission inbound_admit(const struct peers *peers,
     // Reserved slots stay free for nodes that prove work. Peers without proof compete only among
     // themselves: if they hold all their slots, there are no more peers with proof than protected
     // ones.
-    size_t open_places = peers->config.inbound_max - work_places(peers);
+    size_t open_slots = peers->config.inbound_max - work_slots(peers);
     bool is_full = inbound >= peers->config.inbound_max;
-    bool is_open = connection->has_work || without_work < open_places;
+    bool is_open = connection->has_work || without_work < open_slots;
     if (!is_full && is_open)
         return PEERS_ADMITTED;
     *evicted = choose_evicted(peers);

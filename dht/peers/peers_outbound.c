@@ -13,53 +13,52 @@
 
 #define CONNECTIONS_OURS (PEERS_OUTBOUND_LIMIT + PEERS_EXTRA + PEERS_FIXED_MAX)
 
-static void count_place(struct outbound_counts *census, enum peer_place place)
+static void count_role(struct outbound_counts *counts, enum peer_role role)
 {
-    census->fixed += place == PEER_PLACE_SEED;
-    census->kept += place == PEER_PLACE_KEPT;
-    census->random += place == PEER_PLACE_RANDOM;
-    census->near += place == PEER_PLACE_NEAR || place == PEER_PLACE_TRIED;
-    census->chosen += place != PEER_PLACE_SEED && place != PEER_PLACE_NONE;
+    counts->fixed += role == PEER_ROLE_SEED;
+    counts->kept += role == PEER_ROLE_KEPT;
+    counts->random += role == PEER_ROLE_RANDOM;
+    counts->near += role == PEER_ROLE_NEAR || role == PEER_ROLE_TRIED;
+    counts->chosen += role != PEER_ROLE_SEED && role != PEER_ROLE_NONE;
 }
 
-struct outbound_counts choice_census(const struct peers *peers, struct now now)
+struct outbound_counts outbound_count(const struct peers *peers, struct now now)
 {
-    struct outbound_counts census = {0};
+    struct outbound_counts counts = {0};
     for (size_t i = 0; i < peers->connections_count; i++) {
         const struct connected_peer *connection = &peers->connections[i];
-        count_place(&census, connection->place);
-        census.connections += connection->place != PEER_PLACE_NONE;
-        census.unmeasured +=
-            connection->place == PEER_PLACE_TRIED && connection->round_trip_ms == 0;
+        count_role(&counts, connection->role);
+        counts.connections += connection->role != PEER_ROLE_NONE;
+        counts.unmeasured += connection->role == PEER_ROLE_TRIED && connection->round_trip_ms == 0;
     }
-    size_t fixed_connections = census.fixed;
+    size_t fixed_connections = counts.fixed;
     for (size_t i = 0; i < peers->dials_count; i++) {
-        count_place(&census, peers->dials[i].place);
-        census.unmeasured += peers->dials[i].place == PEER_PLACE_TRIED;
+        count_role(&counts, peers->dials[i].role);
+        counts.unmeasured += peers->dials[i].role == PEER_ROLE_TRIED;
     }
-    size_t places = peers->config.outbound_max;
-    census.places = places > fixed_connections ? places - fixed_connections : 0;
-    census.more = now.mono.ms < peers->more_until.ms ? PEERS_EXTRA : 0;
-    return census;
+    size_t slots = peers->config.outbound_max;
+    counts.slots = slots > fixed_connections ? slots - fixed_connections : 0;
+    counts.more = now.mono.ms < peers->more_until.ms ? PEERS_EXTRA : 0;
+    return counts;
 }
 
-size_t choice_near_places(const struct outbound_counts *census)
+size_t outbound_near_slots(const struct outbound_counts *counts)
 {
-    return census->places * PEERS_NEAREST / PEERS_OUTBOUND;
+    return counts->slots * PEERS_NEAREST / PEERS_OUTBOUND;
 }
 
-size_t choice_kept_places(const struct outbound_counts *census)
+size_t outbound_kept_slots(const struct outbound_counts *counts)
 {
-    return census->places * PEERS_KEPT / PEERS_OUTBOUND;
+    return counts->slots * PEERS_KEPT / PEERS_OUTBOUND;
 }
 
 // Missing kept peers are replaced by random ones, so an attacker gains nothing by erasing the state
 // of the last run, or by being known since the first one.
-size_t choice_random_places(const struct outbound_counts *census)
+size_t outbound_random_slots(const struct outbound_counts *counts)
 {
     size_t kept =
-        census->kept < choice_kept_places(census) ? census->kept : choice_kept_places(census);
-    return census->places - choice_near_places(census) - kept + census->more;
+        counts->kept < outbound_kept_slots(counts) ? counts->kept : outbound_kept_slots(counts);
+    return counts->slots - outbound_near_slots(counts) - kept + counts->more;
 }
 
 // Networks that already have an outbound connection.
@@ -77,7 +76,7 @@ static void find_taken(const struct peers *peers, const struct connected_peer *l
         return;
     for (size_t i = 0; i < peers->connections_count; i++) {
         const struct connected_peer *connection = &peers->connections[i];
-        if (connection->place != PEER_PLACE_NONE && connection != leaving &&
+        if (connection->role != PEER_ROLE_NONE && connection != leaving &&
             taken->count < 2 * CONNECTIONS_OURS)
             taken->groups[taken->count++] = connection->wide;
     }
@@ -175,8 +174,8 @@ static bool is_better(const struct book_node *a, const struct book_node *b, enum
     return a->round_trip_ms < b->round_trip_ms;
 }
 
-void choice_find(const struct peers *peers, enum wish wish, const struct connected_peer *leaving,
-                 struct now now, struct dial_choice *found)
+void outbound_find(const struct peers *peers, enum wish wish, const struct connected_peer *leaving,
+                   struct now now, struct dial_choice *found)
 {
     struct taken taken;
     find_taken(peers, leaving, &taken);
@@ -234,7 +233,7 @@ static void begin_dial(struct peers *peers, const struct peers_dial *dial)
     peers->dials =
         peers_grow(peers->dials, peers->dials_count, &peers->dials_capacity, sizeof *peers->dials);
     peers->dials[peers->dials_count++] = (struct peer_dial){
-        dial->key, dial->id, dial->place, address_group_wide(&dial->endpoint.address)};
+        dial->key, dial->id, dial->role, address_group_wide(&dial->endpoint.address)};
     peers_look_again(peers);
 }
 
@@ -247,7 +246,7 @@ struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_
         peers->dials[i] = peers->dials[--peers->dials_count];
         return dial;
     }
-    return (struct peer_dial){.place = PEER_PLACE_NONE};
+    return (struct peer_dial){.role = PEER_ROLE_NONE};
 }
 
 static bool dial_fixed(struct peers *peers, struct now now, struct mono_time *later,
@@ -267,29 +266,29 @@ static bool dial_fixed(struct peers *peers, struct now now, struct mono_time *la
             continue;
         }
         *dial = (struct peers_dial){
-            .endpoint = fixed->endpoint, .key = fixed->key, .place = PEER_PLACE_SEED};
+            .endpoint = fixed->endpoint, .key = fixed->key, .role = PEER_ROLE_SEED};
         begin_dial(peers, dial);
         return true;
     }
     return false;
 }
 
-static bool is_wanted(const struct peers *peers, const struct outbound_counts *census,
+static bool is_wanted(const struct peers *peers, const struct outbound_counts *counts,
                       enum wish wish)
 {
-    if (census->places == 0 || census->chosen >= census->places + PEERS_EXTRA)
+    if (counts->slots == 0 || counts->chosen >= counts->slots + PEERS_EXTRA)
         return false;
     switch (wish) {
     case WISH_KEPT:
-        return census->kept < choice_kept_places(census);
+        return counts->kept < outbound_kept_slots(counts);
     case WISH_RANDOM:
-        return census->random < choice_random_places(census);
+        return counts->random < outbound_random_slots(counts);
     case WISH_TRIED:
-        return peers->measured < PEERS_TRIED && census->unmeasured < TRIED_AT_ONCE;
+        return peers->measured < PEERS_TRIED && counts->unmeasured < TRIED_AT_ONCE;
     case WISH_NEAR:
-        return census->near < choice_near_places(census);
+        return counts->near < outbound_near_slots(counts);
     case WISH_LOST:
-        return census->random < choice_random_places(census);
+        return counts->random < outbound_random_slots(counts);
     }
     return false;
 }
@@ -297,10 +296,10 @@ static bool is_wanted(const struct peers *peers, const struct outbound_counts *c
 static void dial_node(struct peers *peers, const struct book_node *node, enum wish wish,
                       struct peers_dial *dial)
 {
-    static const enum peer_place places[] = {
-        [WISH_KEPT] = PEER_PLACE_KEPT,   [WISH_RANDOM] = PEER_PLACE_RANDOM,
-        [WISH_TRIED] = PEER_PLACE_TRIED, [WISH_NEAR] = PEER_PLACE_TRIED,
-        [WISH_LOST] = PEER_PLACE_RANDOM,
+    static const enum peer_role roles[] = {
+        [WISH_KEPT] = PEER_ROLE_KEPT,   [WISH_RANDOM] = PEER_ROLE_RANDOM,
+        [WISH_TRIED] = PEER_ROLE_TRIED, [WISH_NEAR] = PEER_ROLE_TRIED,
+        [WISH_LOST] = PEER_ROLE_RANDOM,
     };
     const struct book_record *entry = node->record;
     struct node_record record;
@@ -309,7 +308,7 @@ static void dial_node(struct peers *peers, const struct book_node *node, enum wi
     *dial = (struct peers_dial){
         .endpoint = *book_endpoint(node),
         .key = entry->key,
-        .place = places[wish],
+        .role = roles[wish],
         .has_id = true,
         .id = entry->id,
         .sign_key = record.sign_key,
@@ -319,13 +318,13 @@ static void dial_node(struct peers *peers, const struct book_node *node, enum wi
 
 // After a network split, all nodes of the other side are lost at the same time and return at the
 // same time. So lost nodes are dialled in turn, however long each has failed: one answer is enough.
-static bool dial_lost(struct peers *peers, const struct outbound_counts *census, struct now now,
+static bool dial_lost(struct peers *peers, const struct outbound_counts *counts, struct now now,
                       struct mono_time *later, struct peers_dial *dial)
 {
     struct dial_choice found;
-    if (!is_wanted(peers, census, WISH_LOST))
+    if (!is_wanted(peers, counts, WISH_LOST))
         return false;
-    choice_find(peers, WISH_LOST, NULL, now, &found);
+    outbound_find(peers, WISH_LOST, NULL, now, &found);
     if (found.best == BOOK_NONE)
         return false;
     if (peers->lost_at.ms > now.mono.ms) {
@@ -353,11 +352,11 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
     book_expire(peers, now);
     if (dial_fixed(peers, now, &later, dial))
         return true;
-    struct outbound_counts census = choice_census(peers, now);
+    struct outbound_counts counts = outbound_count(peers, now);
     for (size_t i = 0; i < sizeof wishes / sizeof wishes[0]; i++) {
-        if (!is_wanted(peers, &census, wishes[i]))
+        if (!is_wanted(peers, &counts, wishes[i]))
             continue;
-        choice_find(peers, wishes[i], NULL, now, &found);
+        outbound_find(peers, wishes[i], NULL, now, &found);
         later = mono_min(later, found.later);
         bool is_drawn = wishes[i] == WISH_RANDOM || wishes[i] == WISH_TRIED;
         size_t chosen = is_drawn ? draw(peers, &found) : found.best;
@@ -371,7 +370,7 @@ bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dia
             later.ms = 0;
         }
     }
-    if (dial_lost(peers, &census, now, &later, dial))
+    if (dial_lost(peers, &counts, now, &later, dial))
         return true;
     peers->dial_look = later;
     return false;
@@ -408,7 +407,7 @@ static void fixed_failed(struct peers *peers, const struct transport_key *key, s
 void peers_failed(struct peers *peers, const struct transport_key *key, struct now now)
 {
     struct peer_dial dial = outbound_take_dial(peers, key);
-    if (dial.place == PEER_PLACE_NONE)
+    if (dial.role == PEER_ROLE_NONE)
         return;
     // The node that was dialled; other records may claim the same key.
     struct book_node *node = book_find(peers, &dial.id);
@@ -423,7 +422,7 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
         if (node->has_both && node->failures == 1)
             node->next_dial.ms = now.mono.ms + OTHER_FAMILY_MS;
     }
-    if (dial.place == PEER_PLACE_SEED)
+    if (dial.role == PEER_ROLE_SEED)
         fixed_failed(peers, key, now);
     peers_look_again(peers);
 }
@@ -460,7 +459,7 @@ void outbound_lost(struct peers *peers, const struct connected_peer *connection,
 void outbound_measured(struct peers *peers, struct connected_peer *connection, uint32_t ms)
 {
     struct book_node *node = book_find(peers, &connection->connection.id);
-    if (connection->place == PEER_PLACE_TRIED && connection->round_trip_ms == 0)
+    if (connection->role == PEER_ROLE_TRIED && connection->round_trip_ms == 0)
         peers->measured++;
     connection->round_trip_ms = ms;
     if (node != NULL)

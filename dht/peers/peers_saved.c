@@ -45,8 +45,8 @@ static struct worth worth_of(const struct peers *peers, const struct book_node *
         worth.class = 2;
         worth.since_ms = node->failures;
     }
-    // Only peers that we chose: an inbound connection alone must not earn a place.
-    if (connection != NULL && connection->place != PEER_PLACE_NONE &&
+    // Only peers that we chose: an inbound connection alone must not earn a slot.
+    if (connection != NULL && connection->role != PEER_ROLE_NONE &&
         id_equal(&connection->connection.id, &record->id)) {
         worth.class = 0;
         worth.delivered = connection->delivered;

@@ -65,8 +65,8 @@ struct book_crowd {
 
 struct connected_peer {
     struct peers_connection connection;
-    // Also set for an inbound peer that we were dialling: it fills the outbound place.
-    enum peer_place place;
+    // Also set for an inbound peer that we were dialling: it fills the outbound slot.
+    enum peer_role role;
     struct address_group wide;
     uint64_t wide_hash; // keyed with a secret
     struct mono_time since;
@@ -82,7 +82,7 @@ struct connected_peer {
 struct peer_dial {
     struct transport_key key;
     struct node_id id; // zeros for a fixed peer
-    enum peer_place place;
+    enum peer_role role;
     struct address_group wide;
 };
 
@@ -180,7 +180,7 @@ void book_remove_banned(struct peers *peers, const struct ban *ban);
 
 // peers_outbound.c.
 
-// Number of outbound connections and dials in progress, by purpose.
+// Number of outbound connections and dials in progress, by role.
 struct outbound_counts {
     size_t fixed; // including dials in progress, like the next four
     size_t kept;
@@ -189,15 +189,15 @@ struct outbound_counts {
     size_t chosen;      // all except fixed ones
     size_t unmeasured;  // tried ones without a round trip
     size_t connections; // established outbound connections
-    size_t places;      // slots left by the fixed ones
+    size_t slots;       // left by the fixed ones
     size_t more;        // additional random ones
 };
 
-struct outbound_counts choice_census(const struct peers *peers, struct now now);
+struct outbound_counts outbound_count(const struct peers *peers, struct now now);
 // How many of each kind there should be.
-size_t choice_near_places(const struct outbound_counts *census);
-size_t choice_kept_places(const struct outbound_counts *census);
-size_t choice_random_places(const struct outbound_counts *census);
+size_t outbound_near_slots(const struct outbound_counts *counts);
+size_t outbound_kept_slots(const struct outbound_counts *counts);
+size_t outbound_random_slots(const struct outbound_counts *counts);
 
 enum wish { WISH_KEPT, WISH_RANDOM, WISH_TRIED, WISH_NEAR, WISH_LOST };
 
@@ -212,16 +212,16 @@ struct dial_choice {
 };
 
 // Finds the candidates for a wish, as if the connection `leaving` (may be NULL) were closed.
-void choice_find(const struct peers *peers, enum wish wish, const struct connected_peer *leaving,
-                 struct now now, struct dial_choice *found);
-// A connection that fills an outbound place was established.
+void outbound_find(const struct peers *peers, enum wish wish, const struct connected_peer *leaving,
+                   struct now now, struct dial_choice *found);
+// A connection that fills an outbound slot was established.
 void outbound_opened(struct peers *peers, const struct peers_connection *connection);
 // It was closed or refused. lasted_ms is 0 if it was never established.
 void outbound_lost(struct peers *peers, const struct connected_peer *connection, int64_t lasted_ms,
                    struct now now);
 // First round trip, or UNMEASURED_MS if the peer did not answer.
 void outbound_measured(struct peers *peers, struct connected_peer *connection, uint32_t ms);
-// Ends the dial to this key and returns it; place is PEER_PLACE_NONE if there was none.
+// Ends the dial to this key and returns it; its role is PEER_ROLE_NONE if there was none.
 struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_key *key);
 
 // peers_inbound.c.

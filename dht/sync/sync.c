@@ -47,14 +47,14 @@ void sync_free(struct sync *sync)
 
 struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number)
 {
-    for (size_t i = 0; number != 0 && i < sync->places_used; i++) {
+    for (size_t i = 0; number != 0 && i < sync->slots_used; i++) {
         if (sync->peers[i].number == number)
             return &sync->peers[i];
     }
     return NULL;
 }
 
-unsigned sync_place(const struct sync *sync, const struct sync_peer *peer)
+unsigned sync_slot(const struct sync *sync, const struct sync_peer *peer)
 {
     return (unsigned)(peer - sync->peers);
 }
@@ -68,7 +68,7 @@ void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct 
 static void look_at_claims(struct sync *sync, struct now now)
 {
     size_t claims = 0;
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
         if (peer->number == 0 || !peer->has_claim)
             continue;
@@ -87,7 +87,7 @@ static void look_at_claims(struct sync *sync, struct now now)
 
 static bool is_any_checked(const struct sync *sync)
 {
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         if (sync->peers[i].number != 0 && sync->peers[i].is_checked)
             return true;
     }
@@ -175,7 +175,7 @@ static void end_request(struct sync *sync, struct sync_peer *peer,
 static void step(struct sync *sync, struct now now)
 {
     sync->chain->tip(sync->chain->context, &sync->own);
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
         struct sync_request request;
         while (peer->number != 0 && sync_request_next_overdue(sync, peer, now, &request))
@@ -216,7 +216,7 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
         if (sync->peers_count == 0)
             sync->compare_until = mono_after(now.mono, SYNC_COMPARE_MS);
         sync->peers_count++;
-        sync->places_used = i < sync->places_used ? sync->places_used : i + 1;
+        sync->slots_used = i < sync->slots_used ? sync->slots_used : i + 1;
         step(sync, now);
         return true;
     }

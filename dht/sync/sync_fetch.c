@@ -126,7 +126,7 @@ void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t nu
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
     if (peer != NULL)
-        peer_set_add(&batch->failed, sync_place(sync, peer));
+        peer_set_add(&batch->failed, sync_slot(sync, peer));
     batch->failures++;
     if (batch->failures >= FAILURES_MAX)
         give_up(sync, REFUSED_INVALID, now);
@@ -212,10 +212,10 @@ static bool serves(const struct sync *sync, const struct sync_peer *peer, uint32
 static bool may_have(const struct sync *sync, const struct sync_peer *peer,
                      const struct batch *batch)
 {
-    unsigned place = sync_place(sync, peer);
+    unsigned slot = sync_slot(sync, peer);
     return serves(sync, peer, batch->heights[0], batch->heights[batch->links_count - 1]) &&
-           !peer_set_has(&batch->tried, place) && !peer_set_has(&batch->failed, place) &&
-           !peer_set_has(&batch->requested, place);
+           !peer_set_has(&batch->tried, slot) && !peer_set_has(&batch->failed, slot) &&
+           !peer_set_has(&batch->requested, slot);
 }
 
 static size_t in_flight(const struct sync_peer *peer)
@@ -261,7 +261,7 @@ static struct sync_peer *choose_peer(struct sync *sync, const struct batch *batc
     bool is_first = batch == sync->fetching.batches[0];
     bool is_good_known = false;
     *is_known = false;
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
         if (!may_have(sync, peer, batch))
             continue;
@@ -277,7 +277,7 @@ static struct sync_peer *choose_peer(struct sync *sync, const struct batch *batc
 // Whether a peer that may have the next links can be asked for their bodies.
 static bool has_free_peer(const struct sync *sync, struct now now)
 {
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
         if (is_free(peer, BATCH_WANTS_BODIES, now) &&
             serves(sync, peer, sync->fetching.next_height, sync->fetching.next_height) &&
@@ -311,7 +311,7 @@ static void request_batch(struct sync *sync, struct batch *batch, struct sync_pe
     };
     if (!sync_request_send(sync, peer, &spec, now))
         return;
-    peer_set_add(&batch->requested, sync_place(sync, peer));
+    peer_set_add(&batch->requested, sync_slot(sync, peer));
     batch->requests++;
     batch->requested_at = now.mono;
 }
@@ -487,10 +487,10 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
     bool is_bodies = request->purpose == FOR_BATCH_BODIES;
     if (batch == NULL)
         return;
-    peer_set_remove(&batch->requested, sync_place(sync, peer));
+    peer_set_remove(&batch->requested, sync_slot(sync, peer));
     batch->requests--;
     if (message == NULL) {
-        peer_set_add(&batch->tried, sync_place(sync, peer));
+        peer_set_add(&batch->tried, sync_slot(sync, peer));
         return;
     }
     if (batch->stage != (is_bodies ? BATCH_WANTS_BODIES : BATCH_WANTS_SHARES))
@@ -501,14 +501,14 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
     }
     size_t added;
     if (!receive_batch(sync, batch, message, peer->number, &added)) {
-        peer_set_add(&batch->failed, sync_place(sync, peer));
+        peer_set_add(&batch->failed, sync_slot(sync, peer));
         sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
         return;
     }
     // Objects that did not fit into the answer are requested again. Objects that the peer does not
     // have are requested from others.
     if (added == 0 || (added < request->ids_count && !peer_answer_is_full(message)))
-        peer_set_add(&batch->tried, sync_place(sync, peer));
+        peer_set_add(&batch->tried, sync_slot(sync, peer));
     size_t missing = sync_batch_missing(batch, sync->ids);
     if (is_bodies && missing == 0) {
         forget_requests(sync, batch);
@@ -518,13 +518,13 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
 
 void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer)
 {
-    unsigned place = sync_place(sync, peer);
+    unsigned slot = sync_slot(sync, peer);
     for (size_t i = 0; i < sync->fetching.count; i++) {
         struct batch *batch = sync->fetching.batches[i];
-        batch->requests -= peer_set_has(&batch->requested, place);
-        peer_set_remove(&batch->requested, place);
-        peer_set_remove(&batch->tried, place);
-        peer_set_remove(&batch->failed, place);
+        batch->requests -= peer_set_has(&batch->requested, slot);
+        peer_set_remove(&batch->requested, slot);
+        peer_set_remove(&batch->tried, slot);
+        peer_set_remove(&batch->failed, slot);
     }
 }
 

@@ -141,7 +141,7 @@ static struct sync_peer *choose(struct sync *sync, const struct lack *lack, stru
     struct sync_peer *source = sync_find_peer(sync, lack->source);
     if (lack->is_beside && sync->is_single)
         return sync_find_peer(sync, sync->fetching.peer);
-    size_t start = source == NULL ? 0 : sync_place(sync, source);
+    size_t start = source == NULL ? 0 : sync_slot(sync, source);
     struct sync_peer *peers[SYNC_PEERS_MAX];
     struct sync_peer *silent = NULL;
     size_t count = 0;
@@ -416,15 +416,15 @@ static bool is_idle(const struct sync *sync)
 // By slot, after the last one. A peer that reconnects gets its old slot, not the next turn.
 static void begin_turn(struct sync *sync, struct now now)
 {
-    for (size_t i = 0; i < sync->places_used; i++) {
-        struct sync_peer *peer = &sync->peers[(sync->loose_place + i) % sync->places_used];
+    for (size_t i = 0; i < sync->slots_used; i++) {
+        struct sync_peer *peer = &sync->peers[(sync->loose_slot + i) % sync->slots_used];
         struct request_spec spec = {.purpose = FOR_LOOSE_IDS,
                                     .bytes_expected = PEER_LOOSE_IDS_MAX * sizeof(struct hash256)};
         if (!may_begin(peer) || !sync_request_can(peer, now))
             continue;
         if (sync_request_send(sync, peer, &spec, now))
             sync->loose = (struct loose){.peer = peer->number, .request = sync->last_request};
-        sync->loose_place = sync_place(sync, peer) + 1;
+        sync->loose_slot = sync_slot(sync, peer) + 1;
         return;
     }
 }
@@ -485,7 +485,7 @@ struct mono_time sync_loose_deadline(const struct sync *sync, struct now now)
         return earliest;
     if (loose->peer != 0)
         return loose->next == loose->count ? now.mono : loose->next_at;
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
         if (may_begin(peer))
             earliest =
@@ -532,6 +532,6 @@ void sync_loose_give_up(struct sync *sync, uint32_t peer)
 void sync_loose_begin(struct sync *sync, struct now now)
 {
     sync->done_since = now.mono;
-    for (size_t i = 0; i < sync->places_used; i++)
+    for (size_t i = 0; i < sync->slots_used; i++)
         sync->peers[i].has_announced_loose = false;
 }

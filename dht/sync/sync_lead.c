@@ -67,7 +67,7 @@ static bool has_majority(struct sync *sync, struct now now)
     uint32_t voters[SYNC_PEERS_MAX];
     size_t count = 0;
     size_t ahead = 0;
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         count += sync->peers[i].has_claim;
         ahead += sync->peers[i].claims_far_more;
     }
@@ -87,7 +87,7 @@ static bool has_majority(struct sync *sync, struct now now)
 // A HELLO follows a new link after some seconds, so one of the last links counts as the best one.
 static bool has_company(const struct sync *sync)
 {
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
         if (peer->has_claim &&
             (uint64_t)peer->claim.height + SYNC_BEHIND_LINKS >= sync->own.height &&

@@ -66,7 +66,7 @@ static bool is_before(const struct sync_peer *a, const struct sync_peer *b, stru
 
 bool sync_prove_has_candidate(const struct sync *sync, struct now now)
 {
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         if (is_candidate(sync, &sync->peers[i], now))
             return true;
     }
@@ -111,7 +111,7 @@ struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
         struct mono_time slow_at = mono_after(proving->started, allowed_ms(proving) + 1);
         return mono_is_due(slow_at, now) ? mono_after(now.mono, FULL_MS) : slow_at;
     }
-    for (size_t i = 0; sync->fetching.proof == NULL && i < sync->places_used; i++) {
+    for (size_t i = 0; sync->fetching.proof == NULL && i < sync->slots_used; i++) {
         if (sync->peers[i].claims_more)
             earliest = mono_min(earliest, claim_deadline(sync, &sync->peers[i]));
     }
@@ -313,7 +313,7 @@ void sync_prove_step(struct sync *sync, struct now now)
     struct sync_peer *best = NULL;
     bool has_claims = false;
     bool is_wanted = false;
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         struct sync_peer *peer = &sync->peers[i];
         has_claims = has_claims || peer->has_claim;
         is_wanted = is_wanted || peer->claims_more;

@@ -154,7 +154,7 @@ bool sync_request_next_overdue(struct sync *sync, struct sync_peer *peer, struct
 struct mono_time sync_request_deadline(const struct sync *sync)
 {
     struct mono_time earliest = MONO_NEVER;
-    for (size_t i = 0; i < sync->places_used; i++) {
+    for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
         for (size_t k = 0; peer->requests_count > 0 && k < REQUESTS_PEER_MAX; k++) {
             const struct sync_request *request = &peer->requests[k];

@@ -231,7 +231,7 @@ struct sync {
     struct chain_tip own;
     const struct env *env;
     struct sync_events events;
-    size_t places_used; // slots from here on were never used
+    size_t slots_used; // slots from here on were never used
     size_t peers_count;
     struct mono_time compare_until;
     struct mono_time doubt_until; // then unproven claims no longer count; MONO_NEVER: not started
@@ -239,7 +239,7 @@ struct sync {
     struct refused_tip refused[REFUSED_MAX];
     struct ring refused_ring;
     struct loose loose;
-    size_t loose_place;          // slot of the next peer to ask
+    size_t loose_slot;           // slot of the next peer to ask
     struct mono_time done_since; // when the phase became SYNC_DONE
     struct mono_time lacks_refresh_at;
     uint32_t last_request;
@@ -252,7 +252,7 @@ struct sync {
 
 // sync.c.
 struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number);
-unsigned sync_place(const struct sync *sync, const struct sync_peer *peer);
+unsigned sync_slot(const struct sync *sync, const struct sync_peer *peer);
 void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct now now);
 
 // sync_lead.c: claims and proofs, compared with the own chain.

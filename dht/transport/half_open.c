@@ -72,15 +72,15 @@ static struct neighbourhood *find_neighbourhood(struct half_open *table, struct 
     return NULL;
 }
 
-static void enter_neighbourhood(struct half_open *table, struct neighbourhood *place,
+static void enter_neighbourhood(struct half_open *table, struct neighbourhood *neighbourhood,
                                 struct address_group group)
 {
-    if (place == NULL) {
+    if (neighbourhood == NULL) {
         assert(table->neighbourhoods_count < HALF_OPEN_MAX); // each has at least one handshake
-        place = &table->neighbourhoods[table->neighbourhoods_count++];
-        *place = (struct neighbourhood){.group = group};
+        neighbourhood = &table->neighbourhoods[table->neighbourhoods_count++];
+        *neighbourhood = (struct neighbourhood){.group = group};
     }
-    place->count++;
+    neighbourhood->count++;
 }
 
 // The rate of this group, or the entry of its set to replace: the one that is full first.
@@ -105,10 +105,10 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct ip 
                                        struct mono_time now)
 {
     struct address_group near = address_group_near(address);
-    struct neighbourhood *place = find_neighbourhood(table, near);
+    struct neighbourhood *neighbourhood = find_neighbourhood(table, near);
     if (table->count >= HALF_OPEN_MAX)
         return HALF_OPEN_FULL;
-    if (place != NULL && place->count >= HALF_OPEN_GROUP_MAX)
+    if (neighbourhood != NULL && neighbourhood->count >= HALF_OPEN_GROUP_MAX)
         return HALF_OPEN_GROUP_FULL;
 
     struct address_group group = address_group(address, 32, 56);
@@ -122,17 +122,17 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct ip 
         return HALF_OPEN_RATE;
 
     *rate = next;
-    enter_neighbourhood(table, place, near);
+    enter_neighbourhood(table, neighbourhood, near);
     table->count++;
     return HALF_OPEN_ADMITTED;
 }
 
 void half_open_leave(struct half_open *table, const struct ip *address)
 {
-    struct neighbourhood *place = find_neighbourhood(table, address_group_near(address));
-    assert(place != NULL);
-    if (--place->count == 0)
-        *place = table->neighbourhoods[--table->neighbourhoods_count];
+    struct neighbourhood *neighbourhood = find_neighbourhood(table, address_group_near(address));
+    assert(neighbourhood != NULL);
+    if (--neighbourhood->count == 0)
+        *neighbourhood = table->neighbourhoods[--table->neighbourhoods_count];
     table->count--;
 }
 

@@ -17,6 +17,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include "dht/transport/frame.h"
 #include "dht/transport/identity.h"
 #include "dht/transport/noise.h"
 #include "dht/transport/record.h"

@@ -23,10 +23,17 @@ double token_bucket_left(const struct token_bucket *bucket, const struct token_l
     return limit->burst - spent_at(bucket, limit, now) / limit->per_ms;
 }
 
+double token_bucket_fill(struct token_bucket *bucket, const struct token_limit *limit,
+                         struct mono_time now)
+{
+    *bucket = (struct token_bucket){spent_at(bucket, limit, now), now};
+    return token_bucket_left(bucket, limit, now);
+}
+
 bool token_bucket_is_ready(struct token_bucket *bucket, const struct token_limit *limit,
                            struct mono_time now, struct mono_time *when)
 {
-    *bucket = (struct token_bucket){spent_at(bucket, limit, now), now};
+    (void)token_bucket_fill(bucket, limit, now);
     double overdraft = bucket->spent - limit->burst * limit->per_ms;
     if (overdraft >= 0)
         *when = mono_after(now, (int64_t)(overdraft / limit->count) + 1);

@@ -26,8 +26,11 @@ bool token_bucket_take(struct token_bucket *bucket, const struct token_limit *li
 double token_bucket_left(const struct token_bucket *bucket, const struct token_limit *limit,
                          struct mono_time now);
 
-// For costs that are known only afterwards: ask token_bucket_is_ready, do the work, then charge.
+// For costs that are known only afterwards: call one of the next two, do the work, then charge.
 
+// Adds the tokens up to now, and returns token_bucket_left.
+double token_bucket_fill(struct token_bucket *bucket, const struct token_limit *limit,
+                         struct mono_time now);
 // Whether anything is left. If not, *when is the time at which the overdraft is paid.
 bool token_bucket_is_ready(struct token_bucket *bucket, const struct token_limit *limit,
                            struct mono_time now, struct mono_time *when);

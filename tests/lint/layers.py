@@ -58,7 +58,7 @@ PURE_SYSTEM = set(
     "limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h stdio.h "
     "stdlib.h string.h strings.h sys/auxv.h time.h".split()
 )
-IMPURE = re.compile(r"^(sharechain/store_lmdb\w*\.[ch]|node/base/ip\.c)$")
+IMPURE = re.compile(r"^(sharechain/store_lmdb\w*\.[ch]|node/base/(ip\.c|thread\.[ch]))$")
 # Private headers of a folder; tests may include them.
 PRIVATE = re.compile(r"^(internal|(\w+_)?state)\.h$")
 
@@ -88,6 +88,8 @@ def judge_own(tree: Tree, path: str, header: str) -> str | None:
         return None
     if layer_of(path) not in KNOWN:
         return f"folder {folder} has no row in tests/lint/layers.py"
+    if header == "node/base/thread.h" and not (IMPURE.match(path) or path.startswith("node/io/")):
+        return f"{header} is for node/io and the store: use a lane (node/io/net/lane.h)"
     is_in_io = folder.startswith("node/io/")  # libcurl and libmicrohttpd run on the loop
     if target != folder and not is_in_io and PRIVATE.match(posixpath.basename(header)):
         return f"{header} is private to {target}"
@@ -164,6 +166,7 @@ RULES = [
             system("node/io/daemon/backend.c", "curl/curl.h"),
             system("sharechain/chain.c", "lmdb.h"),
             system("sharechain/chain.c", "pthread.h"),
+            own("sharechain/chain.c", "node/base/thread.h"),
             system("stratum/line.c", "sys/socket.h"),
             system("node/base/log.c", "unistd.h"),
             system("node/io/net/tcp.h", "uv.h"),
@@ -177,8 +180,8 @@ RULES = [
             own("node/main.c", "node/cli/command/command_line.h"),
             own("node/cli/command/command_node.c", "node/node.h"),
             own("node/api/documents/report.c", "node/mining/work.h"),
-            own("tests/unit/node/io/net/tcp_test.c", "node/io/net/internal.h"),
-            system("node/io/net/internal.h", "uv.h"),
+            own("tests/unit/node/io/net/tcp_test.c", "node/io/net/uv_state.h"),
+            system("node/io/net/uv_state.h", "uv.h"),
             system("sharechain/store_lmdb_writer.c", "pthread.h"),
             system("tests/bench/pow_bench.c", "openssl/sha.h"),
             system("node/base/log.c", "string.h"),

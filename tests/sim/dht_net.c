@@ -282,7 +282,7 @@ void dht_node_fullness(const struct dht_node *node, struct dht_fullness *fullnes
     *fullness = (struct dht_fullness){0};
     for (unsigned bucket = 0; bucket < 64; bucket++) {
         size_t taken = dht_bucket_count(node->dht, bucket);
-        size_t places = least(there[bucket], routing_bucket_places(bucket));
+        size_t places = least(there[bucket], routing_bucket_capacity(bucket));
         fullness->buckets += places > 0;
         fullness->buckets_full += places > 0 && taken >= least(places, ROUTING_BUCKET_MAX);
         fullness->places += places;

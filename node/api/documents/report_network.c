@@ -111,7 +111,7 @@ static void write_peer(const struct report_sources *sources, const struct networ
     json_begin_object(writer, NULL);
     json_write_u64(writer, "number", peer->connection.peer);
     json_write_text(writer, "way", peer->connection.way == PEER_INBOUND ? "inbound" : "outbound");
-    json_write_text(writer, "place", peer_place_text(peer->place));
+    json_write_text(writer, "place", peer_role_text(peer->role));
     write_endpoint(writer, "address", is_private ? &peer->connection.endpoint : NULL);
     report_write_id(writer, "node_id", &peer->connection.id.hash);
     json_write_bool(writer, "is_open", view->is_open);

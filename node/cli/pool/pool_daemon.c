@@ -18,7 +18,7 @@
 struct rpc_client {
     struct net_loop *loop;
     struct http_client *http;
-    struct daemon_link link;
+    struct daemon_client link;
     struct daemon_call call;
     struct json *reply; // of the last call; a view of `body`
     struct buffer body;
@@ -253,7 +253,7 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
     client->http = http_client_new(client->loop);
     if (client->http == NULL)
         return fail(client, "the system lacks resources for the HTTP client");
-    if (!daemon_link_init(&client->link, &config, chain, problem))
+    if (!daemon_client_init(&client->link, &config, chain, problem))
         return fail(client, problem);
     client->link.http = client->http;
     client->link.connect_timeout_ms = CALL_TIMEOUT_MS;
@@ -263,7 +263,7 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
 static void client_close(struct rpc_client *client)
 {
     forget_reply(client);
-    daemon_link_clear(&client->link);
+    daemon_client_clear(&client->link);
     http_client_free(client->http);
     net_loop_free(client->loop);
 }

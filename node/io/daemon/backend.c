@@ -88,7 +88,7 @@ void call_slot_send(struct call_slot *slot, struct coin_daemon *daemon, int64_t 
         .body = &slot->body, .timeout_ms = timeout_ms, .answered = answered, .context = daemon};
     rpc_end_call(&slot->writer);
     slot->sent_at = net_loop_now(daemon->backend->loop).mono;
-    if (!daemon_call_start(&slot->call, &daemon->link, &spec, error))
+    if (!daemon_call_start(&slot->call, &daemon->client, &spec, error))
         coin_daemon_fail(daemon, DAEMON_DOWN, error, is_template_fault);
 }
 
@@ -162,7 +162,7 @@ static void choose(struct backend *backend, struct now now)
     // While a daemon syncs it is asked and refuses for days; that is not logged again.
     if (!backend->daemons[chosen].is_template_fault)
         log_event(backend->env->log, LOG_INFO, "backend", "using this coin daemon for templates",
-                  LOG_TEXT("daemon", backend->daemons[chosen].link.shown),
+                  LOG_TEXT("daemon", backend->daemons[chosen].client.shown),
                   LOG_I64("height", backend->daemons[chosen].height));
     templates_begin_session(backend);
 }
@@ -247,11 +247,11 @@ static void fill_defaults(struct backend_config *config)
 static bool init_daemon(struct backend *backend, size_t i, char error[BACKEND_ERROR_SIZE])
 {
     struct coin_daemon *daemon = &backend->daemons[i];
-    if (!daemon_link_init(&daemon->link, &backend->config.daemons[i], backend->config.params,
-                          error))
+    if (!daemon_client_init(&daemon->client, &backend->config.daemons[i], backend->config.params,
+                            error))
         return false;
-    daemon->link.http = backend->http;
-    daemon->link.connect_timeout_ms = backend->config.connect_timeout_ms;
+    daemon->client.http = backend->http;
+    daemon->client.connect_timeout_ms = backend->config.connect_timeout_ms;
     daemon->backend = backend;
     daemon->index = i;
     daemon->probe_at = backend->started_at;
@@ -339,7 +339,7 @@ void backend_free(struct backend *backend)
     many_clear(&backend->watch.many);
     for (size_t i = 0; i < LIMIT_DAEMONS; i++) {
         call_slot_clear(&backend->daemons[i].probe);
-        daemon_link_clear(&backend->daemons[i].link);
+        daemon_client_clear(&backend->daemons[i].client);
     }
     http_client_free(backend->http);
     (void)net_lane_free(backend->parser, NET_LANE_FOREVER);
@@ -397,7 +397,7 @@ static int64_t age_ms(struct mono_time since, struct now now)
 
 static void view_daemon(const struct coin_daemon *daemon, struct now now, struct daemon_view *view)
 {
-    snprintf(view->url, sizeof(view->url), "%s", daemon->link.shown);
+    snprintf(view->url, sizeof(view->url), "%s", daemon->client.shown);
     view->state = daemon->state;
     view->is_active = daemon->backend->active == daemon->index;
     view->has_longpoll = daemon->has_longpoll && daemon->longpoll_free_at.ms != MONO_NEVER.ms;

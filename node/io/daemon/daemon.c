@@ -10,12 +10,12 @@
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 
-bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_config *config,
-                      const struct chain_params *params, char error[BACKEND_ERROR_SIZE])
+bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
+                        const struct chain_params *params, char error[BACKEND_ERROR_SIZE])
 {
-    memset(link, 0, sizeof(*link));
-    link->params = params;
-    if (!http_url_parse(config->url, params->rpc_port, &link->url)) {
+    memset(client, 0, sizeof(*client));
+    client->params = params;
+    if (!http_url_parse(config->url, params->rpc_port, &client->url)) {
         // Do not repeat the URL, it may contain a password.
         snprintf(error, BACKEND_ERROR_SIZE,
                  "invalid URL of a coin daemon: write http://host:port, for %s usually "
@@ -23,12 +23,12 @@ bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_conf
                  params->daemon_name, (unsigned)params->rpc_port);
         return false;
     }
-    snprintf(link->shown, sizeof(link->shown), "%.127s", link->url.url);
+    snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
     const char *password = config->password != NULL ? config->password : "";
     bool has_cookie_file = config->cookie_file != NULL && config->cookie_file[0] != '\0';
     bool has_user = config->user != NULL && config->user[0] != '\0';
     // Debian's litecoind is configured with a password and no user.
-    if (has_user || (password[0] != '\0' && !has_cookie_file && link->url.user[0] == '\0')) {
+    if (has_user || (password[0] != '\0' && !has_cookie_file && client->url.user[0] == '\0')) {
         const char *user = has_user ? config->user : "";
         if (strlen(user) >= HTTP_SECRET_SIZE || strlen(password) >= HTTP_SECRET_SIZE) {
             snprintf(error, BACKEND_ERROR_SIZE,
@@ -36,34 +36,34 @@ bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_conf
                      HTTP_SECRET_SIZE - 1);
             return false;
         }
-        snprintf(link->url.user, sizeof(link->url.user), "%s", user);
-        snprintf(link->url.password, sizeof(link->url.password), "%s", password);
+        snprintf(client->url.user, sizeof(client->url.user), "%s", user);
+        snprintf(client->url.password, sizeof(client->url.password), "%s", password);
         return true;
     }
-    if (has_cookie_file && link->url.user[0] == '\0') {
-        if (strlen(config->cookie_file) >= sizeof(link->cookie_file)) {
+    if (has_cookie_file && client->url.user[0] == '\0') {
+        if (strlen(config->cookie_file) >= sizeof(client->cookie_file)) {
             snprintf(error, BACKEND_ERROR_SIZE,
                      "path of the coin daemon's cookie file is too long");
             return false;
         }
-        snprintf(link->cookie_file, sizeof(link->cookie_file), "%s", config->cookie_file);
+        snprintf(client->cookie_file, sizeof(client->cookie_file), "%s", config->cookie_file);
     }
     return true;
 }
 
-void daemon_link_clear(struct daemon_link *link)
+void daemon_client_clear(struct daemon_client *client)
 {
-    assert(LIST_EMPTY(&link->waiting));
-    (void)net_lane_free(link->reader, 0); // a blocked thread uses only its own data
-    link->reader = NULL;
-    explicit_bzero(&link->url, sizeof(link->url));
+    assert(LIST_EMPTY(&client->waiting));
+    (void)net_lane_free(client->reader, 0); // a blocked thread uses only its own data
+    client->reader = NULL;
+    explicit_bzero(&client->url, sizeof(client->url));
 }
 
-static void describe_failure(const struct daemon_link *link, const struct daemon_call *call,
+static void describe_failure(const struct daemon_client *client, const struct daemon_call *call,
                              const struct http_answer *answer, char error[DAEMON_ERROR_SIZE])
 {
-    const char *name = link->params->daemon_name;
-    const char *url = link->shown;
+    const char *name = client->params->daemon_name;
+    const char *url = client->shown;
     switch (answer->result) {
     case HTTP_OK:
         break;
@@ -71,24 +71,25 @@ static void describe_failure(const struct daemon_link *link, const struct daemon
         snprintf(error, DAEMON_ERROR_SIZE, "host name in %s not found: correct the URL", url);
         break;
     case HTTP_REFUSED:
-        snprintf(error, DAEMON_ERROR_SIZE,
-                 "connection refused by %s: start %s%s%s, or correct the URL", url, name,
-                 link->params->daemon_rpc_option == NULL ? "" : " with ",
-                 link->params->daemon_rpc_option == NULL ? "" : link->params->daemon_rpc_option);
+        snprintf(
+            error, DAEMON_ERROR_SIZE, "connection refused by %s: start %s%s%s, or correct the URL",
+            url, name, client->params->daemon_rpc_option == NULL ? "" : " with ",
+            client->params->daemon_rpc_option == NULL ? "" : client->params->daemon_rpc_option);
         break;
     case HTTP_TIMED_OUT:
-        snprintf(
-            error, DAEMON_ERROR_SIZE, "no answer from %s within %lld ms: %s hangs%s; check its log",
-            url, (long long)call->timeout_ms, name,
-            link->params->daemon_rpc_option == NULL ? ""
-                                                    : ", or other clients use all its rpcthreads");
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "no answer from %s within %lld ms: %s hangs%s; check its log", url,
+                 (long long)call->timeout_ms, name,
+                 client->params->daemon_rpc_option == NULL
+                     ? ""
+                     : ", or other clients use all its rpcthreads");
         break;
     case HTTP_BROKEN:
         snprintf(
             error, DAEMON_ERROR_SIZE,
             "incomplete or invalid HTTP answer from %s: start %s if it has stopped, or correct "
             "the port (usually %u)",
-            url, name, (unsigned)link->params->rpc_port);
+            url, name, (unsigned)client->params->rpc_port);
         break;
     case HTTP_TOO_LARGE:
         snprintf(error, DAEMON_ERROR_SIZE,
@@ -118,14 +119,14 @@ static bool is_queue_full(const struct http_answer *answer)
 }
 
 // Handles answers of the HTTP layer that contain no JSON-RPC. False if there is a body to parse.
-static bool describe_refusal(const struct daemon_link *link, const struct http_answer *answer,
+static bool describe_refusal(const struct daemon_client *client, const struct http_answer *answer,
                              char error[DAEMON_ERROR_SIZE])
 {
-    const char *name = link->params->daemon_name;
-    const char *url = link->shown;
+    const char *name = client->params->daemon_name;
+    const char *url = client->shown;
     if (answer->status == 401) {
         snprintf(error, DAEMON_ERROR_SIZE, "%s rejected the user and password: check %s", url,
-                 link->cookie_file[0] != '\0'
+                 client->cookie_file[0] != '\0'
                      ? "that the cookie file belongs to this daemon"
                      : "rpcuser and rpcpassword, or configure its cookie file");
         return true;
@@ -169,12 +170,12 @@ static void report(struct daemon_call *call, const struct http_answer *answer)
     char error[DAEMON_ERROR_SIZE] = "";
     struct daemon_answer reported = {.status = answer->status, .duration_ms = answer->duration_ms};
     if (answer->result != HTTP_OK) {
-        describe_failure(call->link, call, answer, error);
+        describe_failure(call->client, call, answer, error);
         reported.error = error;
         reported.is_unreachable =
             answer->result == HTTP_REFUSED || answer->result == HTTP_NAME_UNKNOWN;
         reported.has_timed_out = answer->result == HTTP_TIMED_OUT;
-    } else if (describe_refusal(call->link, answer, error)) {
+    } else if (describe_refusal(call->client, answer, error)) {
         reported.error = error;
         reported.has_timed_out = is_queue_full(answer);
     } else {
@@ -189,22 +190,22 @@ static const char cannot_start[] = "the HTTP client cannot start the call";
 
 static bool send_call(struct daemon_call *call)
 {
-    struct daemon_link *link = call->link;
+    struct daemon_client *client = call->client;
     bool has_secrets =
-        link->url.user[0] != '\0' || link->url.password[0] != '\0' || link->cookies_count > 0;
+        client->url.user[0] != '\0' || client->url.password[0] != '\0' || client->cookies_count > 0;
     const struct http_call request = {
-        .url = link->url.url,
-        .user = has_secrets ? link->url.user : NULL,
-        .password = link->url.password,
+        .url = client->url.url,
+        .user = has_secrets ? client->url.user : NULL,
+        .password = client->url.password,
         .body = call->body,
         .body_size = call->body_size,
         .timeout_ms = call->timeout_ms,
-        .connect_timeout_ms = link->connect_timeout_ms,
+        .connect_timeout_ms = client->connect_timeout_ms,
         .answered = on_answer,
         .context = call,
     };
-    call->cookie = link->cookies_count;
-    call->exchange = http_client_start(link->http, &request);
+    call->cookie = client->cookies_count;
+    call->exchange = http_client_start(client->http, &request);
     return call->exchange != NULL;
 }
 
@@ -279,7 +280,7 @@ static void cookie_free(void *data)
 static void stop_waiting(struct daemon_call *call)
 {
     if (call->is_waiting)
-        LIST_REMOVE(call, link_waiting);
+        LIST_REMOVE(call, waiting_entry);
     call->is_waiting = false;
 }
 
@@ -288,7 +289,7 @@ static void continue_call(struct daemon_call *call, const char *error)
 {
     struct buffer empty = {0};
     const struct http_answer refused = {.result = HTTP_OK, .status = 401, .body = &empty};
-    bool has_new = call->cookie != call->link->cookies_count;
+    bool has_new = call->cookie != call->client->cookies_count;
     if (has_new && send_call(call))
         return;
     if (has_new || error[0] != '\0') {
@@ -299,39 +300,39 @@ static void continue_call(struct daemon_call *call, const char *error)
     report(call, &refused);
 }
 
-static void describe_blocked(const struct daemon_link *link, char error[DAEMON_ERROR_SIZE])
+static void describe_blocked(const struct daemon_client *client, char error[DAEMON_ERROR_SIZE])
 {
     snprintf(error, DAEMON_ERROR_SIZE,
              "the cookie file %.150s does not respond: check its disk or network mount; a pipe "
              "needs a writer",
-             link->cookie_file);
+             client->cookie_file);
 }
 
 // data: a struct cookie, or NULL if the file could not be read in time.
 static void on_cookie(void *context, void *data)
 {
-    struct daemon_link *link = context;
+    struct daemon_client *client = context;
     struct cookie *cookie = data;
     char error[DAEMON_ERROR_SIZE] = "";
-    link->is_reading = false;
+    client->is_reading = false;
     if (cookie == NULL) {
-        describe_blocked(link, error);
+        describe_blocked(client, error);
     } else {
         snprintf(error, sizeof(error), "%s", cookie->error);
-        bool is_new = link->cookies_count == 0 || strcmp(cookie->user, link->url.user) != 0 ||
-                      strcmp(cookie->password, link->url.password) != 0;
+        bool is_new = client->cookies_count == 0 || strcmp(cookie->user, client->url.user) != 0 ||
+                      strcmp(cookie->password, client->url.password) != 0;
         if (error[0] == '\0' && is_new) {
-            memcpy(link->url.user, cookie->user, sizeof(cookie->user));
-            memcpy(link->url.password, cookie->password, sizeof(cookie->password));
-            link->cookies_count++;
+            memcpy(client->url.user, cookie->user, sizeof(cookie->user));
+            memcpy(client->url.password, cookie->password, sizeof(cookie->password));
+            client->cookies_count++;
         }
         cookie_free(cookie);
     }
     // A callback may start further calls, which wait for the next reading, and cancel others.
-    LIST_HEAD(, daemon_call) calls = {LIST_FIRST(&link->waiting)};
-    LIST_INIT(&link->waiting);
+    LIST_HEAD(, daemon_call) calls = {LIST_FIRST(&client->waiting)};
+    LIST_INIT(&client->waiting);
     if (!LIST_EMPTY(&calls))
-        LIST_FIRST(&calls)->link_waiting.le_prev = &calls.lh_first;
+        LIST_FIRST(&calls)->waiting_entry.le_prev = &calls.lh_first;
     while (!LIST_EMPTY(&calls)) {
         struct daemon_call *call = LIST_FIRST(&calls);
         stop_waiting(call);
@@ -342,29 +343,29 @@ static void on_cookie(void *context, void *data)
 // False with a message in `error` if the file is still being read since an earlier call gave up.
 static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SIZE])
 {
-    struct daemon_link *link = call->link;
-    if (link->reader == NULL)
-        link->reader = net_lane_new(
-            &(struct net_lane_options){.loop = http_client_loop(link->http), .load_max = 1});
-    if (!link->is_reading) {
+    struct daemon_client *client = call->client;
+    if (client->reader == NULL)
+        client->reader = net_lane_new(
+            &(struct net_lane_options){.loop = http_client_loop(client->http), .load_max = 1});
+    if (!client->is_reading) {
         struct cookie *cookie = memory_new(1, sizeof(*cookie));
-        memcpy(cookie->path, link->cookie_file, sizeof(cookie->path));
-        cookie->daemon_name = link->params->daemon_name;
+        memcpy(cookie->path, client->cookie_file, sizeof(cookie->path));
+        cookie->daemon_name = client->params->daemon_name;
         const struct net_task task = {.run = cookie_read,
                                       .done = on_cookie,
                                       .free_data = cookie_free,
-                                      .context = link,
+                                      .context = client,
                                       .data = cookie,
-                                      .limit_ms = link->connect_timeout_ms};
-        link->is_reading = net_lane_submit(link->reader, &task);
-        if (!link->is_reading)
+                                      .limit_ms = client->connect_timeout_ms};
+        client->is_reading = net_lane_submit(client->reader, &task);
+        if (!client->is_reading)
             cookie_free(cookie);
     }
-    if (!link->is_reading) {
-        describe_blocked(link, error);
+    if (!client->is_reading) {
+        describe_blocked(client, error);
         return false;
     }
-    LIST_INSERT_HEAD(&link->waiting, call, link_waiting);
+    LIST_INSERT_HEAD(&client->waiting, call, waiting_entry);
     call->is_waiting = true;
     return true;
 }
@@ -375,30 +376,30 @@ static void on_answer(void *context, const struct http_answer *answer)
     struct daemon_call *call = context;
     char error[DAEMON_ERROR_SIZE];
     call->exchange = NULL;
-    if (answer->status != 401 || call->has_retried || call->link->cookie_file[0] == '\0') {
+    if (answer->status != 401 || call->has_retried || call->client->cookie_file[0] == '\0') {
         report(call, answer);
         return;
     }
     call->has_retried = true;
-    if (call->cookie != call->link->cookies_count)
+    if (call->cookie != call->client->cookies_count)
         continue_call(call, "");
     else if (!wait_for_cookie(call, error))
         continue_call(call, error);
 }
 
-bool daemon_call_start(struct daemon_call *call, struct daemon_link *link,
+bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
                        const struct daemon_call_spec *spec, char error[DAEMON_ERROR_SIZE])
 {
     assert(!daemon_call_is_pending(call) && !spec->body->failed);
     *call = (struct daemon_call){
-        .link = link,
+        .client = client,
         .body = (const char *)spec->body->data,
         .body_size = spec->body->size,
         .timeout_ms = spec->timeout_ms,
         .answered = spec->answered,
         .context = spec->context,
     };
-    if (link->cookie_file[0] != '\0' && link->cookies_count == 0)
+    if (client->cookie_file[0] != '\0' && client->cookies_count == 0)
         return wait_for_cookie(call, error);
     snprintf(error, DAEMON_ERROR_SIZE, "%s", cannot_start);
     return send_call(call);
@@ -416,46 +417,46 @@ void daemon_call_cancel(struct daemon_call *call)
     call->exchange = NULL;
 }
 
-void daemon_write_rules(const struct daemon_link *link, struct json_writer *writer)
+void daemon_write_rules(const struct daemon_client *client, struct json_writer *writer)
 {
     json_begin_array(writer, "rules");
-    if (link->params->bech32_prefix != NULL)
+    if (client->params->bech32_prefix != NULL)
         json_write_text(writer, NULL, "segwit");
-    if (link->params->has_mweb)
+    if (client->params->has_mweb)
         json_write_text(writer, NULL, "mweb");
     json_end_array(writer);
 }
 
-void daemon_describe_rule(const struct daemon_link *link, const char *rule,
+void daemon_describe_rule(const struct daemon_client *client, const char *rule,
                           char error[DAEMON_ERROR_SIZE])
 {
     if (strcmp(rule, "blake2b") == 0)
         snprintf(error, DAEMON_ERROR_SIZE,
                  "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
                  "follow the rule \"blake2b\". Use Bitcoin Core, or Knots up to 29.3.knots20260507",
-                 link->shown);
-    else if (link->params->bech32_prefix == NULL)
+                 client->shown);
+    else if (client->params->bech32_prefix == NULL)
         snprintf(error, DAEMON_ERROR_SIZE,
                  "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of a %s",
-                 link->shown, link->params->name, rule, link->params->daemon_name);
+                 client->shown, client->params->name, rule, client->params->daemon_name);
     else
         snprintf(error, DAEMON_ERROR_SIZE,
                  "%s requires the consensus rule \"%s\", which this version of shoal does not "
                  "support: update shoal, or use a %s on the pool's chain",
-                 link->shown, rule, link->params->daemon_name);
+                 client->shown, rule, client->params->daemon_name);
 }
 
-void daemon_describe_reply(const struct daemon_link *link, int status, const char *method,
+void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
                            const struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE])
 {
-    const char *name = link->params->daemon_name;
-    const char *url = link->shown;
+    const char *name = client->params->daemon_name;
+    const char *url = client->shown;
     char rule[RPC_RULE_SIZE];
     if (reply == NULL)
         snprintf(error, DAEMON_ERROR_SIZE,
                  "answer of %s to %s is not JSON-RPC (HTTP %d): check that this is the RPC port of "
                  "%s (usually %u)",
-                 url, method, status, name, (unsigned)link->params->rpc_port);
+                 url, method, status, name, (unsigned)client->params->rpc_port);
     else if (reply->code == RPC_WARMING_UP)
         snprintf(error, DAEMON_ERROR_SIZE, "%s at %s is starting: %s", name, url, reply->message);
     else if (reply->code == RPC_STILL_SYNCING)
@@ -471,15 +472,15 @@ void daemon_describe_reply(const struct daemon_link *link, int status, const cha
                  "%s does not support %s: use a full node of this coin with mining RPC", url,
                  method);
     else if (rpc_read_rule(reply, rule))
-        daemon_describe_rule(link, rule, error);
+        daemon_describe_rule(client, rule, error);
     else
         snprintf(error, DAEMON_ERROR_SIZE, "%s at %s rejected %s: %s (code %lld)", name, url,
                  method, reply->message, (long long)reply->code);
 }
 
-struct json *daemon_parse_reply(const struct daemon_link *link, const struct daemon_answer *answer,
-                                const char *method, struct rpc_reply *reply,
-                                char error[DAEMON_ERROR_SIZE])
+struct json *daemon_parse_reply(const struct daemon_client *client,
+                                const struct daemon_answer *answer, const char *method,
+                                struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE])
 {
     const char *text = (const char *)answer->body->data;
     struct json *json = json_parse(text, answer->body->size, LIMIT_RPC_TOKENS);
@@ -488,7 +489,7 @@ struct json *daemon_parse_reply(const struct daemon_link *link, const struct dae
         return json;
     if (!is_reply)
         memset(reply, 0, sizeof(*reply));
-    daemon_describe_reply(link, answer->status, method, is_reply ? reply : NULL, error);
+    daemon_describe_reply(client, answer->status, method, is_reply ? reply : NULL, error);
     json_free(json);
     return NULL;
 }

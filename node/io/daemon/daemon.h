@@ -11,7 +11,7 @@
 
 #define COOKIE_PATH_SIZE 512
 
-struct daemon_link {
+struct daemon_client {
     struct http_client *http;
     const struct chain_params *params;
     int64_t connect_timeout_ms;
@@ -25,10 +25,10 @@ struct daemon_link {
 };
 
 // False with a message in `error` if the configuration is wrong. Does not read the cookie file.
-bool daemon_link_init(struct daemon_link *link, const struct backend_daemon_config *config,
-                      const struct chain_params *params, char error[BACKEND_ERROR_SIZE]);
+bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
+                        const struct chain_params *params, char error[BACKEND_ERROR_SIZE]);
 // Wipes user and password. No call may be pending.
-void daemon_link_clear(struct daemon_link *link);
+void daemon_client_clear(struct daemon_client *client);
 
 // Result of a call: either body or error is set.
 struct daemon_answer {
@@ -43,9 +43,9 @@ typedef void daemon_answered(void *context, const struct daemon_answer *answer);
 
 // State of one call. The owner zeroes it before use and cancels it before freeing it.
 struct daemon_call {
-    struct daemon_link *link;
+    struct daemon_client *client;
     struct http_exchange *exchange; // NULL: nothing is being sent
-    LIST_ENTRY(daemon_call) link_waiting;
+    LIST_ENTRY(daemon_call) waiting_entry;
     bool is_waiting; // for the cookie file
     const char *body;
     size_t body_size;
@@ -64,24 +64,24 @@ struct daemon_call_spec {
 };
 // False with a message in `error` if the call could not be started. No other call may be pending in
 // `call`.
-bool daemon_call_start(struct daemon_call *call, struct daemon_link *link,
+bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
                        const struct daemon_call_spec *spec, char error[DAEMON_ERROR_SIZE]);
 // Whether an answer follows.
 bool daemon_call_is_pending(const struct daemon_call *call);
 void daemon_call_cancel(struct daemon_call *call); // does nothing if no call is pending
 
 // Writes "rules", the consensus rules that the caller of getblocktemplate supports.
-void daemon_write_rules(const struct daemon_link *link, struct json_writer *writer);
+void daemon_write_rules(const struct daemon_client *client, struct json_writer *writer);
 // Describes an unsupported consensus rule of the daemon and what to do.
-void daemon_describe_rule(const struct daemon_link *link, const char *rule,
+void daemon_describe_rule(const struct daemon_client *client, const char *rule,
                           char error[DAEMON_ERROR_SIZE]);
 // Describes a failed reply to `method`: an error reply, or NULL if the body was not JSON-RPC.
-void daemon_describe_reply(const struct daemon_link *link, int status, const char *method,
+void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
                            const struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE]);
 // Parses a body with one reply. NULL with a message in `error` if it is an error reply or no reply
 // at all; reply->is_error tells which.
-struct json *daemon_parse_reply(const struct daemon_link *link, const struct daemon_answer *answer,
-                                const char *method, struct rpc_reply *reply,
-                                char error[DAEMON_ERROR_SIZE]);
+struct json *daemon_parse_reply(const struct daemon_client *client,
+                                const struct daemon_answer *answer, const char *method,
+                                struct rpc_reply *reply, char error[DAEMON_ERROR_SIZE]);
 
 #endif

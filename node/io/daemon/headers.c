@@ -20,7 +20,7 @@ static void log_once(struct backend *backend, const char *problem)
     snprintf(headers->logged, sizeof(headers->logged), "%s", problem);
     if (problem[0] != '\0')
         log_event(backend->env->log, LOG_ERROR, "backend", "cannot fetch headers",
-                  LOG_TEXT("daemon", backend->daemons[backend->active].link.shown),
+                  LOG_TEXT("daemon", backend->daemons[backend->active].client.shown),
                   LOG_TEXT("problem", problem));
 }
 
@@ -174,7 +174,7 @@ static void request(struct backend *backend, enum headers_phase phase, size_t co
     headers->phase = phase;
     headers->asked_count = count;
     headers->is_refused = false;
-    const struct many_spec spec = {.link = &daemon->link,
+    const struct many_spec spec = {.client = &daemon->client,
                                    .has_batch = &daemon->has_batch,
                                    .count = count,
                                    .timeout_ms = backend->config.request_timeout_ms,

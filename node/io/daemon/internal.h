@@ -28,7 +28,7 @@ struct call_slot {
 struct coin_daemon {
     struct backend *backend;
     size_t index;
-    struct daemon_link link;
+    struct daemon_client client;
     enum daemon_state state;
     char error[DAEMON_ERROR_SIZE];  // the current problem; empty if there is none
     char logged[DAEMON_ERROR_SIZE]; // the problem that was logged last

@@ -12,24 +12,24 @@ static void on_single(void *context, const struct daemon_answer *answer);
 void many_init(struct many *many)
 {
     memset(many, 0, sizeof(*many));
-    for (size_t i = 0; i < MANY_LANES; i++) {
-        many->lanes[i].many = many;
-        buffer_init(&many->lanes[i].body, BODY_SIZE_MAX);
+    for (size_t i = 0; i < MANY_SLOTS; i++) {
+        many->slots[i].many = many;
+        buffer_init(&many->slots[i].body, BODY_SIZE_MAX);
     }
 }
 
 void many_cancel(struct many *many)
 {
-    for (size_t i = 0; i < MANY_LANES; i++)
-        daemon_call_cancel(&many->lanes[i].call);
+    for (size_t i = 0; i < MANY_SLOTS; i++)
+        daemon_call_cancel(&many->slots[i].call);
     many->is_running = false;
 }
 
 void many_clear(struct many *many)
 {
     many_cancel(many);
-    for (size_t i = 0; i < MANY_LANES; i++)
-        buffer_clear(&many->lanes[i].body);
+    for (size_t i = 0; i < MANY_SLOTS; i++)
+        buffer_clear(&many->slots[i].body);
 }
 
 static void end(struct many *many, const char *error)
@@ -38,46 +38,46 @@ static void end(struct many *many, const char *error)
     many->spec.ended(many->spec.context, error);
 }
 
-static bool send_lane(struct many_lane *lane, daemon_answered *answered,
+static bool send_call(struct many_slot *slot, daemon_answered *answered,
                       char error[DAEMON_ERROR_SIZE])
 {
-    struct many *many = lane->many;
-    const struct daemon_call_spec spec = {.body = &lane->body,
+    struct many *many = slot->many;
+    const struct daemon_call_spec spec = {.body = &slot->body,
                                           .timeout_ms = many->spec.timeout_ms,
                                           .answered = answered,
-                                          .context = lane};
-    return daemon_call_start(&lane->call, many->spec.link, &spec, error);
+                                          .context = slot};
+    return daemon_call_start(&slot->call, many->spec.client, &spec, error);
 }
 
 static bool send_batch(struct many *many, char error[DAEMON_ERROR_SIZE])
 {
-    struct many_lane *lane = &many->lanes[0];
+    struct many_slot *slot = &many->slots[0];
     struct json_writer writer;
-    buffer_reset(&lane->body);
-    json_writer_init(&writer, &lane->body);
+    buffer_reset(&slot->body);
+    json_writer_init(&writer, &slot->body);
     json_begin_array(&writer, NULL);
     for (size_t i = 0; i < many->spec.count; i++)
         many->spec.write(many->spec.context, i, &writer);
     json_end_array(&writer);
-    return send_lane(lane, on_batch, error);
+    return send_call(slot, on_batch, error);
 }
 
-static bool send_single(struct many_lane *lane, char error[DAEMON_ERROR_SIZE])
+static bool send_single(struct many_slot *slot, char error[DAEMON_ERROR_SIZE])
 {
-    struct many *many = lane->many;
+    struct many *many = slot->many;
     struct json_writer writer;
-    lane->index = many->next++;
-    buffer_reset(&lane->body);
-    json_writer_init(&writer, &lane->body);
-    many->spec.write(many->spec.context, lane->index, &writer);
-    return send_lane(lane, on_single, error);
+    slot->index = many->next++;
+    buffer_reset(&slot->body);
+    json_writer_init(&writer, &slot->body);
+    many->spec.write(many->spec.context, slot->index, &writer);
+    return send_call(slot, on_single, error);
 }
 
 static bool send_singles(struct many *many, char error[DAEMON_ERROR_SIZE])
 {
     many->next = 0;
-    for (size_t i = 0; i < MANY_LANES && many->next < many->spec.count; i++) {
-        if (!send_single(&many->lanes[i], error)) {
+    for (size_t i = 0; i < MANY_SLOTS && many->next < many->spec.count; i++) {
+        if (!send_single(&many->slots[i], error)) {
             many_cancel(many);
             return false;
         }
@@ -132,8 +132,8 @@ static void receive_batch(struct many *many, struct json_value array)
 // that is no array leads to single calls, which show whether the daemon works.
 static void on_batch(void *context, const struct daemon_answer *answer)
 {
-    struct many_lane *lane = context;
-    struct many *many = lane->many;
+    struct many_slot *slot = context;
+    struct many *many = slot->many;
     struct json *json = NULL;
     if (answer->body != NULL)
         json = json_parse((const char *)answer->body->data, answer->body->size, LIMIT_RPC_TOKENS);
@@ -151,25 +151,25 @@ static void on_batch(void *context, const struct daemon_answer *answer)
 
 static void on_single(void *context, const struct daemon_answer *answer)
 {
-    struct many_lane *lane = context;
-    struct many *many = lane->many;
+    struct many_slot *slot = context;
+    struct many *many = slot->many;
     char error[DAEMON_ERROR_SIZE] = "";
     struct rpc_reply reply = {0};
     if (answer->body == NULL) {
         end(many, answer->error);
         return;
     }
-    struct json *json = daemon_parse_reply(many->spec.link, answer, "a call", &reply, error);
+    struct json *json = daemon_parse_reply(many->spec.client, answer, "a call", &reply, error);
     if (json == NULL && !reply.is_error) {
         end(many, error);
         return;
     }
-    bool goes_on = receive_reply(many, lane->index, &reply);
+    bool goes_on = receive_reply(many, slot->index, &reply);
     json_free(json);
     if (!goes_on)
         return;
     if (many->taken == many->spec.count)
         end(many, NULL);
-    else if (many->next < many->spec.count && !send_single(lane, error))
+    else if (many->next < many->spec.count && !send_single(slot, error))
         end(many, error);
 }

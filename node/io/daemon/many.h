@@ -5,13 +5,13 @@
 
 #include "node/io/daemon/daemon.h"
 
-#define MANY_LANES     4
+#define MANY_SLOTS     4
 #define MANY_CALLS_MAX 256
 
 struct many;
 
 // One pending HTTP request with the body that it borrows.
-struct many_lane {
+struct many_slot {
     struct many *many;
     struct daemon_call call;
     struct buffer body;
@@ -19,7 +19,7 @@ struct many_lane {
 };
 
 struct many_spec {
-    struct daemon_link *link;
+    struct daemon_client *client;
     bool *has_batch; // of the daemon; set to false if it does not support batches
     size_t count;    // at most MANY_CALLS_MAX
     int64_t timeout_ms;
@@ -36,7 +36,7 @@ struct many_spec {
 
 struct many {
     struct many_spec spec;
-    struct many_lane lanes[MANY_LANES];
+    struct many_slot slots[MANY_SLOTS];
     size_t next;  // next single call to send
     size_t taken; // replies so far
     bool is_seen[MANY_CALLS_MAX];

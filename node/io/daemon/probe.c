@@ -13,7 +13,7 @@ static void clear_error(struct coin_daemon *daemon)
     if (daemon->logged[0] != '\0') {
         daemon->logged[0] = '\0';
         log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon works again",
-                  LOG_TEXT("daemon", daemon->link.shown), LOG_I64("height", daemon->height));
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_I64("height", daemon->height));
     }
 }
 
@@ -23,7 +23,7 @@ static void set_error(struct coin_daemon *daemon, const char *error)
     if (strcmp(daemon->logged, daemon->error) != 0) {
         memcpy(daemon->logged, daemon->error, sizeof(daemon->logged));
         log_event(daemon->backend->env->log, LOG_ERROR, "backend", "coin daemon not usable",
-                  LOG_TEXT("daemon", daemon->link.shown), LOG_TEXT("problem", daemon->error));
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", daemon->error));
     }
 }
 
@@ -121,7 +121,7 @@ static void check_behind(struct coin_daemon *daemon, struct now now)
     snprintf(error, sizeof(error),
              "its tip (height %lld) is behind the tip of %s (height %lld): check its network "
              "connection and its log",
-             (long long)daemon->height, better->link.shown, (long long)better->height);
+             (long long)daemon->height, better->client.shown, (long long)better->height);
     set_error(daemon, error);
 }
 
@@ -152,7 +152,7 @@ static bool read_info(struct coin_daemon *daemon, struct json_value info, char c
     if (is_syncing && !daemon->is_syncing)
         log_event(daemon->backend->env->log, LOG_WARN, "backend",
                   "coin daemon is still downloading the chain",
-                  LOG_TEXT("daemon", daemon->link.shown), LOG_I64("height", daemon->height));
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_I64("height", daemon->height));
     daemon->is_syncing = is_syncing;
     return true;
 }
@@ -167,7 +167,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         snprintf(
             error, sizeof(error),
             "answer of %s to %s lacks chain, blocks or bestblockhash: check that it is a full node",
-            daemon->link.shown, method);
+            daemon->client.shown, method);
         coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
         return;
     }
@@ -176,7 +176,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         snprintf(error, DAEMON_ERROR_SIZE,
                  "%s is on the chain \"%.32s\", but %s %s (\"%s\"): start %s on that chain, or "
                  "correct the URL or the pool file",
-                 daemon->link.shown, chain,
+                 daemon->client.shown, chain,
                  daemon->backend->config.is_aux ? "the auxiliary chain of this pool is"
                                                 : "this pool is on",
                  params->name, params->rpc_chain_names[0], params->daemon_name);
@@ -208,7 +208,7 @@ static void on_probe(void *context, const struct daemon_answer *answer)
     }
     coin_daemon_answered(daemon, &daemon->probe);
     daemon->latency_ms = answer->duration_ms;
-    struct json *json = daemon_parse_reply(&daemon->link, answer, method, &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, error);
     if (json == NULL) {
         coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
         return;

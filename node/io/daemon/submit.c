@@ -34,7 +34,7 @@ struct delivery {
 };
 
 struct submission {
-    LIST_ENTRY(submission) link;
+    LIST_ENTRY(submission) list_entry;
     struct backend *backend;
     struct hash256 hash;
     struct hash256 prev;
@@ -48,7 +48,7 @@ static void free_submission(struct submission *submission)
     for (size_t i = 0; i < LIMIT_DAEMONS; i++)
         daemon_call_cancel(&submission->deliveries[i].call);
     buffer_clear(&submission->body);
-    LIST_REMOVE(submission, link);
+    LIST_REMOVE(submission, list_entry);
     free(submission);
 }
 
@@ -85,7 +85,7 @@ static void settle(struct delivery *delivery, enum block_fate fate, const char *
         backend_watch_block(backend, &submission->hash);
     // The daemon has accepted the block, so it can accept pending blocks that build on it.
     struct submission *child;
-    LIST_FOREACH(child, &backend->submissions, link) {
+    LIST_FOREACH(child, &backend->submissions, list_entry) {
         if (hash_equal(&child->prev, &submission->hash))
             hurry(&child->deliveries[daemon_index(delivery)], net_loop_now(backend->loop).mono);
     }
@@ -113,7 +113,7 @@ static void try_later(struct delivery *delivery, const char *error)
         snprintf(delivery->error, sizeof(delivery->error), "%s", error);
         log_event(backend->env->log, LOG_ERROR, "backend",
                   "found block not accepted yet, submitting it again", LOG_TEXT("hash", hash),
-                  LOG_TEXT("daemon", backend->daemons[daemon_index(delivery)].link.shown),
+                  LOG_TEXT("daemon", backend->daemons[daemon_index(delivery)].client.shown),
                   LOG_TEXT("problem", error));
     }
     delivery->backoff_ms = backoff_next(delivery->backoff_ms, RETRY_FIRST_MS, RETRY_MOST_MS);
@@ -155,7 +155,7 @@ static void read_reason(struct delivery *delivery, const char *reason)
     char error[DAEMON_ERROR_SIZE];
     const struct backend *backend = delivery->submission->backend;
     snprintf(error, sizeof(error), "%s answered %s: %s",
-             backend->daemons[daemon_index(delivery)].link.shown, word->text, word->passing);
+             backend->daemons[daemon_index(delivery)].client.shown, word->text, word->passing);
     delivery->last_answer = word;
     try_later(delivery, error);
 }
@@ -200,7 +200,7 @@ static void on_answer(void *context, const struct daemon_answer *answer)
         try_later(delivery, answer->error);
         return;
     }
-    struct json *json = daemon_parse_reply(&daemon->link, answer, "submitblock", &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, "submitblock", &reply, error);
     if (json != NULL) {
         read_verdict(delivery, &reply);
         json_free(json);
@@ -234,7 +234,7 @@ static bool has_to_wait(const struct delivery *delivery, char error[DAEMON_ERROR
     snprintf(error, DAEMON_ERROR_SIZE,
              "%s is still downloading or reindexing its chain: the block is submitted when it has "
              "finished",
-             daemon->link.shown);
+             daemon->client.shown);
     return true;
 }
 
@@ -252,7 +252,7 @@ static void send_block(struct delivery *delivery)
                                           .answered = on_answer,
                                           .context = delivery};
     delivery->try_at = MONO_NEVER;
-    if (!daemon_call_start(&delivery->call, &daemon->link, &spec, error))
+    if (!daemon_call_start(&delivery->call, &daemon->client, &spec, error))
         try_later(delivery, error);
 }
 
@@ -272,7 +272,7 @@ void backend_submit_block(struct backend *backend, const struct hash256 *hash, c
     submission->hash = *hash;
     submission->prev = header.prev;
     submission->began_at = net_loop_now(backend->loop).mono;
-    LIST_INSERT_HEAD(&backend->submissions, submission, link);
+    LIST_INSERT_HEAD(&backend->submissions, submission, list_entry);
     for (size_t i = 0; i < backend->config.daemons_count; i++) {
         submission->deliveries[i].submission = submission;
         submission->deliveries[i].timeout_ms = backend->config.template_timeout_ms;
@@ -308,7 +308,7 @@ void submit_tick(struct backend *backend, struct now now)
     struct submission *next;
     for (struct submission *at = LIST_FIRST(&backend->submissions); at != NULL; at = next) {
         bool is_done = tick_submission(at, now);
-        next = LIST_NEXT(at, link);
+        next = LIST_NEXT(at, list_entry);
         if (is_done)
             free_submission(at);
     }
@@ -318,7 +318,7 @@ void submit_hurry(struct backend *backend, const struct coin_daemon *daemon)
 {
     struct mono_time now = net_loop_now(backend->loop).mono;
     struct submission *submission;
-    LIST_FOREACH(submission, &backend->submissions, link)
+    LIST_FOREACH(submission, &backend->submissions, list_entry)
         hurry(&submission->deliveries[daemon->index], now);
     backend_wake(backend);
 }
@@ -326,7 +326,7 @@ void submit_hurry(struct backend *backend, const struct coin_daemon *daemon)
 void submit_add_deadlines(const struct backend *backend, struct mono_time *next, struct now now)
 {
     const struct submission *submission;
-    LIST_FOREACH(submission, &backend->submissions, link) {
+    LIST_FOREACH(submission, &backend->submissions, list_entry) {
         deadline_add(next, mono_after(submission->began_at, backend->config.submit_for_ms), now);
         for (size_t i = 0; i < backend->config.daemons_count; i++)
             deadline_add(next, submission->deliveries[i].try_at, now);
@@ -343,7 +343,7 @@ size_t submit_pending_count(const struct backend *backend)
 {
     size_t count = 0;
     const struct submission *submission;
-    LIST_FOREACH(submission, &backend->submissions, link) {
+    LIST_FOREACH(submission, &backend->submissions, list_entry) {
         for (size_t i = 0; i < backend->config.daemons_count; i++)
             count += submission->deliveries[i].is_settled ? 0 : 1;
     }

@@ -72,7 +72,7 @@ static void log_no_longpoll(const struct coin_daemon *daemon, const char *why)
 {
     log_event(daemon->backend->env->log, LOG_WARN, "backend",
               "long-poll not available, polling the tip every second",
-              LOG_TEXT("daemon", daemon->link.shown), LOG_TEXT("reason", why));
+              LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("reason", why));
 }
 
 static void give_up_longpoll(struct backend *backend, const char *why)
@@ -205,22 +205,22 @@ static void accept_template(struct backend *backend, struct template_job *job)
     apply_template(backend, job);
 }
 
-static void describe_job(const struct template_job *job, const struct daemon_link *link,
+static void describe_job(const struct template_job *job, const struct daemon_client *client,
                          char error[DAEMON_ERROR_SIZE])
 {
     if (!job->is_reply || job->reply.is_error) {
-        daemon_describe_reply(link, job->status, "getblocktemplate",
+        daemon_describe_reply(client, job->status, "getblocktemplate",
                               job->is_reply ? &job->reply : NULL, error);
         return;
     }
     if (job->result == TEMPLATE_RULES_UNKNOWN) {
-        daemon_describe_rule(link, job->rule, error);
+        daemon_describe_rule(client, job->rule, error);
         return;
     }
     snprintf(error, DAEMON_ERROR_SIZE,
              "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
-             link->shown, template_result_text(job->result), job->field != NULL ? job->field : "-",
-             job->params->daemon_name, job->params->name);
+             client->shown, template_result_text(job->result),
+             job->field != NULL ? job->field : "-", job->params->daemon_name, job->params->name);
 }
 
 static void receive_job(struct backend *backend, struct template_job *job)
@@ -251,7 +251,7 @@ static void receive_job(struct backend *backend, struct template_job *job)
         return;
     }
     char error[DAEMON_ERROR_SIZE];
-    describe_job(job, &daemon->link, error);
+    describe_job(job, &daemon->client, error);
     bool is_waiting = job->reply.is_error && (job->reply.code == RPC_STILL_SYNCING ||
                                               job->reply.code == RPC_NOT_CONNECTED);
     coin_daemon_fail(daemon, is_waiting ? DAEMON_SYNCING : DAEMON_DOWN, error, true);
@@ -370,7 +370,7 @@ static void request_template(struct backend *backend, struct call_slot *slot)
     json_write_text(writer, NULL, "coinbasevalue");
     json_write_text(writer, NULL, "longpoll");
     json_end_array(writer);
-    daemon_write_rules(&daemon->link, writer);
+    daemon_write_rules(&daemon->client, writer);
     if (is_longpoll)
         json_write_text(writer, "longpollid", backend->templates.longpoll_id);
     json_end_object(writer);

@@ -41,7 +41,7 @@ static bool read_waited(const struct coin_daemon *daemon, const struct daemon_an
     char error[DAEMON_ERROR_SIZE];
     struct rpc_reply reply;
     struct json *json =
-        daemon_parse_reply(&daemon->link, answer, "waitforblockheight", &reply, error);
+        daemon_parse_reply(&daemon->client, answer, "waitforblockheight", &reply, error);
     bool is_good = json != NULL && json_to_i64(json_get(reply.result, "height"), height) &&
                    json_to_text(json_get(reply.result, "hash"), text, sizeof(text)) &&
                    hash_from_display(tip, text);
@@ -110,7 +110,7 @@ static void check_mismatch(struct backend *backend, struct mono_time now)
     if (now.ms - templates->mismatch_since.ms < backend->config.behind_after_ms)
         return;
     snprintf(error, sizeof(error), "the templates of %s do not build on its own tip: restart %s",
-             daemon->link.shown, backend->config.params->daemon_name);
+             daemon->client.shown, backend->config.params->daemon_name);
     coin_daemon_fail(daemon, DAEMON_DOWN, error, true);
 }
 
@@ -148,7 +148,7 @@ static void on_poll(void *context, const struct daemon_answer *answer)
     }
     coin_daemon_answered(daemon, &backend->templates.poll);
     daemon->latency_ms = answer->duration_ms;
-    struct json *json = daemon_parse_reply(&daemon->link, answer, method, &reply, error);
+    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, error);
     if (json == NULL) {
         coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
         return;
@@ -156,8 +156,8 @@ static void on_poll(void *context, const struct daemon_answer *answer)
     bool is_hash = json_to_text(reply.result, text, sizeof(text)) && hash_from_display(&tip, text);
     json_free(json);
     if (!is_hash) {
-        snprintf(error, sizeof(error), "answer of %s to %s is not a block hash", daemon->link.shown,
-                 method);
+        snprintf(error, sizeof(error), "answer of %s to %s is not a block hash",
+                 daemon->client.shown, method);
         coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
         return;
     }

@@ -154,7 +154,7 @@ void watch_tick(struct backend *backend, struct now now)
     struct coin_daemon *daemon = &backend->daemons[backend->active];
     char error[DAEMON_ERROR_SIZE];
     watch->tip_height = backend->templates.current->height - 1;
-    const struct many_spec spec = {.link = &daemon->link,
+    const struct many_spec spec = {.client = &daemon->client,
                                    .has_batch = &daemon->has_batch,
                                    .count = watch->count,
                                    .timeout_ms = backend->config.request_timeout_ms,

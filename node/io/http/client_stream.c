@@ -5,7 +5,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include "node/io/net/lane.h"
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
 #define READS_MAX 64 // in one turn of the loop

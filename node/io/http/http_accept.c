@@ -81,7 +81,7 @@ static size_t count_open(const struct http_core *core, const struct ip *host)
 {
     size_t count = 0;
     const struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link)
+    LIST_FOREACH(at, &core->connections, list_entry)
         count += at->state != HTTP_ENDED && is_from(at, host);
     return count;
 }
@@ -91,7 +91,7 @@ static size_t count_open(const struct http_core *core, const struct ip *host)
 static struct http_connection *find_silent(const struct http_core *core, const struct ip *host)
 {
     struct http_connection *silent = NULL, *at;
-    LIST_FOREACH(at, &core->connections, link) {
+    LIST_FOREACH(at, &core->connections, list_entry) {
         bool is_waiting = at->state == HTTP_READING || at->state == HTTP_SENDING;
         if (is_waiting && is_from(at, host) && (silent == NULL || at->since.ms < silent->since.ms))
             silent = at;

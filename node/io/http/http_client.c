@@ -1,7 +1,7 @@
 #include "node/io/http/http_client.h"
 #include "node/base/limits.h"
 #include "node/io/http/authorities.h"
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -26,7 +26,7 @@ struct http_client {
 
 struct http_exchange {
     struct http_client *client;
-    LIST_ENTRY(http_exchange) link;
+    LIST_ENTRY(http_exchange) list_entry;
     CURL *easy;
     struct curl_slist *headers;
     struct buffer body;
@@ -95,7 +95,7 @@ static void finish(struct http_exchange *exchange, CURLcode code)
     curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
     answer.retry_after_s = retry_after_s;
     curl_multi_remove_handle(exchange->client->multi, exchange->easy);
-    LIST_REMOVE(exchange, link);
+    LIST_REMOVE(exchange, list_entry);
     if (answer.result == HTTP_TLS_FAILED)
         authorities_doubt(exchange->client->authorities);
     if (answer.result == HTTP_OK)
@@ -204,7 +204,7 @@ static struct http_exchange *find_waiting(const struct http_client *client)
 {
     struct http_exchange *exchange = LIST_FIRST(&client->exchanges);
     while (exchange != NULL && !exchange->is_waiting)
-        exchange = LIST_NEXT(exchange, link);
+        exchange = LIST_NEXT(exchange, list_entry);
     return exchange;
 }
 
@@ -365,7 +365,7 @@ struct http_exchange *http_client_start(struct http_client *client, const struct
         free_exchange(exchange);
         return NULL;
     }
-    LIST_INSERT_HEAD(&client->exchanges, exchange, link);
+    LIST_INSERT_HEAD(&client->exchanges, exchange, list_entry);
     return exchange;
 }
 
@@ -374,6 +374,6 @@ void http_exchange_cancel(struct http_exchange *exchange)
     if (exchange == NULL)
         return;
     curl_multi_remove_handle(exchange->client->multi, exchange->easy);
-    LIST_REMOVE(exchange, link);
+    LIST_REMOVE(exchange, list_entry);
     free_exchange(exchange);
 }

@@ -74,7 +74,7 @@ void http_connection_begin(struct http_core *core, struct MHD_Connection *librar
             connection->identity,
             MHD_get_connection_info(library, MHD_CONNECTION_INFO_GNUTLS_SESSION)->tls_session);
     }
-    LIST_INSERT_HEAD(&core->connections, connection, link);
+    LIST_INSERT_HEAD(&core->connections, connection, list_entry);
     core->counts.connections++;
     http_connection_wait(connection, HTTP_READING, HEAD_MS);
 }
@@ -83,7 +83,7 @@ void http_connection_end(struct http_connection *connection)
 {
     struct http_core *core = connection->core;
     http_stream_end(connection);
-    LIST_REMOVE(connection, link);
+    LIST_REMOVE(connection, list_entry);
     core->counts.connections--;
     forget_request(connection);
     http_handshake_end(connection);
@@ -235,7 +235,7 @@ struct http_connection *http_connection_find(const struct http_core *core, uint6
 {
     struct http_connection *at = LIST_FIRST(&core->connections);
     while (at != NULL && at->request.ticket != ticket)
-        at = LIST_NEXT(at, link);
+        at = LIST_NEXT(at, list_entry);
     return at;
 }
 

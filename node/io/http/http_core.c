@@ -27,7 +27,7 @@ static void on_sweep(void *context, struct now now)
 {
     struct http_core *core = context;
     struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link)
+    LIST_FOREACH(at, &core->connections, list_entry)
         http_connection_sweep(at, now);
     sweep_later(core);
 }
@@ -42,7 +42,7 @@ void http_core_turn(struct http_core *core)
         next = mono_after(now.mono, (int64_t)wait_ms);
     // libmicrohttpd 0.9.75 does not request the turns in which it closes a WebSocket.
     const struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link) {
+    LIST_FOREACH(at, &core->connections, list_entry) {
         if (at->state == HTTP_CLOSING || at->state == HTTP_ENDED)
             next = mono_min(next, mono_after(now.mono, END_MS));
     }
@@ -73,7 +73,7 @@ static void on_flush(void *context, struct now now)
     struct http_connection *at;
     (void)now;
     core->is_flush_due = false;
-    LIST_FOREACH(at, &core->connections, link)
+    LIST_FOREACH(at, &core->connections, list_entry)
         http_stream_flush(at);
 }
 
@@ -91,7 +91,7 @@ void http_core_publish(struct http_core *core, uint32_t kind, struct http_messag
 {
     bool is_any = false;
     struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link) {
+    LIST_FOREACH(at, &core->connections, list_entry) {
         if (at->stream == NULL || (at->stream->kinds & kind) == 0)
             continue;
         http_stream_add(at, message, false);
@@ -113,7 +113,7 @@ void http_core_send(struct http_core *core, uint64_t ticket, struct http_message
 void http_core_end_streams(struct http_core *core)
 {
     struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link) {
+    LIST_FOREACH(at, &core->connections, list_entry) {
         if (at->stream == NULL)
             continue;
         core->counts.dropped++;
@@ -126,7 +126,7 @@ void http_core_counts(const struct http_core *core, struct http_server_counts *c
     *counts = core->counts;
     counts->refused += net_listener_refused_count(core->listener);
     const struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link)
+    LIST_FOREACH(at, &core->connections, list_entry)
         counts->answering += at->state == HTTP_SENDING;
 }
 
@@ -286,7 +286,7 @@ void http_core_close(struct http_core *core)
     if (core == NULL)
         return;
     struct http_connection *at;
-    LIST_FOREACH(at, &core->connections, link)
+    LIST_FOREACH(at, &core->connections, list_entry)
         http_connection_drop(at);
     http_sockets_close(core);
     if (core->poll != NULL)

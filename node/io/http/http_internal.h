@@ -5,7 +5,7 @@
 #include <arpa/inet.h>
 #include "node/base/ring.h"
 #include "node/io/http/http_server.h"
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/io/net/tls.h"
 #include "node/io/http/web_socket.h"
 
@@ -47,7 +47,7 @@ struct http_stream {
 
 struct http_connection {
     struct http_core *core;
-    LIST_ENTRY(http_connection) link;
+    LIST_ENTRY(http_connection) list_entry;
     struct MHD_Connection *library; // the library's object
     int descriptor;                 // owned by the library
     struct ip host;                 // of the client: see ip_host

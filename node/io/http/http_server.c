@@ -9,7 +9,7 @@
 #include <sys/resource.h>
 #include "node/base/memory.h"
 #include "node/io/http/http_internal.h"
-#include "node/io/net/thread.h"
+#include "node/base/thread.h"
 
 #define TURN_REQUESTS 4     // in one turn of the owner's loop, which also serves miners
 #define ENTRIES_MAX   65536 // limit of pending entries; above it, all streams are closed
@@ -28,7 +28,7 @@ enum entry_kind {
 };
 
 struct http_entry {
-    STAILQ_ENTRY(http_entry) link;
+    STAILQ_ENTRY(http_entry) list_entry;
     enum entry_kind kind;
     uint64_t ticket;
     union {
@@ -71,7 +71,7 @@ static struct http_entry *queue_take(struct http_queue *queue)
 {
     struct http_entry *entry = STAILQ_FIRST(queue);
     if (entry != NULL)
-        STAILQ_REMOVE_HEAD(queue, link);
+        STAILQ_REMOVE_HEAD(queue, list_entry);
     return entry;
 }
 
@@ -88,7 +88,7 @@ static void send_to_core(struct http_server *server, struct http_entry *entry)
     pthread_mutex_lock(&server->mutex);
     server->answers += entry->kind == ENTRY_ANSWER;
     bool is_first = STAILQ_EMPTY(&server->to_core);
-    STAILQ_INSERT_TAIL(&server->to_core, entry, link);
+    STAILQ_INSERT_TAIL(&server->to_core, entry, list_entry);
     server->to_core_count++;
     pthread_mutex_unlock(&server->mutex);
     if (is_first)
@@ -110,7 +110,7 @@ static void send_to_owner(struct http_server *server, struct http_entry *entry)
     refresh_counts(server, 0); // first, because the owner may read them at once
     pthread_mutex_lock(&server->mutex);
     bool is_first = STAILQ_EMPTY(&server->to_owner);
-    STAILQ_INSERT_TAIL(&server->to_owner, entry, link);
+    STAILQ_INSERT_TAIL(&server->to_owner, entry, list_entry);
     pthread_mutex_unlock(&server->mutex);
     if (is_first)
         net_wake_send(server->wake);
@@ -356,7 +356,7 @@ static bool open_core(struct http_server *server, char error[HTTP_SERVER_ERROR_S
         return false;
     server->port = net_listener_port(server->core->listener);
     net_loop_each_turn(server->core_loop, on_core_turn, server);
-    server->has_thread = net_thread_start(&server->thread, run_core, server);
+    server->has_thread = thread_start(&server->thread, run_core, server);
     return server->has_thread;
 }
 

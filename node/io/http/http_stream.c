@@ -104,7 +104,7 @@ struct http_socket {
     struct net_connection *socket;
     struct MHD_UpgradeResponseHandle *handover; // to be returned to the library; NULL afterwards
     bool is_relayed; // with TLS: the library copies between the socket pair and the client
-    LIST_ENTRY(http_socket) link;
+    LIST_ENTRY(http_socket) list_entry;
 };
 
 static void send_now(struct http_connection *connection, const struct buffer *out)
@@ -189,7 +189,7 @@ static void give_back(struct http_socket *socket)
         return;
     MHD_upgrade_action(socket->handover, MHD_UPGRADE_ACTION_CLOSE);
     socket->handover = NULL;
-    LIST_REMOVE(socket, link);
+    LIST_REMOVE(socket, list_entry);
 }
 
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
@@ -234,7 +234,7 @@ static void take_over(void *context, struct MHD_Connection *library, void *reque
     socket->connection = connection;
     socket->handover = handover;
     socket->is_relayed = connection->identity != NULL;
-    LIST_INSERT_HEAD(&core->sockets, socket, link);
+    LIST_INSERT_HEAD(&core->sockets, socket, list_entry);
     connection->stream->socket = socket;
     receive(socket, (const uint8_t *)extra, extra_size); // bytes that the library has already read
     http_stream_flush(connection);
@@ -250,7 +250,7 @@ static bool is_one_too_many(const struct http_connection *connection)
 {
     size_t count = 0;
     const struct http_connection *at;
-    LIST_FOREACH(at, &connection->core->connections, link)
+    LIST_FOREACH(at, &connection->core->connections, list_entry)
         count += at->stream != NULL && ip_equal(&at->host, &connection->host);
     return connection->core->counts.streams >= HTTP_STREAMS_MAX ||
            (!connection->request.is_loopback && count >= STREAMS_PER_ADDRESS);

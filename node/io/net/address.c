@@ -1,4 +1,4 @@
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>

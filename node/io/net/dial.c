@@ -1,4 +1,4 @@
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include <stdlib.h>
 #include <string.h>
 #include <sys/un.h>

@@ -5,8 +5,8 @@
 #include <sys/queue.h>
 #include <sys/resource.h>
 #include "node/base/memory.h"
-#include "node/io/net/internal.h"
-#include "node/io/net/thread.h"
+#include "node/io/net/uv_state.h"
+#include "node/base/thread.h"
 
 #define NICENESS 4 // of low priority: after the event loop, before web pages (http_server.c)
 
@@ -239,7 +239,7 @@ struct net_lane *net_lane_new(const struct net_lane_options *options)
     lane->users_count = 1;
     pthread_mutex_init(&lane->mutex, NULL);
     pthread_cond_init(&lane->has_work, NULL);
-    net_thread_condition_init(&lane->has_ended);
+    thread_condition_init(&lane->has_ended);
     for (size_t i = 0; i < CALL_STATES_COUNT; i++)
         TAILQ_INIT(&lane->calls[i]);
     if (options->loop != NULL)
@@ -257,7 +257,7 @@ static bool provide_thread(struct net_lane *lane)
         return true;
     struct lane_thread *thread = &lane->threads[lane->threads_count];
     thread->lane = lane;
-    if (net_thread_start(&thread->id, run_thread, thread)) {
+    if (thread_start(&thread->id, run_thread, thread)) {
         lane->threads_count++;
         lane->users_count++;
     }
@@ -296,7 +296,7 @@ bool net_lane_submit(struct net_lane *lane, const struct net_task *task)
 // Needs the mutex. A closed lane starts no waiting task.
 static bool await_calls(struct net_lane *lane, int64_t wait_ms)
 {
-    struct timespec until = net_thread_after(wait_ms > 0 ? wait_ms : 0);
+    struct timespec until = thread_after_us(wait_ms > 0 ? (uint64_t)wait_ms * 1000 : 0);
     int result = wait_ms == 0 ? ETIMEDOUT : 0;
     for (;;) {
         size_t count = lane->is_closed ? lane->counts[CALL_RUNNING] : count_unfinished(lane);

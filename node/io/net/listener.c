@@ -1,4 +1,4 @@
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include <assert.h>
 #include <errno.h>
 #include <signal.h>
@@ -101,7 +101,7 @@ void net_loop_free(struct net_loop *loop)
     for (size_t i = 0; loop->has_signals && i < 3; i++)
         uv_close((uv_handle_t *)&loop->signals.handles[i], NULL);
     struct net_connection *at;
-    LIST_FOREACH(at, &loop->connections, link)
+    LIST_FOREACH(at, &loop->connections, list_entry)
         net_connection_fail(at, "shutting down");
     // Runs until all handles are closed and all requests are completed.
     while (uv_run(&loop->uv, UV_RUN_DEFAULT) != 0) {

@@ -1,6 +1,6 @@
 // The event loop of a program: time, timers, signals and wake-ups from other threads. One thread
 // runs it and owns its objects; only net_wake_send may be called from other threads. Callbacks run
-// in a later turn, never inside a call made by their receiver. node/io/net is the only folder that
+// in a later turn, never inside a call made by their receiver. node/io is the only layer that
 // uses libuv.
 #ifndef SHOAL_NODE_IO_NET_LOOP_H
 #define SHOAL_NODE_IO_NET_LOOP_H

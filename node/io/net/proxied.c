@@ -2,7 +2,7 @@
 // has been read.
 #include <stdlib.h>
 #include <string.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/io/net/proxy_header.h"
 #include "node/base/memory.h"
 

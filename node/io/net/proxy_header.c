@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 #include <string.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 
 #define TEXT_SIZE_MAX PROXY_HEADER_START_SIZE // including the line end
 #define HEAD_SIZE     16                      // of version 2, before the addresses

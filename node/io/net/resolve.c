@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
 struct net_resolve {

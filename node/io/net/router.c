@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 
 #define DISCOVERY_MS 2000
 #define TIME_TO_LIVE 2

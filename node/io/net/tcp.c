@@ -1,4 +1,4 @@
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include <assert.h>
 #include <fcntl.h>
 #include <netinet/in.h>
@@ -29,7 +29,7 @@ struct net_connection *net_connection_new(struct net_loop *loop, size_t send_byt
     connection->loop = loop;
     connection->send_bytes_max = send_bytes_max > 0 ? send_bytes_max : SEND_BYTES_DEFAULT;
     connection->state = CONNECTION_DIALING;
-    LIST_INSERT_HEAD(&loop->connections, connection, link);
+    LIST_INSERT_HEAD(&loop->connections, connection, list_entry);
     return connection;
 }
 
@@ -40,7 +40,7 @@ static void on_handle_closed(uv_handle_t *handle)
         net_listener_forget(connection->listener);
     if (connection->events != NULL)
         connection->events->closed(connection->context, connection, connection->reason);
-    LIST_REMOVE(connection, link);
+    LIST_REMOVE(connection, list_entry);
     free(connection);
 }
 

@@ -6,7 +6,7 @@
 #include <sys/ioctl.h>
 #include <termios.h>
 #include <unistd.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
 #define COLUMNS_USUAL 80

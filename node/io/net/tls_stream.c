@@ -4,7 +4,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include "node/base/bytes.h"
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/io/net/lane.h"
 #include "node/base/memory.h"
 

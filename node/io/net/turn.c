@@ -3,7 +3,7 @@
 // have sent meanwhile is held in a queue: first come, first served.
 #include <stdlib.h>
 #include <string.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
 #define PATIENT_SIZE 1024 // ten shares, or as many new channels of Stratum V2

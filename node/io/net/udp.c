@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/io/net/inherited.h"
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
 // Size of the kernel's receive queue.

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include "node/io/net/lane.h"
 #include "node/io/net/inherited.h"
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
 #define WAIT_MS       500   // of the running loop

@@ -107,7 +107,7 @@ static void full_book_gives_up_strangers_of_its_largest_network(void **state)
     for (unsigned n = 0; n < PEERS_BOOK_MAX; n++)
         count += hear(&pool, n, 1, host(20, (uint8_t)(n / 64), (uint8_t)(n % 64), 1));
     assert_int_equal(count, PEERS_BOOK_MAX);
-    // Honest nodes from other networks still get a place.
+    // Honest nodes from other networks still get a slot.
     for (unsigned n = 0; n < 100; n++)
         assert_true(hear(&pool, 5000 + n, 1, host(30, (uint8_t)n, 1, 1)));
     assert_int_equal(peers_book_count(pool.peers), PEERS_BOOK_MAX);

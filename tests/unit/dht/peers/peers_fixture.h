@@ -159,10 +159,10 @@ static inline unsigned number_of(const struct transport_key *key)
     return key->bytes[1] + 256u * key->bytes[2];
 }
 
-static inline enum peer_place place_of(const struct pool *pool, uint32_t peer)
+static inline enum peer_role role_of(const struct pool *pool, uint32_t peer)
 {
     struct peers_view view;
-    return peers_view(pool->peers, peer, &view) ? view.place : PEER_PLACE_NONE;
+    return peers_view(pool->peers, peer, &view) ? view.role : PEER_ROLE_NONE;
 }
 
 static inline bool is_there(const struct pool *pool, uint32_t peer)
@@ -171,12 +171,12 @@ static inline bool is_there(const struct pool *pool, uint32_t peer)
     return peers_view(pool->peers, peer, &view);
 }
 
-// Number of our connections with this place.
-static inline size_t count_places(const struct pool *pool, enum peer_place place)
+// Number of our connections with this role.
+static inline size_t count_roles(const struct pool *pool, enum peer_role role)
 {
     size_t count = 0;
     for (uint32_t peer = 1; peer <= pool->last_peer; peer++)
-        count += is_there(pool, peer) && place_of(pool, peer) == place;
+        count += is_there(pool, peer) && role_of(pool, peer) == role;
     return count;
 }
 

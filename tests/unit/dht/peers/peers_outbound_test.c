@@ -8,9 +8,9 @@ static void nearest_of_24_stay_with_random_ones(void **state)
     hear_many(&pool, 0, 200);
     size_t dropped = settle(&pool);
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
-    assert_int_equal(count_places(&pool, PEER_PLACE_NEAR), PEERS_NEAREST);
-    // Without a last run, its places are filled by random peers.
-    assert_int_equal(count_places(&pool, PEER_PLACE_RANDOM), PEERS_RANDOM + PEERS_KEPT);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_NEAR), PEERS_NEAREST);
+    // Without a last run, its slots are filled by random peers.
+    assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), PEERS_RANDOM + PEERS_KEPT);
     assert_int_equal(dropped, PEERS_TRIED - PEERS_NEAREST);
     assert_int_equal(pool.last_peer, PEERS_TRIED + PEERS_RANDOM + PEERS_KEPT);
     pool_close(&pool);
@@ -33,14 +33,14 @@ static void near_ones_are_the_nearest(void **state)
         }
         if (!dial_one(&pool, &dial, &peer))
             continue;
-        is_tried[number_of(&dial.key)] = dial.place == PEER_PLACE_TRIED;
+        is_tried[number_of(&dial.key)] = dial.role == PEER_ROLE_TRIED;
         peers_round_trip(pool.peers, peer, number_of(&dial.key) + 1);
     }
     for (unsigned n = 0; n < 200; n++) {
         struct peers_view view;
         bool is_near = false;
         for (peer = 1; peer <= pool.last_peer; peer++)
-            is_near |= peers_view(pool.peers, peer, &view) && view.place == PEER_PLACE_NEAR &&
+            is_near |= peers_view(pool.peers, peer, &view) && view.role == PEER_ROLE_NEAR &&
                        number_of(&view.connection.key) == n;
         if (is_tried[n])
             assert_true(is_near == (nearer++ < PEERS_NEAREST));
@@ -106,8 +106,8 @@ static void few_are_tried_at_once(void **state)
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 100);
     while (peers_next_dial(pool.peers, pool.now, &dial)) {
-        random += dial.place == PEER_PLACE_RANDOM;
-        tried += dial.place == PEER_PLACE_TRIED;
+        random += dial.role == PEER_ROLE_RANDOM;
+        tried += dial.role == PEER_ROLE_TRIED;
     }
     assert_int_equal(random, PEERS_RANDOM + PEERS_KEPT);
     assert_int_equal(tried, 4);
@@ -137,7 +137,7 @@ static void who_answers_no_ping_is_no_near_one(void **state)
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
     for (peer = 1; peer <= pool.last_peer; peer++) {
         struct peers_view view;
-        if (peers_view(pool.peers, peer, &view) && view.place == PEER_PLACE_NEAR)
+        if (peers_view(pool.peers, peer, &view) && view.role == PEER_ROLE_NEAR)
             assert_int_not_equal(view.round_trip_ms, 0);
     }
     pool_close(&pool);
@@ -235,14 +235,14 @@ static void fixed_peers_come_first_and_stay(void **state)
     assert_true(peers_add_fixed(pool.peers, &endpoint, &key));
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
     assert_memory_equal(&dial.key, &key, sizeof key);
-    assert_int_equal(dial.place, PEER_PLACE_SEED);
+    assert_int_equal(dial.role, PEER_ROLE_SEED);
     assert_false(dial.has_id);
     peers_failed(pool.peers, &dial.key, pool.now);
     settle(&pool);
-    assert_int_equal(count_places(&pool, PEER_PLACE_SEED), 0);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_SEED), 0);
     pool_wait(&pool, PEERS_RETRY_MIN_MS);
     assert_true(dial_one(&pool, &dial, &peer));
-    assert_int_equal(dial.place, PEER_PLACE_SEED);
+    assert_int_equal(dial.role, PEER_ROLE_SEED);
     peers_round_trip(pool.peers, peer, 1000); // the slowest of all
     for (unsigned i = 0; i < 20; i++) {
         settle(&pool);
@@ -253,7 +253,7 @@ static void fixed_peers_come_first_and_stay(void **state)
     // After a long connection, the peer is dialled again at once.
     peers_closed(pool.peers, peer, pool.now);
     assert_true(dial_one(&pool, &dial, &peer));
-    assert_int_equal(dial.place, PEER_PLACE_SEED);
+    assert_int_equal(dial.role, PEER_ROLE_SEED);
     for (unsigned n = 1; n < PEERS_FIXED_MAX; n++) {
         key = key_of(500 + n);
         assert_true(peers_add_fixed(pool.peers, &endpoint, &key));
@@ -268,7 +268,7 @@ static uint32_t all_but_one_deliver(struct pool *pool, unsigned count, uint32_t 
 {
     uint32_t idle = 0;
     for (uint32_t peer = first; peer <= pool->last_peer; peer++) {
-        if (place_of(pool, peer) == PEER_PLACE_RANDOM && idle == 0) {
+        if (role_of(pool, peer) == PEER_ROLE_RANDOM && idle == 0) {
             idle = peer;
             continue;
         }
@@ -298,7 +298,7 @@ static void worst_random_one_is_rotated_every_ten_minutes(void **state)
     assert_false(peers_next_drop(pool.peers, pool.now, &dropped));
     settle(&pool);
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
-    assert_int_equal(count_places(&pool, PEER_PLACE_RANDOM), PEERS_RANDOM + PEERS_KEPT);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), PEERS_RANDOM + PEERS_KEPT);
     // Only recent deliveries count: the new peer delivers one.
     idle = all_but_one_deliver(&pool, 1, idle + 1);
     assert_true(idle < pool.last_peer);
@@ -348,7 +348,7 @@ static void rotated_one_rests_for_an_hour(void **state)
         pool_wait(&pool, PEERS_ROTATE_MS);
         for (uint32_t p = 1; p <= pool.last_peer; p++) {
             struct peers_view view;
-            if (peers_view(pool.peers, p, &view) && view.place == PEER_PLACE_RANDOM &&
+            if (peers_view(pool.peers, p, &view) && view.role == PEER_ROLE_RANDOM &&
                 view.round_trip_ms > before.round_trip_ms)
                 before = view;
         }
@@ -376,7 +376,7 @@ static void nobody_goes_where_no_more_than_eight_are(void **state)
     pool_open(&pool, NULL);
     hear_many(&pool, 0, 9);
     while (dial_one(&pool, &dial, &peer)) {
-        if (dial.place == PEER_PLACE_RANDOM)
+        if (dial.role == PEER_ROLE_RANDOM)
             random = peer;
     }
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), 9);
@@ -384,7 +384,7 @@ static void nobody_goes_where_no_more_than_eight_are(void **state)
     for (peer = 1; peer <= 9; peer++)
         peers_round_trip(pool.peers, peer, peer);
     assert_int_equal(settle(&pool), 0);
-    assert_int_equal(count_places(&pool, PEER_PLACE_TRIED), 1);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_TRIED), 1);
     pool_close(&pool);
 }
 
@@ -397,13 +397,13 @@ static void lost_near_one_is_replaced_by_the_next_nearest(void **state)
     settle(&pool);
     pool_wait(&pool, PEERS_RETRY_MIN_MS);
     for (uint32_t peer = 1; peer <= pool.last_peer; peer++) {
-        if (place_of(&pool, peer) != PEER_PLACE_NEAR)
+        if (role_of(&pool, peer) != PEER_ROLE_NEAR)
             continue;
         peers_closed(pool.peers, peer, pool.now);
         break;
     }
     settle(&pool);
-    assert_int_equal(count_places(&pool, PEER_PLACE_NEAR), PEERS_NEAREST);
+    assert_int_equal(count_roles(&pool, PEER_ROLE_NEAR), PEERS_NEAREST);
     assert_int_equal(peers_count(pool.peers, PEER_OUTBOUND), PEERS_OUTBOUND);
     pool_close(&pool);
 }
@@ -441,7 +441,7 @@ static void lost_ones_are_called_in_turns(void **state)
     // Their records have expired, but a connection will prove their identity.
     pool_wait(&pool, 3 * 3600000);
     assert_true(dial_one(&pool, &dial, &peers[0]));
-    assert_int_equal(place_of(&pool, peers[0]), PEER_PLACE_RANDOM);
+    assert_int_equal(role_of(&pool, peers[0]), PEER_ROLE_RANDOM);
     // A node that disconnects us at once is not lost; only the other two are dialled in turn.
     unsigned rude = number_of(&dial.key);
     peers_closed(pool.peers, peers[0], pool.now);

@@ -70,7 +70,7 @@ static void best_peers_of_the_last_run_are_called_first(void **state)
     unsigned found = 0;
     for (unsigned i = 0; i < 3; i++) {
         assert_true(peers_next_dial(pool.peers, pool.now, &dial));
-        assert_true((dial.place == PEER_PLACE_KEPT) == (i < PEERS_KEPT));
+        assert_true((dial.role == PEER_ROLE_KEPT) == (i < PEERS_KEPT));
         int index = index_of(&nodes, &dial.key);
         found += index == best[0] || index == best[1];
         assert_memory_equal(&dial.id, &nodes.identities[index].id, sizeof dial.id);
@@ -100,7 +100,7 @@ static void after_a_long_sleep_only_the_best_are_left_and_told_to_nobody(void **
     buffer_init(&told, 1 << 16);
     assert_int_equal(peers_sample(pool.peers, 16, pool.now, &told), 0);
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
-    assert_int_equal(dial.place, PEER_PLACE_KEPT);
+    assert_int_equal(dial.role, PEER_ROLE_KEPT);
     // A node that does not answer then is removed.
     peers_failed(pool.peers, &dial.key, pool.now);
     hear_many(&pool, 100, 1);
@@ -211,7 +211,7 @@ static void who_called_us_is_not_kept_for_it(void **state)
     assert_int_equal(peers_book_count(pool.peers), NODES);
     struct peers_dial dial;
     assert_true(peers_next_dial(pool.peers, pool.now, &dial));
-    assert_int_equal(dial.place, PEER_PLACE_RANDOM);
+    assert_int_equal(dial.role, PEER_ROLE_RANDOM);
     buffer_clear(&saved);
     pool_close(&pool);
 }

@@ -16,7 +16,7 @@ static enum peers_admission open_at(struct pool *pool, unsigned n, uint32_t peer
 // Nodes 1 and 2 dialled each other at the same time, connections 1 and 2. Returns which one node
 // `self` keeps if the handshakes end in this order.
 static uint32_t kept_connection(unsigned self, uint32_t first, uint32_t second,
-                                enum peer_place *place)
+                                enum peer_role *role)
 {
     struct pool pool;
     struct peers_config config = {.own = id_of(self)};
@@ -34,7 +34,7 @@ static uint32_t kept_connection(unsigned self, uint32_t first, uint32_t second,
     assert_int_equal(admission, kept == second ? PEERS_DUPLICATE_EVICTS : PEERS_DUPLICATE);
     if (kept == second)
         assert_int_equal(evicted, first);
-    *place = place_of(&pool, kept);
+    *role = role_of(&pool, kept);
     assert_false(peers_next_dial(pool.peers, pool.now, &dial));
     pool_close(&pool);
     return kept;
@@ -46,12 +46,12 @@ static void both_sides_keep_the_same_connection_in_all_orders(void **state)
     struct node_id ids[] = {id_of(1), id_of(2)};
     uint32_t expected = hash_compare(&ids[0].hash, &ids[1].hash) < 0 ? 1 : 2;
     for (unsigned self = 1; self <= 2; self++) {
-        enum peer_place place;
-        assert_int_equal(kept_connection(self, 1, 2, &place), expected);
-        // It fills the place that the node was dialled for, whichever connection stays.
-        assert_int_equal(place, PEER_PLACE_RANDOM);
-        assert_int_equal(kept_connection(self, 2, 1, &place), expected);
-        assert_int_equal(place, PEER_PLACE_RANDOM);
+        enum peer_role role;
+        assert_int_equal(kept_connection(self, 1, 2, &role), expected);
+        // It fills the slot that the node was dialled for, whichever connection stays.
+        assert_int_equal(role, PEER_ROLE_RANDOM);
+        assert_int_equal(kept_connection(self, 2, 1, &role), expected);
+        assert_int_equal(role, PEER_ROLE_RANDOM);
     }
 }
 
@@ -83,7 +83,7 @@ static void duplicates_end_alike_where_the_called_one_is_not_known(void **state)
             assert_true(peers_view(pool.peers, kept[self - 1], &view));
             assert_memory_equal(&view.connection.id, &id,
                                 sizeof id); // taken from the other connection
-            assert_int_equal(view.place, PEER_PLACE_SEED);
+            assert_int_equal(view.role, PEER_ROLE_SEED);
             pool_close(&pool);
         }
         assert_int_equal(kept[0], kept[1]);
@@ -129,13 +129,13 @@ static void duplicates_do_not_fill_inbound_places_beyond_their_number(void **sta
         unsigned n = number_of(&dial.key);
         assert_int_equal(call_us(&pool, n, apart(n), &evicted), PEERS_DUPLICATE_EVICTS);
         assert_int_equal(evicted, peer);
-        assert_int_equal(place_of(&pool, pool.last_peer), PEER_PLACE_RANDOM);
+        assert_int_equal(role_of(&pool, pool.last_peer), PEER_ROLE_RANDOM);
     }
     assert_int_equal(peers_count(pool.peers, PEER_INBOUND), 16);
     // These five count as outbound: they use no inbound slot and cannot be evicted.
     for (unsigned n = 111; n < 200; n++) {
         call_us(&pool, n, apart(n), &evicted);
-        assert_int_equal(count_places(&pool, PEER_PLACE_RANDOM), 5);
+        assert_int_equal(count_roles(&pool, PEER_ROLE_RANDOM), 5);
         assert_int_equal(peers_count(pool.peers, PEER_INBOUND), 16);
     }
     pool_close(&pool);

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include <sodium.h>
+#include "dht/transport/frame.h"
 #include "dht/transport/noise.h"
 #include "node/base/hex.h"
 

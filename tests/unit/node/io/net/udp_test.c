@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/io/net/internal.h"
+#include "node/io/net/uv_state.h"
 
 #define GUARD_MS 5000
 

@@ -1,8 +1,8 @@
-#include "node/io/net/thread.h"
+#include "node/base/thread.h"
 #include <signal.h>
 #include <stddef.h>
 
-bool net_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
+bool thread_start(pthread_t *thread, void *(*run)(void *), void *context)
 {
     static const int faults[] = {SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT};
     sigset_t blocked, before;
@@ -15,7 +15,7 @@ bool net_thread_start(pthread_t *thread, void *(*run)(void *), void *context)
     return is_started;
 }
 
-void net_thread_condition_init(pthread_cond_t *condition)
+void thread_condition_init(pthread_cond_t *condition)
 {
     pthread_condattr_t attributes;
     pthread_condattr_init(&attributes);
@@ -24,12 +24,16 @@ void net_thread_condition_init(pthread_cond_t *condition)
     pthread_condattr_destroy(&attributes);
 }
 
-struct timespec net_thread_after(int64_t ms)
+uint64_t thread_clock_us(void)
 {
     struct timespec time;
     clock_gettime(CLOCK_MONOTONIC, &time);
-    int64_t ns = time.tv_nsec + ms % 1000 * 1000000;
-    time.tv_sec += ms / 1000 + ns / 1000000000;
-    time.tv_nsec = ns % 1000000000;
-    return time;
+    return (uint64_t)time.tv_sec * 1000000 + (uint64_t)time.tv_nsec / 1000;
+}
+
+struct timespec thread_after_us(uint64_t us)
+{
+    uint64_t at = thread_clock_us() + us;
+    return (struct timespec){.tv_sec = (time_t)(at / 1000000),
+                             .tv_nsec = (long)(at % 1000000) * 1000};
 }

@@ -1,6 +1,8 @@
-// Internal state of the loop, shared by the files of node/io/net; not included elsewhere.
-#ifndef SHOAL_NODE_IO_NET_INTERNAL_H
-#define SHOAL_NODE_IO_NET_INTERNAL_H
+// The loop and its connections as libuv has them. For the files of node/io/net, and for those of
+// node/io/http that put the sockets of libcurl and libmicrohttpd on the loop. Other layers use
+// loop.h and tcp.h.
+#ifndef SHOAL_NODE_IO_NET_UV_STATE_H
+#define SHOAL_NODE_IO_NET_UV_STATE_H
 
 #include <sys/queue.h>
 #include <uv.h>
@@ -57,7 +59,7 @@ struct net_connection {
         uv_pipe_t pipe;
     } uv;
     struct net_loop *loop;
-    LIST_ENTRY(net_connection) link;
+    LIST_ENTRY(net_connection) list_entry;
     const struct net_connection_events *events; // NULL before net_connection_begin
     void *context;
     struct net_listener *listener; // NULL for an outbound connection
