@@ -48,18 +48,18 @@ struct template_parents {
 
 // Writes the indices of the parents of a transaction, each once.
 static void write_depends(struct json_writer *out, const struct mempool *mempool,
-                          struct template_parents *places, const struct pool_tx *pool_tx)
+                          struct template_parents *indexes, const struct pool_tx *pool_tx)
 {
-    size_t child = places[pool_tx->position].own;
+    size_t child = indexes[pool_tx->position].own;
     json_begin_array(out, "depends");
     struct tx_inputs walk = tx_inputs_begin(&pool_tx->tx);
     struct tx_input input;
     while (tx_inputs_next(&walk, &input)) {
         const struct pool_tx *parent = mempool_find(mempool, &input.txid);
-        if (parent == NULL || places[parent->position].child == child)
+        if (parent == NULL || indexes[parent->position].child == child)
             continue;
-        places[parent->position].child = child;
-        json_write_u64(out, NULL, places[parent->position].own);
+        indexes[parent->position].child = child;
+        json_write_u64(out, NULL, indexes[parent->position].own);
     }
     json_end_array(out);
 }
@@ -67,25 +67,25 @@ static void write_depends(struct json_writer *out, const struct mempool *mempool
 static void write_transactions(struct rpc_call *call, const struct template *template)
 {
     const struct mempool *mempool = call->daemon->mempool;
-    struct template_parents *places = memory_new(mempool_count(mempool), sizeof *places);
+    struct template_parents *indexes = memory_new(mempool_count(mempool), sizeof *indexes);
     struct json_writer *out = &call->result;
     json_begin_array(out, "transactions");
     for (size_t i = 0; i < template->txs_count; i++) {
         const struct pool_tx *pool_tx = template->txs[i];
         const struct tx_summary *summary = &pool_tx->tx.summary;
-        places[pool_tx->position].own = i + 1;
+        indexes[pool_tx->position].own = i + 1;
         json_begin_object(out, NULL);
         json_write_hex(out, "data", pool_tx->tx.bytes, summary->size);
         rpc_write_hash(out, "txid", &summary->txid);
         rpc_write_hash(out, "hash", &summary->wtxid);
-        write_depends(out, mempool, places, pool_tx);
+        write_depends(out, mempool, indexes, pool_tx);
         json_write_u64(out, "fee", pool_tx->fee);
         json_write_u64(out, "sigops", pool_tx->sigop_cost / sigop_scale(template));
         json_write_u64(out, "weight", tx_weight(summary));
         json_end_object(out);
     }
     json_end_array(out);
-    free(places);
+    free(indexes);
 }
 
 static void write_text_array(struct json_writer *out, const char *name, const char *const *texts,

@@ -63,7 +63,7 @@ static void open_miner(struct miner *miner, const struct miner_settings *setting
     limiter_init(&miner->limiter, settings->hashrate, clock_mono_ns());
     miner->clients = memory_new(settings->connections, sizeof(struct miner_client *));
     miner->working = memory_new(settings->connections, sizeof *miner->working);
-    miner->places = memory_new(settings->connections, sizeof *miner->places);
+    miner->positions = memory_new(settings->connections, sizeof *miner->positions);
     miner->dirty = memory_new(settings->connections, sizeof *miner->dirty);
     miner->is_dirty = memory_new(settings->connections, sizeof *miner->is_dirty);
     miner->wake_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
@@ -114,7 +114,7 @@ int main(int argc, char **argv)
         miner_client_free(miner.clients[i]);
     free(miner.clients);
     free(miner.working);
-    free(miner.places);
+    free(miner.positions);
     free(miner.dirty);
     free(miner.is_dirty);
     close(miner.wake_fd);

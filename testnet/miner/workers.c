@@ -48,7 +48,7 @@ static void wait_until(struct miner *miner, int64_t ns)
 
 void workers_add_client(struct miner *miner, size_t client)
 {
-    miner->places[client] = miner->working_count;
+    miner->positions[client] = miner->working_count;
     miner->working[miner->working_count++] = client;
     pthread_cond_broadcast(&miner->changed);
 }
@@ -56,8 +56,8 @@ void workers_add_client(struct miner *miner, size_t client)
 void workers_remove_client(struct miner *miner, size_t client)
 {
     size_t last = miner->working[--miner->working_count];
-    miner->working[miner->places[client]] = last;
-    miner->places[last] = miner->places[client];
+    miner->working[miner->positions[client]] = last;
+    miner->positions[last] = miner->positions[client];
 }
 
 // Takes a task from the next client; SIZE_MAX if none has work.

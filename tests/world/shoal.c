@@ -269,10 +269,15 @@ static struct process *running(const struct shoal *shoal)
     return shoal->running;
 }
 
-void shoal_stop(struct shoal *shoal)
+void shoal_terminate(struct shoal *shoal)
 {
     node_stop(running(shoal)->node);
     timer_start_in(running(shoal)->signal, 0);
+}
+
+void shoal_stop(struct shoal *shoal)
+{
+    shoal_terminate(shoal);
     world_until(shoal->world, shoal->running == NULL, STOP_MS);
 }
 

@@ -31,6 +31,8 @@ void shoal_kill(struct shoal *shoal);   // SIGKILL: what was not committed is lo
 void shoal_reload(struct shoal *shoal); // SIGHUP
 // Asks for a live upgrade and advances until it has ended. True if a new process has taken over.
 bool shoal_upgrade(struct shoal *shoal);
+// SIGTERM, without advancing.
+void shoal_terminate(struct shoal *shoal);
 bool shoal_is_running(const struct shoal *shoal);
 
 // While held, the store commits nothing and refuses reads of the disk.

@@ -27,13 +27,15 @@ static void assert_recovers(const struct scene *scene)
 static void assert_fault_is_handled(struct world *world, enum fault_kind fault, const char *problem)
 {
     struct scene scene = scene_begin(world);
+    int64_t stale_since = world_elapsed(world);
     coin_daemon_break(scene.daemon, fault, NULL);
     world_until(world, shoal_logged(scene.node, "coin daemon not usable") > 0, 31 * SECOND);
     assert_true(rig_is_connected(scene.rig));
 
     // Templates of another chain look valid until the node has checked the chain's name.
-    world_advance(world,
-                  UNSAFE_MS - (fault == FAULT_OTHER_CHAIN ? 0 : world_elapsed(world) - SECOND));
+    if (fault == FAULT_OTHER_CHAIN)
+        stale_since = world_elapsed(world);
+    world_advance(world, stale_since + UNSAFE_MS - world_elapsed(world));
     assert_false(rig_is_connected(scene.rig));
     assert_true(is_refused(scene.node));
     const char *error = text_at(shoal_ask(scene.node, "daemons"), "daemons.0.error");
@@ -157,6 +159,22 @@ WORLD_TEST(two_daemons_replace_each_other_and_both_get_a_block)
     assert_string_equal(rig_send(scene.rig, &block), "accepted");
     assert_string_equal(coin_daemon_tip(first).id, block.block_id);
     assert_string_equal(coin_daemon_tip(second).id, block.block_id);
+}
+
+WORLD_TEST(miners_get_the_blocks_that_their_daemon_missed_while_it_was_down)
+{
+    struct scene scene = scene_begin(world);
+    struct coin_daemon *remote = coin_daemon_new(world, "remote", "devchain");
+    coin_daemon_connect(scene.daemon, remote);
+    coin_daemon_stop(scene.daemon);
+    coin_daemon_mine(remote, 3);
+    world_advance(world, 5 * SECOND);
+    assert_int_equal(coin_daemon_height(scene.daemon), 0);
+
+    coin_daemon_start(scene.daemon);
+    world_advance(world, RECOVER_MS);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    assert_true(coin_daemon_paid(remote, 4, rig_address(scene.rig)) > 0);
 }
 
 WORLD_TEST(block_found_without_a_daemon_survives_a_kill_of_the_node)

@@ -3,8 +3,9 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/command.h"
 
-#define AFTER_MS (20 * SECOND) // the defaults of upstream-after and upstream-back
-#define BACK_MS  (5 * MINUTE)
+#define AFTER_MS   (20 * SECOND) // the defaults of upstream-after and upstream-back
+#define BACK_MS    (5 * MINUTE)
+#define LINKS_MANY 2000 // to fetch, from which on a node expects a long synchronisation
 
 static struct foreign_pool *add_fall_back(const struct scene *scene)
 {
@@ -166,6 +167,37 @@ WORLD_TEST(miners_work_elsewhere_until_the_share_chain_is_synchronised)
     world_advance(world, BACK_MS + SECOND);
     assert_mines_for_its_node(&scene, scene.rig);
     assert_int_equal(integer_at(shoal_ask(peer, "status"), "tip.height"), 5);
+}
+
+WORLD_TEST(miners_leave_at_once_when_the_synchronisation_will_be_long)
+{
+    struct scene scene = scene_prepare(world);
+    struct pool_error error;
+    scene.pool.link_spacing = 1;
+    assert_true(pool_finish(&scene.pool, &error));
+    struct shoal *peer = scene.node = scene_add_node(&scene, "peer");
+    scene_start(&scene);
+    for (int i = 0; i <= LINKS_MANY; i++) {
+        // The link target stays the easiest one, and rig_submit would ask the node for it.
+        struct rig_share link = rig_find_difficulty(scene.rig, 260.0 / (1ull << 32));
+        assert_string_equal(rig_send(scene.rig, &link), "accepted");
+        world_advance(world, SECOND);
+    }
+
+    scene.node = scene_add_node(&scene, "new");
+    struct foreign_pool *other = add_fall_back(&scene);
+    shoal_configure(scene.node, "upstream-after = 3600");
+    shoal_seed(scene.node, peer);
+    shoal_start(scene.node);
+    for (int i = 0; integer_at(shoal_ask(scene.node, "status"), "network.peers") == 0; i++) {
+        assert_in_range(i, 0, MINUTE / WORLD_DELAY);
+        world_advance(world, WORLD_DELAY); // world_until could miss the start of the sync
+    }
+    world_advance(world, 2 * WORLD_DELAY);
+    world_cut(world, shoal_host(scene.node), shoal_host(peer));
+    rig_move(scene.rig, scene.node);
+    assert_true(rig_connect(scene.rig));
+    assert_mines_for(world, scene.rig, other);
 }
 
 // Without work from anywhere, miners must fail over by themselves.

@@ -110,6 +110,19 @@ WORLD_TEST(stopping_node_asks_miners_to_reconnect_and_keeps_their_shares)
     assert_string_equal(text_at(next, "included.0.0"), grain);
 }
 
+// A signal to a process group can arrive twice.
+WORLD_TEST(only_a_later_second_signal_shortens_the_time_for_miners_to_leave)
+{
+    struct scene scene = scene_begin(world);
+    shoal_terminate(scene.node);
+    shoal_terminate(scene.node);
+    world_advance(world, SECOND);
+    assert_true(shoal_is_running(scene.node));
+    shoal_terminate(scene.node);
+    world_advance(world, SECOND / 10);
+    assert_false(shoal_is_running(scene.node));
+}
+
 static void send_junk(void *context, struct net_connection *connection)
 {
     static const char junk[] = "hello\nworld\n\x01\xff\n{\"id\":\n";
