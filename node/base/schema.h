@@ -70,6 +70,30 @@ struct column_condition {
     {WHEN_FLAG_IS_FALSE, _Generic(ROW_MEMBER(row, flag), bool: offsetof(struct row, flag))}
 // clang-format on
 
+// What a number measures, where its type does not say it. JSON has the plain number.
+enum column_unit {
+    UNIT_NONE,
+    UNIT_HASHRATE, // hashes per second
+    UNIT_LARGE,    // a count that people read with a prefix: 12.3M
+    UNIT_PART,     // from 0 to 1; people read a percentage
+    UNIT_MS,       // metrics have seconds
+    UNIT_AMOUNT,   // a text that is a decimal number
+};
+
+// The metric that shows a column; see base/metrics.h for name and help. Columns with the same name
+// are series of one metric, and the first of them has the help.
+struct column_metric {
+    const char *name, *help;
+    const char *label; // NULL: none
+    // Of the label; columns with the same value are added up. NULL: the column's text, or for a
+    // number the position of its row in the list.
+    const char *value;
+};
+// clang-format off
+#define METRIC(name, help)                      METRIC_SERIES(name, NULL, NULL, help)
+#define METRIC_SERIES(name, label, value, help) (&(const struct column_metric){name, help, label, value})
+// clang-format on
+
 // Puts the rows of a column into the sink, one at a time. `parent` is the row that has the column.
 // Columns are read in order, so the function may leave a result, such as a count, for a later one.
 typedef void column_source(struct sink *sink, const void *parent);
@@ -90,6 +114,13 @@ struct column {
     bool has_min;                 // COUNT always has one
     uint32_t min, max;            // of a number; `max` also of a list's length; 0: no maximum
     const char *ref;              // OpenAPI defines the column once, under this name
+
+    // Other outputs than JSON.
+    enum column_unit unit;
+    const char *head;     // in terminals: of a table's column or a line; COIN stands for the coin
+    const char *csv_head; // in a CSV file
+    const struct column_metric *metric; // in the documents that api/metrics reads
+    bool has_metrics;                   // of a list: metrics skip all other lists
 };
 
 enum schema_shape {
@@ -129,14 +160,18 @@ struct schema {
 #define NESTED_BY(key, function, of, ...) \
     {.name = (key), ROWS_BY(function, NESTED), .schema = &(of), .doc = __VA_ARGS__}
 
+// An object of some members of the row itself: `of` describes the same struct.
+#define GROUP(key, row, of, ...) \
+    {.name = (key), .type = COLUMN_NESTED, .storage = STORED_IN_PLACE, .size = sizeof(struct row), \
+     .schema = &(of), .doc = __VA_ARGS__}
+
 // The same, but the columns of the other schema become columns of this one. The last arguments are
 // that schema and the options; the option `.doc` replaces the sentence of its first column.
 #define INLINE(row, member, ...)    {ROW_IN_PLACE(row, member), .schema = &__VA_ARGS__}
 #define INLINE_AT(row, member, ...) {ROW_BY_POINTER(row, member), .schema = &__VA_ARGS__}
 #define INLINE_BY(function, ...)    {ROWS_BY(function, NESTED), .schema = &__VA_ARGS__}
 // The columns of another schema of the same struct.
-#define INLINE_SELF(row, of) \
-    {.type = COLUMN_NESTED, .storage = STORED_IN_PLACE, .size = sizeof(struct row), .schema = &(of)}
+#define INLINE_SELF(row, of) GROUP(NULL, row, of, NULL)
 
 // An array of the rows that a function puts.
 #define LIST(key, function, of, ...) \

@@ -271,32 +271,6 @@ const struct chain_params *report_chain_params(const struct report_sources *sour
     return coin == COIN_AUX ? &sources->pool->aux_chain->params : sources->pool->chain;
 }
 
-void report_write_payee_of(struct json_writer *writer, const struct report_sources *sources,
-                           enum coin coin, const struct script *script)
-{
-    char address[ADDRESS_SIZE_MAX];
-    bool has_address = address_encode(report_chain_params(sources, coin), script, address);
-    json_write_text(writer, "address", has_address ? address : NULL);
-    json_write_hex(writer, "script", script->bytes, script->size);
-}
-
-void report_write_payee(struct json_writer *writer, const struct report_sources *sources,
-                        const struct script *script)
-{
-    report_write_payee_of(writer, sources, COIN_OWN, script);
-}
-
-void report_write_aux_payee(struct json_writer *writer, const struct report_sources *sources,
-                            const struct script *script)
-{
-    char address[ADDRESS_SIZE_MAX];
-    if (sources->pool->aux_chain == NULL)
-        return;
-    bool has_address = script != NULL && script->size > 0 &&
-                       address_encode(report_chain_params(sources, COIN_AUX), script, address);
-    json_write_text(writer, "aux_address", has_address ? address : NULL);
-}
-
 void report_write_u256(struct json_writer *writer, const char *name, const struct u256 *value)
 {
     char text[80];
@@ -318,17 +292,4 @@ struct report_page report_page(const struct report_call *call, size_t count)
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
     size_t begin = from < count ? (size_t)from : count;
     return (struct report_page){begin, limit < count - begin ? begin + (size_t)limit : count};
-}
-
-void report_write_next(struct json_writer *writer, bool has_more, uint64_t from)
-{
-    report_write_nonzero(writer, "next", has_more ? from : 0);
-}
-
-void report_write_nonzero(struct json_writer *writer, const char *name, uint64_t value)
-{
-    if (value == 0)
-        json_write_null(writer, name);
-    else
-        json_write_u64(writer, name, value);
 }

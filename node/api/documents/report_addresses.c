@@ -1,26 +1,9 @@
 // The documents "addresses" and "address": all miners of this node by payout address, and one
 // address with its workers, expected payouts and past payouts.
-#include <math.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/api/notify/notify.h"
 #include "node/api/documents/report_parts.h"
-
-#define STRETCH_MIN_S 60 // in shorter periods one lucky share would dominate the chart
-
-void report_write_figures(struct json_writer *writer, const struct miner_figures *figures)
-{
-    json_write_estimate(writer, "hashrate_1m", figures->hashrates[RATE_1M]);
-    json_write_estimate(writer, "hashrate_10m", figures->hashrates[RATE_10M]);
-    json_write_estimate(writer, "hashrate_1h", figures->hashrates[RATE_1H]);
-    json_write_estimate(writer, "hashrate_24h", figures->hashrates[RATE_1D]);
-    report_write_verdicts(writer, figures->shares);
-    json_write_estimate(writer, "work_accepted", figures->work_accepted);
-    json_write_double(writer, "best_difficulty",
-                      figures->best_difficulty > 0 ? figures->best_difficulty : NAN);
-    report_write_nonzero(writer, "best_at", (uint64_t)wall_seconds(figures->best_at));
-    report_write_nonzero(writer, "last_share_at", (uint64_t)wall_seconds(figures->share_at));
-}
 
 struct miner_list {
     struct miner_view *items;
@@ -45,46 +28,66 @@ static int compare_miners(const void *a, const void *b)
     return script_compare(&left->payout, &right->payout);
 }
 
-void report_write_counts(struct json_writer *writer, const struct worker_counts *counts)
+struct address_row {
+    struct miner_view view;
+    struct worker_counts workers;
+};
+
+static const struct column address_row_columns[] = {
+    INLINE(address_row, view.payout, report_payee_schema),
+    COLUMN("workers_count", address_row, view.workers_count, COUNT,
+           "Workers of this address that the node remembers, connected or not.", .head = "workers"),
+    COLUMNS_IDLE(address_row, workers, ""),
+    COLUMN("connections", address_row, view.connections, COUNT, "Open connections of its workers.",
+           .head = "connections"),
+    INLINE(address_row, view.figures, report_figures_schema),
+};
+static const struct schema address_row_schema = SCHEMA(address_row, address_row_columns);
+
+struct addresses_page {
+    struct miner_list list;
+    struct worker_counts workers;
+    struct report_page page;
+    size_t next;
+};
+
+static void put_page_addresses(struct sink *sink, const void *parent)
 {
-    json_write_u64(writer, "workers_away", counts->of[WORKER_AWAY]);
-    json_write_u64(writer, "workers_silent", counts->of[WORKER_SILENT]);
-    json_write_u64(writer, "workers_low", counts->of[WORKER_LOW]);
+    const struct report_sources *sources = sink->context;
+    const struct addresses_page *page = parent;
+    struct now now = net_loop_now(sources->loop);
+    for (size_t i = page->page.begin; i < page->page.end; i++) {
+        const struct miner_view *view = &page->list.items[i];
+        struct address_row row = {
+            *view, miner_book_count_workers(sources->miner_book, &view->payout, now)};
+        SINK_PUT(sink, &row);
+    }
 }
 
-void report_write_idle(const struct report_sources *sources, const struct script *payout,
-                       struct json_writer *writer)
-{
-    struct worker_counts counts =
-        miner_book_count_workers(sources->miner_book, payout, net_loop_now(sources->loop));
-    report_write_counts(writer, &counts);
-}
+static const struct column addresses_columns[] = {
+    COLUMN("total", addresses_page, list.count, COUNT, "Addresses on all pages together."),
+    COLUMNS_IDLE(addresses_page, workers, ", on all pages together"),
+    LIST("addresses", put_page_addresses, address_row_schema,
+         "Miners by payout address, the highest hashrate first."),
+    COLUMN_NEXT(addresses_page, next),
+};
+static const struct schema addresses_schema =
+    SCHEMA(addresses_page, addresses_columns, .name = "Addresses");
 
-static void report_addresses(const struct report_sources *sources, struct report_call *call,
-                             struct json_writer *writer)
+static void put_addresses(const struct report_sources *sources, struct report_call *call,
+                          struct sink *sink)
 {
     struct now now = net_loop_now(sources->loop);
-    struct miner_list list = {
-        .items = memory_new(miner_book_count(sources->miner_book), sizeof(*list.items))};
-    miner_book_each(sources->miner_book, now, add_miner, &list);
-    qsort(list.items, list.count, sizeof(*list.items), compare_miners);
-    json_write_u64(writer, "total", list.count);
-    report_write_idle(sources, NULL, writer);
-    json_begin_array(writer, "addresses");
-    struct report_page page = report_page(call, list.count);
-    for (size_t i = page.begin; i < page.end; i++) {
-        const struct miner_view *view = &list.items[i];
-        json_begin_object(writer, NULL);
-        report_write_payee(writer, sources, &view->payout);
-        json_write_u64(writer, "workers_count", view->workers_count);
-        report_write_idle(sources, &view->payout, writer);
-        json_write_u64(writer, "connections", view->connections);
-        report_write_figures(writer, &view->figures);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-    report_write_next(writer, page.end < list.count, page.end);
-    free(list.items);
+    struct addresses_page page = {.workers =
+                                      miner_book_count_workers(sources->miner_book, NULL, now)};
+    struct miner_list *list = &page.list;
+    list->items = memory_new(miner_book_count(sources->miner_book), sizeof(*list->items));
+    miner_book_each(sources->miner_book, now, add_miner, list);
+    qsort(list->items, list->count, sizeof(*list->items), compare_miners);
+    page.page = report_page(call, list->count);
+    page.next = page.page.end < list->count ? page.page.end : 0;
+    SINK_PUT(sink, &page);
+    free(list->items);
 }
 
 static const struct api_parameter addresses_parameters[] = {{PARAMETER_LIMIT(500, 50)},
@@ -96,45 +99,18 @@ const struct report_document report_addresses_document = {
               .summary = "Miners of this node by payout address, the highest hashrate first.",
               .doc = "The figures outlast connections and restarts. The node remembers 4096 "
                      "addresses and 131072 workers; those idle for longest are forgotten first.",
-              API_PARAMETERS(addresses_parameters)},
+              API_PARAMETERS(addresses_parameters),
+              .schema = &addresses_schema},
     .life_ms = 1000,
-    .write = report_addresses,
+    .put = put_addresses,
 };
-
-static void write_stretch(void *context, const struct miner_stretch *stretch)
-{
-    struct json_writer *writer = context;
-    int64_t passed_s = stretch->passed_s > STRETCH_MIN_S ? stretch->passed_s : STRETCH_MIN_S;
-    json_begin_array(writer, NULL);
-    json_write_i64(writer, NULL, stretch->begins_at);
-    json_write_estimate(writer, NULL,
-                        stretch->passed_s == 0 ? NAN : stretch->hashes / (double)passed_s);
-    json_write_u64(writer, NULL, stretch->accepted);
-    json_write_u64(writer, NULL, stretch->rejected);
-    json_end_array(writer);
-}
-
-void report_write_history(const struct report_sources *sources, const struct script *script,
-                          const char *worker, struct json_writer *writer)
-{
-    struct miner_span span = {MINER_DAY, net_loop_now(sources->loop), worker};
-    json_begin_object(writer, "history");
-    json_begin_array(writer, "day");
-    miner_book_each_stretch(sources->miner_book, script, &span, write_stretch, writer);
-    json_end_array(writer);
-    json_begin_array(writer, "week");
-    span.history = MINER_WEEK;
-    miner_book_each_stretch(sources->miner_book, script, &span, write_stretch, writer);
-    json_end_array(writer);
-    json_end_object(writer);
-}
 
 // How the next block pays the address: exactly, or by lot (docs/protocol.md, section 8).
 struct outlook {
     bool is_decided; // the block has a list of payees that includes the address
     bool is_exact;
     uint64_t drawn_sats; // payout from the next block; 0 for none
-    double expected_sats;
+    uint64_t expected_sats;
     const char *explanation;
 };
 
@@ -155,9 +131,14 @@ static struct outlook make_outlook(const struct report_sources *sources,
                                    const struct script *script, double part)
 {
     const struct mint *mint = sources->work->mint;
-    struct outlook outlook = {.expected_sats = part * (double)mint->coinbase_value};
+    if (mint == NULL)
+        return (struct outlook){
+            .explanation =
+                "No work yet: the node waits for a block template, or is still syncing."};
+    double value = (double)mint->coinbase_value;
+    struct outlook outlook = {.expected_sats = (uint64_t)(part * value)};
     if (mint->is_solo) {
-        outlook.expected_sats = part_of_newest(sources, script) * (double)mint->coinbase_value;
+        outlook.expected_sats = (uint64_t)(part_of_newest(sources, script) * value);
         outlook.explanation =
             mint->is_detached
                 ? "Until the pool's next link, a block pays only the miner that finds it."
@@ -165,12 +146,12 @@ static struct outlook make_outlook(const struct report_sources *sources,
         return outlook;
     }
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
-    size_t count = mint_outputs(mint, COIN_OWN, NULL, outputs), place = 0;
-    while (place < count && !script_equal(&outputs[place].script, script))
-        place++;
-    bool is_paid = place < count;
-    outlook.drawn_sats = is_paid ? outputs[place].amount : 0;
-    outlook.is_exact = is_paid && place < payout_plan_exact(mint->plan);
+    size_t count = mint_outputs(mint, COIN_OWN, NULL, outputs), index = 0;
+    while (index < count && !script_equal(&outputs[index].script, script))
+        index++;
+    bool is_paid = index < count;
+    outlook.drawn_sats = is_paid ? outputs[index].amount : 0;
+    outlook.is_exact = is_paid && index < payout_plan_exact(mint->plan);
     outlook.is_decided = part > 0;
     if (part <= 0 &&
         miner_book_solo_part(sources->miner_book, script, net_loop_now(sources->loop)) >= 1)
@@ -192,107 +173,134 @@ static struct outlook make_outlook(const struct report_sources *sources,
     return outlook;
 }
 
-static void write_outlook(const struct report_sources *sources, const struct script *script,
-                          double part, struct json_writer *writer)
+struct address_page {
+    struct miner_view view;
+    bool is_known_here;
+    struct worker_counts workers;
+    size_t workers_mining, workers_shown;
+    struct report_history history;
+    struct script_weights weights;
+    double part; // of the work in the paying window
+    struct outlook outlook;
+    char notifications_url[600];
+};
+
+static const struct column pending_columns[] = {
+    COLUMN("credited", script_weights, credited_after, DECIMAL,
+           "Weight credited by links that are newer than the paying window."),
+    COLUMN("loose", script_weights, loose, DECIMAL,
+           "Weight of shares that no link has credited yet."),
+    COLUMN("loose_count", script_weights, loose_count, COUNT, "Number of those shares."),
+};
+static const struct schema pending_schema = SCHEMA(script_weights, pending_columns);
+
+static const struct column window_columns[] = {
+    COLUMN("weight", address_page, weights.window, DECIMAL,
+           "Credits of this address in the paying window."),
+    COLUMN("part", address_page, part, ESTIMATE,
+           "Fraction of the credits of all addresses in the window, from 0 to 1."),
+};
+static const struct schema window_schema = SCHEMA(address_page, window_columns);
+
+static void put_workers(struct sink *sink, const void *parent)
 {
-    struct outlook outlook = {.explanation = "No work yet: the node waits for a block template, or "
-                                             "is still syncing."};
-    if (sources->work->mint != NULL)
-        outlook = make_outlook(sources, script, part);
-    report_write_sats(writer, "expected_sats", (uint64_t)outlook.expected_sats);
-    report_write_sats(writer, "next_block_sats", outlook.drawn_sats);
-    if (outlook.is_decided)
-        json_write_bool(writer, "is_exact", outlook.is_exact);
-    else
-        json_write_null(writer, "is_exact");
-    json_write_text(writer, "explanation", outlook.explanation);
+    const struct address_page *page = parent;
+    report_put_own_workers(sink, &page->view.payout, page->workers_shown);
 }
 
-static void write_owed(const struct report_sources *sources, const struct script *script,
-                       const struct miner_view *view, struct json_writer *writer)
+static void put_earnings(struct sink *sink, const void *parent)
+{
+    const struct address_page *page = parent;
+    report_put_earnings(sink, &page->view, page->part);
+}
+
+static void put_aux_earnings(struct sink *sink, const void *parent)
+{
+    const struct address_page *page = parent;
+    report_put_aux_earnings(sink, &page->view.payout);
+}
+
+static void put_paid(struct sink *sink, const void *parent)
+{
+    const struct address_page *page = parent;
+    report_put_paid(sink, &page->view.payout);
+}
+
+static const struct column address_columns[] = {
+    INLINE(address_page, view.payout, report_payee_schema),
+    COLUMN("is_known_here", address_page, is_known_here, BOOL,
+           "False if the address never mined here; the pool may still credit it."),
+    COLUMN("workers_count", address_page, view.workers_count, COUNT,
+           "Workers of this address that the node remembers, connected or not."),
+    COLUMN("workers_mining", address_page, workers_mining, COUNT,
+           "Workers in the states mining and low (see Worker)."),
+    COLUMNS_IDLE(address_page, workers, ""),
+    COLUMN("connections", address_page, view.connections, COUNT,
+           "Open connections of its workers."),
+    INLINE(address_page, view.figures, report_figures_schema),
+    NESTED("history", address_page, history, report_history_schema,
+           "Hashrate and shares over time, the oldest entry first."),
+    LIST("workers", put_workers, report_worker_schema, NULL),
+    NESTED("pending", address_page, weights, pending_schema,
+           "Work that counts in the pool but is not in the paying window yet."),
+    GROUP("window", address_page, window_schema, "Work that the next block pays for."),
+    COLUMN("expected_sats", address_page, outlook.expected_sats, SATS,
+           "Average payout of the next block, by its part or by its chance to find the block."),
+    COLUMN("next_block_sats", address_page, outlook.drawn_sats, SATS,
+           "Payout of the next block as it is drawn now; 0: none."),
+    COLUMN("is_exact", address_page, outlook.is_exact, BOOL,
+           "True: paid exactly by each block; false: drawn by chance; null: neither yet.",
+           .null = UNLESS(address_page, outlook.is_decided)),
+    COLUMN("explanation", address_page, outlook.explanation, TEXT,
+           "The same for people, in one or two sentences."),
+    NESTED_BY("earnings", put_earnings, report_earnings_schema,
+              "What it earns on average at its hashrate and the current difficulty. Luck decides "
+              "about each block."),
+    NESTED_BY("aux", put_aux_earnings, report_aux_earnings_schema,
+              "What it earns on the auxiliary chain; only in pools that have one.",
+              .omit = IF_UNSET),
+    LIST("paid", put_paid, report_payment_schema,
+         "Payouts of past blocks, the newest first, 100 at most."),
+    COLUMN("notifications_url", address_page, notifications_url, TEXT,
+           "Topic of ntfy with the notifications of this address; null: the operator offers none.",
+           .null = IF_ZERO),
+};
+static const struct schema address_schema =
+    SCHEMA(address_page, address_columns, .name = "Address");
+
+// Reads the weights of the address and its part of the paying window.
+static void weigh(const struct report_sources *sources, struct address_page *page)
 {
     struct hash256 epoch = sources->work->mint != NULL ? report_epoch(sources, sources->work->mint)
                                                        : sources->pool->id;
     struct window_view window = {.epoch = epoch};
-    struct script_weights weights;
     sharechain_window(sources->sharechain, &epoch, &window);
-    sharechain_script_weights(sources->sharechain, script, &epoch, &weights);
+    sharechain_script_weights(sources->sharechain, &page->view.payout, &epoch, &page->weights);
     double sum = u256_to_double(&window.sum);
-    double part = sum > 0 ? u256_to_double(&weights.window) / sum : 0;
-    json_begin_object(writer, "pending");
-    report_write_u256(writer, "credited", &weights.credited_after);
-    report_write_u256(writer, "loose", &weights.loose);
-    json_write_u64(writer, "loose_count", weights.loose_count);
-    json_end_object(writer);
-    json_begin_object(writer, "window");
-    report_write_u256(writer, "weight", &weights.window);
-    json_write_estimate(writer, "part", part);
-    json_end_object(writer);
-    write_outlook(sources, script, part, writer);
-    report_write_earnings(sources, view, part, writer);
+    page->part = sum > 0 ? u256_to_double(&page->weights.window) / sum : 0;
 }
 
-static void write_payment(const struct report_sources *sources, const struct paid_block *paid,
-                          uint64_t amount, struct json_writer *writer)
+static void put_address(const struct report_sources *sources, struct report_call *call,
+                        struct sink *sink)
 {
-    int64_t confirmations;
-    const char *place = report_paid_place(sources, paid, &confirmations);
-    json_begin_object(writer, NULL);
-    json_write_i64(writer, "height", paid->height);
-    report_write_block_id(writer, "id", &paid->id);
-    report_write_sats(writer, "amount_sats", amount);
-    json_write_u64(writer, "found_at", paid->time);
-    json_write_bool(writer, "is_solo", false);
-    report_write_place(writer, sources, COIN_OWN, place, confirmations);
-    json_end_object(writer);
-}
-
-static void write_paid(const struct report_sources *sources, const struct script *script,
-                       struct json_writer *writer)
-{
-    struct report_solo_paid solo = {.sources = sources, .coin = COIN_OWN, .payout = script};
-    json_begin_array(writer, "paid");
-    for (size_t i = payout_book_count(sources->payout_book);
-         i > 0 && solo.shown < REPORT_PAID_SHOWN; i--) {
-        const struct paid_block *paid = payout_book_get(sources->payout_book, i - 1);
-        report_write_solo_paid(&solo, paid->height, writer);
-        for (size_t j = 0; j < paid->outputs_count; j++) {
-            if (!script_equal(&paid->outputs[j].script, script))
-                continue;
-            write_payment(sources, paid, paid->outputs[j].amount, writer);
-            solo.shown++;
-        }
-    }
-    report_write_solo_paid(&solo, -1, writer);
-    json_end_array(writer);
-}
-
-static void report_address(const struct report_sources *sources, struct report_call *call,
-                           struct json_writer *writer)
-{
-    struct script script;
-    struct miner_view view = {.workers_count = 0};
-    char url[600];
-    if (!report_script(sources, call, "address", &script))
+    struct script payout;
+    if (!report_script(sources, call, "address", &payout))
         return;
     struct now now = net_loop_now(sources->loop);
-    bool is_known = miner_book_find(sources->miner_book, &script, now, &view);
-    struct worker_counts counts = miner_book_count_workers(sources->miner_book, &script, now);
-    report_write_payee(writer, sources, &script);
-    json_write_bool(writer, "is_known_here", is_known);
-    json_write_u64(writer, "workers_count", view.workers_count);
-    json_write_u64(writer, "workers_mining", counts.of[WORKER_MINING] + counts.of[WORKER_LOW]);
-    report_write_counts(writer, &counts);
-    json_write_u64(writer, "connections", view.connections);
-    report_write_figures(writer, &view.figures);
-    report_write_history(sources, &script, NULL, writer);
-    report_write_own_workers(sources, &script, report_number(call, "limit"), writer);
-    view.payout = script;
-    write_owed(sources, &script, &view, writer);
-    report_write_aux_address(sources, &script, writer);
-    write_paid(sources, &script, writer);
-    bool has_topic = sources->notify != NULL && notify_owner_url(sources->notify, &script, url);
-    json_write_text(writer, "notifications_url", has_topic ? url : NULL);
+    struct address_page page = {
+        .workers = miner_book_count_workers(sources->miner_book, &payout, now),
+        .workers_shown = report_number(call, "limit"),
+        .history = {.payout = &payout},
+    };
+    page.is_known_here = miner_book_find(sources->miner_book, &payout, now, &page.view);
+    page.view.payout = payout;
+    page.workers_mining = page.workers.of[WORKER_MINING] + page.workers.of[WORKER_LOW];
+    weigh(sources, &page);
+    page.outlook = make_outlook(sources, &payout, page.part);
+    if (sources->notify == NULL ||
+        !notify_owner_url(sources->notify, &payout, page.notifications_url))
+        page.notifications_url[0] = '\0';
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter address_parameters[] = {
@@ -305,7 +313,8 @@ const struct report_document report_address_document = {
     .route = {.name = "address",
               .path = "addresses/{address}",
               .summary = "One miner: its workers, pending work and payouts.",
-              API_PARAMETERS(address_parameters)},
+              API_PARAMETERS(address_parameters),
+              .schema = &address_schema},
     .life_ms = 1000,
-    .write = report_address,
+    .put = put_address,
 };

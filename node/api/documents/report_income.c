@@ -56,16 +56,6 @@ double report_sats_per_day(const struct report_sources *sources, enum coin coin,
     return (double)value * hashrate * DAY_S / work;
 }
 
-static void write_income(const struct report_sources *sources, double hashrate,
-                         struct json_writer *writer)
-{
-    json_write_estimate(writer, "hashrate", hashrate);
-    json_write_estimate(writer, "sats_per_day", report_sats_per_day(sources, COIN_OWN, hashrate));
-    if (sources->pool->aux_chain != NULL)
-        json_write_estimate(writer, "aux_sats_per_day",
-                            report_sats_per_day(sources, COIN_AUX, hashrate));
-}
-
 // Time until new work counts for payouts.
 static double counting_s(const struct report_sources *sources)
 {
@@ -78,14 +68,46 @@ static double usual_hashrate(const struct chain_params *chain)
     return chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;
 }
 
-void report_write_income(const struct report_sources *sources, struct json_writer *writer)
+struct income_row {
+    double hashrate, sats_per_day, aux_sats_per_day;
+    bool has_aux;
+    double counts_after_s, first_payment_s;
+};
+
+static const struct column income_columns[] = {
+    COLUMN("hashrate", income_row, hashrate, ESTIMATE,
+           "Hashes per second that the income is for: 1 TH/s; 1 GH/s for scrypt; 1 MH/s on test "
+           "chains whose blocks a CPU finds.",
+           .unit = UNIT_HASHRATE),
+    COLUMN("sats_per_day", income_row, sats_per_day, ESTIMATE,
+           "Income of this hashrate in a day; null: no work yet.", .null = IF_UNSET),
+    COLUMN("aux_sats_per_day", income_row, aux_sats_per_day, ESTIMATE,
+           "The same on the auxiliary chain; only in pools that have one.", .null = IF_UNSET,
+           .omit = UNLESS(income_row, has_aux)),
+    COLUMN("counts_after_s", income_row, counts_after_s, ESTIMATE,
+           "Average time until blocks pay for new work, in seconds."),
+    COLUMN("first_payment_s", income_row, first_payment_s, ESTIMATE,
+           "Average time from the start of a new miner to its first payment, in seconds; small "
+           "miners can wait longer; null: unknown.",
+           .null = IF_UNSET),
+};
+const struct schema report_income_schema = SCHEMA(income_row, income_columns);
+
+void report_put_income(struct sink *sink, const void *parent)
 {
+    (void)parent;
+    const struct report_sources *sources = sink->context;
+    double hashrate = usual_hashrate(sources->pool->chain);
     double pool_s = block_work(sources, COIN_OWN) / report_forecast_hashrate(sources);
-    json_begin_object(writer, "income");
-    write_income(sources, usual_hashrate(sources->pool->chain), writer);
-    json_write_estimate(writer, "counts_after_s", counting_s(sources));
-    json_write_estimate(writer, "first_payment_s", pool_s > 0 ? counting_s(sources) + pool_s : NAN);
-    json_end_object(writer);
+    struct income_row row = {
+        .hashrate = hashrate,
+        .sats_per_day = report_sats_per_day(sources, COIN_OWN, hashrate),
+        .aux_sats_per_day = report_sats_per_day(sources, COIN_AUX, hashrate),
+        .has_aux = sources->pool->aux_chain != NULL,
+        .counts_after_s = counting_s(sources),
+        .first_payment_s = pool_s > 0 ? counting_s(sources) + pool_s : NAN,
+    };
+    SINK_PUT(sink, &row);
 }
 
 // The part of a block that a payout drawn by lot receives (docs/protocol.md, section 8). Every
@@ -125,44 +147,101 @@ static double chance(double period_s, double average_s)
     return -expm1(-period_s / average_s);
 }
 
-// Member "solo": what the hashrate that mines solo can find; null if there is none.
-static void write_solo(const struct report_sources *sources, double hashrate,
-                       struct json_writer *writer)
+struct solo_row {
+    double hashrate;
+    uint64_t value_sats;
+    double block_s, block_chance_day, block_chance_year;
+};
+
+static const struct column solo_columns[] = {
+    COLUMN("hashrate", solo_row, hashrate, ESTIMATE,
+           "Hashes per second for solo blocks, averaged over an hour.", .unit = UNIT_HASHRATE),
+    COLUMN("value_sats", solo_row, value_sats, SATS, "What a solo block pays now."),
+    COLUMN("block_s", solo_row, block_s, ESTIMATE,
+           "Average time until they find a block, in seconds.", .null = IF_UNSET),
+    COLUMN("block_chance_day", solo_row, block_chance_day, ESTIMATE,
+           "Chance of a solo block within a day, from 0 to 1.", .null = IF_UNSET,
+           .unit = UNIT_PART),
+    COLUMN("block_chance_year", solo_row, block_chance_year, ESTIMATE,
+           "Chance of a solo block within a year, from 0 to 1.", .null = IF_UNSET,
+           .unit = UNIT_PART),
+};
+static const struct schema solo_schema = SCHEMA(solo_row, solo_columns);
+
+struct earnings_row {
+    double hashrate, solo_hashrate;
+    double sats_per_day, aux_sats_per_day;
+    bool has_aux;
+    double next_payment_s, payment_chance_day, block_chance_year, best_part;
+};
+
+static void put_solo(struct sink *sink, const void *parent)
 {
+    const struct report_sources *sources = sink->context;
+    const struct earnings_row *earnings = parent;
     const struct mint *mint = sources->work->mint;
-    if (mint == NULL || !(hashrate > 0)) {
-        json_write_null(writer, "solo");
+    if (mint == NULL || !(earnings->solo_hashrate > 0))
         return;
-    }
-    double block_s = block_work(sources, COIN_OWN) / hashrate;
-    json_begin_object(writer, "solo");
-    json_write_estimate(writer, "hashrate", hashrate);
-    report_write_sats(writer, "value_sats", mint->coinbase_value);
-    json_write_estimate(writer, "block_s", block_s);
-    json_write_estimate(writer, "block_chance_day", chance(DAY_S, block_s));
-    json_write_estimate(writer, "block_chance_year", chance(YEAR_S, block_s));
-    json_end_object(writer);
+    double block_s = block_work(sources, COIN_OWN) / earnings->solo_hashrate;
+    struct solo_row row = {
+        .hashrate = earnings->solo_hashrate,
+        .value_sats = mint->coinbase_value,
+        .block_s = block_s,
+        .block_chance_day = chance(DAY_S, block_s),
+        .block_chance_year = chance(YEAR_S, block_s),
+    };
+    SINK_PUT(sink, &row);
 }
 
-void report_write_earnings(const struct report_sources *sources, const struct miner_view *miner,
-                           double part, struct json_writer *writer)
+static const struct column earnings_columns[] = {
+    COLUMN("hashrate", earnings_row, hashrate, ESTIMATE,
+           "Hashes per second for the pool, averaged over an hour. The figures apply to this "
+           "hashrate.",
+           .unit = UNIT_HASHRATE),
+    COLUMN("sats_per_day", earnings_row, sats_per_day, ESTIMATE,
+           "Income in a day; null: no work yet.", .null = IF_UNSET),
+    COLUMN("aux_sats_per_day", earnings_row, aux_sats_per_day, ESTIMATE,
+           "The same on the auxiliary chain; only in pools that have one.", .null = IF_UNSET,
+           .omit = UNLESS(earnings_row, has_aux)),
+    COLUMN("next_payment_s", earnings_row, next_payment_s, ESTIMATE,
+           "Average time until a block pays it, in seconds; a new small miner can wait longer; "
+           "null: not to be expected.",
+           .null = IF_UNSET),
+    COLUMN("payment_chance_day", earnings_row, payment_chance_day, ESTIMATE,
+           "Chance of a payment within a day, from 0 to 1; null: no work yet.", .null = IF_UNSET,
+           .unit = UNIT_PART),
+    COLUMN("block_chance_year", earnings_row, block_chance_year, ESTIMATE,
+           "Chance that its own miners find a block within a year; null: no work yet.",
+           .null = IF_UNSET, .unit = UNIT_PART),
+    COLUMN(
+        "best_part", earnings_row, best_part, ESTIMATE,
+        "Best difficulty divided by that of the block being mined; null: no share or no work yet.",
+        .null = IF_UNSET, .unit = UNIT_PART),
+    NESTED_BY("solo", put_solo, solo_schema,
+              "Chances of its solo miners; null: there are none, or no work yet.",
+              .null = IF_UNSET),
+};
+const struct schema report_earnings_schema = SCHEMA(earnings_row, earnings_columns);
+
+void report_put_earnings(struct sink *sink, const struct miner_view *miner, double part)
 {
-    const struct miner_figures *figures = &miner->figures;
-    double all = figures->hashrates[RATE_1H];
+    const struct report_sources *sources = sink->context;
+    double all = miner->figures.hashrates[RATE_1H], best = miner->figures.best_difficulty;
     double solo = all * miner_book_solo_part(sources->miner_book, &miner->payout,
                                              net_loop_now(sources->loop));
     double hashrate = all - solo;
     double work = block_work(sources, COIN_OWN), difficulty = report_network_difficulty(sources);
     double payment_s = next_payment_s(sources, part, hashrate);
-    json_begin_object(writer, "earnings");
-    write_income(sources, hashrate, writer);
-    json_write_estimate(writer, "next_payment_s", payment_s);
-    json_write_estimate(writer, "payment_chance_day", work > 0 ? chance(DAY_S, payment_s) : NAN);
-    json_write_estimate(writer, "block_chance_year", work > 0 ? chance(YEAR_S, work / all) : NAN);
-    json_write_estimate(writer, "best_part",
-                        difficulty > 0 && figures->best_difficulty > 0
-                            ? figures->best_difficulty / difficulty
-                            : NAN);
-    write_solo(sources, solo, writer);
-    json_end_object(writer);
+    struct earnings_row row = {
+        .hashrate = hashrate,
+        .solo_hashrate = solo,
+        .sats_per_day = report_sats_per_day(sources, COIN_OWN, hashrate),
+        .aux_sats_per_day = report_sats_per_day(sources, COIN_AUX, hashrate),
+        .has_aux = sources->pool->aux_chain != NULL,
+        .next_payment_s = payment_s,
+        .payment_chance_day = work > 0 ? chance(DAY_S, payment_s) : NAN,
+        .block_chance_year = work > 0 ? chance(YEAR_S, work / all) : NAN,
+        .best_part = difficulty > 0 && best > 0 ? best / difficulty : NAN,
+    };
+    SINK_PUT(sink, &row);
 }

@@ -4,64 +4,82 @@
 #include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
 
-struct miners_context {
-    const struct report_sources *sources;
-    bool is_private; // addresses are shown
-    struct json_writer *writer;
+struct session_row {
+    struct stratum_session_view view;
+    const char *peer, *upstream;
+    struct script aux_payout; // empty without one
 };
 
-void report_write_verdicts(struct json_writer *writer, const uint64_t shares[])
-{
-    json_begin_object(writer, "shares");
-    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++) {
-        if (shares[i] != 0 || i == STRATUM_ACCEPTED)
-            json_write_u64(writer, stratum_verdict_text((enum stratum_verdict)i), shares[i]);
-    }
-    json_end_object(writer);
-}
-
-static void write_session(const struct miners_context *miners,
-                          const struct stratum_session_view *session)
-{
-    struct json_writer *writer = miners->writer;
-    json_begin_object(writer, NULL);
-    json_write_u64(writer, "session", session->session);
-    json_write_text(writer, "peer", miners->is_private ? session->address : NULL);
-    json_write_text(writer, "user", session->user);
-    json_write_text(writer, "worker", session->worker);
-    json_write_text(writer, "team", session->team[0] == '\0' ? NULL : session->team);
-    json_write_u64(writer, "solo_percent", session->solo_percent);
-    struct upstreams_feed_view upstream;
-    bool is_away = feeds_find(miners->sources->feeds, session->session, &upstream);
-    json_write_text(writer, "upstream", is_away ? upstream.url : NULL);
-    if (session->payout != NULL)
-        report_write_payee(writer, miners->sources, session->payout);
-    report_write_aux_payee(writer, miners->sources, session->aux_payout);
-    json_write_text(writer, "device", session->kind);
-    json_write_text(writer, "user_agent", session->user_agent);
-    json_write_text(writer, "protocol", session->protocol);
-    json_write_bool(writer, "is_subscribed", session->is_subscribed);
-    json_write_bool(writer, "is_authorized", session->is_authorized);
-    json_write_bool(writer, "is_device_overridden", session->is_device_overridden);
-    json_write_bool(writer, "is_resumed", session->is_resumed);
-    json_write_u64(writer, "users", session->users_count);
-    json_write_u64(writer, "coinbase_max", session->coinbase_max);
-    json_write_u64(writer, "version_mask", session->version_mask);
-    json_write_double(writer, "difficulty", session->difficulty);
-    json_write_double(writer, "difficulty_min", session->difficulty_min);
-    json_write_estimate(writer, "hashrate_1m", session->hashrate_1m);
-    json_write_estimate(writer, "hashrate_10m", session->hashrate_10m);
-    json_write_estimate(writer, "hashrate_1h", session->hashrate_1h);
-    json_write_estimate(writer, "hashrate_estimate", session->hashrate_estimate);
-    report_write_verdicts(writer, session->shares);
-    json_write_u64(writer, "grains", session->grains);
-    json_write_u64(writer, "blocks", session->blocks);
-    json_write_estimate(writer, "work_accepted", session->work_accepted);
-    json_write_i64(writer, "connected_at", wall_seconds(session->connected_at));
-    json_write_i64(writer, "share_at", wall_seconds(session->share_at));
-    json_write_u64(writer, "bytes_queued", session->bytes_queued);
-    json_end_object(writer);
-}
+static const struct column session_columns[] = {
+    COLUMN("session", session_row, view.session, COUNT, "Number of the connection.",
+           .head = "session"),
+    COLUMN("peer", session_row, peer, TEXT,
+           "IP address and port; null for requests without a role.", .null = IF_UNSET,
+           .head = "from"),
+    COLUMN("user", session_row, view.user, TEXT,
+           "User name, usually ADDRESS.WORKER; empty until authorized.", .head = "user"),
+    COLUMN("worker", session_row, view.worker, TEXT,
+           "Worker name, the user name after the address; empty: none."),
+    COLUMN_TEAM(session_row, view.team),
+    COLUMN("solo_percent", session_row, view.solo_percent, COUNT,
+           "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
+           .head = "mode"),
+    COLUMN("upstream", session_row, upstream, TEXT,
+           "Fall-back pool that it works for now; null: this node.", .null = IF_UNSET,
+           .head = "works for"),
+    INLINE_AT(session_row, view.payout, report_payee_schema, .omit = IF_UNSET,
+              .doc = "Payout address; missing until the miner is authorized."),
+    INLINE(session_row, aux_payout, report_aux_address_schema),
+    COLUMN("device", session_row, view.kind, TEXT,
+           "Kind of device by its user agent, such as bitaxe, or unknown.", .head = "device"),
+    COLUMN("user_agent", session_row, view.user_agent, TEXT,
+           "Software that the miner reports; empty if it reports none."),
+    COLUMN("protocol", session_row, view.protocol, TEXT, "`Stratum V1` or `Stratum V2`.",
+           .words = "Stratum V1|Stratum V2"),
+    COLUMN("is_subscribed", session_row, view.is_subscribed, BOOL,
+           "True once the miner has sent mining.subscribe."),
+    COLUMN("is_authorized", session_row, view.is_authorized, BOOL,
+           "True once the user name is accepted."),
+    COLUMN("is_device_overridden", session_row, view.is_device_overridden, BOOL,
+           "True if the operator admits the device despite its small coinbase limit."),
+    COLUMN("is_resumed", session_row, view.is_resumed, BOOL,
+           "True if the connection continues an earlier session of the miner."),
+    COLUMN("users", session_row, view.users_count, COUNT,
+           "User names authorized on this connection; a proxy may use several."),
+    COLUMN("coinbase_max", session_row, view.coinbase_max, COUNT,
+           "Largest coinbase for the device, in bytes; 0: unknown or unlimited."),
+    COLUMN("version_mask", session_row, view.version_mask, COUNT,
+           "Version bits that the miner may change (BIP 320); 0: none negotiated."),
+    COLUMN("difficulty", session_row, view.difficulty, NUMBER,
+           "Share difficulty that the miner was given last; 0: none yet.", .unit = UNIT_LARGE,
+           .head = "difficulty"),
+    COLUMN("difficulty_min", session_row, view.difficulty_min, NUMBER,
+           "Minimum by miner, device or operator; grains may force a lower difficulty.",
+           .unit = UNIT_LARGE),
+    COLUMN("hashrate_1m", session_row, view.hashrate_1m, ESTIMATE,
+           "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE, .head = "1 min"),
+    COLUMN("hashrate_10m", session_row, view.hashrate_10m, ESTIMATE,
+           "Hashes per second, averaged over ten minutes.", .unit = UNIT_HASHRATE,
+           .head = "10 min"),
+    COLUMN("hashrate_1h", session_row, view.hashrate_1h, ESTIMATE,
+           "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE),
+    COLUMN("hashrate_estimate", session_row, view.hashrate_estimate, ESTIMATE,
+           "Hashes per second from which the difficulty is chosen.", .unit = UNIT_HASHRATE),
+    NESTED("shares", session_row, view.shares, report_shares_schema,
+           "Submitted shares by verdict."),
+    COLUMN("grains", session_row, view.grains, COUNT,
+           "Accepted shares that entered the share-chain."),
+    COLUMN("blocks", session_row, view.blocks, COUNT, "Accepted shares that are coin blocks.",
+           .head = "blocks"),
+    COLUMN("work_accepted", session_row, view.work_accepted, ESTIMATE,
+           "Work of all accepted shares, in hashes."),
+    COLUMN("connected_at", session_row, view.connected_at, TIME, NULL),
+    COLUMN("share_at", session_row, view.share_at, TIME,
+           "When the last accepted share came; 0: none yet.", .head = "last share"),
+    COLUMN("bytes_queued", session_row, view.bytes_queued, COUNT,
+           "Bytes that the miner has not taken yet."),
+};
+static const struct schema session_schema = SCHEMA(session_row, session_columns);
 
 struct session_list {
     struct stratum_session_view *items;
@@ -91,73 +109,128 @@ static int compare_sessions(const void *a, const void *b)
     return left->session > right->session ? 1 : -1;
 }
 
-// False if the call has failed.
-static bool write_sessions(const struct miners_context *context, struct report_call *call)
+struct miners_page {
+    bool is_private; // IP addresses are shown
+    struct session_list list;
+    struct report_page page;
+    size_t next;
+    struct worker_counts workers;
+    struct report_bans bans;
+};
+
+static void put_sessions(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = context->sources;
+    const struct report_sources *sources = sink->context;
+    const struct miners_page *page = parent;
+    for (size_t i = page->page.begin; i < page->page.end; i++) {
+        const struct stratum_session_view *session = &page->list.items[i];
+        struct session_row row = {.view = *session,
+                                  .peer = page->is_private ? session->address : NULL};
+        struct upstreams_feed_view feed;
+        if (feeds_find(sources->feeds, session->session, &feed))
+            row.upstream = feed.url;
+        if (session->aux_payout != NULL)
+            row.aux_payout = *session->aux_payout;
+        SINK_PUT(sink, &row);
+    }
+}
+
+struct refusal_row {
+    struct stratum_refused_device device;
+    bool is_private, has_aux;
+};
+
+static const struct column refusal_columns[] = {
+    COLUMN("at", refusal_row, device.time, TIME, "When it was refused."),
+    COLUMN("peer", refusal_row, device.address, TEXT,
+           "IP address and port; null for requests without a role.",
+           .null = UNLESS(refusal_row, is_private)),
+    COLUMN("user", refusal_row, device.user, TEXT,
+           "User name of the miner; empty if it sent none."),
+    COLUMN("aux_address", refusal_row, device.aux_address, TEXT,
+           "Auxiliary address as sent; null: none; missing without such a chain.", .null = IF_ZERO,
+           .omit = UNLESS(refusal_row, has_aux)),
+    COLUMN("device", refusal_row, device.kind, TEXT,
+           "Kind of device, recognised by its user agent."),
+    COLUMN("user_agent", refusal_row, device.user_agent, TEXT,
+           "Software that the miner reports; empty if it reports none."),
+    COLUMN("coinbase_max", refusal_row, device.coinbase_max, COUNT,
+           "Largest coinbase for the device, in bytes; 0: not the reason."),
+    COLUMN("reason", refusal_row, device.reason, TEXT, "Message that the miner received."),
+};
+static const struct schema refusal_schema = SCHEMA(refusal_row, refusal_columns);
+
+struct refusal_visit {
+    struct sink *sink;
+    struct refusal_row row;
+};
+
+static void put_refusal(void *context, const struct stratum_refused_device *device)
+{
+    struct refusal_visit *visit = context;
+    visit->row.device = *device;
+    SINK_PUT(visit->sink, &visit->row);
+}
+
+static void put_refusals(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    const struct miners_page *page = parent;
+    struct refusal_visit visit = {
+        sink, {.is_private = page->is_private, .has_aux = sources->pool->aux_chain != NULL}};
+    stratum_each_refused(sources->stratum, put_refusal, &visit);
+}
+
+static void put_ban(void *sink, const struct stratum_peer *peer, struct wall_time until)
+{
+    struct ip address = peer->family == 4 ? ip_v4(peer->bytes) : ip_v6(peer->bytes);
+    report_put_ban(sink, &address, until);
+}
+
+static void put_miner_bans(struct sink *sink)
+{
+    const struct report_sources *sources = sink->context;
+    stratum_each_ban(sources->stratum, net_loop_now(sources->loop), put_ban, sink);
+}
+
+static const struct column miners_columns[] = {
+    COLUMN("total", miners_page, list.count, COUNT, "Connections on all pages together."),
+    LIST("miners", put_sessions, session_schema, "Connections, the highest hashrate first."),
+    COLUMN_NEXT(miners_page, next),
+    COLUMNS_IDLE(miners_page, workers, ""),
+    LIST("refused", put_refusals, refusal_schema,
+         "Miners refused last, up to 32 different ones, the newest first."),
+    NESTED("bans", miners_page, bans, report_bans_schema,
+           "Bans by operators and for misbehaviour; empty for requests without a role."),
+};
+static const struct schema miners_schema = SCHEMA(miners_page, miners_columns, .name = "Miners");
+
+static void put_miners(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
+{
     struct now now = net_loop_now(sources->loop);
     const struct api_value *worker = report_value(call, "worker");
     bool has_address = report_value(call, "address")->is_given;
     struct script payout;
     struct stratum_totals totals;
     if (has_address && !report_script(sources, call, "address", &payout))
-        return false;
-    stratum_totals(sources->stratum, now, &totals);
-    struct session_list list = {.capacity = totals.sessions,
-                                .payout = has_address ? &payout : NULL,
-                                .worker = worker->is_given ? worker->text : NULL};
-    list.items = memory_new(list.capacity, sizeof(*list.items));
-    stratum_each_session(sources->stratum, now, add_session, &list);
-    qsort(list.items, list.count, sizeof(*list.items), compare_sessions);
-    json_write_u64(context->writer, "total", list.count);
-    json_begin_array(context->writer, "miners");
-    struct report_page page = report_page(call, list.count);
-    for (size_t i = page.begin; i < page.end; i++)
-        write_session(context, &list.items[i]);
-    json_end_array(context->writer);
-    report_write_next(context->writer, page.end < list.count, page.end);
-    free(list.items);
-    return true;
-}
-
-static void write_refused(void *context, const struct stratum_refused_device *device)
-{
-    const struct miners_context *miners = context;
-    struct json_writer *writer = miners->writer;
-    json_begin_object(writer, NULL);
-    json_write_i64(writer, "at", wall_seconds(device->time));
-    json_write_text(writer, "peer", miners->is_private ? device->address : NULL);
-    json_write_text(writer, "user", device->user);
-    if (miners->sources->pool->aux_chain != NULL)
-        json_write_text(writer, "aux_address",
-                        device->aux_address[0] == '\0' ? NULL : device->aux_address);
-    json_write_text(writer, "device", device->kind);
-    json_write_text(writer, "user_agent", device->user_agent);
-    json_write_u64(writer, "coinbase_max", device->coinbase_max);
-    json_write_text(writer, "reason", device->reason);
-    json_end_object(writer);
-}
-
-static void write_ban(void *context, const struct stratum_peer *peer, struct wall_time until)
-{
-    struct ip address = peer->family == 4 ? ip_v4(peer->bytes) : ip_v6(peer->bytes);
-    report_write_ban(context, &address, until);
-}
-
-static void report_miners(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
-{
-    struct miners_context context = {sources, report_is_private(call), writer};
-    if (!write_sessions(&context, call))
         return;
-    report_write_idle(sources, NULL, writer);
-    json_begin_array(writer, "refused");
-    stratum_each_refused(sources->stratum, write_refused, &context);
-    json_end_array(writer);
-    json_begin_array(writer, "bans");
-    if (context.is_private)
-        stratum_each_ban(sources->stratum, net_loop_now(sources->loop), write_ban, writer);
-    json_end_array(writer);
+    stratum_totals(sources->stratum, now, &totals);
+    struct miners_page page = {
+        .is_private = report_is_private(call),
+        .list = {.items = memory_new(totals.sessions, sizeof(*page.list.items)),
+                 .capacity = totals.sessions,
+                 .payout = has_address ? &payout : NULL,
+                 .worker = worker->is_given ? worker->text : NULL},
+        .workers = miner_book_count_workers(sources->miner_book, NULL, now),
+        .bans = {report_is_private(call) ? put_miner_bans : NULL},
+    };
+    stratum_each_session(sources->stratum, now, add_session, &page.list);
+    qsort(page.list.items, page.list.count, sizeof(*page.list.items), compare_sessions);
+    page.page = report_page(call, page.list.count);
+    page.next = page.page.end < page.list.count ? page.page.end : 0;
+    SINK_PUT(sink, &page);
+    free(page.list.items);
 }
 
 static const struct api_parameter miners_parameters[] = {
@@ -174,8 +247,9 @@ const struct report_document report_miners_document = {
               .summary =
                   "Connections of miners, the highest hashrate first, refused miners and bans.",
               .doc = "Pages may overlap, because hashrates change.",
-              API_PARAMETERS(miners_parameters)},
+              API_PARAMETERS(miners_parameters),
+              .schema = &miners_schema},
     .life_ms = 500,
     .has_private_part = true,
-    .write = report_miners,
+    .put = put_miners,
 };

@@ -1,41 +1,23 @@
-// The documents "peers", "dht" and "chain": connected peers, peer discovery, and the state of
-// share-chain sync.
+// How far the node is in step with its peers: the document "chain", and the member "network" of the
+// document "status".
+#include "node/api/documents/report_network.h"
 #include <stdio.h>
-#include "node/api/documents/report_parts.h"
-#include "node/mining/swarm/swarm.h"
 #include "node/base/text/units.h"
 
-// address: NULL if unknown or private.
-static void write_endpoint(struct json_writer *writer, const char *name,
-                           const struct endpoint *endpoint)
+void report_network_read(const struct report_sources *sources, struct report_network *network)
 {
-    char text[ENDPOINT_TEXT_SIZE];
-    if (endpoint == NULL || endpoint->address.family == IP_NONE) {
-        json_write_null(writer, name);
-        return;
-    }
-    endpoint_to_text(endpoint, text);
-    json_write_text(writer, name, text);
+    *network = (struct report_network){.has_begun = false};
+    swarm_view(sources->swarm, &network->view);
+    network->has_begun = network->view.network != NULL;
+    if (network->has_begun)
+        network_stats(network->view.network, &network->stats);
 }
 
-// False if the peer network is off or has not started: *stats is then zero.
-static bool get_stats(const struct report_sources *sources, struct swarm_view *view,
-                      struct network_stats *stats)
+void report_endpoint_text(const struct endpoint *endpoint, char text[ENDPOINT_TEXT_SIZE])
 {
-    *view = (struct swarm_view){.network = NULL};
-    *stats = (struct network_stats){.inbound = 0};
-    if (sources->swarm == NULL)
-        return false;
-    swarm_view(sources->swarm, view);
-    if (view->network != NULL)
-        network_stats(view->network, stats);
-    return view->network != NULL;
-}
-
-static const char *phase_text(const struct swarm_view *view, const struct network_stats *stats)
-{
-    return view->network == NULL ? "not begun"
-                                 : sync_phase_text(swarm_progress_of(&stats->sync).phase);
+    text[0] = '\0';
+    if (endpoint->address.family != IP_NONE)
+        endpoint_to_text(endpoint, text);
 }
 
 void report_sync_progress(const struct sync_stats *sync, char text[REPORT_PROGRESS_SIZE])
@@ -49,308 +31,219 @@ void report_sync_progress(const struct sync_stats *sync, char text[REPORT_PROGRE
     snprintf(text, REPORT_PROGRESS_SIZE, "%s. ", words);
 }
 
-static void write_progress(const struct sync_stats *sync, struct json_writer *writer)
-{
-    struct swarm_progress progress = swarm_progress_of(sync);
-    if (!progress.is_behind) {
-        json_write_null(writer, "catching_up");
-        return;
-    }
-    json_begin_object(writer, "catching_up");
-    json_write_i64(writer, "done_percent", progress.done_percent);
-    if (progress.remaining_s < 0)
-        json_write_null(writer, "remaining_s");
-    else
-        json_write_i64(writer, "remaining_s", progress.remaining_s);
-    json_end_object(writer);
-}
+static const struct column progress_columns[] = {
+    COLUMN("done_percent", swarm_progress, done_percent, COUNT, "From 0 to 99."),
+    COLUMN("remaining_s", swarm_progress, remaining_s, INTEGER,
+           "Estimated time until it has caught up; null: unknown.", .null = IF_NEGATIVE),
+};
+static const struct schema progress_schema = SCHEMA(swarm_progress, progress_columns);
 
-void report_write_network(const struct report_sources *sources, struct json_writer *writer)
-{
-    struct swarm_view view;
-    struct network_stats stats;
-    get_stats(sources, &view, &stats);
-    if (sources->swarm == NULL) {
-        json_write_null(writer, "network");
-        return;
-    }
-    struct swarm_problem problem = swarm_problem(sources->swarm);
-    json_begin_object(writer, "network");
-    json_write_u64(writer, "peers", stats.inbound + stats.outbound);
-    json_write_u64(writer, "inbound", stats.inbound);
-    json_write_text(writer, "sync", phase_text(&view, &stats));
-    write_progress(&stats.sync, writer);
-    json_write_bool(writer, "may_mint", !problem.stops_work);
-    json_write_bool(writer, "is_alone", view.is_alone);
-    json_write_bool(writer, "is_first", view.is_first);
-    json_write_text(writer, "problem", problem.text);
-    json_end_object(writer);
-}
-
-static void write_traffic(const struct network_peer_view *peer, struct json_writer *writer)
-{
-    json_write_u64(writer, "bytes_received", peer->transport.bytes_received);
-    json_write_u64(writer, "bytes_sent", peer->transport.bytes_sent);
-    json_write_u64(writer, "queued_bytes", peer->transport.queued_bytes);
-    json_write_u64(writer, "delivered", peer->gossip.first_deliveries);
-    json_write_u64(writer, "duplicates", peer->gossip.duplicates);
-    json_write_u64(writer, "wants_broken", peer->gossip.wants_broken);
-    json_write_u64(writer, "delay_ms", peer->gossip.delay_ms);
-    json_write_bool(writer, "we_choke", peer->gossip.we_choke);
-    json_write_bool(writer, "is_choking_us", peer->gossip.is_choking_us);
-    json_write_bool(writer, "is_ignored", peer->gossip.is_ignored);
-}
-
-static void write_peer(const struct report_sources *sources, const struct network_peer_view *view,
-                       bool is_private, const struct u256 *own_work, struct json_writer *writer)
-{
-    struct now now = net_loop_now(sources->loop);
-    const struct peers_view *peer = &view->peer;
-    int64_t age_ms = now.mono.ms - peer->since.ms;
-    double own = u256_to_double(own_work);
-    json_begin_object(writer, NULL);
-    json_write_u64(writer, "number", peer->connection.peer);
-    json_write_text(writer, "way", peer->connection.way == PEER_INBOUND ? "inbound" : "outbound");
-    json_write_text(writer, "place", peer_role_text(peer->role));
-    write_endpoint(writer, "address", is_private ? &peer->connection.endpoint : NULL);
-    report_write_id(writer, "node_id", &peer->connection.id.hash);
-    json_write_bool(writer, "is_open", view->is_open);
-    json_write_i64(writer, "since", wall_seconds(now.wall) - age_ms / 1000);
-    json_write_u64(writer, "round_trip_ms", peer->round_trip_ms);
-    json_write_u64(writer, "score", peer->score);
-    json_write_bool(writer, "has_work", peer->has_work);
-    json_write_u64(writer, "height", view->tip.height);
-    report_write_id(writer, "tip", &view->tip.id);
-    report_write_u256(writer, "work", &view->tip.work);
-    // As claimed by the peer: 1 is as much as our chain.
-    json_write_estimate(writer, "work_part", own > 0 ? u256_to_double(&view->tip.work) / own : 0);
-    write_traffic(view, writer);
-    json_end_object(writer);
-}
-
-void report_write_ban(struct json_writer *writer, const struct ip *address, struct wall_time until)
-{
-    char text[IP_TEXT_SIZE];
-    ip_to_text(address, text);
-    json_begin_object(writer, NULL);
-    json_write_text(writer, "address", text);
-    json_write_i64(writer, "until", wall_seconds(until));
-    json_end_object(writer);
-}
-
-static void report_peers(const struct report_sources *sources, struct report_call *call,
-                         struct json_writer *writer)
-{
-    struct swarm_view view;
-    struct network_stats stats;
-    struct link_view tip;
-    bool has_begun = get_stats(sources, &view, &stats);
-    sharechain_tip(sources->sharechain, &tip);
-    // In version 3 peers claim their recent work.
-    struct u256 work;
-    if (!sharechain_work_at(sources->sharechain, &tip.id, sharechain_blocks(sources->sharechain),
-                            &work))
-        work = tip.work;
-    json_write_u64(writer, "inbound", stats.inbound);
-    json_write_u64(writer, "outbound", stats.outbound);
-    json_write_u64(writer, "half_open", stats.half_open);
-    json_write_u64(writer, "book", stats.book);
-    json_write_u64(writer, "accepted", stats.accepted);
-    json_write_u64(writer, "refused", stats.refused);
-    json_write_u64(writer, "dialled", stats.dialled);
-    json_write_u64(writer, "dial_failures", stats.dial_failures);
-    json_write_u64(writer, "bytes_received", stats.bytes_received);
-    json_write_u64(writer, "bytes_sent", stats.bytes_sent);
-    json_write_u64(writer, "memory", stats.memory);
-    json_begin_array(writer, "peers");
-    struct network_peer_view peer;
-    uint32_t cursor = 0;
-    while (has_begun && network_next_peer(view.network, &cursor, &peer))
-        write_peer(sources, &peer, report_is_private(call), &work, writer);
-    json_end_array(writer);
-    json_begin_array(writer, "bans");
-    struct now now = net_loop_now(sources->loop);
-    struct ip banned;
-    struct mono_time until;
-    size_t ban = 0;
-    while (has_begun && report_is_private(call) &&
-           peers_next_ban(network_peers(view.network), &ban, &banned, &until))
-        report_write_ban(writer, &banned, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
-    json_end_array(writer);
-}
-
-const struct report_document report_peers_document = {
-    .route = {.name = "peers", .path = "peers", .summary = "Connected nodes and banned addresses."},
-    .life_ms = 500,
-    .has_private_part = true,
-    .write = report_peers,
+struct sync_row {
+    struct sync_stats stats;
+    const char *phase;
+    struct swarm_progress progress;
 };
 
-static void write_own(const struct report_sources *sources, const struct swarm_view *view,
-                      const struct network_stats *stats, struct json_writer *writer)
+// clang-format off
+#define COLUMN_CATCHING_UP(row, member) \
+    NESTED("catching_up", row, member, progress_schema, \
+           "Progress while the node is behind its peers; null: it is not.", \
+           .null = UNLESS(row, member.is_behind), .ref = "CatchingUp")
+// clang-format on
+
+static struct sync_row make_sync(const struct report_network *network)
 {
-    char seed[SWARM_SEED_TEXT_SIZE];
-    json_begin_object(writer, "own");
-    if (sources->swarm != NULL) {
-        swarm_seed_text(sources->swarm, seed);
-        report_write_id(writer, "node_id", &view->identity->id.hash);
-        json_write_hex(writer, "dht_key", view->identity->dht_key.bytes, 32);
-        json_write_text(writer, "seed", view->listen_port == 0 ? NULL : seed);
-    }
-    json_write_u64(writer, "port", view->listen_port);
-    write_endpoint(writer, "ipv4", &stats->own_ipv4);
-    write_endpoint(writer, "ipv6", &stats->own_ipv6);
-    json_write_bool(writer, "is_reachable", stats->is_reachable);
-    json_write_text(writer, "router", view->mapping[0] == '\0' ? NULL : view->mapping);
-    json_write_bool(writer, "is_entry_point", sources->config->peer_entry);
-    json_end_object(writer);
+    struct swarm_progress progress = swarm_progress_of(&network->stats.sync);
+    const char *phase = network->has_begun ? sync_phase_text(progress.phase) : "not begun";
+    return (struct sync_row){network->stats.sync, phase, progress};
 }
 
-static void write_requests(const struct network_stats *stats, const struct swarm_view *view,
-                           struct json_writer *writer)
-{
-    json_begin_object(writer, "requests");
-    json_write_u64(writer, "sent", stats->dht.requests_sent);
-    json_write_u64(writer, "lost", stats->dht.requests_lost);
-    json_write_u64(writer, "answered", stats->dht.requests_answered);
-    json_write_u64(writer, "refused_rate", stats->dht.refused_rate);
-    json_write_u64(writer, "refused_puzzle", stats->dht.refused_puzzle);
-    json_write_u64(writer, "refused_sealing", stats->dht.refused_sealing);
-    json_write_u64(writer, "refused_record", stats->dht.refused_record);
-    json_write_u64(writer, "retries_told", stats->dht.retries_sent);
-    json_end_object(writer);
-    json_begin_object(writer, "datagrams");
-    json_write_u64(writer, "received", view->datagrams.received);
-    json_write_u64(writer, "sent", view->datagrams.sent);
-    json_write_u64(writer, "failures", view->datagrams.failures);
-    json_end_object(writer);
-}
-
-static void report_dht(const struct report_sources *sources, struct report_call *call,
-                       struct json_writer *writer)
-{
-    (void)call;
-    struct swarm_view view;
-    struct network_stats stats;
-    bool has_begun = get_stats(sources, &view, &stats);
-    json_write_bool(writer, "has_begun", has_begun);
-    json_write_bool(writer, "is_joined", stats.dht.is_joined);
-    json_write_bool(writer, "is_private", view.is_private);
-    json_write_bool(writer, "is_found", view.is_found);
-    json_write_u64(writer, "seeds", sources->config->seed.count);
-    json_write_u64(writer, "nodes_ipv4", stats.dht.nodes_ipv4);
-    json_write_u64(writer, "nodes_ipv6", stats.dht.nodes_ipv6);
-    json_write_u64(writer, "book", stats.book);
-    json_write_u64(writer, "searches", stats.dht.searches);
-    json_write_u64(writer, "queries", stats.dht.queries);
-    json_write_u64(writer, "records", stats.dht.records);
-    write_own(sources, &view, &stats, writer);
-    write_requests(&stats, &view, writer);
-}
-
-const struct report_document report_dht_document = {
-    .route = {.name = "dht",
-              .path = "dht",
-              .summary = "State of the DHT, through which nodes find each other."},
-    .life_ms = 500,
-    .write = report_dht,
+struct network_row {
+    struct report_network network;
+    size_t peers;
+    struct sync_row sync;
+    bool may_mint;
+    const char *problem;
 };
 
-static void write_sync(const struct swarm_view *view, const struct network_stats *stats,
-                       struct json_writer *writer)
-{
-    const struct sync_stats *sync = &stats->sync;
-    json_begin_object(writer, "sync");
-    json_write_text(writer, "phase", phase_text(view, stats));
-    write_progress(sync, writer);
-    json_write_u64(writer, "target_height", sync->target_height);
-    json_write_u64(writer, "proven_height", sync->proven_height);
-    json_write_u64(writer, "fetched_height", sync->fetched_height);
-    json_write_u64(writer, "links_fetched", sync->links_fetched);
-    json_write_u64(writer, "shares_fetched", sync->shares_fetched);
-    json_write_u64(writer, "bytes_fetched", sync->bytes_fetched);
-    json_write_u64(writer, "requests", sync->requests);
-    json_write_u64(writer, "time_outs", sync->time_outs);
-    json_write_u64(writer, "lacking", sync->lacking);
-    json_end_object(writer);
-}
+static const struct column network_columns[] = {
+    COLUMN("peers", network_row, peers, COUNT, "Connected nodes."),
+    COLUMN("inbound", network_row, network.stats.inbound, COUNT,
+           "Of these, connected by the other side."),
+    COLUMN("sync", network_row, sync.phase, TEXT,
+           "One of: not begun, alone, comparing, proving, fetching, done."),
+    COLUMN_CATCHING_UP(network_row, sync.progress),
+    COLUMN("may_mint", network_row, may_mint, BOOL,
+           "True if miners get work; false while the node catches up or has no peers."),
+    COLUMN("is_alone", network_row, network.view.is_alone, BOOL,
+           "True if the node has had no peer for some time."),
+    COLUMN("is_first", network_row, network.view.is_first, BOOL,
+           "True if it is the only node of a new pool."),
+    COLUMN("problem", network_row, problem, TEXT, "Problem of the network; null: none.",
+           .null = IF_UNSET),
+};
+const struct schema report_network_schema = SCHEMA(network_row, network_columns);
 
-static void write_gossip(const struct swarm_view *view, const struct network_stats *stats,
-                         struct json_writer *writer)
+void report_put_network(struct sink *sink, const void *parent)
 {
-    const struct gossip_stats *gossip = &stats->gossip;
-    json_begin_object(writer, "gossip");
-    json_write_u64(writer, "received", gossip->shares_received);
-    json_write_u64(writer, "first", gossip->shares_first);
-    json_write_u64(writer, "told", gossip->shares_sent);
-    json_write_u64(writer, "announced", gossip->ids_announced);
-    json_write_u64(writer, "wants_sent", gossip->wants_sent);
-    json_write_u64(writer, "wants_hedged", gossip->wants_hedged);
-    json_write_u64(writer, "wants_unanswered", gossip->wants_unanswered);
-    json_write_u64(writer, "invalid", gossip->invalid);
-    json_write_u64(writer, "ignored", gossip->ignored);
-    json_write_u64(writer, "blocks", view->blocks_arrived);
-    json_end_object(writer);
-}
-
-// The problem with its advice, as in the banner of "status".
-static void write_problem(const struct report_sources *sources, struct json_writer *writer)
-{
+    (void)parent;
+    const struct report_sources *sources = sink->context;
     struct swarm_problem problem = swarm_problem(sources->swarm);
-    char text[800];
-    if (problem.stops_work)
-        snprintf(text, sizeof(text), "%s. %s", problem.text, problem.advice);
-    json_write_bool(writer, "may_mint", !problem.stops_work);
-    json_write_text(writer, "problem", problem.stops_work ? text : NULL);
+    struct network_row row = {.may_mint = !problem.stops_work, .problem = problem.text};
+    report_network_read(sources, &row.network);
+    row.peers = row.network.stats.inbound + row.network.stats.outbound;
+    row.sync = make_sync(&row.network);
+    SINK_PUT(sink, &row);
 }
 
-static void report_chain(const struct report_sources *sources, struct report_call *call,
-                         struct json_writer *writer)
-{
-    (void)call;
-    struct swarm_view view;
-    struct network_stats stats;
+static const struct column sync_columns[] = {
+    COLUMN("phase", sync_row, phase, TEXT,
+           "One of: not begun, alone, comparing, proving, fetching, done."),
+    COLUMN_CATCHING_UP(sync_row, progress),
+    COLUMN("target_height", sync_row, stats.target_height, COUNT,
+           "Height of the chain that is being fetched; 0: none.",
+           .metric =
+               METRIC("shoal_sync_target_height", "Height of the chain being synced; 0 for none.")),
+    COLUMN("proven_height", sync_row, stats.proven_height, COUNT,
+           "Height up to which its work is proven."),
+    COLUMN("fetched_height", sync_row, stats.fetched_height, COUNT,
+           "Height up to which bodies and shares are here.",
+           .metric = METRIC("shoal_sync_fetched_height",
+                            "Height up to which that chain is fetched; 0 for none.")),
+    COLUMN("links_fetched", sync_row, stats.links_fetched, COUNT,
+           "Links received by requests since the start."),
+    COLUMN("shares_fetched", sync_row, stats.shares_fetched, COUNT,
+           "Shares received by requests since the start."),
+    COLUMN("bytes_fetched", sync_row, stats.bytes_fetched, COUNT,
+           "Bytes received by requests since the start.",
+           .metric = METRIC("shoal_sync_fetched_bytes_total", "Data fetched for sync.")),
+    COLUMN("requests", sync_row, stats.requests, COUNT, "Requests sent since the start.",
+           .metric = METRIC("shoal_sync_requests_total", "Sync requests sent to peers.")),
+    COLUMN("time_outs", sync_row, stats.time_outs, COUNT,
+           "Requests without an answer since the start.",
+           .metric = METRIC("shoal_sync_timeouts_total", "Sync requests that timed out.")),
+    COLUMN("lacking", sync_row, stats.lacking, COUNT,
+           "Objects being requested because a waiting share refers to them.",
+           .metric = METRIC("shoal_sync_lacking_objects",
+                            "Missing objects that other objects refer to and that are requested.")),
+};
+static const struct schema sync_schema = SCHEMA(sync_row, sync_columns);
+
+static const struct column gossip_columns[] = {
+    COLUMN("received", report_network, stats.gossip.shares_received, COUNT,
+           "Copies of shares received from peers."),
+    COLUMN("first", report_network, stats.gossip.shares_first, COUNT, "Of these, first copies."),
+    COLUMN("told", report_network, stats.gossip.shares_sent, COUNT,
+           "Shares that this node relayed.",
+           .metric = METRIC("shoal_gossip_told_total", "Shares sent or announced to peers.")),
+    COLUMN("announced", report_network, stats.gossip.ids_announced, COUNT,
+           "Ids that this node announced, counted per peer."),
+    COLUMN("wants_sent", report_network, stats.gossip.wants_sent, COUNT,
+           "Announced shares requested from a peer.",
+           .metric = METRIC_SERIES(
+               "shoal_gossip_wants_total", "result", "sent",
+               "Requests for shares: sent, repeated to another peer, and unanswered.")),
+    COLUMN("wants_hedged", report_network, stats.gossip.wants_hedged, COUNT,
+           "Of these, repeated at another peer because the first was slow.",
+           .metric = METRIC_SERIES("shoal_gossip_wants_total", "result", "hedged", NULL)),
+    COLUMN("wants_unanswered", report_network, stats.gossip.wants_unanswered, COUNT,
+           "Requests that a peer did not answer.",
+           .metric = METRIC_SERIES("shoal_gossip_wants_total", "result", "unanswered", NULL)),
+    COLUMN("invalid", report_network, stats.gossip.invalid, COUNT, "Invalid shares received.",
+           .metric = METRIC("shoal_gossip_invalid_total", "Invalid shares received from peers.")),
+    COLUMN("ignored", report_network, stats.gossip.ignored, COUNT,
+           "Shares received that are too far from the tip or from the clock."),
+    COLUMN("blocks", report_network, view.blocks_arrived, COUNT,
+           "Coin blocks received from peers and submitted to the own daemons.",
+           .metric = METRIC("shoal_peer_blocks_total",
+                            "Blocks of other nodes that this node submitted to its daemons.")),
+};
+static const struct schema gossip_schema = SCHEMA(report_network, gossip_columns);
+
+static const struct column tip_columns[] = {
+    COLUMN("height", link_view, height, COUNT, "Height of that link in the share-chain."),
+    COLUMN("id", link_view, id, ID, "Id of the link."),
+    COLUMN("time", link_view, time, TIME, "Time of the link."),
+    COLUMN("work", link_view, work, DECIMAL, "Cumulative work of the chain up to this link."),
+    COLUMN("block_height", link_view, tip_height, INTEGER,
+           "Height of the coin block that the link builds on."),
+    COLUMN("block", link_view, tip, BLOCK_ID, "Hash of that coin block."),
+};
+static const struct schema tip_schema = SCHEMA(link_view, tip_columns);
+
+struct chain_page {
     struct link_view tip;
     struct sharechain_counts counts;
-    struct chain_port_stats port = {.held = 0};
-    get_stats(sources, &view, &stats);
-    if (view.port != NULL)
-        chain_port_stats(view.port, &port);
-    sharechain_tip(sources->sharechain, &tip);
-    sharechain_counts(sources->sharechain, &counts);
-    json_begin_object(writer, "tip");
-    json_write_u64(writer, "height", tip.height);
-    report_write_id(writer, "id", &tip.id);
-    json_write_u64(writer, "time", tip.time);
-    report_write_u256(writer, "work", &tip.work);
-    json_write_i64(writer, "block_height", tip.tip_height);
-    report_write_block_id(writer, "block", &tip.tip);
-    json_end_object(writer);
-    json_write_u64(writer, "links", counts.links);
-    // Links that are not on the best chain.
+    size_t links_aside;
+    struct chain_port_stats port;
+    bool may_mint;
+    char problem[800];
+    struct sync_row sync;
+    struct report_network network;
+};
+
+static const struct column chain_columns[] = {
+    NESTED("tip", chain_page, tip, tip_schema, "Newest link of the best chain."),
+    COLUMN("links", chain_page, counts.links, COUNT,
+           "Links stored here, those of side branches included."),
+    COLUMN("links_aside", chain_page, links_aside, COUNT, "Links that are not on the best chain."),
+    COLUMN("shares", chain_page, counts.shares, COUNT,
+           "Valid shares stored here, credited or not."),
+    COLUMN("loose", chain_page, counts.loose, COUNT, "Valid shares that no link has credited yet."),
+    COLUMN("headers", chain_page, counts.headers, COUNT, "Headers of coin blocks."),
+    COLUMN("waiting", chain_page, counts.waiting, COUNT,
+           "Shares that wait for an object they refer to."),
+    COLUMN("waiting_bytes", chain_page, counts.waiting_bytes, COUNT, "Memory of those shares."),
+    COLUMN("held", chain_page, port.held, COUNT,
+           "Links whose time is ahead of the clock; they wait until it is reached."),
+    COLUMN("held_bytes", chain_page, port.held_bytes, COUNT, "Memory of those links."),
+    COLUMN("ignored", chain_page, port.ignored, COUNT,
+           "Shares ignored since the start: too far from the tip, or from the clock."),
+    COLUMN("deep_forks_refused", chain_page, port.deep_forks_refused, COUNT,
+           "Deep forks refused since the start: the coin daemon did not confirm them."),
+    COLUMN("deep_forks", chain_page, port.deep_forks, COUNT,
+           "Forks of more than 360 links that the node has followed since the start.",
+           .metric = METRIC("shoal_chain_deep_forks_total",
+                            "Forks of more than 360 links that the node has followed.")),
+    COLUMN("replacements", chain_page, port.replacements, COUNT,
+           "Times since the start that the chain of peers replaced the node's own.",
+           .metric = METRIC("shoal_chain_replacements_total",
+                            "Times that the chain of peers replaced the node's own.")),
+    COLUMN("may_mint", chain_page, may_mint, BOOL,
+           "True if miners get work; false while the node catches up or has no peers."),
+    COLUMN("problem", chain_page, problem, TEXT,
+           "Why miners get no work, and what to do; null: they do.", .null = IF_ZERO),
+    NESTED("sync", chain_page, sync, sync_schema, "How far the node has caught up with its peers."),
+    NESTED("gossip", chain_page, network, gossip_schema,
+           "How shares spread through this node, since the start."),
+};
+static const struct schema chain_schema = SCHEMA(chain_page, chain_columns, .name = "Chain");
+
+static void put_chain(const struct report_sources *sources, struct report_call *call,
+                      struct sink *sink)
+{
+    (void)call;
+    struct swarm_problem problem = swarm_problem(sources->swarm);
+    struct chain_page page = {.may_mint = !problem.stops_work};
+    if (problem.stops_work)
+        snprintf(page.problem, sizeof(page.problem), "%s. %s", problem.text, problem.advice);
+    report_network_read(sources, &page.network);
+    page.sync = make_sync(&page.network);
+    if (page.network.view.port != NULL)
+        chain_port_stats(page.network.view.port, &page.port);
+    sharechain_tip(sources->sharechain, &page.tip);
+    sharechain_counts(sources->sharechain, &page.counts);
     uint32_t root = sharechain_root_height(sources->sharechain);
-    uint32_t on_chain = root == 0 ? tip.height : tip.height - root + 1;
-    json_write_u64(writer, "links_aside", counts.links > on_chain ? counts.links - on_chain : 0);
-    json_write_u64(writer, "shares", counts.shares);
-    json_write_u64(writer, "loose", counts.loose);
-    json_write_u64(writer, "headers", counts.headers);
-    json_write_u64(writer, "waiting", counts.waiting);
-    json_write_u64(writer, "waiting_bytes", counts.waiting_bytes);
-    json_write_u64(writer, "held", port.held);
-    json_write_u64(writer, "held_bytes", port.held_bytes);
-    json_write_u64(writer, "ignored", port.ignored);
-    json_write_u64(writer, "deep_forks_refused", port.deep_forks_refused);
-    json_write_u64(writer, "deep_forks", port.deep_forks);
-    json_write_u64(writer, "replacements", port.replacements);
-    write_problem(sources, writer);
-    write_sync(&view, &stats, writer);
-    write_gossip(&view, &stats, writer);
+    uint32_t on_chain = root == 0 ? page.tip.height : page.tip.height - root + 1;
+    page.links_aside = page.counts.links > on_chain ? page.counts.links - on_chain : 0;
+    SINK_PUT(sink, &page);
 }
 
 const struct report_document report_chain_document = {
     .route = {.name = "chain",
               .path = "chain",
-              .summary = "State of the share-chain and of its synchronisation."},
+              .summary = "State of the share-chain and of its synchronisation.",
+              .schema = &chain_schema},
     .life_ms = 500,
-    .write = report_chain,
+    .put = put_chain,
 };

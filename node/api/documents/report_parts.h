@@ -60,6 +60,15 @@ extern const struct report_document report_status_document, report_miners_docume
 // The column "team" of a text that is empty without one.
 #define COLUMN_TEAM(row, member) \
     COLUMN("team", row, member, TEXT, "Team that the miner named; null: none.", .null = IF_ZERO)
+// The columns "workers_away", "workers_silent" and "workers_low" of a struct worker_counts. `whose`
+// continues their sentences.
+#define COLUMNS_IDLE(row, counts, whose) \
+    COLUMN_IDLE("away", row, counts, WORKER_AWAY, whose), \
+    COLUMN_IDLE("silent", row, counts, WORKER_SILENT, whose), \
+    COLUMN_IDLE("low", row, counts, WORKER_LOW, whose)
+#define COLUMN_IDLE(word, row, counts, state, whose) \
+    COLUMN("workers_" word, row, counts.of[state], COUNT, \
+           "Workers in the state " word " (see Worker)" whose ".")
 // The column "place" of a block.
 #define COLUMN_BLOCK_STATE(row, member) \
     COLUMN("place", row, member, TEXT, \
@@ -131,6 +140,58 @@ void report_put_aux_paid(struct sink *sink, const struct script *payout,
 extern const struct schema report_aux_earnings_schema;
 void report_put_aux_earnings(struct sink *sink, const struct script *payout);
 
+// Members of the document "status". Their functions use only the sink's context.
+extern const struct schema report_banner_schema, report_job_schema, report_income_schema,
+    report_daemons_summary_schema, report_network_schema, report_stratum_schema,
+    report_upstream_schema;
+column_source report_put_banner, report_put_job, report_put_income, report_put_daemons_summary,
+    report_put_network, report_put_stratum, report_put_upstream;
+// The number of daemons that can supply work.
+size_t report_daemons_ready(const struct backend_view *view);
+
+struct report_upgrade {
+    const char *state, *problem, *before;
+    int64_t silence_ms, process;
+};
+extern const struct schema report_upgrade_schema;
+struct report_upgrade report_upgrade_row(const struct node_upgrade *upgrade);
+
+// The list of banned addresses.
+struct report_bans {
+    void (*put)(struct sink *sink); // calls report_put_ban for each; NULL: the list is empty
+};
+extern const struct schema report_bans_schema;
+void report_put_ban(struct sink *sink, const struct ip *address, struct wall_time until);
+
+// Shares by verdict, of a uint64_t[STRATUM_VERDICTS_COUNT]: of a miner without zeros, of the node
+// with them.
+extern const struct schema report_shares_schema, report_node_shares_schema;
+// The columns of a struct miner_figures, which workers and addresses have in common.
+extern const struct schema report_figures_schema;
+
+// The hashrate and shares of an address over time, or of one of its workers.
+struct report_history {
+    const struct script *payout;
+    const char *worker; // NULL: all
+};
+extern const struct schema report_history_schema, report_worker_history_schema;
+
+struct report_worker {
+    const struct script *payout; // NULL where the document has the address
+    struct worker_view view;
+    const char *state;
+    bool is_online, is_silent, is_away;
+    double hashrate_usual;
+};
+extern const struct schema report_worker_schema;
+struct report_worker report_worker_row(const struct script *payout, const struct worker_view *view);
+// Puts at most `limit` workers of an address, those with a problem first.
+void report_put_own_workers(struct sink *sink, const struct script *payout, size_t limit);
+
+// What an address earns that has this part of the work that the next block pays for.
+extern const struct schema report_earnings_schema;
+void report_put_earnings(struct sink *sink, const struct miner_view *miner, double part);
+
 // Power and money of a worker, per day. Unknown values are NaN.
 struct report_power {
     double watts, temperature_c, hashrate;
@@ -139,8 +200,6 @@ struct report_power {
 // False if the figures of its device are unknown.
 bool report_worker_power(const struct report_sources *sources, const struct script *payout,
                          const struct worker_view *worker, struct report_power *power);
-// Member "network" of the document "status"; null if the peer network is off.
-void report_write_network(const struct report_sources *sources, struct json_writer *writer);
 #define REPORT_PROGRESS_SIZE 100
 struct sync_stats;
 // How far the sync with the pool is, as a sentence with a space behind it; "" unless it is behind.
@@ -160,11 +219,6 @@ int64_t report_spacing(const struct report_sources *sources, enum coin coin);
 double report_network_difficulty(const struct report_sources *sources);
 // Average income of a hashrate; NaN without work.
 double report_sats_per_day(const struct report_sources *sources, enum coin coin, double hashrate);
-// Member "income" of the document "status": what any miner can expect.
-void report_write_income(const struct report_sources *sources, struct json_writer *writer);
-// Member "earnings" of an address with this part of the work that the next block pays for.
-void report_write_earnings(const struct report_sources *sources, const struct miner_view *miner,
-                           double part, struct json_writer *writer);
 // The height of the link from whose time on the pool's work is known. After a start a node has no
 // grains of old links, so these credit nothing.
 uint32_t report_first_known(const struct report_sources *sources);
@@ -178,10 +232,6 @@ struct report_page {
     size_t begin, end;
 };
 struct report_page report_page(const struct report_call *call, size_t count);
-// Member "next": the "from" of the next page, or null.
-void report_write_next(struct json_writer *writer, bool has_more, uint64_t from);
-// Null for 0, where it stands for none or unknown.
-void report_write_nonzero(struct json_writer *writer, const char *name, uint64_t value);
 // A problem of the node. Codes stay the same for as long as it lasts; texts may change.
 struct report_problem {
     const char *code;   // "daemon"
@@ -204,7 +254,6 @@ void report_write_banner(const struct report_sources *sources, struct json_write
 bool report_upstream_host(const struct report_sources *sources, char host[REPORT_HOST_SIZE]);
 // What miners do while they are not served, as a sentence.
 const char *report_pause_effect(const struct report_sources *sources);
-void report_write_upstream(const struct report_sources *sources, struct json_writer *writer);
 // "in_chain", "mature" or "orphaned"; NULL while unknown.
 const char *report_block_place(const struct report_sources *sources,
                                const struct found_block *block);
@@ -218,9 +267,6 @@ struct report_solo_paid {
     const struct script *payout; // of the miner
     size_t next, shown;          // start with 0; shown counts the other payouts, too
 };
-// Writes those above this height that are not written yet.
-void report_write_solo_paid(struct report_solo_paid *paid, int64_t above,
-                            struct json_writer *writer);
 // Ids in hex: those of blocks in display order (reversed), those of links and pools in wire order.
 void report_write_block_id(struct json_writer *writer, const char *name, const struct hash256 *id);
 void report_write_id(struct json_writer *writer, const char *name, const struct hash256 *id);
@@ -232,10 +278,6 @@ struct report_payees {
 };
 void report_payees_read(const struct report_sources *sources, const struct hash256 *epoch,
                         enum coin coin, struct report_payees *payees);
-// Member "aux" of the document "address": what it earns on the auxiliary chain. Nothing in a pool
-// without one.
-void report_write_aux_address(const struct report_sources *sources, const struct script *script,
-                              struct json_writer *writer);
 // The node has no headers of the auxiliary chain. `reported`: confirmations when its daemon last
 // reported where the block is; below 1: not in the chain.
 int64_t report_aux_confirmations(const struct report_sources *sources, int64_t height,
@@ -257,40 +299,9 @@ void report_put_beside(struct sink *sink, const struct report_beside *beside,
 // The chain that pays the coin. A pool without an auxiliary chain has no COIN_AUX.
 const struct chain_params *report_chain_params(const struct report_sources *sources,
                                                enum coin coin);
-// Members "address" (null if the script has none on this chain) and "script".
-void report_write_payee(struct json_writer *writer, const struct report_sources *sources,
-                        const struct script *script);
-void report_write_payee_of(struct json_writer *writer, const struct report_sources *sources,
-                           enum coin coin, const struct script *script);
-// Member "aux_address": null if the script is empty or NULL. Nothing in a pool without an auxiliary
-// chain.
-void report_write_aux_payee(struct json_writer *writer, const struct report_sources *sources,
-                            const struct script *script);
-// A ban as an element of an array: "address" in the form that "shoal unban" accepts, and "until".
-void report_write_ban(struct json_writer *writer, const struct ip *address, struct wall_time until);
-// Member "shares": the number of shares by verdict, without zeros.
-void report_write_verdicts(struct json_writer *writer, const uint64_t shares[]);
 // The state of a block of the pool: "in_chain", "mature" or "orphaned"; NULL while unknown.
 const char *report_paid_place(const struct report_sources *sources, const struct paid_block *paid,
                               int64_t *confirmations);
-// Members "place", "confirmations" and "spendable_in_s": the expected time until the coins of a
-// block can be spent, null unless it is in the chain.
-void report_write_place(struct json_writer *writer, const struct report_sources *sources,
-                        enum coin coin, const char *place, int64_t confirmations);
-// Member "workers": those of an address, at most `limit`, those with a problem first.
-void report_write_own_workers(const struct report_sources *sources, const struct script *payout,
-                              size_t limit, struct json_writer *writer);
-// Members that workers and addresses have in common: hashrates, shares and the best one.
-void report_write_figures(struct json_writer *writer, const struct miner_figures *figures);
-// Member "history" of an address, or of one of its workers: rows of [begins_at, hashrate, accepted,
-// rejected], oldest first.
-void report_write_history(const struct report_sources *sources, const struct script *script,
-                          const char *worker, struct json_writer *writer);
-// Members "workers_away", "workers_silent" and "workers_low".
-void report_write_counts(struct json_writer *writer, const struct worker_counts *counts);
-// The same for an address, or with payout NULL for all.
-void report_write_idle(const struct report_sources *sources, const struct script *payout,
-                       struct json_writer *writer);
 // The team in the node_tag of a stored share; its name is empty if there is none.
 struct team report_share_team(const struct report_sources *sources, const struct hash256 *id);
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.

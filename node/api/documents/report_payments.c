@@ -108,42 +108,49 @@ static bool read_call(const struct report_sources *sources, struct report_call *
     return true;
 }
 
-static void write_sum(struct json_writer *writer, int64_t day, enum calendar_unit unit,
-                      const struct payment_list *part)
-{
+struct payments_page {
+    struct payments_call call;
+    struct report_payee payee;
+    const char *chain, *coin;
+    bool is_aux;
+    char zone[CALENDAR_TEXT_SIZE];
+    enum calendar_unit unit; // of the sums
+    size_t first, end;       // indices of the payments on the page
+};
+
+struct sum_row {
     char period[CALENDAR_TEXT_SIZE];
-    uint64_t sum = 0;
-    for (size_t i = 0; i < part->count; i++)
-        sum += part->items[i].amount_sats;
-    calendar_write_day(day, unit, period);
-    json_begin_object(writer, NULL);
-    json_write_text(writer, "period", period);
-    json_write_u64(writer, "payments", part->count);
-    report_write_sats(writer, "amount_sats", sum);
-    json_end_object(writer);
-}
+    size_t payments;
+    uint64_t amount_sats;
+};
 
-// Member "sums", the latest period first.
-static void write_sums(struct json_writer *writer, const struct payments_call *payments,
-                       enum calendar_unit unit)
+static const struct column sum_columns[] = {
+    COLUMN("period", sum_row, period, TEXT, "Such as 2026-12-31, 2026-12 or 2026.",
+           .head = "month"),
+    COLUMN("payments", sum_row, payments, COUNT, NULL, .min = 1, .head = "payments"),
+    COLUMN("amount_sats", sum_row, amount_sats, SATS, NULL, .head = "amount"),
+};
+static const struct schema sum_schema = SCHEMA(sum_row, sum_columns);
+
+static void put_sums(struct sink *sink, const void *parent)
 {
-    const struct payment_list *list = &payments->list;
-    json_begin_array(writer, "sums");
-    for (size_t end = list->count; end > 0;) {
-        int64_t begin =
-            calendar_begin(calendar_day(list->items[end - 1].time, payments->offset_s), unit);
-        size_t first = end - 1;
-        while (first > 0 && calendar_day(list->items[first - 1].time, payments->offset_s) >= begin)
-            first--;
-        write_sum(writer, begin, unit,
-                  &(struct payment_list){.items = &list->items[first], .count = end - first});
-        end = first;
+    const struct payments_page *page = parent;
+    const struct payment *items = page->call.list.items;
+    int32_t offset_s = page->call.offset_s;
+    for (size_t end = page->call.list.count; end > 0;) {
+        int64_t begin = calendar_begin(calendar_day(items[end - 1].time, offset_s), page->unit);
+        struct sum_row row = {.payments = 0};
+        calendar_write_day(begin, page->unit, row.period);
+        do {
+            row.amount_sats += items[--end].amount_sats;
+            row.payments++;
+        } while (end > 0 && calendar_day(items[end - 1].time, offset_s) >= begin);
+        SINK_PUT(sink, &row);
     }
-    json_end_array(writer);
 }
 
-static void write_payment(const struct report_sources *sources, enum coin coin,
-                          const struct payment *payment, struct json_writer *writer)
+static struct report_payment make_payment(const struct report_sources *sources, enum coin coin,
+                                          const struct payment *payment)
 {
     const struct found_block *found = blocks_find(report_blocks_of(sources, coin), &payment->id);
     const struct mint *mint = sources->work->mint;
@@ -151,30 +158,42 @@ static void write_payment(const struct report_sources *sources, enum coin coin,
                             : mint == NULL   ? 1
                                              : mint->height - payment->height;
     bool is_mature = confirmations >= blocks_maturity(sources->pool, coin);
-    json_begin_object(writer, NULL);
-    json_write_i64(writer, "height", payment->height);
-    report_write_block_id(writer, "id", &payment->id);
-    report_write_sats(writer, "amount_sats", payment->amount_sats);
-    json_write_u64(writer, "found_at", payment->time);
-    json_write_bool(writer, "is_solo", found != NULL && found->is_solo);
-    report_write_place(writer, sources, coin, is_mature ? "mature" : "in_chain", confirmations);
-    json_end_object(writer);
+    return (struct report_payment){
+        .height = payment->height,
+        .id = payment->id,
+        .amount_sats = payment->amount_sats,
+        .found_at = payment->time,
+        .is_solo = found != NULL && found->is_solo,
+        .maturity =
+            report_maturity(sources, coin, is_mature ? "mature" : "in_chain", confirmations),
+    };
 }
 
-// The requested page: payments are numbered from 1, the oldest, so that new ones do not move it.
-static void write_page(const struct report_sources *sources, const struct report_call *call,
-                       const struct payments_call *payments, struct json_writer *writer)
+static void put_page_payments(struct sink *sink, const void *parent)
 {
-    const struct payment_list *list = &payments->list;
-    uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
-    size_t end = from == 0 || from > list->count ? list->count : (size_t)from;
-    size_t first = end > limit ? end - (size_t)limit : 0;
-    json_begin_array(writer, "payments");
-    for (size_t i = end; i > first; i--)
-        write_payment(sources, payments->coin, &list->items[i - 1], writer);
-    json_end_array(writer);
-    report_write_next(writer, first > 0, first);
+    const struct payments_page *page = parent;
+    for (size_t i = page->end; i > page->first; i--) {
+        struct report_payment row =
+            make_payment(sink->context, page->call.coin, &page->call.list.items[i - 1]);
+        SINK_PUT(sink, &row);
+    }
 }
+
+static const struct column payments_columns[] = {
+    INLINE(payments_page, payee, report_coin_payee_schema),
+    COLUMN("chain", payments_page, chain, TEXT, "Chain that pays, such as bitcoin."),
+    COLUMN("coin", payments_page, coin, TEXT,
+           "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
+    COLUMN("is_aux", payments_page, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
+    COLUMN("zone", payments_page, zone, TEXT, "Time zone of the periods, such as UTC+01:00."),
+    COLUMN("total", payments_page, call.list.count, COUNT, "Payments in the requested days."),
+    LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
+    LIST("payments", put_page_payments, report_payment_schema,
+         "A page of the payments, the newest first."),
+    COLUMN_NEXT(payments_page, first),
+};
+static const struct schema payments_schema =
+    SCHEMA(payments_page, payments_columns, .name = "Payments");
 
 static enum calendar_unit read_unit(const struct report_call *call)
 {
@@ -184,23 +203,24 @@ static enum calendar_unit read_unit(const struct report_call *call)
                                       : CALENDAR_YEAR;
 }
 
-static void report_payments(const struct report_sources *sources, struct report_call *call,
-                            struct json_writer *writer)
+static void put_payments(const struct report_sources *sources, struct report_call *call,
+                         struct sink *sink)
 {
-    struct payments_call payments;
-    char zone[CALENDAR_TEXT_SIZE];
-    if (read_call(sources, call, &payments)) {
-        calendar_write_zone(payments.offset_s, zone);
-        report_write_payee_of(writer, sources, payments.coin, &payments.script);
-        json_write_text(writer, "chain", report_chain_params(sources, payments.coin)->name);
-        json_write_text(writer, "coin", report_chain_params(sources, payments.coin)->coin);
-        json_write_bool(writer, "is_aux", payments.coin == COIN_AUX);
-        json_write_text(writer, "zone", zone);
-        json_write_u64(writer, "total", payments.list.count);
-        write_sums(writer, &payments, read_unit(call));
-        write_page(sources, call, &payments, writer);
+    struct payments_page page = {.unit = read_unit(call)};
+    if (read_call(sources, call, &page.call)) {
+        const struct chain_params *params = report_chain_params(sources, page.call.coin);
+        uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+        page.payee = (struct report_payee){page.call.coin, &page.call.script};
+        page.chain = params->name;
+        page.coin = params->coin;
+        page.is_aux = page.call.coin == COIN_AUX;
+        calendar_write_zone(page.call.offset_s, page.zone);
+        // Payments are numbered from 1, the oldest, so that new ones do not move a page.
+        page.end = from == 0 || from > page.call.list.count ? page.call.list.count : (size_t)from;
+        page.first = page.end > limit ? page.end - (size_t)limit : 0;
+        SINK_PUT(sink, &page);
     }
-    free(payments.list.items);
+    free(page.call.list.items);
 }
 
 // clang-format off
@@ -231,9 +251,10 @@ const struct report_document report_payments_document = {
               .summary = "What blocks have paid to an address, with sums by day, month or year.",
               .doc = "Of any age. Only blocks that the coin daemon has accepted count; orphaned "
                      "ones are removed.",
-              API_PARAMETERS(payments_parameters)},
+              API_PARAMETERS(payments_parameters),
+              .schema = &payments_schema},
     .life_ms = 1000,
-    .write = report_payments,
+    .put = put_payments,
 };
 
 static void report_payments_csv(const struct report_sources *sources, struct report_call *call,

@@ -1,9 +1,11 @@
 // Power and margin of miners: the document "power" of an address, and the same figures for
 // notifications. Income is the average at the current difficulty, luck aside.
 #include <math.h>
+#include <stdlib.h>
 #include "node/api/accounts/access.h"
 #include "node/mining/devices/devices.h"
 #include "node/api/documents/report_parts.h"
+#include "node/base/memory.h"
 
 // Of a hashrate, in the currency of coin-price. NaN if a price or the difficulty is unknown, and in
 // pools that pay a second coin: its price is missing.
@@ -34,40 +36,92 @@ bool report_worker_power(const struct report_sources *sources, const struct scri
     return true;
 }
 
-struct power_list {
-    const struct report_sources *sources;
-    const struct script *payout;
-    struct json_writer *writer;
-    struct report_power sum;
-    size_t count;
+struct margin_row {
+    double joules_per_th, income, cost, margin;
 };
 
-static void write_figures(struct json_writer *writer, const struct report_power *power)
+static const struct column margin_columns[] = {
+    COLUMN("joules_per_th", margin_row, joules_per_th, ESTIMATE,
+           "Energy for 10^12 hashes, by the hashrate of the last hour; null: unknown.",
+           .null = IF_UNSET),
+    COLUMN("income_per_day", margin_row, income, ESTIMATE,
+           "Average income in the currency of `coin-price`; null without prices, and in pools with "
+           "an auxiliary chain.",
+           .null = IF_UNSET),
+    COLUMN("cost_per_day", margin_row, cost, ESTIMATE,
+           "Cost of the power in the same currency; null where the income is.", .null = IF_UNSET),
+    COLUMN("margin_per_day", margin_row, margin, ESTIMATE,
+           "Income minus cost; null where the income is.", .null = IF_UNSET),
+};
+static const struct schema margin_schema = SCHEMA(margin_row, margin_columns);
+
+static struct margin_row make_margin(const struct report_power *power)
 {
-    json_write_estimate(writer, "watts", power->watts);
-    json_write_estimate(writer, "joules_per_th", power->watts / (power->hashrate / 1e12));
-    json_write_estimate(writer, "income_per_day", power->income);
-    json_write_estimate(writer, "cost_per_day", isnan(power->income) ? NAN : power->cost);
-    json_write_estimate(writer, "margin_per_day", power->income - power->cost);
+    return (struct margin_row){
+        .joules_per_th = power->watts / (power->hashrate / 1e12),
+        .income = power->income,
+        .cost = isnan(power->income) ? NAN : power->cost,
+        .margin = power->income - power->cost,
+    };
 }
 
-static void write_worker(void *context, const struct worker_view *worker)
-{
-    struct power_list *list = context;
+struct device_row {
+    const char *name;
     struct report_power power;
-    if (!report_worker_power(list->sources, list->payout, worker, &power))
+    struct margin_row margin;
+};
+
+static const struct column device_columns[] = {
+    COLUMN("name", device_row, name, TEXT, "Worker name; empty: none."),
+    COLUMN("temperature_c", device_row, power.temperature_c, ESTIMATE,
+           "Temperature of the chips or boards in degrees Celsius; null: unknown.",
+           .null = IF_UNSET),
+    COLUMN("watts", device_row, power.watts, ESTIMATE, "Power drawn by the device."),
+    INLINE(device_row, margin, margin_schema),
+};
+static const struct schema device_schema = SCHEMA(device_row, device_columns);
+
+struct power_page {
+    const struct report_sources *sources;
+    struct script payout;
+    bool is_enabled;
+    struct device_row *devices;
+    size_t count, capacity;
+    struct report_power sum;
+    struct margin_row margin;
+};
+
+static void add_device(void *context, const struct worker_view *worker)
+{
+    struct power_page *page = context;
+    struct report_power power;
+    if (!report_worker_power(page->sources, &page->payout, worker, &power))
         return;
-    json_begin_object(list->writer, NULL);
-    json_write_text(list->writer, "name", worker->name);
-    json_write_estimate(list->writer, "temperature_c", power.temperature_c);
-    write_figures(list->writer, &power);
-    json_end_object(list->writer);
-    list->sum.watts += power.watts;
-    list->sum.hashrate += power.hashrate;
-    list->sum.income += power.income;
-    list->sum.cost += power.cost;
-    list->count++;
+    page->devices =
+        memory_grow(page->devices, page->count, &page->capacity, sizeof(*page->devices));
+    page->devices[page->count++] = (struct device_row){worker->name, power, make_margin(&power)};
+    page->sum.watts += power.watts;
+    page->sum.hashrate += power.hashrate;
+    page->sum.income += power.income;
+    page->sum.cost += power.cost;
 }
+
+static void put_devices(struct sink *sink, const void *parent)
+{
+    const struct power_page *page = parent;
+    for (size_t i = 0; i < page->count; i++)
+        SINK_PUT(sink, &page->devices[i]);
+}
+
+static const struct column power_columns[] = {
+    COLUMN("is_enabled", power_page, is_enabled, BOOL, "True if the node reads devices."),
+    LIST("workers", put_devices, device_schema,
+         "Workers whose device has answered in the last ten minutes."),
+    COLUMN("watts", power_page, sum.watts, ESTIMATE, "Power drawn by these devices; null: unknown.",
+           .null = IF_UNSET),
+    INLINE(power_page, margin, margin_schema),
+};
+static const struct schema power_schema = SCHEMA(power_page, power_columns, .name = "Power");
 
 // Only the operator's own devices have figures. An operator without accounts cannot sign in.
 static bool may_see(const struct report_sources *sources, const struct report_call *call)
@@ -75,22 +129,20 @@ static bool may_see(const struct report_sources *sources, const struct report_ca
     return report_is_private(call) || sources->access == NULL || !access_has_admin(sources->access);
 }
 
-static void report_power(const struct report_sources *sources, struct report_call *call,
-                         struct json_writer *writer)
+static void put_power(const struct report_sources *sources, struct report_call *call,
+                      struct sink *sink)
 {
-    struct script payout;
-    struct power_list list = {.sources = sources, .payout = &payout, .writer = writer};
-    if (!report_script(sources, call, "address", &payout))
+    struct power_page page = {.sources = sources, .is_enabled = sources->miners->devices != NULL};
+    if (!report_script(sources, call, "address", &page.payout))
         return;
-    json_write_bool(writer, "is_enabled", sources->miners->devices != NULL);
-    json_begin_array(writer, "workers");
     if (may_see(sources, call))
-        miner_book_each_worker(sources->miner_book, &payout, net_loop_now(sources->loop),
-                               write_worker, &list);
-    json_end_array(writer);
-    if (list.count == 0)
-        list.sum.watts = list.sum.income = NAN;
-    write_figures(writer, &list.sum);
+        miner_book_each_worker(sources->miner_book, &page.payout, net_loop_now(sources->loop),
+                               add_device, &page);
+    if (page.count == 0)
+        page.sum.watts = page.sum.income = NAN;
+    page.margin = make_margin(&page.sum);
+    SINK_PUT(sink, &page);
+    free(page.devices);
 }
 
 static const struct api_parameter power_parameters[] = {{PARAMETER_PAYEE}};
@@ -102,8 +154,9 @@ const struct report_document report_power_document = {
               .doc = "Needs the configuration key `devices`. Income is the average at the current "
                      "difficulty. On a node with an admin account, the public gets no figures: "
                      "sign in, or send a token.",
-              API_PARAMETERS(power_parameters)},
+              API_PARAMETERS(power_parameters),
+              .schema = &power_schema},
     .life_ms = 5000,
     .has_private_part = true,
-    .write = report_power,
+    .put = put_power,
 };

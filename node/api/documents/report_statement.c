@@ -123,19 +123,18 @@ static void insert(struct statement *statement, const struct work_list *day, siz
 // counted: the part of the day's shares that the method counts. Both lists are sorted by name.
 static void add_day(struct statement *statement, const struct work_list *day, double counted)
 {
-    size_t place = 0, missing = 0;
+    size_t at = 0, missing = 0;
     for (size_t i = 0; i < day->count; i++) {
         const struct worker_work *work = &day->items[i];
         int order = 1;
-        while (place < statement->count &&
-               (order = strcmp(statement->rows[place].name, work->name)) < 0)
-            place++;
-        if (place == statement->count || order != 0) {
+        while (at < statement->count && (order = strcmp(statement->rows[at].name, work->name)) < 0)
+            at++;
+        if (at == statement->count || order != 0) {
             missing++;
             continue;
         }
-        statement->rows[place].shares += work->shares;
-        statement->rows[place].counted += work->shares * counted;
+        statement->rows[at].shares += work->shares;
+        statement->rows[at].counted += work->shares * counted;
     }
     if (missing > 0)
         insert(statement, day, missing, counted);
@@ -219,44 +218,75 @@ static double sum_counted(const struct statement *statement)
     return sum;
 }
 
-static void write_rows(struct json_writer *writer, const struct statement *statement)
-{
-    double total = sum_counted(statement);
+struct portion_row {
+    const char *name;
+    double shares, part;
     char amount[AMOUNT_SIZE];
-    json_begin_array(writer, "workers");
+};
+
+static const struct column portion_columns[] = {
+    COLUMN("name", portion_row, name, TEXT, NULL, .head = "worker", .csv_head = "worker"),
+    COLUMN("shares", portion_row, shares, ESTIMATE,
+           "Accepted work in the period, in shares of difficulty 1.", .has_min = true,
+           .unit = UNIT_LARGE, .head = "shares", .csv_head = "shares"),
+    COLUMN("part", portion_row, part, ESTIMATE, "Part of the work that the method counts.",
+           .unit = UNIT_PART, .head = "part", .csv_head = "percent"),
+    COLUMN("amount", portion_row, amount, TEXT, "Its part of the sum.", .unit = UNIT_AMOUNT,
+           .head = "amount", .csv_head = "amount"),
+};
+static const struct schema portion_schema = SCHEMA(portion_row, portion_columns);
+
+struct statement_page {
+    struct statement statement;
+    char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
+    const char *method, *explanation;
+    char sum[AMOUNT_SIZE], rest[AMOUNT_SIZE];
+};
+
+static void put_portions(struct sink *sink, const void *parent)
+{
+    const struct statement_page *page = parent;
+    const struct statement *statement = &page->statement;
+    double total = sum_counted(statement);
     for (size_t i = 0; i < statement->count; i++) {
-        const struct statement_row *row = &statement->rows[i];
-        write_amount(row->amount, statement->decimals, amount);
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "name", row->name);
-        json_write_estimate(writer, "shares", row->shares);
-        json_write_estimate(writer, "part", total > 0 ? row->counted / total : 0);
-        json_write_text(writer, "amount", amount);
-        json_end_object(writer);
+        const struct statement_row *worker = &statement->rows[i];
+        struct portion_row row = {.name = worker->name,
+                                  .shares = worker->shares,
+                                  .part = total > 0 ? worker->counted / total : 0};
+        write_amount(worker->amount, statement->decimals, row.amount);
+        SINK_PUT(sink, &row);
     }
-    json_end_array(writer);
 }
 
-static void report_statement(const struct report_sources *sources, struct report_call *call,
-                             struct json_writer *writer)
+static const struct column statement_columns[] = {
+    INLINE(statement_page, statement.script, report_payee_schema),
+    COLUMN("since", statement_page, since, TEXT, "First day, such as 2026-12-01."),
+    COLUMN("until", statement_page, until, TEXT, "Last day."),
+    COLUMN("method", statement_page, method, TEXT, NULL, .words = "proportional pplns fixed"),
+    COLUMN("explanation", statement_page, explanation, TEXT,
+           "What the method means, in one sentence."),
+    COLUMN("sum", statement_page, sum, TEXT, "Sum to divide, with the requested decimals."),
+    COLUMN("rest", statement_page, rest, TEXT,
+           "What no worker gets; the amounts and the rest add up to the sum exactly."),
+    LIST("workers", put_portions, portion_schema, "Workers or groups by name."),
+};
+static const struct schema statement_schema =
+    SCHEMA(statement_page, statement_columns, .name = "Statement");
+
+static void put_statement(const struct report_sources *sources, struct report_call *call,
+                          struct sink *sink)
 {
-    struct statement statement;
-    char text[AMOUNT_SIZE], day[CALENDAR_TEXT_SIZE];
-    if (make_statement(sources, call, &statement)) {
-        report_write_payee(writer, sources, &statement.script);
-        calendar_write_day(statement.first_day, CALENDAR_DAY, day);
-        json_write_text(writer, "since", day);
-        calendar_write_day(statement.last_day, CALENDAR_DAY, day);
-        json_write_text(writer, "until", day);
-        json_write_text(writer, "method", report_value(call, "method")->text);
-        json_write_text(writer, "explanation", statement_explain(statement.method));
-        write_amount(statement.sum, statement.decimals, text);
-        json_write_text(writer, "sum", text);
-        write_amount(statement.rest, statement.decimals, text);
-        json_write_text(writer, "rest", text);
-        write_rows(writer, &statement);
+    struct statement_page page = {.method = report_value(call, "method")->text};
+    const struct statement *statement = &page.statement;
+    if (make_statement(sources, call, &page.statement)) {
+        calendar_write_day(statement->first_day, CALENDAR_DAY, page.since);
+        calendar_write_day(statement->last_day, CALENDAR_DAY, page.until);
+        page.explanation = statement_explain(statement->method);
+        write_amount(statement->sum, statement->decimals, page.sum);
+        write_amount(statement->rest, statement->decimals, page.rest);
+        SINK_PUT(sink, &page);
     }
-    free(statement.rows);
+    free(statement->rows);
 }
 
 static const struct api_parameter statement_csv_parameters[] = {
@@ -286,9 +316,10 @@ const struct report_document report_statement_document = {
                      "UTC and are kept for three years; without dates, the current month counts.",
               .parameters = statement_csv_parameters,
               .parameters_count =
-                  sizeof(statement_csv_parameters) / sizeof(*statement_csv_parameters) - 1},
+                  sizeof(statement_csv_parameters) / sizeof(*statement_csv_parameters) - 1,
+              .schema = &statement_schema},
     .life_ms = 5000,
-    .write = report_statement,
+    .put = put_statement,
 };
 
 static void report_statement_csv(const struct report_sources *sources, struct report_call *call,

@@ -1,32 +1,10 @@
-// The document "status": a summary of the whole node, with its most important problem.
-#include <inttypes.h>
-#include <math.h>
-#include <stdio.h>
-#include <string.h>
-#include "node/mining/handshakes.h"
-#include "node/coin/pow/target.h"
+// The document "status": a summary of the whole node. Its larger members have files of their own.
+#include <unistd.h>
 #include "node/api/documents/report_parts.h"
-#include "node/mining/swarm/swarm.h"
 #include "node/mining/upgrade/upgrade.h"
-#include "node/base/text/units.h"
 
 // Links over which the pool's hashrate is measured.
 #define RATE_LINKS 60
-
-static void write_pool(const struct report_sources *sources, struct json_writer *writer)
-{
-    json_begin_object(writer, "pool");
-    json_write_text(writer, "name", sources->pool->name);
-    report_write_id(writer, "id", &sources->pool->id);
-    json_write_text(writer, "chain", sources->pool->chain->name);
-    json_write_text(writer, "algorithm", pow_algorithm(sources->pool->chain->pow)->name);
-    json_write_text(writer, "coin", sources->pool->chain->coin);
-    if (sources->pool->aux_chain != NULL) {
-        json_write_text(writer, "aux_chain", sources->pool->aux_chain->params.name);
-        json_write_text(writer, "aux_coin", sources->pool->aux_chain->params.coin);
-    }
-    json_end_object(writer);
-}
 
 double report_pool_hashrate(const struct report_sources *sources, const struct link_view *tip)
 {
@@ -43,503 +21,273 @@ double report_pool_hashrate(const struct report_sources *sources, const struct l
     return has_first && tip->time > link.time ? work / (tip->time - link.time) : 0;
 }
 
-static void write_sharechain(const struct report_sources *sources, struct json_writer *writer)
-{
-    struct link_view tip;
-    struct sharechain_counts counts;
-    sharechain_tip(sources->sharechain, &tip);
-    sharechain_counts(sources->sharechain, &counts);
-    json_begin_object(writer, "tip");
-    json_write_u64(writer, "height", tip.height);
-    report_write_id(writer, "id", &tip.id);
-    json_write_u64(writer, "time", tip.time);
-    report_write_u256(writer, "work", &tip.work);
-    json_write_u64(writer, "grains", tip.grains_count);
-    json_write_i64(writer, "block_height", tip.tip_height);
-    report_write_block_id(writer, "block", &tip.tip);
-    json_end_object(writer);
-    json_write_estimate(writer, "pool_hashrate", report_pool_hashrate(sources, &tip));
-    json_begin_object(writer, "counts");
-    json_write_u64(writer, "links", counts.links);
-    json_write_u64(writer, "shares", counts.shares);
-    json_write_u64(writer, "shares_loose", counts.loose);
-    json_write_u64(writer, "headers", counts.headers);
-    json_write_u64(writer, "scripts", counts.scripts);
-    json_write_u64(writer, "waiting", counts.waiting);
-    json_write_u64(writer, "waiting_bytes", counts.waiting_bytes);
-    json_end_object(writer);
-    json_begin_object(writer, "found");
-    json_write_u64(writer, "shares", sources->own_shares->count);
-    json_write_u64(writer, "links", sources->own_shares->links);
-    json_write_u64(writer, "blocks", blocks_count(sources->blocks, false));
-    json_write_u64(writer, "solo_blocks", blocks_count(sources->blocks, true));
-    json_end_object(writer);
-}
-
-static size_t count_ready(const struct backend_view *view)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < view->daemons_count; i++)
-        count += view->daemons[i].state == DAEMON_READY ? 1 : 0;
-    return count;
-}
-
-// Member "aux_tips"; nothing in a pool without an auxiliary chain.
-static void write_aux_tips(const struct report_sources *sources, struct json_writer *writer)
-{
-    if (sources->pool->aux_chain == NULL)
-        return;
-    struct aux_tips tips = aux_book_tips(sources->aux_book);
-    json_begin_object(writer, "aux_tips");
-    json_write_estimate(writer, "known", tips.known);
-    json_write_estimate(writer, "unknown", tips.unknown);
-    json_write_estimate(writer, "none", tips.none);
-    json_end_object(writer);
-}
-
-static void write_daemons(const struct report_sources *sources, struct json_writer *writer)
-{
-    struct backend_view view;
-    backend_get_view(sources->daemons->backend, &view);
-    const char *active = NULL;
-    for (size_t i = 0; i < view.daemons_count; i++) {
-        if (view.daemons[i].is_active)
-            active = view.daemons[i].url;
-    }
-    json_begin_object(writer, "daemons");
-    json_write_u64(writer, "configured", view.daemons_count);
-    json_write_u64(writer, "ready", count_ready(&view));
-    json_write_text(writer, "active", active);
-    json_write_bool(writer, "has_work", view.has_work);
-    json_write_i64(writer, "template_height", view.template_height);
-    json_write_i64(writer, "template_age_ms", view.template_age_ms);
-    json_write_i64(writer, "confirmed_ms_ago", view.confirmed_ms_ago);
-    json_write_u64(writer, "submissions_open", view.submissions_count);
-    json_end_object(writer);
-}
-
-// Blocks until credits are paid; -1 while nothing is credited. The first links of a pool may credit
-// nothing: those found after more than five blocks without a link.
-static int64_t solo_blocks_left(const struct report_sources *sources, const struct mint *mint)
-{
-    struct hash256 epoch = report_epoch(sources, mint);
-    struct link_view link = {.height = 0};
-    sharechain_link(sources->sharechain, &epoch, &link);
-    while (sharechain_link_at(sources->sharechain, link.height + 1, &link)) {
-        int64_t left = link.tip_height + REPORT_EPOCH_BLOCKS - (mint->height - 1);
-        if (!u256_is_zero(&link.credits))
-            return left > 0 ? left : 0;
-    }
-    return -1;
-}
-
-// For a job that credits nothing until the next link: the pool is new, or found no link for long.
-static void explain_detached(const struct report_sources *sources, const struct mint *mint,
-                             char *out, size_t size)
-{
-    char when[UNITS_TEXT_SIZE + 40] = "";
-    char duration[UNITS_TEXT_SIZE];
-    struct link_view tip;
-    sharechain_tip(sources->sharechain, &tip);
-    struct u256 work = target_work(&mint->link_target);
-    double link_s = u256_to_double(&work) / report_forecast_hashrate(sources);
-    if (link_s >= 1 && link_s < 1e9) {
-        units_duration((int64_t)link_s, duration);
-        snprintf(when, sizeof(when), ", expected in about %s at this hashrate", duration);
-    }
-    snprintf(out, size,
-             tip.height == 0
-                 ? "This pool is new. It records work from its first link on%s. Until then a "
-                   "block pays only the miner that finds it."
-                 : "The pool has found no link for more than five blocks. It records work again "
-                   "from the next link on%s. Until then a block pays only the miner that finds it.",
-             when);
-}
-
-static void explain_job(const struct report_sources *sources, const struct mint *mint, char *out,
-                        size_t size)
-{
-    int64_t left = mint->is_solo ? solo_blocks_left(sources, mint) : 0;
-    if (mint->is_detached)
-        explain_detached(sources, mint, out, size);
-    else if (mint->is_solo && left < 0)
-        snprintf(
-            out, size,
-            "No work is recorded yet; the next link records it. Shared payouts start six blocks "
-            "later. Until then a block pays only the miner that finds it.");
-    else if (mint->is_solo)
-        snprintf(out, size,
-                 "Shared payouts start in about %" PRId64
-                 " block%s. Until then a block pays only the miner that finds it. Current work is "
-                 "recorded and paid later.",
-                 left, left == 1 ? "" : "s");
-    else
-        snprintf(out, size, "The next block pays %zu address%s recent work.",
-                 payout_plan_count(mint->plan),
-                 payout_plan_count(mint->plan) == 1 ? " for its" : "es for their");
-}
-
-// The average time in which the pool finds a block with these bits; 0: unknown bits.
-static void write_expected(const struct report_sources *sources, uint32_t bits,
-                           struct json_writer *writer)
-{
-    double work = payout_block_work(bits);
-    json_write_estimate(writer, "expected_s",
-                        work > 0 ? work / report_forecast_hashrate(sources) : NAN);
-}
-
-// Member "aux": the block of the auxiliary chain that the same work can find.
-static void write_aux_job(const struct report_sources *sources, const struct mint *mint,
-                          struct json_writer *writer)
-{
-    json_begin_object(writer, "aux");
-    report_write_nonzero(writer, "height", mint->aux_work.height);
-    report_write_sats(writer, "value_sats", mint->aux_work.value);
-    json_write_u64(writer, "outputs", mint->is_aux_solo ? 1 : payout_plan_count(mint->aux_plan));
-    json_write_bool(writer, "is_solo", mint->is_aux_solo);
-    write_expected(sources, mint->aux_work.bits, writer);
-    json_end_object(writer);
-}
-
-static void write_job(const struct report_sources *sources, struct json_writer *writer)
-{
-    const struct mint *mint = sources->work->mint;
-    if (mint == NULL || hash_is_zero(&sources->work->prev)) {
-        json_write_null(writer, "job");
-        return;
-    }
-    char sentence[320];
-    explain_job(sources, mint, sentence, sizeof(sentence));
-    json_begin_object(writer, "job");
-    json_write_i64(writer, "height", mint->height);
-    report_write_block_id(writer, "prev", &mint->prev);
-    report_write_sats(writer, "value_sats", mint->coinbase_value);
-    json_write_u64(writer, "link_height", mint->info.link_height);
-    json_write_u64(writer, "grains", mint->grains_count);
-    json_write_u64(writer, "outputs", mint->is_solo ? 1 : payout_plan_count(mint->plan));
-    json_write_bool(writer, "is_solo", mint->is_solo);
-    json_write_bool(writer, "is_detached", mint->is_detached);
-    if (mint->is_solo && !mint->is_detached)
-        json_write_i64(writer, "solo_blocks_left", solo_blocks_left(sources, mint));
-    else
-        json_write_null(writer, "solo_blocks_left");
-    json_write_text(writer, "explanation", sentence);
-    const struct block_template *block_template = sources->work->block_template;
-    write_expected(sources, block_template == NULL ? 0 : block_template->bits, writer);
-    if (mint->has_aux_work)
-        write_aux_job(sources, mint, writer);
-    json_end_object(writer);
-}
-
-static void write_store(const struct report_sources *sources, struct json_writer *writer)
-{
-    static const char *const names[] = {[STORE_HEALTHY] = "healthy",
-                                        [STORE_DISK_FULL] = "disk_full",
-                                        [STORE_DISK_ERROR] = "disk_error"};
-    char text[256];
-    store_health_text(sources->store, text, sizeof(text));
-    json_begin_object(writer, "store");
-    json_write_text(writer, "health", names[store_health(sources->store)]);
-    json_write_text(writer, "problem", text[0] == '\0' ? NULL : text);
-    json_write_u64(writer, "pending_bytes", store_pending_bytes(sources->store));
-    json_end_object(writer);
-}
-
-static void write_stratum(const struct report_sources *sources, struct json_writer *writer)
-{
-    struct stratum_totals totals;
-    stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
-    json_begin_object(writer, "stratum");
-    json_write_bool(writer, "is_paused", totals.is_paused);
-    json_write_text(writer, "pause_reason", totals.is_paused ? totals.pause_reason : NULL);
-    json_write_text(writer, "pause_effect", totals.is_paused ? report_pause_effect(sources) : NULL);
-    json_write_bool(writer, "is_drained", work_drain_reason(sources->work) != NULL);
-    json_begin_array(writer, "ports");
-    for (size_t i = 0; i < sources->miners->listeners_count; i++) {
-        if (net_listener_port(sources->miners->listeners[i]) != 0) // else a Unix socket
-            json_write_u64(writer, NULL, net_listener_port(sources->miners->listeners[i]));
-    }
-    json_end_array(writer);
-    json_write_text(writer, "authority_key", handshakes_authority(sources->miners->handshakes));
-    json_write_u64(writer, "sessions", totals.sessions);
-    json_write_u64(writer, "sessions_authorized", totals.sessions_authorized);
-    json_write_u64(writer, "sessions_parked", totals.sessions_parked);
-    json_write_estimate(writer, "hashrate_1m", totals.hashrate_1m);
-    json_write_estimate(writer, "hashrate_10m", totals.hashrate_10m);
-    json_write_estimate(writer, "hashrate_1h", totals.hashrate_1h);
-    json_begin_object(writer, "shares");
-    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-        json_write_u64(writer, stratum_verdict_text((enum stratum_verdict)i), totals.shares[i]);
-    json_end_object(writer);
-    json_write_u64(writer, "grains", totals.grains);
-    json_write_u64(writer, "blocks", totals.blocks);
-    json_write_u64(writer, "answers_held", totals.answers_held);
-    json_write_u64(writer, "answers_unsaved", totals.answers_unsaved);
-    json_write_u64(writer, "hashes_pending", totals.hashes_pending);
-    json_write_u64(writer, "connections", totals.connections);
-    json_write_u64(writer, "connections_refused", totals.refused);
-    json_write_u64(writer, "bans", totals.bans);
-    report_write_idle(sources, NULL, writer);
-    json_write_u64(writer, "jobs_sent", totals.jobs_sent);
-    json_write_u64(writer, "jobs_replaced", totals.jobs_replaced);
-    json_begin_object(writer, "closes");
-    for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++)
-        json_write_u64(writer, stratum_close_text((enum stratum_close)i), totals.closes[i]);
-    json_end_object(writer);
-    json_end_object(writer);
-}
-
-// Where the problems go.
-struct problem_list {
-    report_problem_seen *seen;
-    void *context;
+struct pool_row {
+    const char *name;
+    struct hash256 id;
+    const char *chain, *algorithm, *coin;
+    bool has_aux;
+    const char *aux_chain, *aux_coin;
 };
 
-// Makes a sentence of text, which may be a fragment.
-static void add_problem(const struct problem_list *list, const struct report_problem *found)
-{
-    char text[320];
-    struct report_problem problem = *found;
-    size_t size = strlen(found->text);
-    bool has_end = size > 0 && found->text[size - 1] == '.';
-    snprintf(text, sizeof(text), "%s%s", found->text, has_end ? "" : ".");
-    if (text[0] >= 'a' && text[0] <= 'z')
-        text[0] = (char)(text[0] - 'a' + 'A');
-    problem.text = text;
-    list->seen(list->context, &problem);
-}
+static const struct column pool_columns[] = {
+    COLUMN("name", pool_row, name, TEXT, "Name in the pool file."),
+    COLUMN("id", pool_row, id, ID,
+           "Hash of the rules in the pool file; nodes of one pool have the same."),
+    COLUMN("chain", pool_row, chain, TEXT,
+           "Chain of the coin, such as bitcoin or bitcoin-testnet4."),
+    COLUMN("algorithm", pool_row, algorithm, TEXT, "Proof-of-work algorithm."),
+    COLUMN("coin", pool_row, coin, TEXT, "Unit of amounts, such as BTC; null on test networks.",
+           .null = IF_UNSET),
+    COLUMN("aux_chain", pool_row, aux_chain, TEXT,
+           "Auxiliary chain, such as dogecoin; only in pools that have one.",
+           .omit = UNLESS(pool_row, has_aux)),
+    COLUMN("aux_coin", pool_row, aux_coin, TEXT,
+           "Unit of its amounts, such as DOGE; null on test networks. As `aux_chain`.",
+           .null = IF_UNSET, .omit = UNLESS(pool_row, has_aux)),
+};
+static const struct schema pool_schema = SCHEMA(pool_row, pool_columns);
 
-// The error of a single daemon includes the advice.
-static const char *daemons_advice(const struct backend_view *view)
+static struct pool_row make_pool(const struct pool *pool)
 {
-    if (view->daemons_count == 1 && view->daemons[0].error[0] != '\0')
-        return view->daemons[0].error;
-    return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
-}
-
-// While the first template is requested, missing work is not a problem.
-static bool is_starting(const struct report_sources *sources, const struct backend_view *view)
-{
-    bool is_checking = false;
-    for (size_t i = 0; i < view->daemons_count; i++)
-        is_checking = is_checking || view->daemons[i].state == DAEMON_CHECKING;
-    return is_checking && sources->work->block_template == NULL;
-}
-
-// Found late, because the pool's own coin is mined all the same.
-static void find_aux_daemons(const struct report_sources *sources, const struct problem_list *list)
-{
-    if (sources->aux_daemons->backend == NULL || sources->merged->block_template != NULL ||
-        merged_is_awaited(sources->merged))
-        return;
-    struct report_problem problem = {
-        .code = "aux_daemon",
-        .level = sources->config->aux_required ? "error" : "warning",
-        .text = "no daemon of the auxiliary chain has a template",
-        .advice = sources->config->aux_required
-                      ? "Miners with an address on that chain switch to their backup pool. Run "
-                        "\"shoal daemons\" to see the problem."
-                      : "Miners earn the pool's own coin only. Run \"shoal daemons\" to see the "
-                        "problem.",
+    const struct aux_chain *aux = pool->aux_chain;
+    return (struct pool_row){
+        .name = pool->name,
+        .id = pool->id,
+        .chain = pool->chain->name,
+        .algorithm = pow_algorithm(pool->chain->pow)->name,
+        .coin = pool->chain->coin,
+        .has_aux = aux != NULL,
+        .aux_chain = aux == NULL ? NULL : aux->params.name,
+        .aux_coin = aux == NULL ? NULL : aux->params.coin,
     };
-    add_problem(list, &problem);
 }
 
-static void find_store(const struct report_sources *sources, const struct problem_list *list)
-{
-    char text[256];
-    store_health_text(sources->store, text, sizeof(text));
-    if (text[0] != '\0')
-        add_problem(list,
-                    &(struct report_problem){
-                        "disk", "error", text,
-                        "Keep the node running until then: stopping it loses the unsaved data.",
-                        false});
-}
+static const struct column tip_columns[] = {
+    COLUMN("height", link_view, height, COUNT, "Height of the link.",
+           .metric = METRIC("shoal_chain_height", "Height of the best link of the share-chain.")),
+    COLUMN("id", link_view, id, ID, "Id of the link."),
+    COLUMN("time", link_view, time, TIME, "Time of the link."),
+    COLUMN("work", link_view, work, DECIMAL, "Cumulative work of the chain up to this link."),
+    COLUMN("grains", link_view, grains_count, COUNT,
+           "Shares that the link credits besides its own."),
+    COLUMN("block_height", link_view, tip_height, INTEGER,
+           "Height of the coin block that the link builds on.",
+           .metric = METRIC("shoal_chain_block_height",
+                            "Height of the coin's block on which the best link is built.")),
+    COLUMN("block", link_view, tip, BLOCK_ID, "Hash of that coin block."),
+};
+static const struct schema tip_schema = SCHEMA(link_view, tip_columns);
 
-static void find_upstream(const struct report_sources *sources, const struct problem_list *list)
-{
-    char host[REPORT_HOST_SIZE], text[REPORT_HOST_SIZE + 32];
-    if (!report_upstream_host(sources, host))
-        return;
-    snprintf(text, sizeof(text), "miners work for %s", host);
-    add_problem(list, &(struct report_problem){
-                          "upstream", "warning", text,
-                          "That pool pays for this work. Miners return by themselves when this "
-                          "node has had work of its own for some minutes.",
-                          false});
-}
+static const struct column counts_columns[] = {
+    COLUMN("links", sharechain_counts, links, COUNT, "Links, those of side branches included.",
+           .metric = METRIC("shoal_chain_links", "Valid links in memory.")),
+    COLUMN("shares", sharechain_counts, shares, COUNT, "Valid shares, credited or not.",
+           .metric = METRIC("shoal_chain_shares", "Valid shares in memory.")),
+    COLUMN("shares_loose", sharechain_counts, loose, COUNT,
+           "Valid shares that no link has credited yet.",
+           .metric = METRIC("shoal_chain_loose_shares",
+                            "Valid shares that no link of the best chain has credited yet.")),
+    COLUMN("headers", sharechain_counts, headers, COUNT, "Headers of coin blocks.",
+           .metric = METRIC("shoal_chain_headers", "Headers of the coin in memory.")),
+    COLUMN("scripts", sharechain_counts, scripts, COUNT, "Different payout scripts.",
+           .metric = METRIC("shoal_chain_scripts", "Different payout scripts in memory.")),
+    COLUMN("waiting", sharechain_counts, waiting, COUNT,
+           "Shares that wait for an object they refer to.",
+           .metric = METRIC("shoal_chain_waiting_objects",
+                            "Objects that wait for a missing parent or reference.")),
+    COLUMN("waiting_bytes", sharechain_counts, waiting_bytes, COUNT, "Memory of those shares.",
+           .metric = METRIC("shoal_chain_waiting_bytes", "Size of the waiting objects.")),
+};
+static const struct schema counts_schema = SCHEMA(sharechain_counts, counts_columns);
 
-static void find_network(const struct report_sources *sources, const struct problem_list *list)
-{
-    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 640];
-    struct swarm_problem network = swarm_problem(sources->swarm);
-    struct swarm_view view;
-    struct network_stats stats;
-    if (network.text == NULL)
-        return;
-    swarm_view(sources->swarm, &view);
-    if (view.network != NULL) {
-        network_stats(view.network, &stats);
-        report_sync_progress(&stats.sync, progress);
-    }
-    snprintf(advice, sizeof(advice), "%s%s", progress, network.advice);
-    add_problem(list, &(struct report_problem){"network", "warning", network.text, advice, false});
-}
-
-// The worst problem first, and causes before their effects: a wrong clock stops daemons and
-// separates the node from its peers.
-void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
-                         void *context)
-{
-    const struct problem_list list = {seen, context};
-    struct backend_view daemons;
-    struct clock_view clock;
-    struct stratum_totals totals;
-    const char *drained = work_drain_reason(sources->work);
-    backend_get_view(sources->daemons->backend, &daemons);
-    bool has_begun = !is_starting(sources, &daemons);
-    stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
-    if (sources->core->is_stopping)
-        add_problem(&list, &(struct report_problem){"stopping", "warning", "the node is stopping",
-                                                    "Miners switch to their backup pool.", true});
-    find_store(sources, &list);
-    clock_view(sources->clock, sources->work->block_template, &clock);
-    struct report_problem wrong_clock = {"clock", "error", clock.text, clock_advice(&clock), false};
-    if (clock.is_refused)
-        add_problem(&list, &wrong_clock);
-    if (has_begun && count_ready(&daemons) == 0)
-        add_problem(&list, &(struct report_problem){"daemon", "error", "no coin daemon is ready",
-                                                    daemons_advice(&daemons), false});
-    if (clock.ahead_s != 0 && !clock.is_refused)
-        add_problem(&list, &wrong_clock);
-    if (drained != NULL)
-        add_problem(&list,
-                    &(struct report_problem){
-                        "drained", "warning", drained,
-                        "Run \"shoal undrain\" or restart the node to serve miners again.", true});
-    find_network(sources, &list);
-    if (has_begun)
-        find_aux_daemons(sources, &list);
-    find_upstream(sources, &list);
-    if (totals.is_paused && has_begun)
-        add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
-                                                    report_pause_effect(sources),
-                                                    drained != NULL || sources->core->is_stopping});
-    if (miner_book_is_full(sources->miner_book, net_loop_now(sources->loop)))
-        add_problem(&list,
-                    &(struct report_problem){
-                        "workers", "warning", "more workers mine here than the node can list",
-                        "All are paid, but some are missing in the lists and notifications. "
-                        "Connect a part of them to a second node.",
-                        false});
-}
-
-struct banner {
-    const struct report_sources *sources;
-    struct json_writer *writer;
-    bool is_written;
+struct found_row {
+    uint64_t shares, links, blocks, solo_blocks;
 };
 
-static void write_first(void *context, const struct report_problem *problem)
+static const struct column found_columns[] = {
+    COLUMN("shares", found_row, shares, COUNT, "Shares for the share-chain since the start."),
+    COLUMN("links", found_row, links, COUNT, "Links since the start.",
+           .metric = METRIC("shoal_links_total",
+                            "Links of the share-chain found by this node's miners.")),
+    COLUMN("blocks", found_row, blocks, COUNT,
+           "Coin blocks of the pool, those before a restart included.",
+           .metric =
+               METRIC("shoal_blocks_found_total",
+                      "Blocks found by this node's miners, including those before a restart.")),
+    COLUMN("solo_blocks", found_row, solo_blocks, COUNT,
+           "Coin blocks of solo miners, those before a restart included.",
+           .metric =
+               METRIC("shoal_solo_blocks_found_total",
+                      "Blocks of solo miners, which shoal_blocks_found_total does not count.")),
+};
+static const struct schema found_schema = SCHEMA(found_row, found_columns);
+
+static const struct column aux_tips_columns[] = {
+    COLUMN("known", aux_tips, known, ESTIMATE, "The auxiliary daemon of this node has the tip.",
+           .unit = UNIT_PART,
+           .metric = METRIC_SERIES(
+               "shoal_aux_work_ratio", "tip", "known",
+               "Part of the pool's work by auxiliary tip: known to our daemon, unknown, none.")),
+    COLUMN("unknown", aux_tips, unknown, ESTIMATE,
+           "It does not: blocks found with this work may be worthless.", .unit = UNIT_PART,
+           .metric = METRIC_SERIES("shoal_aux_work_ratio", "tip", "unknown", NULL)),
+    COLUMN("none", aux_tips, none, ESTIMATE,
+           "Work of nodes without an auxiliary daemon, which finds no such blocks.",
+           .unit = UNIT_PART, .metric = METRIC_SERIES("shoal_aux_work_ratio", "tip", "none", NULL)),
+};
+static const struct schema aux_tips_schema = SCHEMA(aux_tips, aux_tips_columns);
+
+struct store_row {
+    const char *health;
+    char problem[256];
+    uint64_t pending_bytes;
+};
+
+static const struct column store_columns[] = {
+    COLUMN("health", store_row, health, TEXT, NULL, .words = "healthy disk_full disk_error",
+           .metric = METRIC_SERIES("shoal_store_health", "state", NULL,
+                                   "1 for the current state of the store, 0 for the others.")),
+    COLUMN("problem", store_row, problem, TEXT, "Problem of the disk; null: none.",
+           .null = IF_ZERO),
+    COLUMN("pending_bytes", store_row, pending_bytes, COUNT, "Data that is not on disk yet.",
+           .metric = METRIC("shoal_store_pending_bytes", "Data that is not on disk yet.")),
+};
+static const struct schema store_schema = SCHEMA(store_row, store_columns);
+
+static struct store_row make_store(struct store *store)
 {
-    struct banner *banner = context;
-    if (banner->is_written)
-        return;
-    char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
-    bool is_away =
-        strcmp(problem->code, "upstream") != 0 && report_upstream_host(banner->sources, host);
-    snprintf(text, sizeof(text), is_away ? "%s Miners work for %s." : "%s", problem->text, host);
-    banner->is_written = true;
-    json_begin_object(banner->writer, "banner");
-    json_write_text(banner->writer, "level", is_away ? "warning" : problem->level);
-    json_write_text(banner->writer, "text", text);
-    json_write_text(banner->writer, "advice", problem->advice);
-    json_end_object(banner->writer);
+    static const char *const healths[] = {[STORE_HEALTHY] = "healthy",
+                                          [STORE_DISK_FULL] = "disk_full",
+                                          [STORE_DISK_ERROR] = "disk_error"};
+    struct store_row row = {.health = healths[store_health(store)],
+                            .pending_bytes = store_pending_bytes(store)};
+    store_health_text(store, row.problem, sizeof(row.problem));
+    return row;
 }
 
-void report_write_banner(const struct report_sources *sources, struct json_writer *writer)
+static const struct column upgrade_columns[] = {
+    COLUMN("state", report_upgrade, state, TEXT,
+           "`loading`: the new process reads the share-chain. `failed`: the running version "
+           "continues. `done`: this process has replaced another one.",
+           .words = "none loading failed done"),
+    COLUMN("problem", report_upgrade, problem, TEXT, "Why the upgrade failed.", .null = IF_ZERO),
+    COLUMN("before", report_upgrade, before, TEXT, "The version that was replaced.",
+           .null = IF_ZERO),
+    COLUMN("silence_ms", report_upgrade, silence_ms, COUNT,
+           "Time in which neither process answered miners.", .unit = UNIT_MS),
+    COLUMN("process", report_upgrade, process, COUNT, "Process ID of the node.", .min = 1),
+};
+const struct schema report_upgrade_schema =
+    SCHEMA(report_upgrade, upgrade_columns, .name = "Upgrade",
+           .doc = "The last live upgrade of the running node.");
+
+struct report_upgrade report_upgrade_row(const struct node_upgrade *upgrade)
 {
-    struct banner banner = {.sources = sources, .writer = writer};
-    report_each_problem(sources, write_first, &banner);
-    if (!banner.is_written)
-        json_write_null(writer, "banner");
+    static const char *const states[] = {[UPGRADE_NONE] = "none",
+                                         [UPGRADE_LOADING] = "loading",
+                                         [UPGRADE_FAILED] = "failed",
+                                         [UPGRADE_DONE] = "done"};
+    return (struct report_upgrade){
+        .state = states[upgrade->state],
+        .problem = upgrade->problem,
+        .before = upgrade->before,
+        .silence_ms = upgrade->silence_ms,
+        .process = getpid(),
+    };
 }
 
-static void report_status(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
+struct status_page {
+    const char *version;
+    int64_t started_at, uptime_s;
+    struct pool_row pool;
+    struct link_view tip;
+    double pool_hashrate;
+    struct sharechain_counts counts;
+    struct found_row found;
+    double network_difficulty;
+    struct aux_tips aux_tips;
+    struct store_row store;
+    struct report_upgrade upgrade;
+};
+
+static const struct column status_columns[] = {
+    COLUMN("version", status_page, version, TEXT, "Version of shoal."),
+    COLUMN("started_at", status_page, started_at, TIME,
+           "When the node was started. A live upgrade does not change it."),
+    COLUMN("uptime_s", status_page, uptime_s, COUNT, NULL),
+    NESTED_BY("banner", report_put_banner, report_banner_schema,
+              "The most important problem; null: none.", .null = IF_UNSET),
+    NESTED("pool", status_page, pool, pool_schema, NULL),
+    NESTED("tip", status_page, tip, tip_schema, "Newest link of the share-chain."),
+    COLUMN("pool_hashrate", status_page, pool_hashrate, ESTIMATE,
+           "Hashes per second of the pool, from its last 60 links; 0: too few links.",
+           .unit = UNIT_HASHRATE,
+           .metric = METRIC("shoal_pool_hashrate_hashes_per_second",
+                            "Hashrate of the whole pool, from the newest links.")),
+    NESTED("counts", status_page, counts, counts_schema, "Size of the share-chain here."),
+    NESTED("found", status_page, found, found_schema, "What miners of this node found."),
+    NESTED_BY("job", report_put_job, report_job_schema, "What miners work on; null: no work yet.",
+              .null = IF_UNSET),
+    COLUMN("network_difficulty", status_page, network_difficulty, NUMBER,
+           "Difficulty of the block being mined, on the scale of `best_difficulty`; for scrypt, "
+           "that is 65536 times the daemon's number; null: no work yet.",
+           .null = IF_ZERO,
+           .metric = METRIC(
+               "shoal_network_difficulty",
+               "Difficulty of the block being mined, on the scale of shares; NaN if unknown.")),
+    NESTED_BY("income", report_put_income, report_income_schema,
+              "What miners of the pool earn on average at the current difficulty."),
+    NESTED("aux_tips", status_page, aux_tips, aux_tips_schema,
+           "Work of the newest links by the auxiliary tip that it builds on; fractions from 0 to "
+           "1, all 0 while unknown; only in pools with an auxiliary chain.",
+           .omit = UNLESS(status_page, pool.has_aux)),
+    NESTED_BY("daemons", report_put_daemons_summary, report_daemons_summary_schema,
+              "Coin daemons together; the document `daemons` has each."),
+    NESTED_BY("network", report_put_network, report_network_schema,
+              "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
+    NESTED("store", status_page, store, store_schema, "Database of the node."),
+    NESTED_BY("stratum", report_put_stratum, report_stratum_schema,
+              "Miners of this node together; counters begin with the start."),
+    NESTED("upgrade", status_page, upgrade, report_upgrade_schema, NULL),
+    NESTED_BY("upstream", report_put_upstream, report_upstream_schema,
+              "Fall-back pools for times without own work; null: none is configured.",
+              .null = IF_UNSET),
+};
+static const struct schema status_schema = SCHEMA(status_page, status_columns, .name = "Status");
+
+static void put_status(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
 {
     (void)call;
     struct now now = net_loop_now(sources->loop);
-    int64_t uptime_ms =
-        now.mono.ms -
-        sources->core->started.mono.ms; // monotonic, because the wall clock may have been set
-    json_write_text(writer, "version", SHOAL_VERSION);
-    json_write_i64(writer, "started_at", (now.wall.ms - uptime_ms) / 1000);
-    json_write_i64(writer, "uptime_s", uptime_ms / 1000);
-    report_write_banner(sources, writer);
-    write_pool(sources, writer);
-    write_sharechain(sources, writer);
-    write_job(sources, writer);
-    json_write_double(writer, "network_difficulty",
-                      sources->work->mint == NULL ? NAN : report_network_difficulty(sources));
-    report_write_income(sources, writer);
-    write_aux_tips(sources, writer);
-    write_daemons(sources, writer);
-    report_write_network(sources, writer);
-    write_store(sources, writer);
-    write_stratum(sources, writer);
-    upgrade_report(sources->upgrade, writer);
-    report_write_upstream(sources, writer);
+    // Monotonic, because the wall clock may have been set.
+    int64_t uptime_ms = now.mono.ms - sources->core->started.mono.ms;
+    struct status_page page = {
+        .version = SHOAL_VERSION,
+        .started_at = (now.wall.ms - uptime_ms) / 1000,
+        .uptime_s = uptime_ms / 1000,
+        .pool = make_pool(sources->pool),
+        .found = {.shares = sources->own_shares->count,
+                  .links = sources->own_shares->links,
+                  .blocks = blocks_count(sources->blocks, false),
+                  .solo_blocks = blocks_count(sources->blocks, true)},
+        .network_difficulty = report_network_difficulty(sources),
+        .store = make_store(sources->store),
+        .upgrade = report_upgrade_row(sources->upgrade),
+    };
+    sharechain_tip(sources->sharechain, &page.tip);
+    sharechain_counts(sources->sharechain, &page.counts);
+    page.pool_hashrate = report_pool_hashrate(sources, &page.tip);
+    if (page.pool.has_aux)
+        page.aux_tips = aux_book_tips(sources->aux_book);
+    SINK_PUT(sink, &page);
 }
 
 const struct report_document report_status_document = {
-    .route = {.name = "status", .path = "status", .summary = "The node at a glance."},
+    .route = {.name = "status",
+              .path = "status",
+              .summary = "The node at a glance.",
+              .schema = &status_schema},
     .life_ms = 250,
-    .write = report_status,
-};
-
-static void write_daemon(struct json_writer *writer, const struct daemon_view *daemon)
-{
-    json_begin_object(writer, NULL);
-    json_write_text(writer, "url", daemon->url);
-    json_write_text(writer, "state", daemon_state_text(daemon->state));
-    json_write_bool(writer, "is_active", daemon->is_active);
-    json_write_bool(writer, "has_longpoll", daemon->has_longpoll);
-    json_write_i64(writer, "height", daemon->height);
-    if (hash_is_zero(&daemon->tip))
-        json_write_null(writer, "tip");
-    else
-        report_write_block_id(writer, "tip", &daemon->tip);
-    json_write_i64(writer, "latency_ms", daemon->latency_ms);
-    json_write_i64(writer, "answered_ms_ago", daemon->answered_ms_ago);
-    json_write_u64(writer, "failures", daemon->failures_count);
-    json_write_text(writer, "error", daemon->error[0] == '\0' ? NULL : daemon->error);
-    json_end_object(writer);
-}
-
-static void report_daemons(const struct report_sources *sources, struct report_call *call,
-                           struct json_writer *writer)
-{
-    (void)call;
-    struct backend_view view;
-    backend_get_view(sources->daemons->backend, &view);
-    json_write_bool(writer, "has_work", view.has_work);
-    json_begin_array(writer, "daemons");
-    for (size_t i = 0; i < view.daemons_count; i++)
-        write_daemon(writer, &view.daemons[i]);
-    json_end_array(writer);
-    if (sources->aux_daemons->backend == NULL)
-        return;
-    backend_get_view(sources->aux_daemons->backend, &view);
-    json_begin_array(writer, "aux_daemons");
-    for (size_t i = 0; i < view.daemons_count; i++)
-        write_daemon(writer, &view.daemons[i]);
-    json_end_array(writer);
-}
-
-const struct report_document report_daemons_document = {
-    .route = {.name = "daemons", .path = "daemons", .summary = "Coin daemons and their problems."},
-    .life_ms = 500,
-    .write = report_daemons,
+    .put = put_status,
 };

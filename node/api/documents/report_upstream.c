@@ -44,24 +44,39 @@ static const char *find_problem(const struct report_sources *sources, const stru
     return NULL;
 }
 
-void report_write_upstream(const struct report_sources *sources, struct json_writer *writer)
-{
+struct upstream_row {
     struct feeds_view view;
+    const char *problem;
+    int64_t back_s;
+};
+
+static const struct column upstream_columns[] = {
+    COLUMN("is_away", upstream_row, view.is_away, BOOL,
+           "True while the node uses a fall-back pool, or tries to."),
+    COLUMN("reason", upstream_row, view.reason, TEXT,
+           "Why this node has no work of its own; null if it has work.", .null = IF_UNSET),
+    COLUMN("pool", upstream_row, view.pool, TEXT, "Address of the fall-back pool in use, or null.",
+           .null = IF_ZERO),
+    COLUMN("problem", upstream_row, problem, TEXT,
+           "Why no fall-back pool provides work; null: one does, or none is needed.",
+           .null = IF_UNSET),
+    COLUMN("miners", upstream_row, view.miners, COUNT, "Miners that work for fall-back pools.",
+           .metric = METRIC("shoal_miners_upstream", "Miners that work for a fall-back pool.")),
+    COLUMN("back_s", upstream_row, back_s, INTEGER,
+           "Seconds until they return; null: unknown, or no miner is away.", .null = IF_NEGATIVE),
+};
+const struct schema report_upstream_schema = SCHEMA(upstream_row, upstream_columns);
+
+void report_put_upstream(struct sink *sink, const void *parent)
+{
+    (void)parent;
+    const struct report_sources *sources = sink->context;
+    struct upstream_row row;
     char problem[PROBLEM_SIZE];
-    feeds_view(sources->feeds, &view);
-    if (!view.is_configured) {
-        json_write_null(writer, "upstream");
+    feeds_view(sources->feeds, &row.view);
+    if (!row.view.is_configured)
         return;
-    }
-    json_begin_object(writer, "upstream");
-    json_write_bool(writer, "is_away", view.is_away);
-    json_write_text(writer, "reason", view.reason);
-    json_write_text(writer, "pool", view.pool[0] == '\0' ? NULL : view.pool);
-    json_write_text(writer, "problem", find_problem(sources, &view, problem));
-    json_write_u64(writer, "miners", view.miners);
-    if (view.back_ms < 0)
-        json_write_null(writer, "back_s");
-    else
-        json_write_i64(writer, "back_s", view.back_ms / 1000);
-    json_end_object(writer);
+    row.problem = find_problem(sources, &row.view, problem);
+    row.back_s = row.view.back_ms < 0 ? -1 : row.view.back_ms / 1000;
+    SINK_PUT(sink, &row);
 }

@@ -1,6 +1,6 @@
 // The documents "workers" and "worker": all workers of this node, those with a problem first, and
 // one of them with its history.
-#include <math.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -10,22 +10,52 @@
 // The characters that end the name of a group: "hall1-07", "rack3.s19".
 #define SEPARATORS "-_./:# "
 
-// All members of a worker except its address.
-static void write_worker(struct json_writer *writer, const struct worker_view *worker)
+static const struct column worker_columns[] = {
+    INLINE_AT(report_worker, payout, report_payee_schema, .omit = IF_UNSET,
+              .doc = "Payout address; only in the document workers."),
+    COLUMN("name", report_worker, view.name, TEXT,
+           "Worker name, the user name after the address; empty: none.", .head = "worker"),
+    COLUMN("device", report_worker, view.device, TEXT, "Kind of device at its last connection.",
+           .head = "device"),
+    COLUMN_TEAM(report_worker, view.team),
+    COLUMN("solo_percent", report_worker, view.solo_percent, COUNT,
+           "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
+           .head = "mode"),
+    COLUMN("is_online", report_worker, is_online, BOOL, "True if the worker is connected."),
+    COLUMN("is_silent", report_worker, is_silent, BOOL, "True in the state silent."),
+    COLUMN("is_away", report_worker, is_away, BOOL, "True in the state away."),
+    COLUMN(
+        "state", report_worker, state, TEXT,
+        "away: not connected, last share within three days. silent: connected, but without a share "
+        "for five minutes and ten times the usual interval. low: below half of its usual hashrate. "
+        "mining: none of these. inactive: away for more than three days; forgotten after 30.",
+        .words = "away silent low mining inactive", .ref = "WorkerState", .head = "state",
+        .metric = METRIC_SERIES("shoal_worker_state", "state", NULL,
+                                "1, with the current state of the worker as label.")),
+    COLUMN("state_since", report_worker, view.since, TIME,
+           "When the state began; of a mining worker: when it connected.", .head = "began"),
+    COLUMN("hashrate_usual", report_worker, hashrate_usual, ESTIMATE,
+           "Average of a day that the state low is judged by, in hashes per second; null: "
+           "connected for less than six hours.",
+           .null = IF_ZERO, .unit = UNIT_HASHRATE),
+    COLUMN("connections", report_worker, view.connections, COUNT,
+           "Open connections, its own or those of its proxy."),
+    INLINE(report_worker, view.figures, report_figures_schema),
+};
+const struct schema report_worker_schema =
+    SCHEMA(report_worker, worker_columns, .name = "Worker", .doc = "One worker of a miner.");
+
+struct report_worker report_worker_row(const struct script *payout, const struct worker_view *view)
 {
-    json_write_text(writer, "name", worker->name);
-    json_write_text(writer, "device", worker->device);
-    json_write_text(writer, "team", worker->team[0] == '\0' ? NULL : worker->team);
-    json_write_u64(writer, "solo_percent", worker->solo_percent);
-    json_write_bool(writer, "is_online", worker->connections > 0);
-    json_write_bool(writer, "is_silent", worker->state == WORKER_SILENT);
-    json_write_bool(writer, "is_away", worker->state == WORKER_AWAY);
-    json_write_text(writer, "state", worker_state_text(worker->state));
-    json_write_i64(writer, "state_since", wall_seconds(worker->since));
-    json_write_estimate(writer, "hashrate_usual",
-                        worker->pace->usual > 0 ? worker->pace->usual : NAN);
-    json_write_u64(writer, "connections", worker->connections);
-    report_write_figures(writer, &worker->figures);
+    return (struct report_worker){
+        .payout = payout,
+        .view = *view,
+        .state = worker_state_text(view->state),
+        .is_online = view->connections > 0,
+        .is_silent = view->state == WORKER_SILENT,
+        .is_away = view->state == WORKER_AWAY,
+        .hashrate_usual = view->pace->usual,
+    };
 }
 
 struct row_list {
@@ -70,36 +100,26 @@ static size_t group_size(const char *name, size_t common)
     return name[size] == '\0' ? 0 : size + 1;
 }
 
-static void write_group(struct json_writer *writer, const struct worker_line *lines, size_t size,
-                        size_t count)
-{
-    struct worker_counts counts = {{0}};
-    for (size_t i = 0; i < count; i++)
-        counts.of[lines[i].state]++;
-    json_begin_object(writer, NULL);
-    json_write_text_sized(writer, "prefix", lines[0].name, size);
-    json_write_u64(writer, "workers_count", count);
-    report_write_counts(writer, &counts);
-    json_end_object(writer);
-}
+struct group_row {
+    char prefix[MINER_NAME_SIZE];
+    size_t count;
+    struct worker_counts workers;
+};
 
-static void write_groups(const struct row_list *list, struct json_writer *writer)
+static const struct column group_columns[] = {
+    COLUMN("prefix", group_row, prefix, TEXT, "The same beginning, for the parameter prefix."),
+    COLUMN("workers_count", group_row, count, COUNT, "Workers of the group."),
+    COLUMNS_IDLE(group_row, workers, ", of the group"),
+};
+static const struct schema group_schema = SCHEMA(group_row, group_columns);
+
+static void put_group(struct sink *sink, const struct worker_line *lines, size_t size, size_t count)
 {
-    size_t common = common_size(list), groups = 0;
-    json_begin_array(writer, "groups");
-    for (size_t i = 0; i < list->count && groups < GROUPS_MAX;) {
-        const struct worker_line *lines = &list->lines[i];
-        size_t size = group_size(lines[0].name, common), count = 1;
-        while (size > 0 && i + count < list->count &&
-               strncmp(lines[0].name, lines[count].name, size) == 0)
-            count++;
-        if (count > 1) {
-            write_group(writer, lines, size, count);
-            groups++;
-        }
-        i += count;
-    }
-    json_end_array(writer);
+    struct group_row row = {.count = count};
+    snprintf(row.prefix, sizeof(row.prefix), "%.*s", (int)size, lines[0].name);
+    for (size_t i = 0; i < count; i++)
+        row.workers.of[lines[i].state]++;
+    SINK_PUT(sink, &row);
 }
 
 // Sets the states named in a list such as "away,low"; all for an empty one.
@@ -191,47 +211,85 @@ static size_t pick(const struct row_list *list, const struct worker_choice *choi
     return count;
 }
 
-static void write_page(const struct row_list *list, const struct pick *picks, size_t count,
-                       const struct report_call *call, struct json_writer *writer)
+// has_payout: the row shows the address.
+static void put_line(struct sink *sink, const struct row_list *list, const struct worker_line *line,
+                     bool has_payout)
 {
-    struct report_page page = report_page(call, count);
-    json_write_u64(writer, "total", count);
-    json_begin_array(writer, "workers");
-    for (size_t i = page.begin; i < page.end; i++) {
-        const struct worker_line *line = picks[i].line;
-        struct worker_view view;
-        miner_book_view_worker(list->sources->miner_book, line->worker, list->now, &view);
-        json_begin_object(writer, NULL);
-        report_write_payee(writer, list->sources, line->payout);
-        write_worker(writer, &view);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-    report_write_next(writer, page.end < count, page.end);
+    struct worker_view view;
+    miner_book_view_worker(list->sources->miner_book, line->worker, list->now, &view);
+    struct report_worker row = report_worker_row(has_payout ? line->payout : NULL, &view);
+    SINK_PUT(sink, &row);
 }
 
-static void report_workers(const struct report_sources *sources, struct report_call *call,
-                           struct json_writer *writer)
+struct workers_page {
+    struct row_list list;
+    struct worker_counts workers; // of the list
+    struct pick *picks;
+    size_t picks_count;
+    struct report_page page;
+    size_t next;
+};
+
+static void put_groups(struct sink *sink, const void *parent)
 {
-    struct row_list list = {.sources = sources, .now = net_loop_now(sources->loop)};
+    const struct workers_page *page = parent;
+    const struct row_list *list = &page->list;
+    size_t common = common_size(list), groups = 0;
+    for (size_t i = 0; i < list->count && groups < GROUPS_MAX;) {
+        const struct worker_line *lines = &list->lines[i];
+        size_t size = group_size(lines[0].name, common), count = 1;
+        while (size > 0 && i + count < list->count &&
+               strncmp(lines[0].name, lines[count].name, size) == 0)
+            count++;
+        if (count > 1) {
+            put_group(sink, lines, size, count);
+            groups++;
+        }
+        i += count;
+    }
+}
+
+static void put_picks(struct sink *sink, const void *parent)
+{
+    const struct workers_page *page = parent;
+    for (size_t i = page->page.begin; i < page->page.end; i++)
+        put_line(sink, &page->list, page->picks[i].line, true);
+}
+
+static const struct column workers_columns[] = {
+    COLUMN("workers_count", workers_page, list.count, COUNT, "Workers of the address and prefix."),
+    COLUMNS_IDLE(workers_page, workers, ", of the address and prefix"),
+    LIST("groups", put_groups, group_schema,
+         "Workers whose names have the same beginning, up to one of the characters - _ . / : # or "
+         "a space; at most 100 groups."),
+    COLUMN("total", workers_page, picks_count, COUNT, "Workers on all pages together."),
+    LIST("workers", put_picks, report_worker_schema, "Workers with their addresses."),
+    COLUMN_NEXT(workers_page, next),
+};
+static const struct schema workers_schema =
+    SCHEMA(workers_page, workers_columns, .name = "Workers");
+
+static void put_workers(const struct report_sources *sources, struct report_call *call,
+                        struct sink *sink)
+{
+    struct workers_page page = {.list = {.sources = sources, .now = net_loop_now(sources->loop)}};
     struct worker_choice choice = {.text = report_value(call, "search")->text,
                                    .order = report_value(call, "sort")->text};
     bool has_address = report_value(call, "address")->is_given;
-    struct worker_counts counts = {{0}};
     struct script payout;
     if (!read_states(call, choice.states) ||
         (has_address && !report_script(sources, call, "address", &payout)))
         return;
-    collect(&list, has_address ? &payout : NULL, report_value(call, "prefix")->text);
-    struct pick *picks = memory_new(list.count, sizeof(*picks));
-    for (size_t i = 0; i < list.count; i++)
-        counts.of[list.lines[i].state]++;
-    json_write_u64(writer, "workers_count", list.count);
-    report_write_counts(writer, &counts);
-    write_groups(&list, writer);
-    write_page(&list, picks, pick(&list, &choice, picks), call, writer);
-    free(picks);
-    free(list.lines);
+    collect(&page.list, has_address ? &payout : NULL, report_value(call, "prefix")->text);
+    for (size_t i = 0; i < page.list.count; i++)
+        page.workers.of[page.list.lines[i].state]++;
+    page.picks = memory_new(page.list.count, sizeof(*page.picks));
+    page.picks_count = pick(&page.list, &choice, page.picks);
+    page.page = report_page(call, page.picks_count);
+    page.next = page.page.end < page.picks_count ? page.page.end : 0;
+    SINK_PUT(sink, &page);
+    free(page.picks);
+    free(page.list.lines);
 }
 
 static const struct api_parameter workers_parameters[] = {
@@ -255,42 +313,49 @@ const struct report_document report_workers_document = {
               .summary = "Workers of this node, those with a problem first.",
               .doc = "Totals and groups cover the chosen address and prefix; the other parameters "
                      "only choose rows.",
-              API_PARAMETERS(workers_parameters)},
+              API_PARAMETERS(workers_parameters),
+              .schema = &workers_schema},
     .life_ms = 1000,
-    .write = report_workers,
+    .put = put_workers,
 };
 
-void report_write_own_workers(const struct report_sources *sources, const struct script *payout,
-                              size_t limit, struct json_writer *writer)
+void report_put_own_workers(struct sink *sink, const struct script *payout, size_t limit)
 {
+    const struct report_sources *sources = sink->context;
     struct row_list list = {.sources = sources, .now = net_loop_now(sources->loop)};
     struct worker_choice choice = {
         .states = {true, true, true, true, true}, .text = "", .order = "state"};
     collect(&list, payout, "");
     struct pick *picks = memory_new(list.count, sizeof(*picks));
     size_t count = pick(&list, &choice, picks);
-    json_begin_array(writer, "workers");
-    for (size_t i = 0; i < count && i < limit; i++) {
-        struct worker_view view;
-        miner_book_view_worker(sources->miner_book, picks[i].line->worker, list.now, &view);
-        json_begin_object(writer, NULL);
-        write_worker(writer, &view);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
+    for (size_t i = 0; i < count && i < limit; i++)
+        put_line(sink, &list, picks[i].line, false);
     free(picks);
     free(list.lines);
 }
 
-static void report_worker(const struct report_sources *sources, struct report_call *call,
-                          struct json_writer *writer)
+struct worker_page {
+    struct script payout;
+    struct report_worker worker;
+    struct report_history history;
+};
+
+static const struct column worker_page_columns[] = {
+    INLINE(worker_page, payout, report_payee_schema),
+    NESTED("worker", worker_page, worker, report_worker_schema, NULL),
+    NESTED("history", worker_page, history, report_worker_history_schema, NULL),
+};
+static const struct schema worker_page_schema =
+    SCHEMA(worker_page, worker_page_columns, .name = "WorkerPage");
+
+static void put_worker(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
 {
     const char *name = report_value(call, "name")->text;
     struct script payout;
     struct worker_view view;
     if (!report_script(sources, call, "address", &payout))
         return;
-    report_write_payee(writer, sources, &payout);
     if (!miner_book_find_worker(sources->miner_book, &payout, name, net_loop_now(sources->loop),
                                 &view)) {
         report_fail(call, 404, "name",
@@ -298,10 +363,8 @@ static void report_worker(const struct report_sources *sources, struct report_ca
                     name);
         return;
     }
-    json_begin_object(writer, "worker");
-    write_worker(writer, &view);
-    json_end_object(writer);
-    report_write_history(sources, &payout, name, writer);
+    struct worker_page page = {payout, report_worker_row(NULL, &view), {&payout, name}};
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter worker_parameters[] = {
@@ -315,7 +378,8 @@ const struct report_document report_worker_document = {
               .path = "workers/{address}",
               .summary = "One worker with its history.",
               API_PARAMETERS(worker_parameters),
-              .problems = {404}},
+              .problems = {404},
+              .schema = &worker_page_schema},
     .life_ms = 1000,
-    .write = report_worker,
+    .put = put_worker,
 };

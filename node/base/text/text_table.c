@@ -16,7 +16,7 @@
 #define USEFUL      0
 #define MARK        '*' // marks the heading that rows are sorted by
 
-struct column {
+struct text_column {
     char heading[32];
     bool is_optional;
     bool is_important; // optional columns are dropped before it is cut
@@ -32,7 +32,7 @@ struct cell {
 };
 
 struct text_table {
-    struct column columns[TEXT_TABLE_COLUMNS_MAX];
+    struct text_column columns[TEXT_TABLE_COLUMNS_MAX];
     size_t columns_count;
     struct cell *cells; // row by row
     size_t cells_count, cells_capacity;
@@ -42,7 +42,7 @@ struct text_table {
 static void add_column(struct text_table *table, const char *heading, size_t size)
 {
     assert(table->columns_count < TEXT_TABLE_COLUMNS_MAX);
-    struct column *column = &table->columns[table->columns_count];
+    struct text_column *column = &table->columns[table->columns_count];
     table->columns_count++;
     column->is_optional = size > 0 && heading[0] == '~';
     size_t skipped = column->is_optional ? 1 : 0;
@@ -92,7 +92,7 @@ void text_table_add(struct text_table *table, const char *text)
         return;
     table->cells = memory_grow(table->cells, table->cells_count, &table->cells_capacity,
                                sizeof(*table->cells));
-    struct column *column = &table->columns[table->cells_count % table->columns_count];
+    struct text_column *column = &table->columns[table->cells_count % table->columns_count];
     size_t width = text_width(cell_text(table, &cell));
     if (width > column->width)
         column->width = width;
@@ -170,7 +170,7 @@ void text_table_sort(struct text_table *table, size_t column, bool is_reversed)
         memcpy(table->cells, other, rows * table->columns_count * sizeof(*other));
     }
     free(other);
-    struct column *sorted = &table->columns[column];
+    struct text_column *sorted = &table->columns[column];
     sorted->heading[strlen(sorted->heading)] =
         MARK; // the buffer has room for it and is filled with zeros
     if (text_width(sorted->heading) > sorted->width)
@@ -188,7 +188,7 @@ static size_t layout_width(const struct text_table *table, const struct layout *
 {
     size_t sum = 0;
     for (size_t i = 0; i < table->columns_count; i++) {
-        const struct column *column = &table->columns[i];
+        const struct text_column *column = &table->columns[i];
         size_t most = text_most != USEFUL    ? text_most
                       : column->is_important ? layout->widths[i]
                                              : TEXT_USEFUL;

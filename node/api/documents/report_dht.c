@@ -1,0 +1,132 @@
+// The document "dht": peer discovery, and this node as others see it.
+#include "node/api/documents/report_network.h"
+
+struct dht_page {
+    struct report_network network;
+    size_t seeds;
+    const struct identity *identity;
+    char seed[SWARM_SEED_TEXT_SIZE];
+    char ipv4[ENDPOINT_TEXT_SIZE], ipv6[ENDPOINT_TEXT_SIZE];
+    bool is_entry_point;
+};
+
+static const struct column identity_columns[] = {
+    COLUMN("node_id", identity, id.hash, ID, "Id of this node; zero until its identity is made."),
+    COLUMN("dht_key", identity, dht_key.bytes, HEX, "Public key for datagrams."),
+};
+static const struct schema identity_schema = SCHEMA(identity, identity_columns);
+
+static const struct column own_columns[] = {
+    INLINE_AT(dht_page, identity, identity_schema, .omit = IF_UNSET),
+    COLUMN("seed", dht_page, seed, TEXT,
+           "HOST:PORT/KEY, for the `seed` of other nodes; null: no port for peers.",
+           .null = IF_ZERO, .omit = IF_UNSET),
+    COLUMN("port", dht_page, network.view.listen_port, COUNT,
+           "Port for peers, TCP and UDP; 0: none."),
+    COLUMN("ipv4", dht_page, ipv4, TEXT,
+           "Public IPv4 address and port, as peers report it; null: unknown.", .null = IF_ZERO),
+    COLUMN("ipv6", dht_page, ipv6, TEXT,
+           "Public IPv6 address and port, as peers report it; null: unknown.", .null = IF_ZERO),
+    COLUMN("is_reachable", dht_page, network.stats.is_reachable, BOOL,
+           "True once another node has connected to the public address.",
+           .metric = METRIC("shoal_reachable", "1 if other nodes can connect to this node.")),
+    COLUMN("router", dht_page, network.view.mapping, TEXT,
+           "Result of UPnP port mapping; null: not in use.", .null = IF_ZERO),
+    COLUMN("is_entry_point", dht_page, is_entry_point, BOOL,
+           "True if the node is advertised as a bootstrap node."),
+};
+static const struct schema own_schema = SCHEMA(dht_page, own_columns);
+
+static const struct column requests_columns[] = {
+    COLUMN("sent", dht_stats, requests_sent, COUNT, "Requests to other nodes.",
+           .metric =
+               METRIC_SERIES("shoal_dht_requests_total", "result", "sent",
+                             "DHT requests: sent, lost (no answer); received: answered, refused.")),
+    COLUMN("lost", dht_stats, requests_lost, COUNT, "Of these, without an answer.",
+           .metric = METRIC_SERIES("shoal_dht_requests_total", "result", "lost", NULL)),
+    COLUMN("answered", dht_stats, requests_answered, COUNT,
+           "Requests of other nodes that this one answered.",
+           .metric = METRIC_SERIES("shoal_dht_requests_total", "result", "answered", NULL)),
+    COLUMN("refused_rate", dht_stats, refused_rate, COUNT,
+           "Requests ignored because their sender sends too many.",
+           .metric = METRIC_SERIES("shoal_dht_requests_total", "result", "refused", NULL)),
+    COLUMN("refused_puzzle", dht_stats, refused_puzzle, COUNT,
+           "Requests ignored because the identity lacks its proof of work.",
+           .metric = METRIC_SERIES("shoal_dht_requests_total", "result", "refused", NULL)),
+    COLUMN("refused_sealing", dht_stats, refused_sealing, COUNT,
+           "Datagrams ignored because they could not be decrypted or decoded.",
+           .metric = METRIC_SERIES("shoal_dht_requests_total", "result", "refused", NULL)),
+    COLUMN("refused_record", dht_stats, refused_record, COUNT,
+           "Answers ignored because the node could not prove its id.",
+           .metric = METRIC_SERIES("shoal_dht_requests_total", "result", "refused", NULL)),
+    COLUMN("retries_told", dht_stats, retries_sent, COUNT,
+           "Unknown senders that were asked to prove their address first."),
+};
+static const struct schema requests_schema = SCHEMA(dht_stats, requests_columns);
+
+static const struct column datagrams_columns[] = {
+    COLUMN("received", net_udp_stats, received, COUNT, NULL,
+           .metric = METRIC_SERIES("shoal_datagrams_total", "result", "received",
+                                   "Datagrams of the DHT.")),
+    COLUMN("sent", net_udp_stats, sent, COUNT, NULL,
+           .metric = METRIC_SERIES("shoal_datagrams_total", "result", "sent", NULL)),
+    COLUMN("failures", net_udp_stats, failures, COUNT, "Datagrams that the system could not send.",
+           .metric = METRIC_SERIES("shoal_datagrams_total", "result", "dropped", NULL)),
+};
+static const struct schema datagrams_schema = SCHEMA(net_udp_stats, datagrams_columns);
+
+static const struct column dht_columns[] = {
+    COLUMN("has_begun", dht_page, network.has_begun, BOOL,
+           "True once the node has its identity and takes part in the network."),
+    COLUMN("is_joined", dht_page, network.stats.dht.is_joined, BOOL,
+           "True once other nodes have answered and the node knows its neighbours."),
+    COLUMN("is_private", dht_page, network.view.is_private, BOOL,
+           "True for a private pool, which needs a secret."),
+    COLUMN("is_found", dht_page, network.view.is_found, BOOL,
+           "True if the node is configured as the first one of a new pool."),
+    COLUMN("seeds", dht_page, seeds, COUNT, "Configured seeds."),
+    COLUMN("nodes_ipv4", dht_page, network.stats.dht.nodes_ipv4, COUNT,
+           "Nodes in the routing table for IPv4.",
+           .metric = METRIC_SERIES("shoal_dht_nodes", "family", "ipv4",
+                                   "Nodes in the DHT's routing tables.")),
+    COLUMN("nodes_ipv6", dht_page, network.stats.dht.nodes_ipv6, COUNT,
+           "Nodes in the routing table for IPv6.",
+           .metric = METRIC_SERIES("shoal_dht_nodes", "family", "ipv6", NULL)),
+    COLUMN("book", dht_page, network.stats.book, COUNT,
+           "Nodes known as candidates for connections."),
+    COLUMN("searches", dht_page, network.stats.dht.searches, COUNT, "Look-ups in progress."),
+    COLUMN("queries", dht_page, network.stats.dht.queries, COUNT,
+           "Requests that wait for an answer."),
+    COLUMN("records", dht_page, network.stats.dht.records, COUNT, "Records stored for other nodes.",
+           .metric = METRIC("shoal_dht_records", "DHT records stored for other nodes.")),
+    GROUP("own", dht_page, own_schema, "This node as others see it."),
+    NESTED("requests", dht_page, network.stats.dht, requests_schema,
+           "DHT requests since the start."),
+    NESTED("datagrams", dht_page, network.view.datagrams, datagrams_schema,
+           "UDP datagrams since the start."),
+};
+static const struct schema dht_schema = SCHEMA(dht_page, dht_columns, .name = "Dht");
+
+static void put_dht(const struct report_sources *sources, struct report_call *call,
+                    struct sink *sink)
+{
+    (void)call;
+    struct dht_page page = {.seeds = sources->config->seed.count,
+                            .is_entry_point = sources->config->peer_entry};
+    report_network_read(sources, &page.network);
+    page.identity = page.network.view.identity;
+    if (page.network.view.listen_port != 0)
+        swarm_seed_text(sources->swarm, page.seed);
+    report_endpoint_text(&page.network.stats.own_ipv4, page.ipv4);
+    report_endpoint_text(&page.network.stats.own_ipv6, page.ipv6);
+    SINK_PUT(sink, &page);
+}
+
+const struct report_document report_dht_document = {
+    .route = {.name = "dht",
+              .path = "dht",
+              .summary = "State of the DHT, through which nodes find each other.",
+              .schema = &dht_schema},
+    .life_ms = 500,
+    .put = put_dht,
+};

@@ -1,0 +1,198 @@
+// The problems of the node, in the order of their importance, and the banner that shows the first.
+#include <stdio.h>
+#include <string.h>
+#include "node/api/documents/report_parts.h"
+#include "node/mining/swarm/swarm.h"
+
+// Where the problems go.
+struct problem_list {
+    report_problem_seen *seen;
+    void *context;
+};
+
+// Makes a sentence of text, which may be a fragment.
+static void add_problem(const struct problem_list *list, const struct report_problem *found)
+{
+    char text[320];
+    struct report_problem problem = *found;
+    size_t size = strlen(found->text);
+    bool has_end = size > 0 && found->text[size - 1] == '.';
+    snprintf(text, sizeof(text), "%s%s", found->text, has_end ? "" : ".");
+    if (text[0] >= 'a' && text[0] <= 'z')
+        text[0] = (char)(text[0] - 'a' + 'A');
+    problem.text = text;
+    list->seen(list->context, &problem);
+}
+
+// The error of a single daemon includes the advice.
+static const char *daemons_advice(const struct backend_view *view)
+{
+    if (view->daemons_count == 1 && view->daemons[0].error[0] != '\0')
+        return view->daemons[0].error;
+    return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
+}
+
+// While the first template is requested, missing work is not a problem.
+static bool is_starting(const struct report_sources *sources, const struct backend_view *view)
+{
+    bool is_checking = false;
+    for (size_t i = 0; i < view->daemons_count; i++)
+        is_checking = is_checking || view->daemons[i].state == DAEMON_CHECKING;
+    return is_checking && sources->work->block_template == NULL;
+}
+
+// Found late, because the pool's own coin is mined all the same.
+static void find_aux_daemons(const struct report_sources *sources, const struct problem_list *list)
+{
+    if (sources->aux_daemons->backend == NULL || sources->merged->block_template != NULL ||
+        merged_is_awaited(sources->merged))
+        return;
+    struct report_problem problem = {
+        .code = "aux_daemon",
+        .level = sources->config->aux_required ? "error" : "warning",
+        .text = "no daemon of the auxiliary chain has a template",
+        .advice = sources->config->aux_required
+                      ? "Miners with an address on that chain switch to their backup pool. Run "
+                        "\"shoal daemons\" to see the problem."
+                      : "Miners earn the pool's own coin only. Run \"shoal daemons\" to see the "
+                        "problem.",
+    };
+    add_problem(list, &problem);
+}
+
+static void find_store(const struct report_sources *sources, const struct problem_list *list)
+{
+    char text[256];
+    store_health_text(sources->store, text, sizeof(text));
+    if (text[0] != '\0')
+        add_problem(list,
+                    &(struct report_problem){
+                        "disk", "error", text,
+                        "Keep the node running until then: stopping it loses the unsaved data.",
+                        false});
+}
+
+static void find_upstream(const struct report_sources *sources, const struct problem_list *list)
+{
+    char host[REPORT_HOST_SIZE], text[REPORT_HOST_SIZE + 32];
+    if (!report_upstream_host(sources, host))
+        return;
+    snprintf(text, sizeof(text), "miners work for %s", host);
+    add_problem(list, &(struct report_problem){
+                          "upstream", "warning", text,
+                          "That pool pays for this work. Miners return by themselves when this "
+                          "node has had work of its own for some minutes.",
+                          false});
+}
+
+static void find_network(const struct report_sources *sources, const struct problem_list *list)
+{
+    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 640];
+    struct swarm_problem network = swarm_problem(sources->swarm);
+    struct swarm_view view;
+    struct network_stats stats;
+    if (network.text == NULL)
+        return;
+    swarm_view(sources->swarm, &view);
+    if (view.network != NULL) {
+        network_stats(view.network, &stats);
+        report_sync_progress(&stats.sync, progress);
+    }
+    snprintf(advice, sizeof(advice), "%s%s", progress, network.advice);
+    add_problem(list, &(struct report_problem){"network", "warning", network.text, advice, false});
+}
+
+// The worst problem first, and causes before their effects: a wrong clock stops daemons and
+// separates the node from its peers.
+void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
+                         void *context)
+{
+    const struct problem_list list = {seen, context};
+    struct backend_view daemons;
+    struct clock_view clock;
+    struct stratum_totals totals;
+    const char *drained = work_drain_reason(sources->work);
+    backend_get_view(sources->daemons->backend, &daemons);
+    bool has_begun = !is_starting(sources, &daemons);
+    stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
+    if (sources->core->is_stopping)
+        add_problem(&list, &(struct report_problem){"stopping", "warning", "the node is stopping",
+                                                    "Miners switch to their backup pool.", true});
+    find_store(sources, &list);
+    clock_view(sources->clock, sources->work->block_template, &clock);
+    struct report_problem wrong_clock = {"clock", "error", clock.text, clock_advice(&clock), false};
+    if (clock.is_refused)
+        add_problem(&list, &wrong_clock);
+    if (has_begun && report_daemons_ready(&daemons) == 0)
+        add_problem(&list, &(struct report_problem){"daemon", "error", "no coin daemon is ready",
+                                                    daemons_advice(&daemons), false});
+    if (clock.ahead_s != 0 && !clock.is_refused)
+        add_problem(&list, &wrong_clock);
+    if (drained != NULL)
+        add_problem(&list,
+                    &(struct report_problem){
+                        "drained", "warning", drained,
+                        "Run \"shoal undrain\" or restart the node to serve miners again.", true});
+    find_network(sources, &list);
+    if (has_begun)
+        find_aux_daemons(sources, &list);
+    find_upstream(sources, &list);
+    if (totals.is_paused && has_begun)
+        add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
+                                                    report_pause_effect(sources),
+                                                    drained != NULL || sources->core->is_stopping});
+    if (miner_book_is_full(sources->miner_book, net_loop_now(sources->loop)))
+        add_problem(&list,
+                    &(struct report_problem){
+                        "workers", "warning", "more workers mine here than the node can list",
+                        "All are paid, but some are missing in the lists and notifications. "
+                        "Connect a part of them to a second node.",
+                        false});
+}
+
+static const struct column banner_columns[] = {
+    COLUMN("level", report_problem, level, TEXT,
+           "\"error\" if miners or payouts are affected, otherwise \"warning\".",
+           .words = "warning error"),
+    COLUMN("text", report_problem, text, TEXT, "The problem, in one sentence."),
+    COLUMN("advice", report_problem, advice, TEXT, "What to do about it."),
+};
+const struct schema report_banner_schema =
+    SCHEMA(report_problem, banner_columns, .name = "Banner", .doc = "A problem of the node.");
+
+struct first_problem {
+    struct sink *sink;
+    bool is_put;
+};
+
+static void put_first(void *context, const struct report_problem *problem)
+{
+    struct first_problem *first = context;
+    if (first->is_put)
+        return;
+    char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
+    bool is_away =
+        strcmp(problem->code, "upstream") != 0 && report_upstream_host(first->sink->context, host);
+    snprintf(text, sizeof(text), is_away ? "%s Miners work for %s." : "%s", problem->text, host);
+    struct report_problem banner = *problem;
+    banner.text = text;
+    if (is_away)
+        banner.level = "warning";
+    SINK_PUT(first->sink, &banner);
+    first->is_put = true;
+}
+
+void report_put_banner(struct sink *sink, const void *parent)
+{
+    (void)parent;
+    report_each_problem(sink->context, put_first, &(struct first_problem){.sink = sink});
+}
+
+void report_write_banner(const struct report_sources *sources, struct json_writer *writer)
+{
+    static const struct column columns[] = {
+        NESTED_BY("banner", report_put_banner, report_banner_schema, NULL, .null = IF_UNSET)};
+    static const struct schema schema = SCHEMA(report_sources, columns);
+    struct sink sink = sink_make(&sink_json, writer, &schema, sources);
+    SINK_PUT(&sink, sources);
+}

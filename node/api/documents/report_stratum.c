@@ -1,0 +1,136 @@
+// The member "stratum" of the document "status": all miners of this node together.
+#include "node/api/documents/report_parts.h"
+#include "node/mining/handshakes.h"
+
+struct port_row {
+    uint16_t port;
+};
+
+static const struct column port_columns[] = {
+    COLUMN("port", port_row, port, COUNT, NULL, .min = 1, .max = UINT16_MAX),
+};
+static const struct schema port_schema = SCHEMA(port_row, port_columns, .shape = SCHEMA_VALUE);
+
+static void put_ports(struct sink *sink, const void *parent)
+{
+    (void)parent;
+    const struct report_sources *sources = sink->context;
+    for (size_t i = 0; i < sources->miners->listeners_count; i++) {
+        struct port_row row = {net_listener_port(sources->miners->listeners[i])};
+        if (row.port != 0) // else a Unix socket
+            SINK_PUT(sink, &row);
+    }
+}
+
+struct stratum_row {
+    struct stratum_totals totals;
+    const char *pause_effect, *authority_key;
+    bool is_drained;
+    struct worker_counts workers;
+};
+
+struct close_row {
+    const char *reason;
+    uint64_t count;
+};
+
+static const struct column close_columns[] = {
+    COLUMN("reason", close_row, reason, TEXT, NULL),
+    COLUMN("count", close_row, count, COUNT, NULL),
+};
+static const struct schema close_schema = SCHEMA(close_row, close_columns, .shape = SCHEMA_PAIR);
+
+static void put_closes(struct sink *sink, const void *parent)
+{
+    const struct stratum_row *stratum = parent;
+    for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++) {
+        struct close_row row = {stratum_close_text((enum stratum_close)i),
+                                stratum->totals.closes[i]};
+        SINK_PUT(sink, &row);
+    }
+}
+
+static const struct column stratum_columns[] = {
+    COLUMN("is_paused", stratum_row, totals.is_paused, BOOL, "True while miners have no work."),
+    COLUMN("pause_reason", stratum_row, totals.pause_reason, TEXT,
+           "Why there is no work; null unless paused.",
+           .null = UNLESS(stratum_row, totals.is_paused)),
+    COLUMN("pause_effect", stratum_row, pause_effect, TEXT,
+           "What miners do meanwhile: wait, or switch to their backup pool; null unless paused.",
+           .null = UNLESS(stratum_row, totals.is_paused)),
+    COLUMN("is_drained", stratum_row, is_drained, BOOL,
+           "True after the action `drain`: miners are sent to their backup pool."),
+    LIST("ports", put_ports, port_schema, "TCP ports for miners."),
+    COLUMN("authority_key", stratum_row, authority_key, TEXT,
+           "Authority public key for miners with Stratum V2, the last part of their URL "
+           "`stratum2+tcp://HOST:PORT/KEY`."),
+    COLUMN("sessions", stratum_row, totals.sessions, COUNT, "Connected miners.",
+           .metric = METRIC_SERIES(
+               "shoal_sessions", "state", "connected",
+               "Stratum sessions: connected, authorized, and parked (lost, but can be resumed).")),
+    COLUMN("sessions_authorized", stratum_row, totals.sessions_authorized, COUNT,
+           "Of these, with an accepted user name.",
+           .metric = METRIC_SERIES("shoal_sessions", "state", "authorized", NULL)),
+    COLUMN("sessions_parked", stratum_row, totals.sessions_parked, COUNT,
+           "Ended sessions that a miner can still resume.",
+           .metric = METRIC_SERIES("shoal_sessions", "state", "parked", NULL)),
+    COLUMN("hashrate_1m", stratum_row, totals.hashrate_1m, ESTIMATE,
+           "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE,
+           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1m",
+                                   "Hashrate of this node's miners, by accepted shares.")),
+    COLUMN("hashrate_10m", stratum_row, totals.hashrate_10m, ESTIMATE,
+           "Hashes per second, averaged over ten minutes.", .unit = UNIT_HASHRATE,
+           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "10m", NULL)),
+    COLUMN("hashrate_1h", stratum_row, totals.hashrate_1h, ESTIMATE,
+           "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE,
+           .metric = METRIC_SERIES("shoal_hashrate_hashes_per_second", "window", "1h", NULL)),
+    NESTED("shares", stratum_row, totals.shares, report_node_shares_schema,
+           "Submitted shares by verdict."),
+    COLUMN("grains", stratum_row, totals.grains, COUNT,
+           "Accepted shares that entered the share-chain.",
+           .metric = METRIC("shoal_grains_total",
+                            "Accepted shares that are grains and enter the share-chain.")),
+    COLUMN("blocks", stratum_row, totals.blocks, COUNT, "Accepted shares that are coin blocks."),
+    COLUMN("answers_held", stratum_row, totals.answers_held, COUNT,
+           "Answers that wait until their share is on disk.",
+           .metric = METRIC("shoal_answers_held",
+                            "Answers to miners that wait until their share is on disk.")),
+    COLUMN("answers_unsaved", stratum_row, totals.answers_unsaved, COUNT,
+           "Answers sent after a second although their share was not on disk yet.",
+           .metric = METRIC("shoal_answers_unsaved_total",
+                            "Answers sent before their share was on disk.")),
+    COLUMN("hashes_pending", stratum_row, totals.hashes_pending, COUNT,
+           "Shares whose hash is being computed on another thread.",
+           .metric =
+               METRIC("shoal_hashes_pending", "Submits that wait for a slow proof-of-work hash.")),
+    COLUMN("connections", stratum_row, totals.connections, COUNT, "Connections accepted.",
+           .metric = METRIC("shoal_connections_total", "Accepted connections of miners.")),
+    COLUMN("connections_refused", stratum_row, totals.refused, COUNT, "Connections refused."),
+    COLUMN("bans", stratum_row, totals.bans, COUNT, "IP addresses that are banned now.",
+           .metric = METRIC("shoal_banned_miners", "Banned addresses of miners.")),
+    COLUMNS_IDLE(stratum_row, workers, ""),
+    COLUMN("jobs_sent", stratum_row, totals.jobs_sent, COUNT, NULL,
+           .metric = METRIC("shoal_jobs_sent_total", "Jobs sent to miners.")),
+    COLUMN("jobs_replaced", stratum_row, totals.jobs_replaced, COUNT,
+           "Jobs replaced by newer ones before a slow miner took them.",
+           .metric =
+               METRIC("shoal_jobs_replaced_total",
+                      "Jobs replaced by a newer one before a slow connection could receive them.")),
+    LIST("closes", put_closes, close_schema, "Ended connections by reason."),
+};
+const struct schema report_stratum_schema = SCHEMA(stratum_row, stratum_columns);
+
+void report_put_stratum(struct sink *sink, const void *parent)
+{
+    (void)parent;
+    const struct report_sources *sources = sink->context;
+    struct now now = net_loop_now(sources->loop);
+    struct stratum_row row = {
+        .pause_effect = report_pause_effect(sources),
+        .authority_key = handshakes_authority(sources->miners->handshakes),
+        .is_drained = work_drain_reason(sources->work) != NULL,
+        .workers = miner_book_count_workers(sources->miner_book, NULL, now),
+    };
+    stratum_totals(sources->stratum, now, &row.totals);
+    SINK_PUT(sink, &row);
+}
