@@ -77,7 +77,7 @@ enum column_unit {
     UNIT_LARGE,    // a count that people read with a prefix: 12.3M
     UNIT_PART,     // from 0 to 1; people read a percentage
     UNIT_MS,       // metrics have seconds
-    UNIT_AMOUNT,   // a text that is a decimal number
+    UNIT_AMOUNT,   // money: a text that is a decimal number, or a double with two decimals
 };
 
 // The metric that shows a column; see base/metrics.h for name and help. Columns with the same name
@@ -138,6 +138,16 @@ struct schema {
     const char *name; // in OpenAPI; NULL: described where it is used
     const char *doc;
 };
+
+#define SCHEMA_MEMBERS_MAX 64
+// The columns that are members of the schema's object, those of inline schemas included.
+struct schema_members {
+    const struct column *columns[SCHEMA_MEMBERS_MAX];
+    size_t count;
+};
+struct schema_members schema_members(const struct schema *schema);
+// The member at a path such as "aux.blocks", which must exist.
+const struct column *schema_get(const struct schema *schema, const char *path);
 
 // In all macros `row` is the tag of a struct. The last arguments are the sentence and the options.
 // clang-format off

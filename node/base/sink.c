@@ -71,6 +71,25 @@ static struct cell read_cell(const struct column *column, const void *member,
     return (struct cell){.is = CELL_NULL};
 }
 
+double cell_number(const struct cell *cell)
+{
+    switch (cell->is) {
+    case CELL_BOOL:
+        return cell->flag ? 1 : 0;
+    case CELL_SIGNED:
+        return (double)cell->i64;
+    case CELL_UNSIGNED:
+        return (double)cell->u64;
+    case CELL_DOUBLE:
+        return cell->number;
+    case CELL_NULL:
+    case CELL_TEXT:
+    case CELL_BYTES:
+        break;
+    }
+    return NAN;
+}
+
 static bool is_zero(const struct column *column, const struct cell *cell)
 {
     switch (cell->is) {
@@ -126,9 +145,21 @@ static bool is_list(const struct sink *sink)
     return sink->column != NULL && sink->column->type == COLUMN_LIST;
 }
 
+static void begin(const struct sink *sink, const char *name, bool is_array)
+{
+    if (sink->format->begin != NULL)
+        sink->format->begin(sink->out, name, is_array);
+}
+
+static void end(const struct sink *sink, bool is_array)
+{
+    if (sink->format->end != NULL)
+        sink->format->end(sink->out, is_array);
+}
+
 static void begin_list(const struct sink *sink)
 {
-    sink->format->begin(sink->out, sink->name, sink->schema->shape != SCHEMA_PAIR);
+    begin(sink, sink->name, sink->schema->shape != SCHEMA_PAIR);
 }
 
 // The object or list begins with its first row, as only then it is known not to be null.
@@ -158,13 +189,14 @@ static void put_rows(const struct sink *parent, const char *name, const struct c
         begin_list(&sink);
     }
     if (is_list(&sink))
-        sink.format->end(sink.out, sink.schema->shape != SCHEMA_PAIR);
+        end(&sink, sink.schema->shape != SCHEMA_PAIR);
 }
 
 static void put_column(const struct sink *sink, const char *name, const struct column *column,
                        const char *row)
 {
-    if (is_flag_false(&column->omit, row))
+    if (is_flag_false(&column->omit, row) ||
+        (sink->format->takes != NULL && !sink->format->takes(sink->out, column)))
         return;
     if (is_flag_false(&column->null, row))
         put_null(sink, name, column);
@@ -202,9 +234,9 @@ void sink_put(struct sink *sink, const void *row, size_t size)
     bool is_tuple = schema->shape == SCHEMA_TUPLE;
     bool is_inline = !is_list(sink) && (sink->column == NULL || sink->column->name == NULL);
     if (!is_inline)
-        sink->format->begin(sink->out, name, is_tuple);
+        begin(sink, name, is_tuple);
     for (size_t i = 0; i < schema->columns_count; i++)
         put_column(sink, is_tuple ? NULL : columns[i].name, &columns[i], row);
     if (!is_inline)
-        sink->format->end(sink->out, is_tuple);
+        end(sink, is_tuple);
 }

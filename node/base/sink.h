@@ -31,12 +31,21 @@ struct cell {
 // `name` is NULL inside arrays. All arguments are borrowed for the call.
 struct sink_format {
     void (*cell)(void *out, const char *name, const struct column *column, const struct cell *cell);
-    void (*begin)(void *out, const char *name, bool is_array); // an object or an array
+    // Around an object or an array. May be NULL.
+    void (*begin)(void *out, const char *name, bool is_array);
     void (*end)(void *out, bool is_array);
+    // False skips the column, with all its rows. NULL: the format takes all.
+    bool (*takes)(const void *out, const struct column *column);
 };
 
 // `out` is a struct json_writer.
 extern const struct sink_format sink_json;
+// The reverse, for clients: the cell of a column in an object of an answer. A member that an older
+// node lacks reads as 0 or "". Texts are copied to `text`.
+struct cell cell_from_json(const struct column *column, struct json_value object, char *text,
+                           size_t text_size);
+// A number or flag as a double; NaN for other cells.
+double cell_number(const struct cell *cell);
 
 struct sink {
     const struct sink_format *format;

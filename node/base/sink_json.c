@@ -1,6 +1,7 @@
-// The sink that writes JSON.
+// The sink that writes JSON, and the way back from JSON to cells.
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include "node/base/sink.h"
 
 // As text, because JSON readers round numbers of this size.
@@ -50,4 +51,45 @@ static void end(void *writer, bool is_array)
     (is_array ? json_end_array : json_end_object)(writer);
 }
 
-const struct sink_format sink_json = {write_cell, begin, end};
+const struct sink_format sink_json = {.cell = write_cell, .begin = begin, .end = end};
+
+struct cell cell_from_json(const struct column *column, struct json_value object, char *text,
+                           size_t text_size)
+{
+    struct json_value value = json_get(object, column->name);
+    struct cell cell = {.is = CELL_NULL};
+    if (json_is_null(value))
+        return cell;
+    if (!json_to_text(value, text, text_size))
+        text[0] = '\0';
+    switch (column->type) {
+    case COLUMN_BOOL:
+        cell = (struct cell){CELL_BOOL, .flag = false};
+        json_to_bool(value, &cell.flag);
+        break;
+    case COLUMN_COUNT:
+    case COLUMN_INTEGER:
+    case COLUMN_TIME:
+        cell = (struct cell){CELL_SIGNED, .i64 = 0};
+        json_to_i64(value, &cell.i64);
+        break;
+    case COLUMN_NUMBER:
+    case COLUMN_ESTIMATE:
+        cell = (struct cell){CELL_DOUBLE, .number = 0};
+        json_to_double(value, &cell.number);
+        break;
+    case COLUMN_SATS:
+        return (struct cell){CELL_UNSIGNED, .u64 = strtoull(text, NULL, 10)};
+    case COLUMN_TEXT:
+    case COLUMN_DECIMAL:
+    case COLUMN_ID:
+    case COLUMN_BLOCK_ID:
+    case COLUMN_HEX:
+    case COLUMN_BITS:
+        return (struct cell){CELL_TEXT, .text = text};
+    case COLUMN_NESTED:
+    case COLUMN_LIST:
+        break;
+    }
+    return cell;
+}

@@ -291,5 +291,6 @@ struct report_page report_page(const struct report_call *call, size_t count)
 {
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
     size_t begin = from < count ? (size_t)from : count;
-    return (struct report_page){begin, limit < count - begin ? begin + (size_t)limit : count};
+    size_t end = limit < count - begin ? begin + (size_t)limit : count;
+    return (struct report_page){begin, end, end < count ? end : 0};
 }

@@ -48,7 +48,6 @@ struct addresses_page {
     struct miner_list list;
     struct worker_counts workers;
     struct report_page page;
-    size_t next;
 };
 
 static void put_page_addresses(struct sink *sink, const void *parent)
@@ -69,7 +68,7 @@ static const struct column addresses_columns[] = {
     COLUMNS_IDLE(addresses_page, workers, ", on all pages together"),
     LIST("addresses", put_page_addresses, address_row_schema,
          "Miners by payout address, the highest hashrate first."),
-    COLUMN_NEXT(addresses_page, next),
+    COLUMN_NEXT(addresses_page, page.next),
 };
 static const struct schema addresses_schema =
     SCHEMA(addresses_page, addresses_columns, .name = "Addresses");
@@ -85,7 +84,6 @@ static void put_addresses(const struct report_sources *sources, struct report_ca
     miner_book_each(sources->miner_book, now, add_miner, list);
     qsort(list->items, list->count, sizeof(*list->items), compare_miners);
     page.page = report_page(call, list->count);
-    page.next = page.page.end < list->count ? page.page.end : 0;
     SINK_PUT(sink, &page);
     free(list->items);
 }

@@ -113,7 +113,6 @@ struct miners_page {
     bool is_private; // IP addresses are shown
     struct session_list list;
     struct report_page page;
-    size_t next;
     struct worker_counts workers;
     struct report_bans bans;
 };
@@ -196,7 +195,7 @@ static void put_miner_bans(struct sink *sink)
 static const struct column miners_columns[] = {
     COLUMN("total", miners_page, list.count, COUNT, "Connections on all pages together."),
     LIST("miners", put_sessions, session_schema, "Connections, the highest hashrate first."),
-    COLUMN_NEXT(miners_page, next),
+    COLUMN_NEXT(miners_page, page.next),
     COLUMNS_IDLE(miners_page, workers, ""),
     LIST("refused", put_refusals, refusal_schema,
          "Miners refused last, up to 32 different ones, the newest first."),
@@ -228,7 +227,6 @@ static void put_miners(const struct report_sources *sources, struct report_call 
     stratum_each_session(sources->stratum, now, add_session, &page.list);
     qsort(page.list.items, page.list.count, sizeof(*page.list.items), compare_sessions);
     page.page = report_page(call, page.list.count);
-    page.next = page.page.end < page.list.count ? page.page.end : 0;
     SINK_PUT(sink, &page);
     free(page.list.items);
 }

@@ -1,4 +1,4 @@
-// Internal to the documents on the peer network: "peers", "dht" and "chain".
+// What the documents "peers", "dht" and "chain" and the metrics read of the peer network.
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_NETWORK_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_NETWORK_H
 

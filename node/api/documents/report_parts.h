@@ -230,6 +230,7 @@ bool report_hash(struct report_call *call, const char *name, bool is_display, st
 // and "limit".
 struct report_page {
     size_t begin, end;
+    size_t next; // "from" of the next page; 0: this is the last one
 };
 struct report_page report_page(const struct report_call *call, size_t count);
 // A problem of the node. Codes stay the same for as long as it lasts; texts may change.
@@ -259,14 +260,6 @@ const char *report_block_place(const struct report_sources *sources,
                                const struct found_block *block);
 // True for a solo block in the coin's chain.
 bool report_is_paid(const struct report_sources *sources, const struct found_block *block);
-// Solo blocks among past payouts, which are listed from the newest on.
-#define REPORT_PAID_SHOWN 100
-struct report_solo_paid {
-    const struct report_sources *sources;
-    enum coin coin;
-    const struct script *payout; // of the miner
-    size_t next, shown;          // start with 0; shown counts the other payouts, too
-};
 // Ids in hex: those of blocks in display order (reversed), those of links and pools in wire order.
 void report_write_block_id(struct json_writer *writer, const char *name, const struct hash256 *id);
 void report_write_id(struct json_writer *writer, const char *name, const struct hash256 *id);

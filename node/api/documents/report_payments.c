@@ -268,7 +268,7 @@ static void report_payments_csv(const struct report_sources *sources, struct rep
         report_fail(call, 400, "price", "\"price\": %s", error);
     else if (read_call(sources, call, &payments)) {
         const struct chain_params *params = report_chain_params(sources, payments.coin);
-        file.offset_s = payments.offset_s;
+        file.csv.offset_s = payments.offset_s;
         address_encode(params, &payments.script, address);
         payment_csv_begin(&file, out);
         for (size_t i = 0; i < payments.list.count; i++) {

@@ -9,7 +9,6 @@
 #include "node/books/payments/statement.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/prices.h"
-#include "node/base/text/statement_csv.h"
 
 #define DECIMALS_MAX 8
 #define UNITS_MAX    (INT64_C(1) << 53)
@@ -243,17 +242,23 @@ struct statement_page {
     char sum[AMOUNT_SIZE], rest[AMOUNT_SIZE];
 };
 
+// total: of sum_counted.
+static struct portion_row make_portion(const struct statement *statement, size_t i, double total)
+{
+    const struct statement_row *worker = &statement->rows[i];
+    struct portion_row row = {.name = worker->name,
+                              .shares = worker->shares,
+                              .part = total > 0 ? worker->counted / total : 0};
+    write_amount(worker->amount, statement->decimals, row.amount);
+    return row;
+}
+
 static void put_portions(struct sink *sink, const void *parent)
 {
     const struct statement_page *page = parent;
-    const struct statement *statement = &page->statement;
-    double total = sum_counted(statement);
-    for (size_t i = 0; i < statement->count; i++) {
-        const struct statement_row *worker = &statement->rows[i];
-        struct portion_row row = {.name = worker->name,
-                                  .shares = worker->shares,
-                                  .part = total > 0 ? worker->counted / total : 0};
-        write_amount(worker->amount, statement->decimals, row.amount);
+    double total = sum_counted(&page->statement);
+    for (size_t i = 0; i < page->statement.count; i++) {
+        struct portion_row row = make_portion(&page->statement, i, total);
         SINK_PUT(sink, &row);
     }
 }
@@ -326,19 +331,13 @@ static void report_statement_csv(const struct report_sources *sources, struct re
                                  struct buffer *out)
 {
     struct statement statement;
-    struct csv csv;
-    char amount[AMOUNT_SIZE];
+    struct csv csv = {.form = csv_form(report_value(call, "format")->text)};
     if (make_statement(sources, call, &statement)) {
         double total = sum_counted(&statement);
-        statement_csv_begin(&csv, csv_form(report_value(call, "format")->text), out);
+        csv_begin(&csv, &portion_schema, out);
         for (size_t i = 0; i < statement.count; i++) {
-            const struct statement_row *row = &statement.rows[i];
-            write_amount(row->amount, statement.decimals, amount);
-            statement_csv_add(
-                &csv, &(struct statement_csv_row){.name = row->name,
-                                                  .shares = row->shares,
-                                                  .part = total > 0 ? row->counted / total : 0,
-                                                  .amount = amount});
+            struct portion_row row = make_portion(&statement, i, total);
+            CSV_ADD(&csv, &row);
         }
     }
     free(statement.rows);

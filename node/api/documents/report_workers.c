@@ -227,7 +227,6 @@ struct workers_page {
     struct pick *picks;
     size_t picks_count;
     struct report_page page;
-    size_t next;
 };
 
 static void put_groups(struct sink *sink, const void *parent)
@@ -264,7 +263,7 @@ static const struct column workers_columns[] = {
          "a space; at most 100 groups."),
     COLUMN("total", workers_page, picks_count, COUNT, "Workers on all pages together."),
     LIST("workers", put_picks, report_worker_schema, "Workers with their addresses."),
-    COLUMN_NEXT(workers_page, next),
+    COLUMN_NEXT(workers_page, page.next),
 };
 static const struct schema workers_schema =
     SCHEMA(workers_page, workers_columns, .name = "Workers");
@@ -286,7 +285,6 @@ static void put_workers(const struct report_sources *sources, struct report_call
     page.picks = memory_new(page.list.count, sizeof(*page.picks));
     page.picks_count = pick(&page.list, &choice, page.picks);
     page.page = report_page(call, page.picks_count);
-    page.next = page.page.end < page.picks_count ? page.page.end : 0;
     SINK_PUT(sink, &page);
     free(page.picks);
     free(page.list.lines);

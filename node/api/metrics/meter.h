@@ -1,9 +1,11 @@
-// Metrics of the running node as text for Prometheus. Most values are counters of the engines, read
-// at each scrape. Times between stages come from node/mining/stopwatch.h.
+// Metrics of the running node as text for Prometheus. A value that a document shows has its
+// metric in its column (meter_columns.c); the others are read from the engines. Times between
+// stages come from node/mining/stopwatch.h.
 //
 // Labels are fixed words, never an address, user or peer, so the number of series is bounded.
 // Series of workers are a text of their own, which the scraper chooses. docs/monitoring/README.md
-// lists all metrics; a test compares it. Created by node.c; all functions run on the loop's thread.
+// lists all metrics; tests/docs/run writes that list. Created by node.c; all functions run on the
+// loop's thread.
 #ifndef SHOAL_NODE_API_METRICS_METER_H
 #define SHOAL_NODE_API_METRICS_METER_H
 

@@ -1,29 +1,24 @@
-// The series of each worker. The book of miners bounds their number.
+// The series of each worker: its columns that have a metric, and its shares. The book of miners
+// bounds their number.
 #include <math.h>
 #include <stdio.h>
 #include "node/coin/address.h"
 #include "node/api/metrics/meter_state.h"
 
-enum { STATE, HASHRATE, SHARES, LAST_SHARE, COUNT };
-
-static const struct {
-    const char *name, *kind, *help;
-} metrics[COUNT] = {
-    [STATE] = {"shoal_worker_state", "gauge", "1, with the current state of the worker as label."},
-    [HASHRATE] = {"shoal_worker_hashrate_hashes_per_second", "gauge",
-                  "Average hashrate of the worker over 10 minutes."},
-    [SHARES] = {"shoal_worker_shares_total", "counter",
-                "Shares of the worker by result: accepted or rejected."},
-    [LAST_SHARE] = {"shoal_worker_last_share_timestamp_seconds", "gauge",
-                    "Time of its last accepted share, in seconds since 1970; NaN if none."},
+static const struct column_metric shares_metric = {
+    .name = "shoal_worker_shares_total",
+    .help = "Shares of the worker by result: accepted or rejected.",
+    .label = "result",
 };
 
-// The format wants all series of a metric together.
+// One pass over all workers: the format wants all series of a metric together.
 struct series {
     const struct report_sources *sources;
     struct now now;
-    unsigned metric;
+    const struct column_metric *metric;
+    const struct column *column; // NULL for the shares
     char address[ADDRESS_SIZE_MAX];
+    const char *worker;
     struct buffer *out;
 };
 
@@ -45,48 +40,64 @@ static void write_number(struct buffer *out, double value)
     write_text(out, isnan(value) ? "NaN" : at);
 }
 
-// more: another label, or "".
-static void write_line(const struct series *series, const struct worker_view *worker,
-                       const char *more, double value)
+// label_value: of the metric's own label, if it has one.
+static void write_line(const struct series *series, const char *label_value, double value)
 {
     struct buffer *out = series->out;
-    write_text(out, metrics[series->metric].name);
+    write_text(out, series->metric->name);
     write_text(out, "{address=\"");
     write_text(out, series->address);
     write_text(out, "\",worker=\"");
-    metrics_write_label(out, worker->name);
-    write_text(out, "\"");
-    write_text(out, more);
-    write_text(out, "} ");
+    metrics_write_label(out, series->worker);
+    if (series->metric->label != NULL) {
+        write_text(out, "\",");
+        write_text(out, series->metric->label);
+        write_text(out, "=\"");
+        metrics_write_label(out, label_value);
+    }
+    write_text(out, "\"} ");
     write_number(out, value);
     write_text(out, "\n");
 }
 
+static bool takes(const void *out, const struct column *column)
+{
+    const struct series *series = out;
+    return column == series->column || column->name == NULL;
+}
+
+// Unlike the node's own metrics, a text has a series only for its current value.
+static void write_cell(void *series, const char *name, const struct column *column,
+                       const struct cell *cell)
+{
+    (void)name;
+    if (cell->is == CELL_TEXT)
+        write_line(series, cell->text, 1);
+    else
+        write_line(series, column->metric->value, meter_number(column, cell));
+}
+
+static void write_shares(const struct series *series, const uint64_t shares[])
+{
+    double rejected = 0;
+    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        rejected += i == STRATUM_ACCEPTED ? 0 : (double)shares[i];
+    write_line(series, "accepted", (double)shares[STRATUM_ACCEPTED]);
+    write_line(series, "rejected", rejected);
+}
+
 static void write_worker(void *context, const struct worker_view *worker)
 {
-    const struct series *series = context;
-    const struct miner_figures *figures = &worker->figures;
-    double share_at = (double)wall_seconds(figures->share_at), rejected = 0;
-    char state[32];
-    switch (series->metric) {
-    case STATE:
-        snprintf(state, sizeof(state), ",state=\"%s\"", worker_state_text(worker->state));
-        write_line(series, worker, state, 1);
-        return;
-    case HASHRATE:
-        write_line(series, worker, "", figures->hashrates[RATE_10M]);
-        return;
-    case SHARES:
-        for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-            rejected += i == STRATUM_ACCEPTED ? 0 : (double)figures->shares[i];
-        write_line(series, worker, ",result=\"accepted\"",
-                   (double)figures->shares[STRATUM_ACCEPTED]);
-        write_line(series, worker, ",result=\"rejected\"", rejected);
-        return;
-    case LAST_SHARE:
-        write_line(series, worker, "", share_at > 0 ? share_at : NAN);
+    static const struct sink_format format = {.cell = write_cell, .takes = takes};
+    struct series *series = context;
+    series->worker = worker->name;
+    if (series->column == NULL) {
+        write_shares(series, worker->figures.shares);
         return;
     }
+    struct report_worker row = report_worker_row(NULL, worker);
+    struct sink sink = sink_make(&format, series, &report_worker_schema, series->sources);
+    SINK_PUT(&sink, &row);
 }
 
 static void write_miner(void *context, const struct miner_view *miner)
@@ -97,13 +108,23 @@ static void write_miner(void *context, const struct miner_view *miner)
                                write_worker, series);
 }
 
+static void write_metric(struct series *series, const struct column_metric *metric,
+                         const struct column *column)
+{
+    series->metric = metric;
+    series->column = column;
+    metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
+                  metric->label);
+    miner_book_each(series->sources->miner_book, series->now, write_miner, series);
+}
+
 void meter_write_workers(const struct report_sources *sources, struct buffer *out)
 {
+    const struct schema_members members = schema_members(&report_worker_schema);
     struct series series = {.sources = sources, .now = net_loop_now(sources->loop), .out = out};
-    for (; series.metric < COUNT; series.metric++) {
-        const char *name = metrics[series.metric].name;
-        write_format(out, "# HELP %s %s\n# TYPE %s %s\n", name, metrics[series.metric].help, name,
-                     metrics[series.metric].kind);
-        miner_book_each(sources->miner_book, series.now, write_miner, &series);
+    for (size_t i = 0; i < members.count; i++) {
+        if (members.columns[i]->metric != NULL)
+            write_metric(&series, members.columns[i]->metric, members.columns[i]);
     }
+    write_metric(&series, &shares_metric, NULL);
 }

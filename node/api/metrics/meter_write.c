@@ -1,5 +1,4 @@
-// The metrics of the node, except those of its workers: read from the engines and written at each
-// scrape.
+// The metrics of the node that no document shows, and the whole text.
 #include <dirent.h>
 #include <math.h>
 #include <stdio.h>
@@ -41,8 +40,6 @@ static void write_connections(struct metrics_text *text, const struct stratum_to
         [STRATUM_CLOSE_OPERATOR] = "operator",
         [STRATUM_CLOSE_EXTRANONCE] = "extranonce",
     };
-    metrics_write(text, "shoal_connections_total", "Accepted connections of miners.",
-                  (double)totals->connections);
     metrics_begin(text, "shoal_connections_refused_total",
                   "Refused connections of miners by reason.", "reason");
     for (unsigned i = STRATUM_CONNECTED + 1; i < STRATUM_REFUSALS_COUNT; i++)
@@ -57,60 +54,19 @@ static void write_miners(const struct report_sources *sources, struct metrics_te
 {
     struct now now = net_loop_now(sources->loop);
     struct stratum_totals totals;
-    struct feeds_view feeds;
     struct worker_counts workers = miner_book_count_workers(sources->miner_book, NULL, now);
     stratum_totals(sources->stratum, now, &totals);
-    feeds_view(sources->feeds, &feeds);
-    metrics_begin(text, "shoal_shares_total", "Shares of this node's miners by verdict.",
-                  "verdict");
-    for (unsigned i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-        metrics_add(text, stratum_verdict_text((enum stratum_verdict)i), (double)totals.shares[i]);
-    metrics_write(text, "shoal_grains_total",
-                  "Accepted shares that are grains and enter the share-chain.",
-                  (double)totals.grains);
-    metrics_write(text, "shoal_links_total",
-                  "Links of the share-chain found by this node's miners.",
-                  (double)sources->own_shares->links);
     metrics_write(text, "shoal_miners_served",
                   "1 while the node serves miners, 0 while it has no work for them or is drained.",
                   totals.is_paused ? 0 : 1);
-    metrics_write(text, "shoal_miners_upstream", "Miners that work for a fall-back pool.",
-                  (double)feeds.miners);
-    metrics_begin(text, "shoal_sessions",
-                  "Stratum sessions: connected, authorized, and parked (lost, but can be resumed).",
-                  "state");
-    metrics_add(text, "connected", totals.sessions);
-    metrics_add(text, "authorized", totals.sessions_authorized);
-    metrics_add(text, "parked", totals.sessions_parked);
     metrics_begin(text, "shoal_workers",
                   "Workers of this node's miners by state, as the dashboard shows it.", "state");
     for (unsigned i = 0; i < WORKER_STATES_COUNT; i++)
         metrics_add(text, worker_state_text((enum worker_state)i), (double)workers.of[i]);
     write_connections(text, &totals);
-    metrics_write(text, "shoal_banned_miners", "Banned addresses of miners.", totals.bans);
-    metrics_begin(text, "shoal_hashrate_hashes_per_second",
-                  "Hashrate of this node's miners, by accepted shares.", "window");
-    metrics_add(text, "1m", totals.hashrate_1m);
-    metrics_add(text, "10m", totals.hashrate_10m);
-    metrics_add(text, "1h", totals.hashrate_1h);
-    metrics_write(text, "shoal_jobs_sent_total", "Jobs sent to miners.", (double)totals.jobs_sent);
-    metrics_write(text, "shoal_jobs_replaced_total",
-                  "Jobs replaced by a newer one before a slow connection could receive them.",
-                  (double)totals.jobs_replaced);
-    metrics_write(text, "shoal_answers_held",
-                  "Answers to miners that wait until their share is on disk.", totals.answers_held);
-    metrics_write(text, "shoal_answers_unsaved_total",
-                  "Answers sent before their share was on disk.", (double)totals.answers_unsaved);
-    metrics_write(text, "shoal_hashes_pending", "Submits that wait for a slow proof-of-work hash.",
-                  totals.hashes_pending);
     metrics_write(text, "shoal_lines_total", "Lines received from miners.", (double)totals.lines);
     metrics_write(text, "shoal_junk_lines_total", "Received lines that are not Stratum.",
                   (double)totals.lines_junk);
-}
-
-static double seconds_or_nan(int64_t ms)
-{
-    return ms < 0 ? NAN : (double)ms / 1e3;
 }
 
 static void write_template(const struct meter *meter, const struct backend_view *view,
@@ -138,9 +94,6 @@ static void write_template(const struct meter *meter, const struct backend_view 
     metrics_write(text, "shoal_template_value_sats",
                   "Value of the block being mined, in satoshi; NaN without a template.",
                   made != NULL ? (double)made->coinbase_value : NAN);
-    metrics_write(text, "shoal_network_difficulty",
-                  "Difficulty of the block being mined, on the scale of shares; NaN if unknown.",
-                  work->mint != NULL ? report_network_difficulty(meter->sources) : NAN);
     metrics_write(text, "shoal_work_age_seconds",
                   "Time since miners received new work; NaN without work.",
                   has_work ? (double)(now_ms - meter->work_made_ms) / 1e3 : NAN);
@@ -149,51 +102,29 @@ static void write_template(const struct meter *meter, const struct backend_view 
                   is_behind ? (double)(now_ms - work->stale_since.ms) / 1e3 : 0);
 }
 
-static void write_daemons(const struct report_sources *sources, const struct backend_view *view,
-                          struct metrics_text *text)
+static void write_daemons(const struct backend_view *view, struct metrics_text *text)
 {
     static const char *const states[] = {[DAEMON_CHECKING] = "checking",
                                          [DAEMON_READY] = "ready",
                                          [DAEMON_SYNCING] = "syncing",
                                          [DAEMON_WRONG_CHAIN] = "wrong_chain",
                                          [DAEMON_DOWN] = "down"};
-    static const char *const metrics[][2] = {
-        {"shoal_daemon_ready",
-         "1 if the daemon can supply work; numbered in the order of the configuration."},
-        {"shoal_daemon_active", "1 if the node uses the daemon's templates."},
-        {"shoal_daemon_height", "Height of the daemon's tip; NaN if unknown."},
-        {"shoal_daemon_latency_seconds",
-         "Response time of the daemon's last short call; NaN if unknown."},
-        {"shoal_daemon_silence_seconds",
-         "Time since the daemon's last answer; NaN if it never answered."},
-        {"shoal_daemon_failures_total", "Failed calls to the daemon."},
-    };
     unsigned by_state[DAEMON_DOWN + 1] = {0};
     for (size_t i = 0; i < view->daemons_count; i++)
         by_state[view->daemons[i].state]++;
     metrics_begin(text, "shoal_daemons", "Coin daemons by state.", "state");
     for (unsigned i = 0; i <= DAEMON_DOWN; i++)
         metrics_add(text, states[i], by_state[i]);
-    for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++) {
-        metrics_begin(text, metrics[i][0], metrics[i][1], "daemon");
-        // Nodes have at least one daemon; tests without a daemon get the series of one.
-        for (size_t j = 0; j < sources->config->daemon.urls.count || j == 0; j++) {
-            const struct daemon_view *daemon = &view->daemons[j];
-            const double values[] = {
-                daemon->state == DAEMON_READY ? 1 : 0,
-                daemon->is_active ? 1 : 0,
-                daemon->height < 0 ? NAN : (double)daemon->height,
-                seconds_or_nan(daemon->latency_ms),
-                seconds_or_nan(daemon->answered_ms_ago),
-                (double)daemon->failures_count,
-            };
-            metrics_add(text, (const char[]){(char)('1' + j), '\0'}, values[i]);
-        }
-    }
+    metrics_begin(text, "shoal_daemon_ready",
+                  "1 if the daemon can supply work; numbered in the order of the configuration.",
+                  "daemon");
+    for (size_t i = 0; i < view->daemons_count; i++)
+        metrics_add(text, (const char[]){(char)('1' + i), '\0'},
+                    view->daemons[i].state == DAEMON_READY ? 1 : 0);
 }
 
-// Found blocks of one coin: their number, these by fate, and accepted ones by place.
-static void write_blocks(const struct node_blocks *blocks, const char *const metrics[3][2],
+// Found blocks of one coin by fate, and accepted ones by place.
+static void write_blocks(const struct node_blocks *blocks, const char *const metrics[2][2],
                          struct metrics_text *text)
 {
     // Blocks without an answer follow after the fates.
@@ -211,54 +142,39 @@ static void write_blocks(const struct node_blocks *blocks, const char *const met
         by_fate[block->has_fate ? (unsigned)block->fate : BLOCK_UNREACHABLE + 1]++;
         by_place[block->place] += blocks_is_taken(block) ? 1 : 0;
     }
-    metrics_write(text, metrics[0][0], metrics[0][1], (double)blocks_count(blocks, false));
-    metrics_begin(text, metrics[1][0], metrics[1][1], "fate");
+    metrics_begin(text, metrics[0][0], metrics[0][1], "fate");
     for (unsigned i = 0; i <= BLOCK_UNREACHABLE + 1; i++)
         metrics_add(text, fates[i], by_fate[i]);
-    metrics_begin(text, metrics[2][0], metrics[2][1], "place");
+    metrics_begin(text, metrics[1][0], metrics[1][1], "place");
     for (unsigned i = 0; i <= BLOCK_PLACE_MATURE; i++)
         metrics_add(text, places[i], by_place[i]);
 }
 
 static void write_work(const struct meter *meter, struct metrics_text *text)
 {
-    static const char *const metrics[3][2] = {
-        {"shoal_blocks_found_total",
-         "Blocks found by this node's miners, including those before a restart."},
+    static const char *const metrics[2][2] = {
         {"shoal_blocks",
          "Blocks found by this node's miners by the daemons' answer; open: no answer yet."},
         {"shoal_blocks_placed", "Accepted blocks by their current place in the coin's chain."}};
     struct backend_view view = {.daemons_count = 0};
     backend_get_view(meter->sources->daemons->backend, &view);
     write_template(meter, &view, text);
-    write_daemons(meter->sources, &view, text);
-    metrics_write(text, "shoal_block_submissions_open",
-                  "Block submissions without an answer, counted per block and daemon.",
-                  (double)view.submissions_count);
+    write_daemons(&view, text);
     write_blocks(meter->sources->blocks, metrics, text);
-    metrics_write(text, "shoal_solo_blocks_found_total",
-                  "Blocks of solo miners, which shoal_blocks_found_total does not count.",
-                  (double)blocks_count(meter->sources->blocks, true));
 }
 
 // Only in pools with an auxiliary chain.
 static void write_aux(const struct report_sources *sources, struct metrics_text *text)
 {
-    static const char *const metrics[3][2] = {
-        {"shoal_aux_blocks_found_total",
-         "Auxiliary blocks found by this node's miners, also before a restart."},
+    static const char *const metrics[2][2] = {
         {"shoal_aux_blocks", "The same by the daemons' answer; open: no answer yet."},
         {"shoal_aux_blocks_placed",
          "Accepted ones by their current place in the auxiliary chain."}};
     const struct block_template *newest = sources->merged->block_template;
     const struct mint *mint = sources->work->mint;
-    const struct aux_tips tips = aux_book_tips(sources->aux_book);
     struct backend_view view = {.daemons_count = 0};
-    unsigned ready = 0;
     if (sources->aux_daemons->backend != NULL)
         backend_get_view(sources->aux_daemons->backend, &view);
-    for (size_t i = 0; i < view.daemons_count; i++)
-        ready += view.daemons[i].state == DAEMON_READY ? 1 : 0;
     metrics_write(text, "shoal_aux_template_height",
                   "Height of the next block of the auxiliary chain; NaN without a template.",
                   newest == NULL ? NAN : (double)newest->height);
@@ -270,68 +186,33 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
                   : mint->is_aux_solo ? 1
                                       : (double)payout_plan_count(mint->aux_plan));
     metrics_write(text, "shoal_aux_daemons_ready", "Auxiliary daemons that can supply work.",
-                  ready);
-    metrics_begin(text, "shoal_aux_work_ratio",
-                  "Part of the pool's work by auxiliary tip: known to our daemon, unknown, none.",
-                  "tip");
-    metrics_add(text, "known", tips.known);
-    metrics_add(text, "unknown", tips.unknown);
-    metrics_add(text, "none", tips.none);
+                  (double)report_daemons_ready(&view));
+    metrics_write(text, "shoal_aux_blocks_found_total",
+                  "Auxiliary blocks found by this node's miners, also before a restart.",
+                  (double)blocks_count(sources->aux_blocks, false));
     write_blocks(sources->aux_blocks, metrics, text);
 }
 
 static void write_chain(const struct meter *meter, struct metrics_text *text)
 {
-    static const char *const healths[] = {[STORE_HEALTHY] = "healthy",
-                                          [STORE_DISK_FULL] = "disk_full",
-                                          [STORE_DISK_ERROR] = "disk_error"};
     const struct report_sources *sources = meter->sources;
-    struct sharechain_counts counts;
     struct link_view tip;
-    sharechain_counts(sources->sharechain, &counts);
     sharechain_tip(sources->sharechain, &tip);
     double now_s = (double)net_loop_now(sources->loop).wall.ms / 1e3;
-    metrics_write(text, "shoal_chain_height", "Height of the best link of the share-chain.",
-                  tip.height);
     metrics_write(text, "shoal_chain_tip_age_seconds",
                   "Time since the timestamp of the best link; NaN before the first link.",
                   tip.height > 0 ? fmax(now_s - tip.time, 0) : NAN);
     metrics_write(text, "shoal_chain_spacing_seconds", "Target time between links.",
                   sources->pool->link_spacing);
-    metrics_write(text, "shoal_chain_block_height",
-                  "Height of the coin's block on which the best link is built.",
-                  (double)tip.tip_height);
     metrics_write(text, "shoal_chain_root_height",
                   "Height of the oldest link that is stored completely.",
                   sharechain_root_height(sources->sharechain));
-    metrics_write(text, "shoal_chain_links", "Valid links in memory.", (double)counts.links);
-    metrics_write(text, "shoal_chain_shares", "Valid shares in memory.", (double)counts.shares);
-    metrics_write(text, "shoal_chain_loose_shares",
-                  "Valid shares that no link of the best chain has credited yet.",
-                  (double)counts.loose);
-    metrics_write(text, "shoal_chain_headers", "Headers of the coin in memory.",
-                  (double)counts.headers);
-    metrics_write(text, "shoal_chain_scripts", "Different payout scripts in memory.",
-                  (double)counts.scripts);
-    metrics_write(text, "shoal_chain_waiting_objects",
-                  "Objects that wait for a missing parent or reference.", (double)counts.waiting);
-    metrics_write(text, "shoal_chain_waiting_bytes", "Size of the waiting objects.",
-                  (double)counts.waiting_bytes);
     metrics_write(text, "shoal_chain_reorganisations_total",
                   "Reorganisations: switches to a branch with more work.",
                   (double)meter->reorganisations);
     metrics_write(text, "shoal_chain_links_left_total",
                   "Links removed from the best chain by reorganisations.",
                   (double)meter->links_left);
-    metrics_write(text, "shoal_pool_hashrate_hashes_per_second",
-                  "Hashrate of the whole pool, from the newest links.",
-                  report_pool_hashrate(sources, &tip));
-    metrics_begin(text, "shoal_store_health",
-                  "1 for the current state of the store, 0 for the others.", "state");
-    for (unsigned i = 0; i <= STORE_DISK_ERROR; i++)
-        metrics_add(text, healths[i], i == store_health(sources->store) ? 1 : 0);
-    metrics_write(text, "shoal_store_pending_bytes", "Data that is not on disk yet.",
-                  (double)store_pending_bytes(sources->store));
     metrics_write(text, "shoal_store_committed_bytes_total",
                   "Data written to disk, without the overhead of database pages.",
                   (double)meter->sources->stopwatch->committed_bytes);
@@ -444,6 +325,7 @@ void meter_write(const struct meter *meter, const struct http_server_counts *htt
                  struct buffer *out)
 {
     struct metrics_text text = {.out = out};
+    meter_write_columns(meter->sources, &text);
     write_miners(meter->sources, &text);
     write_work(meter, &text);
     write_chain(meter, &text);

@@ -1,7 +1,12 @@
 #include "node/base/text/csv.h"
+#include <assert.h>
+#include <stdio.h>
 #include <string.h>
+#include "node/base/text/calendar.h"
+#include "node/base/text/units.h"
 
-#define DIGITS_MAX 15 // of a number that spreadsheets keep exactly
+#define DIGITS_MAX 15  // of a number that spreadsheets keep exactly
+#define CELL_SIZE  400 // holds every double without an exponent
 
 static const char *const words[] = {
     [CSV_COMMA] = "comma", [CSV_SEMICOLON] = "semicolon", [CSV_DECIMAL_COMMA] = "decimal-comma"};
@@ -13,12 +18,6 @@ enum csv_form csv_form(const char *word)
             return (enum csv_form)i;
     }
     return CSV_COMMA;
-}
-
-void csv_begin(struct csv *csv, enum csv_form form, struct buffer *out)
-{
-    *csv = (struct csv){.out = out, .form = form};
-    write_text(out, "\xef\xbb\xbf");
 }
 
 static void begin_cell(struct csv *csv)
@@ -39,7 +38,7 @@ static bool is_converted(const char *text)
     return !is_whole_number && strspn(text, "0123456789.,:/+-eE ") == size;
 }
 
-void csv_text(struct csv *csv, const char *text)
+static void add_text(struct csv *csv, const char *text)
 {
     bool is_quoted = strpbrk(text, ",;\"\r\n\t") != NULL;
     begin_cell(csv);
@@ -53,15 +52,84 @@ void csv_text(struct csv *csv, const char *text)
     write_text(csv->out, is_quoted ? "\"" : "");
 }
 
-void csv_number(struct csv *csv, const char *number)
+// A number with a decimal point, a time of calendar.h, or "" for an empty cell.
+static void add_number(struct csv *csv, const char *number)
 {
     begin_cell(csv);
     for (const char *c = number; *c != '\0'; c++)
         write_u8(csv->out, *c == '.' && csv->form == CSV_DECIMAL_COMMA ? ',' : (uint8_t)*c);
 }
 
-void csv_end_row(struct csv *csv)
+static void end_row(struct csv *csv)
 {
     write_text(csv->out, "\r\n");
     csv->has_cell = false;
+}
+
+static void add_cell(void *out, const char *name, const struct column *column,
+                     const struct cell *cell)
+{
+    (void)name;
+    struct csv *csv = out;
+    char text[CELL_SIZE];
+    if (column->csv_head == NULL)
+        return;
+    if (cell->is == CELL_TEXT) {
+        (column->unit == UNIT_AMOUNT ? add_number : add_text)(csv, cell->text);
+        return;
+    }
+    if (cell->is == CELL_NULL)
+        text[0] = '\0';
+    else if (column->type == COLUMN_TIME)
+        calendar_write_time(cell->i64, csv->offset_s, text);
+    else if (column->type == COLUMN_SATS)
+        units_coins(cell->u64, text);
+    else if (column->unit == UNIT_PART)
+        snprintf(text, sizeof(text), "%.4f", 100 * cell_number(cell));
+    else if (column->unit == UNIT_AMOUNT)
+        snprintf(text, sizeof(text), "%.2f", cell_number(cell));
+    else if (cell->is == CELL_DOUBLE && column->unit == UNIT_NONE)
+        snprintf(text, sizeof(text), "%.9g", cell->number);
+    else
+        snprintf(text, sizeof(text), "%.0f", cell_number(cell));
+    add_number(csv, text);
+}
+
+void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
+{
+    const struct schema_members members = schema_members(schema);
+    char zone[CALENDAR_TEXT_SIZE], head[CELL_SIZE];
+    csv->out = out;
+    csv->schema = schema;
+    csv->has_cell = false;
+    calendar_write_zone(csv->offset_s, zone);
+    write_text(out, "\xef\xbb\xbf");
+    for (size_t i = 0; i < members.count; i++) {
+        const struct column *column = members.columns[i];
+        if (column->csv_head == NULL)
+            continue;
+        assert(column->omit.test == WHEN_NEVER && column->type != COLUMN_HEX);
+        snprintf(head, sizeof(head), "%s (%s)", column->csv_head, zone);
+        add_text(csv, column->type == COLUMN_TIME ? head : column->csv_head);
+    }
+    end_row(csv);
+}
+
+void csv_add(struct csv *csv, const void *row, size_t size)
+{
+    static const struct sink_format format = {.cell = add_cell};
+    struct sink sink = sink_make(&format, csv, csv->schema, NULL);
+    sink_put(&sink, row, size);
+    end_row(csv);
+}
+
+void csv_add_json(struct csv *csv, struct json_value row)
+{
+    const struct schema_members members = schema_members(csv->schema);
+    for (size_t i = 0; i < members.count; i++) {
+        char text[CELL_SIZE];
+        struct cell cell = cell_from_json(members.columns[i], row, text, sizeof(text));
+        add_cell(csv, NULL, members.columns[i], &cell);
+    }
+    end_row(csv);
 }

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include "node/base/bytes.h"
+#include "node/base/sink.h"
 
 enum csv_form {
     CSV_COMMA,        // 1.5,2.5: English-speaking countries, most of Asia; programs
@@ -15,18 +16,24 @@ enum csv_form {
 
 struct csv {
     struct buffer *out;
+    const struct schema *schema;
     enum csv_form form;
-    bool has_cell; // in this row
+    int32_t offset_s; // of the time zone in which times are written
+    bool has_cell;    // in this row
 };
 
 // The form for one of CSV_FORMS; CSV_COMMA for NULL and other words, which callers refuse before.
 enum csv_form csv_form(const char *word);
-void csv_begin(struct csv *csv, enum csv_form form, struct buffer *out);
-// Text that a spreadsheet would calculate or convert, such as "=1+1", "007" or "1-2", gets an
-// apostrophe in front.
-void csv_text(struct csv *csv, const char *text);
-// A number with a decimal point, a time of calendar.h, or "" for an empty cell.
-void csv_number(struct csv *csv, const char *number);
-void csv_end_row(struct csv *csv);
+
+// A file has the columns of a schema that have a `csv_head`; none of them may be omitted. Text that
+// a spreadsheet would calculate or convert, such as "=1+1", "007" or "1-2", gets an apostrophe in
+// front. Amounts are in coins, parts in percent, and null is an empty cell.
+
+// Writes the heads. Set `form` and `offset_s` before.
+void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out);
+#define CSV_ADD(csv, row) csv_add(csv, row, sizeof(*(row)))
+void csv_add(struct csv *csv, const void *row, size_t size);
+// The same for a row as the JSON of that schema.
+void csv_add_json(struct csv *csv, struct json_value row);
 
 #endif

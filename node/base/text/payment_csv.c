@@ -1,48 +1,47 @@
 #include "node/base/text/payment_csv.h"
-#include <inttypes.h>
-#include <stdio.h>
+#include <math.h>
 #include <stdlib.h>
 #include "node/base/text/calendar.h"
-#include "node/base/text/units.h"
 
 #define SATS_PER_COIN 1e8
 
+static const struct column payment_columns[] = {
+    COLUMN("time", payment_csv_row, time_s, TIME, NULL, .csv_head = "date"),
+    COLUMN("coin", payment_csv_row, coin, TEXT, NULL, .csv_head = "coin"),
+    COLUMN("height", payment_csv_row, height, INTEGER, NULL, .csv_head = "block"),
+    COLUMN("hash", payment_csv_row, hash, TEXT, NULL, .csv_head = "hash"),
+    COLUMN("amount", payment_csv_row, amount_sats, SATS, NULL, .csv_head = "amount"),
+    COLUMN("address", payment_csv_row, address, TEXT, NULL, .csv_head = "address"),
+};
+static const struct schema payment_schema = SCHEMA(payment_csv_row, payment_columns);
+
+struct priced_row {
+    struct payment_csv_row payment;
+    const char *price; // of the day; "" if unknown
+    double value;
+};
+
+static const struct column priced_columns[] = {
+    INLINE(priced_row, payment, payment_schema),
+    COLUMN("price", priced_row, price, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "price"),
+    COLUMN("value", priced_row, value, NUMBER, NULL, .null = IF_UNSET, .unit = UNIT_AMOUNT,
+           .csv_head = "value"),
+};
+static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
+
 void payment_csv_begin(struct payment_csv *file, struct buffer *out)
 {
-    static const char *const names[] = {"coin", "block", "hash", "amount", "address"};
-    char zone[CALENDAR_TEXT_SIZE], date[2 * CALENDAR_TEXT_SIZE];
-    calendar_write_zone(file->offset_s, zone);
-    snprintf(date, sizeof(date), "date (%s)", zone);
-    csv_begin(&file->csv, file->csv.form, out);
-    csv_text(&file->csv, date);
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-        csv_text(&file->csv, names[i]);
-    if (file->prices.count > 0) {
-        csv_text(&file->csv, "price");
-        csv_text(&file->csv, "value");
-    }
-    csv_end_row(&file->csv);
+    csv_begin(&file->csv, file->prices.count > 0 ? &priced_schema : &payment_schema, out);
 }
 
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row)
 {
-    char date[CALENDAR_TEXT_SIZE], height[24], amount[UNITS_TEXT_SIZE], value[64] = "";
-    calendar_write_time(row->time_s, file->offset_s, date);
-    snprintf(height, sizeof(height), "%" PRId64, row->height);
-    units_coins(row->amount_sats, amount);
-    csv_number(&file->csv, date);
-    csv_text(&file->csv, row->coin);
-    csv_number(&file->csv, height);
-    csv_text(&file->csv, row->hash);
-    csv_number(&file->csv, amount);
-    csv_text(&file->csv, row->address);
-    if (file->prices.count > 0) {
-        const char *price = prices_at(&file->prices, calendar_day(row->time_s, file->offset_s));
-        if (price[0] != '\0')
-            snprintf(value, sizeof(value), "%.2f",
-                     (double)row->amount_sats / SATS_PER_COIN * strtod(price, NULL));
-        csv_number(&file->csv, price);
-        csv_number(&file->csv, value);
+    if (file->prices.count == 0) {
+        CSV_ADD(&file->csv, row);
+        return;
     }
-    csv_end_row(&file->csv);
+    const char *price = prices_at(&file->prices, calendar_day(row->time_s, file->csv.offset_s));
+    double coins = (double)row->amount_sats / SATS_PER_COIN;
+    struct priced_row priced = {*row, price, price[0] == '\0' ? NAN : coins * strtod(price, NULL)};
+    CSV_ADD(&file->csv, &priced);
 }

@@ -7,7 +7,6 @@
 
 struct payment_csv {
     struct csv csv;
-    int32_t offset_s;     // of the time zone
     struct prices prices; // without any, the columns price and value are missing
 };
 
@@ -20,7 +19,7 @@ struct payment_csv_row {
     const char *address;
 };
 
-// Set all members but the buffer of `csv` before.
+// Set the prices, and form and time zone of `csv`, before.
 void payment_csv_begin(struct payment_csv *file, struct buffer *out);
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row);
 

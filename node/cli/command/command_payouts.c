@@ -212,7 +212,7 @@ static int run_csv(struct payouts *payouts)
     const char *zone = command_line_value(line, "zone");
     const char *address = line->arguments[0];
     char error[PRICES_ERROR_SIZE];
-    if (zone != NULL && !calendar_read_zone(zone, &file.offset_s))
+    if (zone != NULL && !calendar_read_zone(zone, &file.csv.offset_s))
         return command_fail(EXIT_MISUSED, "--zone: \"%.40s\" must be UTC or as +01:00", zone);
     int status = EXIT_OK;
     if (!read_prices(command_line_value(line, "price"), &file.prices, error))

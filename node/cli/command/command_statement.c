@@ -1,9 +1,9 @@
 // `shoal statement`: the work of each worker of an address, and its part of a sum.
-#include <stdlib.h>
+#include "node/api/documents/report.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"
-#include "node/base/text/statement_csv.h"
+#include "node/base/text/csv.h"
 
 #define TEXT_SIZE_MAX (1u << 28)
 
@@ -24,34 +24,27 @@ static struct json *get_statement(const struct command_line *line, struct node_c
     return node_client_answer(client, error);
 }
 
+static int print_csv(const struct command_line *line, struct json_value statement)
+{
+    struct buffer text;
+    struct csv csv = {.form = csv_form(command_line_value(line, "format"))};
+    buffer_init(&text, TEXT_SIZE_MAX);
+    csv_begin(&csv, schema_get(report_find("statement")->route.schema, "workers")->schema, &text);
+    struct json_value workers = json_get(statement, "workers");
+    for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v))
+        csv_add_json(&csv, v);
+    return command_print(&text);
+}
+
 static int run(const struct command_line *line, struct node_client *client)
 {
     char error[CLIENT_ERROR_SIZE];
     struct json *json = get_statement(line, client, error);
     if (json == NULL)
         return command_fail(EXIT_FAILED, "%s", error);
-    int status;
-    if (command_line_has(line, "csv")) {
-        struct buffer text;
-        buffer_init(&text, TEXT_SIZE_MAX);
-        struct csv csv;
-        statement_csv_begin(&csv, csv_form(command_line_value(line, "format")), &text);
-        struct json_value workers = json_get(json_root(json), "workers");
-        for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v)) {
-            char name[256] = "", amount[64] = "";
-            struct statement_csv_row row = {.name = name, .amount = amount};
-            json_to_text(json_get(v, "name"), name, sizeof(name));
-            json_to_text(json_get(v, "amount"), amount, sizeof(amount));
-            json_to_double(json_get(v, "shares"), &row.shares);
-            json_to_double(json_get(v, "part"), &row.part);
-            statement_csv_add(&csv, &row);
-        }
-        status = command_print(&text);
-    } else {
-        status =
-            command_print_answer(line, &(struct command_answer){"statement", json_root(json),
-                                                                node_client_text(client), NULL});
-    }
+    struct command_answer answer = {"statement", json_root(json), node_client_text(client), NULL};
+    int status = command_line_has(line, "csv") ? print_csv(line, answer.document)
+                                               : command_print_answer(line, &answer);
     json_free(json);
     return status;
 }

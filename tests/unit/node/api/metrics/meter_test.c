@@ -468,8 +468,11 @@ static void each_daemon_has_its_series_and_no_other(void **state)
 {
     struct test *test = *state;
     assert_null(strstr(write_all(test), "daemon=\"2\""));
-    test->fixture.config.daemon.urls.count = 2; // by a reload
+    struct config_list *urls = &test->fixture.config.daemon.urls;
+    snprintf(urls->items[urls->count++], sizeof(urls->items[0]), "http://ana:secret@127.0.0.1:2");
+    assert_true(daemons_open(&test->fixture.node.mining.daemons, test->fixture.error)); // a reload
     assert_value(test, "shoal_daemon_ready{daemon=\"2\"}", 0);
+    assert_value(test, "shoal_daemon_failures_total{daemon=\"2\"}", 0);
     assert_null(strstr(write_all(test), "daemon=\"3\""));
 }
 

@@ -18,6 +18,13 @@ static void assert_written(struct buffer *out, const char *wanted)
     buffer_clear(out);
 }
 
+struct name_row {
+    const char *name;
+};
+static const struct column name_columns[] = {
+    COLUMN("name", name_row, name, TEXT, NULL, .csv_head = "worker")};
+static const struct schema name_schema = SCHEMA(name_row, name_columns);
+
 static void text_stays_text_in_a_spreadsheet(void **state)
 {
     static const char *const cells[][2] = {
@@ -42,14 +49,13 @@ static void text_stays_text_in_a_spreadsheet(void **state)
     };
     (void)state;
     for (size_t i = 0; i < sizeof(cells) / sizeof(cells[0]); i++) {
-        struct csv csv;
+        struct csv csv = {.form = CSV_COMMA};
         struct buffer out, wanted;
         buffer_init(&out, 1000);
         buffer_init(&wanted, 1000);
-        csv_begin(&csv, CSV_COMMA, &out);
-        csv_text(&csv, cells[i][0]);
-        csv_end_row(&csv);
-        write_format(&wanted, MARK "%s\r\n", cells[i][1]);
+        csv_begin(&csv, &name_schema, &out);
+        CSV_ADD(&csv, &(struct name_row){cells[i][0]});
+        write_format(&wanted, MARK "worker\r\n%s\r\n", cells[i][1]);
         write_u8(&wanted, 0);
         assert_written(&out, (const char *)wanted.data);
         buffer_clear(&wanted);
@@ -80,7 +86,7 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
     struct payment_csv file = {.csv.form = CSV_COMMA};
     assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address\r\n"
                             "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q\r\n");
-    file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .offset_s = 3600};
+    file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .csv.offset_s = 3600};
     assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address\r\n"
                             "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q\r\n");
     file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
