@@ -6,12 +6,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
-import { WatchedPage, launchBrowser } from './lib/dashboard.mjs';
-import { CpuMiner } from './lib/miner.mjs';
+import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
 import { BIN, Process, folder } from './lib/processes.mjs';
 import { shoal } from './lib/shoal.mjs';
-import { check, checkEqual, part, script, skip, waitFor } from './lib/checks.mjs';
+import { StratumMiner } from './lib/stratum.mjs';
+import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from './lib/checks.mjs';
 
 const SHOAL = join(BIN, 'shoal');
 const HOME_IP = '192.168.77.1'; // of this machine in the home network
@@ -31,11 +31,11 @@ class FreshNode {
     }
 
     start() {
-        this.process = new Process(this.name, SHOAL, ['node'], { env: this.env });
+        this.process = new Process(this.name, SHOAL, ['node'], { env: this.env, isTested: true });
     }
 
     async code() {
-        return waitFor('the code in the log', 10, () =>
+        return waitFor('the code in the log', WAIT_S, () =>
             / code=(\S+)/.exec(this.process.log())?.[1]);
     }
 
@@ -45,7 +45,7 @@ class FreshNode {
 }
 
 async function outcome(watched, card, wanted) {
-    await watched.waitForText(`#${card} .outcome`, wanted, 15);
+    await watched.waitForText(`#${card} .outcome`, wanted);
     check(`${card}: “${wanted}”`, true);
 }
 
@@ -55,8 +55,7 @@ async function enterCode(watched, code) {
 }
 
 async function judgeLook(watched, what) {
-    const findings = await watched.axeFindings();
-    check(`${what}: axe finds nothing`, findings.length === 0, findings.join('; '));
+    await watched.judgeAccess(what);
     const wide = await watched.tooWide();
     check(`${what}: nothing sticks out`, wide.length === 0, wide.join(' '));
     if (process.env.E2E_SHOTS !== undefined)
@@ -107,14 +106,17 @@ async function answerAll(watched) {
 }
 
 async function mineFirstShare(watched) {
-    await watched.waitForText('#steps', 'Connect your first miner', 15);
+    await watched.waitForText('#steps', 'Connect your first miner');
     const url = /stratum\+tcp:\/\/(\S+)/.exec(await watched.text('#connect'))?.[1];
     checkEqual('the page names the address for miners', url, 'shoal.local:3333');
     const { address } = addressOf('devchain', 'p2wpkh', 'first start');
-    const miner = new CpuMiner('first-miner', url.replace('shoal.local', HOME_IP),
-                               [`${address}.bitaxe`], 300000);
-    await watched.waitForText('#steps', 'The first share is accepted', 15);
-    await waitFor('the report of the miner', 5, () => miner.report().accepted > 0);
+    const miner = new StratumMiner(3333, { host: HOME_IP, user: `${address}.bitaxe`,
+                                           password: 'd=0.000000001' });
+    await miner.connect();
+    await waitFor('a job', WAIT_S, () => miner.job !== null);
+    await miner.find();
+    await watched.waitForText('#steps', 'The first share is accepted');
+    miner.connection.close();
     check('the page shows the first accepted share of a miner', true);
     await judgeLook(watched, 'running');
     await watched.page.click('text=Open the dashboard');
@@ -126,7 +128,7 @@ async function mineFirstShare(watched) {
 async function judgeRestart(browser, node) {
     await node.process.stop();
     node.start();
-    await waitFor('the node to run again', 15, async () =>
+    await waitFor('the node to run again', WAIT_S, async () =>
         (await node.report('status')).pool.name === 'my-home');
     check('a restart needs no page', !node.process.log().includes('code='));
     const visitor = await WatchedPage.open(browser, `${node.url}#/settings`);
@@ -146,7 +148,7 @@ async function judgeJoining(browser, first) {
         SHOAL_DAEMON: 'http://127.0.0.1:18643', SHOAL_DAEMON_USER: RPC.user,
         SHOAL_DAEMON_PASSWORD: RPC.password,
     });
-    await waitFor('the page', 10, () => node.process.log().includes('setup-code'));
+    await waitFor('the page', WAIT_S, () => node.process.log().includes('setup-code'));
     const watched = await WatchedPage.open(browser, node.url);
     await enterCode(watched, 'SHOWNBYTHEHOMESERVER');
     await outcome(watched, 'daemon', 'Devchain answers');
@@ -160,7 +162,7 @@ async function judgeJoining(browser, first) {
     await outcome(watched, 'pool', 'Enter the seed line');
     await watched.page.fill('#seed', `--seed "${seed.replace(/^.*:8400/, '127.0.0.1:8400')}"`);
     await watched.page.click('#finish');
-    await waitFor('both nodes to connect', 15, async () =>
+    await waitFor('both nodes to connect', WAIT_S, async () =>
         (await node.report('peers')).peers.length === 1);
     check('a second node joins with pool file and seed', true);
 }
@@ -175,16 +177,15 @@ await script('first_start', async () => {
     const daemon = new Process('first-coin', join(BIN, 'devchain'), ['--hashrate', '1M',
         '--user', RPC.user, '--password', RPC.password]);
     const node = new FreshNode('first', `${HOME_IP}:8080`, { SHOAL_LOG_LEVEL: 'error' });
-    const browser = await launchBrowser(['--host-resolver-rules=' +
-        `MAP shoal.local ${HOME_IP}, MAP evil.example ${HOME_IP}`]);
-    const code = await node.code();
-    await part('strangers', () => judgeStrangers(browser, node));
-    const watched = await WatchedPage.open(browser, 'http://shoal.local:8080/', PHONE);
-    await enterCode(watched, code.toLowerCase().replace('-', ' '));
-    await answerAll(watched);
-    await mineFirstShare(watched);
-    await part('joining', () => judgeJoining(browser, node));
-    await part('restart', () => judgeRestart(browser, node));
-    await browser.close();
+    await withBrowser(async (browser) => {
+        const code = await node.code();
+        await part('strangers', () => judgeStrangers(browser, node));
+        const watched = await WatchedPage.open(browser, 'http://shoal.local:8080/', PHONE);
+        await enterCode(watched, code.toLowerCase().replace('-', ' '));
+        await answerAll(watched);
+        await mineFirstShare(watched);
+        await part('joining', () => judgeJoining(browser, node));
+        await part('restart', () => judgeRestart(browser, node));
+    }, { 'shoal.local': HOME_IP, 'evil.example': HOME_IP });
     return daemon.stop();
 });

@@ -5,7 +5,7 @@
 // further one waits a second. With 7 grains per link, the grain target is at least 7/4 of the link
 // target, whichever grain shift the node chooses.
 import { reversed } from './bytes.mjs';
-import { WAIT_S, waitFor, within } from './checks.mjs';
+import { WAIT_S, waitFor } from './checks.mjs';
 import { expand } from './payout.mjs';
 import { newPool } from './shoal.mjs';
 import { StratumMiner } from './stratum.mjs';
@@ -47,24 +47,6 @@ export class Rig extends StratumMiner {
             return job.link_height === tip.height + 1 && template.height === job.height &&
                    this.job?.prev === reversed(job.prev) && job;
         });
-    }
-
-    /** Submits a share whose hash meets the condition, and returns it once it is accepted.
-     *  @param {(pow: bigint) => boolean} isWanted */
-    async find(isWanted) {
-        const share = this.grind(isWanted);
-        await within(WAIT_S, 'the answer to a share', this.allAnswered());
-        if (share.answer?.result !== true)
-            throw new Error(`share not accepted: ${JSON.stringify(share.answer)}`);
-        return share;
-    }
-
-    /** Submits a share whose hash meets the condition, without waiting. */
-    grind(isWanted) {
-        let share = null;
-        while (share === null)
-            share = this.hashOnce(isWanted);
-        return share;
     }
 
     isGrain(pow) {

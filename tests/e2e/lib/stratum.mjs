@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { numberOfLe, reversed, scryptOf, sha256d } from './bytes.mjs';
 import { readHeader } from './block.mjs';
-import { sleep } from './checks.mjs';
+import { WAIT_S, sleep, within } from './checks.mjs';
 
 const DIFFICULTY_1 = { sha256d: 0xffffn << 208n, scrypt: 0xffffn << 224n };
 const SCALE = 1n << 60n; // of difficulties below 1
@@ -207,6 +207,18 @@ export class StratumMiner {
         return this.shares.at(-1);
     }
 
+    /** Submits a share whose hash meets the condition, and returns it once it is accepted.
+     *  @param {(pow: bigint) => boolean} [isWanted] */
+    async find(isWanted) {
+        let share = null;
+        while (share === null)
+            share = this.hashOnce(isWanted);
+        await within(WAIT_S, 'the answer to a share', this.allAnswered());
+        if (share.answer?.result !== true)
+            throw new Error(`share not accepted: ${JSON.stringify(share.answer)}`);
+        return share;
+    }
+
     submit(job, header, extranonce2, pow) {
         const share = { id: readHeader(header).id, header, pow, job: job.id, target: job.target,
                         prevHeight: job.prevHeight, sentAt: Date.now(), answer: null };
@@ -225,7 +237,7 @@ export class StratumMiner {
 
     async allAnswered() {
         while (!this.connection.isClosed && this.shares.some(({ answer }) => answer === null))
-            await sleep(10);
+            await sleep(2);
     }
 
     // Waits for the next accepted share.

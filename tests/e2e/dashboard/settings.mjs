@@ -1,20 +1,17 @@
 // The settings page: signing in, the view of each role, and the actions of operators and admins.
 import { appendFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { Dashboard, WatchedPage, launchBrowser } from './lib/dashboard.mjs';
-import { BIN, freePort, runCommand } from './lib/processes.mjs';
-import { HttpReceiver } from './lib/receivers.mjs';
-import { check, checkEqual, part, script, sleep, waitFor } from './lib/checks.mjs';
+import { shoalWithInput } from '../lib/api_client.mjs';
+import { check, checkEqual, part } from '../lib/checks.mjs';
 
 const PASSWORD = 'a long enough password';
-const SLOW_MS = 6000;
+const SLOW_MS = 30000;
 
-// The command reads the password from a line of its input.
-async function addAccount(node, name, role) {
-    const made = await runCommand('/bin/sh', ['-c', 'printf "%s\\n" "$PASSWORD" | "$0" "$@"',
-        join(BIN, 'shoal'), 'account', 'add', name, '--role', role, '--data', node.data],
-        { env: { PASSWORD } });
-    check(`the account ${name} is made`, made.code === 0, made.error);
+function addAccount(node, role) {
+    const made = shoalWithInput(`${PASSWORD}\n`, 'account', 'add', role, '--role', role, '--data',
+                                node.data);
+    check(`the account ${role} is made`, made.code === 0, made.error);
 }
 
 function heading(watched, card) {
@@ -49,16 +46,21 @@ async function signIn(watched, name, password = PASSWORD) {
 
 // An overloaded machine needs long to check a password.
 async function judgeSlowSignIn(watched) {
-    const pattern = '**/api/v1/session';
-    await watched.page.route(pattern, async (route) => {
-        if (route.request().method() === 'POST')
-            await sleep(SLOW_MS);
-        await route.continue();
+    const { page } = watched;
+    await page.evaluate(() => {
+        const { fetch } = globalThis;
+        const { timeout } = AbortSignal;
+        AbortSignal.timeout = (ms) => Object.assign(timeout.call(AbortSignal, ms), { ms });
+        globalThis.fetch = (path, options) => {
+            if (options?.method === 'POST')
+                globalThis.timeoutMs = options.signal.ms;
+            return fetch(path, options);
+        };
     });
     await signIn(watched, 'admin');
     await watched.waitForText('#session', 'Signed in as');
-    check('the page waits for the answer of a slow node', true);
-    await watched.page.unroute(pattern);
+    check('the page would wait for the answer of a slow node',
+          await page.evaluate(() => globalThis.timeoutMs) >= SLOW_MS);
 }
 
 async function judgeStranger(watched) {
@@ -69,9 +71,7 @@ async function judgeStranger(watched) {
     await signIn(watched, 'admin', 'a wrong password');
     await watched.waitForText('#session .outcome', 'password');
     check('a wrong password is told, and not which part was wrong', true);
-    const others = watched.problems.filter((text) => !text.includes('status of 401'));
-    check('the console knows of nothing else', others.length === 0, others.join('; '));
-    watched.problems.length = 0;
+    watched.judgeQuiet('expected errors', /status of 401/);
 }
 
 async function judgeViewer(watched) {
@@ -114,18 +114,15 @@ async function judgeOperator(watched) {
     check('a ban ends', true);
 }
 
-async function judgeMiners({ node }, watched) {
+async function judgeMiners({ node, ana }, watched) {
     await watched.goTo('miners');
     await watched.page.locator('#miners summary').click();
     await watched.waitForText('#miners', 'ana');
-    const before = (await node.report('miners')).miners.map(({ session }) => session);
     await press(watched, '#miners', 'Disconnect ana');
     await press(watched, 'dialog', 'Disconnect');
-    await waitFor('another connection of that miner', 30, async () => {
-        const { miners } = await node.report('miners');
-        return miners.some((miner) => miner.worker === 'ana' && !before.includes(miner.session));
-    });
-    check('a miner is disconnected, and comes back', true);
+    await watched.until('the end of its connection', () => ana.connection.isClosed);
+    check('a miner is disconnected', true);
+    await ana.update();
     await press(watched, '#miners tr:has-text("ana")', 'Ban for an hour 127.0.0.1');
     await press(watched, 'dialog', 'Ban for an hour');
     await watched.waitForText('#bans', '127.0.0.1');
@@ -134,6 +131,7 @@ async function judgeMiners({ node }, watched) {
     await press(watched, '#bans', 'End the ban 127.0.0.1');
     await press(watched, 'dialog', 'End the ban');
     await heading(watched, 'bans').waitFor({ state: 'hidden' });
+    await ana.update();
     await watched.waitForText('#miners', 'ana');
     check('and come back when the ban ends', true);
 }
@@ -144,19 +142,19 @@ async function judgeDrain(watched) {
     await watched.waitForText('#alarms', 'Drained by the operator');
     check('a drained node says so on top of every page', true);
     await press(watched, '#deeds', 'Serve miners again');
-    await waitFor('the banner to go', 30, async () =>
+    await watched.until('the banner to go', async () =>
         !(await watched.text('#alarms')).includes('rained'));
     check('and takes miners again', true);
 }
 
-async function judgeTokens(dashboard, watched) {
+async function judgeTokens(scene, watched) {
     await fill(watched, 'tokens', { label: 'a <b>test</b>', role: 'viewer', days: '1' });
     await press(watched, '#tokens', 'Create token');
     await watched.waitForText('#tokens', 'shoal_');
     const [token] = /shoal_\w+/.exec(await watched.text('#tokens'));
     await watched.waitForText('#tokens table', 'a <b>test</b>');
     check('a token is made, shown once, and its label is text', true);
-    const ask = () => fetch(`${dashboard.url}api/v1/config`,
+    const ask = () => fetch(`${scene.url}api/v1/config`,
                             { headers: { authorization: `Bearer ${token}` } });
     checkEqual('it opens what its role may see', (await ask()).status, 200);
     await press(watched, '#tokens', 'Revoke a <b>test</b>');
@@ -174,63 +172,72 @@ async function addReceiver(watched, kind, values) {
     await watched.waitForText('#notifications form:visible .outcome', 'Added.');
 }
 
-async function judgeNotifications(dashboard, watched) {
-    const receiver = await new HttpReceiver().listen();
+// An HTTP server that accepts every message: { port, messages }.
+async function listen() {
+    const messages = [];
+    const server = createServer(async (request, reply) => {
+        messages.push(JSON.parse(Buffer.concat(await request.toArray())));
+        reply.end('{}');
+    });
+    await new Promise((done) => { server.listen(0, '127.0.0.1', done); });
+    return { port: server.address().port, messages };
+}
+
+async function judgeNotifications(scene, watched) {
+    const receiver = await listen();
     const server = `http://127.0.0.1:${receiver.port}`;
     await addReceiver(watched, 'ntfy', { topic: 'rigs', server });
     await watched.waitForText('#notifications table', 'ntfy, 127.0.0.1');
     await press(watched, '#notifications', `Send test ntfy, 127.0.0.1:${receiver.port}`);
     await watched.waitForText('#notifications', 'accepted (HTTP 200)');
     check('a test message arrives, and the page shows the answer',
-          receiver.accepted.some(({ body }) => body.topic === 'rigs' && body.title !== ''));
+          receiver.messages.some(({ topic, title }) => topic === 'rigs' && title !== ''));
     await press(watched, '#notifications', `Remove ntfy, 127.0.0.1:${receiver.port}`);
     await press(watched, 'dialog', 'Remove');
     await watched.waitForText('#notifications', 'No receivers.');
     await addReceiver(watched, 'ntfy server for owners', { server });
-    await watched.goTo(`miner/${dashboard.address('p2wpkh')}`);
+    await watched.goTo(`miner/${scene.address('p2wpkh')}`);
     await watched.waitForText('#workers', `${server}/shoal-`);
     check('the page of an address shows its topic', true);
     await watched.goTo('settings');
 }
 
-async function judgeAccounts(dashboard, watched) {
+async function judgeAccounts(scene, watched) {
     await fill(watched, 'accounts', { name: 'third', role: 'viewer', password: PASSWORD });
     await press(watched, '#accounts', 'Add account');
     await watched.waitForText('#accounts table', 'third');
     await press(watched, '#accounts', 'Remove third');
     await press(watched, 'dialog', 'Remove');
-    await waitFor('the account to go', 20, async () =>
+    await watched.until('the account to go', async () =>
         !(await watched.text('#accounts table')).includes('third'));
     check('an account is made and removed', true);
     await watched.waitForText('#audit', 'accounts/remove');
     await watched.waitForText('#audit', 'drain');
     check('all of it is in the audit log', true);
-    appendFileSync(join(dashboard.node.data, 'audit.log'), '{"number":1000000}\n');
+    appendFileSync(join(scene.node.data, 'audit.log'), '{"number":1000000}\n');
     await watched.waitForText('#audit', 'unknown');
     check('the page shows a damaged entry of the audit log', true);
 }
 
 async function judgeSignedInLooks(watched) {
-    for (const width of [360, 1280]) {
-        await watched.page.setViewportSize({ width, height: 800 });
-        for (const name of ['settings', 'peers', 'miners']) {
-            await watched.goTo(name);
+    for (const name of ['settings', 'peers', 'miners']) {
+        await watched.goTo(name);
+        for (const width of [360, 1280]) {
+            const what = `“${name}” of an admin, ${width} pixels`;
+            await watched.resize(width);
             const wide = await watched.tooWide();
-            check(`“${name}” of an admin, ${width} pixels: nothing sticks out`, wide.length === 0,
-                  wide.slice(0, 5).join(' '));
-            const findings = await watched.axeFindings();
-            check(`“${name}” of an admin, ${width} pixels: axe finds nothing`,
-                  findings.length === 0, findings.join('; '));
+            check(`${what}: nothing sticks out`, wide.length === 0, wide.slice(0, 5).join(' '));
+            await watched.judgeAccess(what);
         }
     }
 }
 
 // A node that requires signing in.
-async function judgeClosed(browser) {
-    const dashboard = new Dashboard();
-    await dashboard.begin('page-closed', { 'http-public': 0 });
-    await addAccount(dashboard.node, 'viewer', 'viewer');
-    const watched = await WatchedPage.open(browser, dashboard.url);
+export async function judgeClosed({ node }, watched) {
+    await node.process.kill();
+    node.flags['http-public'] = 0;
+    await node.start();
+    await watched.page.reload();
     await watched.waitForText('#notices', 'Sign in to see this node');
     check('a node that is not public asks who one is', true);
     await signIn(watched, 'viewer');
@@ -238,35 +245,21 @@ async function judgeClosed(browser) {
     await watched.goTo('');
     await watched.waitForText('#health', 'Coin daemon');
     check('and shows itself to whoever may see it', true);
-    const others = watched.problems.filter((text) => !text.includes('status of 401'));
-    check('the console knows of nothing else', others.length === 0, others.join('; '));
-    await watched.context.close();
+    watched.judgeQuiet('the restart', /status of 401|net::ERR_/);
 }
 
-await script('page_settings', async () => {
-    const dashboard = new Dashboard();
-    await dashboard.begin('page-settings', { 'peer-listen': `127.0.0.1:${await freePort()}`,
-                                             upnp: 0 });
-    dashboard.startMiners();
-    await addAccount(dashboard.node, 'admin', 'admin');
-    await addAccount(dashboard.node, 'viewer', 'viewer');
-    const browser = await launchBrowser();
-    try {
-        const watched = await WatchedPage.open(browser, dashboard.url);
-        await part('a stranger', () => judgeStranger(watched));
-        await part('a viewer', () => judgeViewer(watched));
-        await part('a slow node', () => judgeSlowSignIn(watched));
-        await part('an operator', () => judgeOperator(watched));
-        await part('miners', () => judgeMiners(dashboard, watched));
-        await part('draining', () => judgeDrain(watched));
-        await part('tokens', () => judgeTokens(dashboard, watched));
-        await part('notifications', () => judgeNotifications(dashboard, watched));
-        await part('accounts', () => judgeAccounts(dashboard, watched));
-        await part('looks', () => judgeSignedInLooks(watched));
-        await part('a node that is not public', () => judgeClosed(browser));
-        watched.judgeQuiet('everything');
-        watched.judgeHosts(dashboard);
-    } finally {
-        await browser.close();
-    }
-});
+export async function judgeSettings(scene, watched) {
+    addAccount(scene.node, 'admin');
+    addAccount(scene.node, 'viewer');
+    await part('a stranger', () => judgeStranger(watched));
+    await part('a viewer', () => judgeViewer(watched));
+    await part('a slow node', () => judgeSlowSignIn(watched));
+    await part('an operator', () => judgeOperator(watched));
+    await part('miners', () => judgeMiners(scene, watched));
+    await part('draining', () => judgeDrain(watched));
+    await scene.mine([scene.ana, scene.ben], 1);
+    await part('tokens', () => judgeTokens(scene, watched));
+    await part('notifications', () => judgeNotifications(scene, watched));
+    await part('accounts', () => judgeAccounts(scene, watched));
+    await part('looks', () => judgeSignedInLooks(watched));
+}

@@ -1,13 +1,13 @@
-// The dashboard in a real browser: its pages show the right data, follow changes, and insert
-// foreign text never as markup.
+// The pages show the right data, follow changes, and never insert foreign text as markup.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Dashboard, PAGES, WatchedPage, httpAnswer, launchBrowser } from './lib/dashboard.mjs';
-import { Node } from './lib/shoal.mjs';
-import { StratumConnection } from './lib/stratum.mjs';
-import { TOP, freePort } from './lib/processes.mjs';
-import { check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
+import { PAGES, WatchedPage } from '../lib/browser.mjs';
+import { check, checkEqual, part } from '../lib/checks.mjs';
+import { httpAnswer } from '../lib/http.mjs';
+import { TOP } from '../lib/processes.mjs';
+import { StratumMiner } from '../lib/stratum.mjs';
 
+const BLOCKS = 38; // more than three pages of a list
 const PAGE_BYTES_MAX = 300000; // the overview with one copy of each document
 const HTML = '<img src=x onerror=alert(1)>';
 
@@ -74,37 +74,29 @@ async function judgeServer({ port }) {
     checkEqual('/readyz while work is served', (await httpAnswer(port, '/readyz')).status, 200);
 }
 
-// The command joins the pages of a document and omits the members for paging.
-function hasMembersOf(document, told) {
-    return Object.keys(told).every((name) => name in document);
-}
-
-async function judgeDocuments({ port, node }) {
-    for (const name of ['status', 'miners', 'blocks', 'payouts', 'links', 'daemons']) {
-        const answer = await httpAnswer(port, `/api/v1/${name}`);
-        const document = JSON.parse(answer.body);
-        check(`the document ${name} is what the command says`, answer.status === 200 &&
-              answer.headers['content-type'] === 'application/json' && document.document === name &&
-              hasMembersOf(document, await node.report(name)));
-    }
-}
-
-async function judgeBeginning(watched) {
+export async function judgeBeginning(scene, watched) {
     await watched.waitForText('#notices', 'Shared payouts');
     check('the page says when shared payouts start', true);
-    await watched.waitForText('#payouts', 'ana', 30);
-    await watched.waitForText('#payouts', 'ben', 30);
+    scene.ben = await scene.connect('ben', 'p2tr');
+    const rigs = [scene.ana, scene.ben];
+    await scene.mine(rigs, 2);
+    await watched.waitForText('#payouts', 'ana');
+    await watched.waitForText('#payouts', 'ben');
     check('both miners are on the page', true);
-    await watched.waitForText('#blocks', 'in the chain', 30);
+    await watched.waitForText('#blocks', 'in the chain');
     check('a block is on the page with its fate', true);
     await watched.waitForText('#verdict', 'Working');
     check('a sentence says that it works', true);
+    await scene.mine(rigs, BLOCKS - 2);
+    await judgePayouts(watched, scene.node);
+    await judgeChart(watched);
+    judgeSize(watched);
 }
 
 async function judgePayouts(watched, node) {
-    await waitFor('the notice to go', 60, async () =>
+    await watched.until('the notice to go', async () =>
         !(await watched.text('#notices')).includes('Shared payouts'));
-    const shown = await waitFor('both to be paid', 20, async () => {
+    const shown = await watched.until('both to be paid', async () => {
         const rows = await watched.page.locator('#payouts tbody tr').allInnerTexts();
         const arePaid = rows.every((row) => row.includes('in six blocks'));
         return rows.length === 2 && arePaid ? rows : null;
@@ -120,31 +112,29 @@ async function judgePayouts(watched, node) {
 
 async function judgeChart(watched) {
     const plot = watched.page.locator('#hashrate .chart-plot');
-    await waitFor('the chart', 30, async () => await plot.locator('.chart-line').count() === 1);
+    await watched.until('the chart', async () => await plot.locator('.chart-line').count() === 1);
     const label = await plot.getAttribute('aria-label');
     check('the chart says in words what it shows', /now .*H\/s; lowest .*highest/.test(label),
           label);
     await watched.page.locator('#hashrate summary').click();
-    await waitFor('the chart as a table', 10, async () =>
+    await watched.until('the chart as a table', async () =>
         await watched.page.locator('#hashrate tbody tr').count() > 0);
     check('the chart is there as a table', true);
     await watched.page.locator('#hashrate summary').click();
     await plot.hover();
-    await waitFor('the mark at the pointer', 10, async () =>
+    await watched.until('the mark at the pointer', async () =>
         await plot.locator('.chart-mark').count() === 1);
     check('pointing into the chart tells of a moment',
           /: .*H\/s/.test(await watched.text('#hashrate .readout')));
 }
 
-async function judgeNewMiner(dashboard, watched) {
+async function judgeNewMiner(scene, watched) {
     await watched.page.evaluate(() => { globalThis.isSamePage = true; });
     await watched.goTo('miners');
     await watched.page.locator('#miners summary').click();
-    dashboard.cho = dashboard.startMiner('cho', 'p2pkh');
-    const connection = new StratumConnection(dashboard.node.port);
-    await connection.open();
-    await connection.ask('mining.subscribe', [HTML]);
-    await connection.ask('mining.authorize', [`${dashboard.address('p2sh')}.html`, 'x']);
+    scene.cho = await scene.connect('cho', 'p2pkh');
+    await scene.cho.grain();
+    const { connection } = await scene.connect('html', 'p2sh', { agent: HTML });
     await watched.waitForText('#miners', 'cho');
     check('a new miner appears without reload',
           await watched.page.evaluate(() => globalThis.isSamePage === true));
@@ -152,9 +142,25 @@ async function judgeNewMiner(dashboard, watched) {
     check('HTML in a user agent is shown as text',
           await watched.page.locator('#main img').count() === 0);
     connection.close();
-    await waitFor('the miner that left to go from the page', 20, async () =>
+    await watched.until('the miner that left to go from the page', async () =>
         !(await watched.text('#miners')).includes('html'));
     check('a miner that leaves goes from the page', true);
+}
+
+async function judgeNames(scene, watched) {
+    const names = ['矿机一', '矿机二', 'Ферма', 'Küche'];
+    const rigs = [];
+    for (const name of names)
+        rigs.push(await scene.connect(name, 'p2sh'));
+    const refused = new StratumMiner(scene.node.port, { user: `ltcmweb1${'q'.repeat(113)}` });
+    await refused.connect().catch(() => {});
+    await watched.goTo(`miner/${scene.address('p2sh')}`);
+    for (const name of names)
+        await watched.waitForText('#workers', name);
+    await watched.goTo('miners');
+    await watched.waitForText('#refused', 'MWEB');
+    check('the page shows names in other alphabets, and why a user name is refused', true);
+    [refused, ...rigs].forEach(({ connection }) => connection.close());
 }
 
 async function judgeBlocks(watched) {
@@ -169,13 +175,13 @@ async function judgeBlocks(watched) {
 async function judgeChain(watched) {
     await watched.goTo('chain');
     const columns = watched.page.locator('.column:not(.is-next)');
-    await waitFor('links in the picture', 20, async () => await columns.count() > 3);
+    await watched.until('links in the picture', async () => await columns.count() > 3);
     const [label, shown] = await watched.page.evaluate(() => [
         document.querySelector('.plot').getAttribute('aria-label'),
         document.querySelectorAll('.column:not(.is-next)').length]);
     check('the picture has as many columns as its words say',
           label.includes(`newest ${shown} links`), label);
-    await waitFor('a column that is paid and one that waits', 30, async () =>
+    await watched.until('a column that is paid and one that waits', async () =>
         await watched.page.locator('.column.is-paid').count() > 0 &&
         await watched.page.locator('.column.is-waiting').count() > 0);
     check('some columns are in what the next block pays, some wait', true);
@@ -183,25 +189,22 @@ async function judgeChain(watched) {
     check('pointing at a column tells of its link',
           /^Link \d+: /.test(await watched.text('.readout')), await watched.text('.readout'));
     await columns.last().click();
-    await waitFor('the address of the link', 10, () =>
+    await watched.until('the address of the link', () =>
         /#\/chain\/[0-9a-f]{64}$/.test(watched.page.url()));
     check('pressing a column looks into its link', true);
 }
 
-async function judgePeers({ daemon, node, pool }, watched) {
+async function judgePeers(scene, watched) {
     await watched.goTo('peers');
     await watched.waitForText('#peers', 'No other node');
     check('a node that is alone says so', true);
-    const { own } = await node.report('dht');
-    const other = await Node.make('page-other', pool, [daemon.url], {
-        found: 0, upnp: 0, seed: own.seed, 'peer-listen': `127.0.0.1:${await freePort()}` });
-    other.launch();
-    await watched.waitForText('#peers', 'of our chain', 60);
+    const other = await scene.startPeer('dashboard-peer');
+    await watched.waitForText('#peers', 'of our chain');
     check('another node appears without reload', true);
     check('its address is not shown to strangers',
           !(await watched.text('#peers')).includes('127.0.0.1'));
     await other.process.kill();
-    await watched.waitForText('#peers', 'No other node', 60);
+    await watched.waitForText('#peers', 'No other node');
     check('and goes from the page when it is gone', true);
 }
 
@@ -225,7 +228,7 @@ async function judgeNavigation(watched) {
     check('an address that is no page shows the overview', true);
 }
 
-async function judgeKeyboard(dashboard, watched) {
+async function judgeKeyboard(scene, watched) {
     const { page } = watched;
     await watched.goTo('');
     await page.reload();
@@ -236,7 +239,7 @@ async function judgeKeyboard(dashboard, watched) {
     await page.keyboard.press('Enter');
     checkEqual('and leads there', await page.evaluate(() => document.activeElement.id), 'main');
     // A fixed link, because the newest one changes, and a link without grains has no table.
-    const { links } = await dashboard.node.report('links');
+    const { links } = await scene.node.report('links');
     await watched.goTo(`chain/${links.findLast(({ grains }) => grains > 0).id}`);
     const squares = page.locator('#inside summary');
     await squares.waitFor();
@@ -245,27 +248,22 @@ async function judgeKeyboard(dashboard, watched) {
     await page.locator('#inside table').waitFor();
     check('what is in a link unfolds as a table by keyboard', true);
     await watched.goTo('');
-    await page.locator('#lookup').fill(`${dashboard.address('p2pkh')}.cho`);
+    await page.locator('#lookup').fill(`${scene.address('p2pkh')}.cho`);
     await page.keyboard.press('Enter');
     await watched.waitUntilAt('miner');
     checkEqual('an address that is typed in leads to its page', await watched.text('.whole-id'),
-               dashboard.address('p2pkh'));
+               scene.address('p2pkh'));
 }
 
 // One of two workers of an address disconnects.
-async function judgeAway(dashboard, watched) {
-    const address = dashboard.address('p2wpkh');
-    const { process } = dashboard.startMiner('dan', 'p2wpkh');
+async function judgeAway(scene, watched) {
+    const address = scene.address('p2wpkh');
+    const dan = await scene.connect('dan', 'p2wpkh');
+    await dan.grain(); // workers without a share never count as away
     await watched.goTo(`miner/${address}`);
-    await waitFor('both to mine', 20, async () =>
+    await watched.until('both to mine', async () =>
         /2.workers mining here/.test(await watched.text('#verdict')));
-    // Workers without a share never count as away.
-    await waitFor('a share of the second', 60, async () => {
-        const { body } = await httpAnswer(dashboard.port, `/api/v1/addresses/${address}`);
-        return JSON.parse(body).workers.some(({ name, shares }) =>
-            name === 'dan' && shares.accepted > 0);
-    });
-    await process.kill();
+    dan.connection.close();
     await watched.waitForText('#workers', 'away');
     const first = watched.page.locator('#workers summary').first();
     check('the worker that is down comes first', /^dan\b/.test(await first.innerText()));
@@ -280,34 +278,34 @@ async function judgeAway(dashboard, watched) {
     check('and the overview counts it', true);
 }
 
-async function judgeMiner(dashboard, watched) {
-    const address = dashboard.address('p2wpkh');
+async function judgeMiner(scene, watched) {
+    const address = scene.address('p2wpkh');
     await watched.goTo(`miner/${address}`);
     await watched.waitForText('#workers', 'ana');
-    await watched.waitForText('#expected', 'Exact.', 60);
+    await watched.waitForText('#expected', 'Exact.');
     check('a miner reads that he is paid exactly', true);
     await watched.waitForText('#verdict', 'mining here; last share');
     check('and that his worker mines', (await watched.text('#workers')).includes('mining'));
     const paid = await watched.page.locator('#paid tbody tr').count(); // first: the list grows
-    const told = await httpAnswer(dashboard.port, `/api/v1/addresses/${address}`);
+    const told = await httpAnswer(scene.port, `/api/v1/addresses/${address}`);
     check('his payments are listed', paid > 0 && JSON.parse(told.body).paid.length >= paid,
           String(paid));
-    await watched.waitForText('#shares', 'yes', 30);
+    await watched.waitForText('#shares', 'yes');
     check('and his newest receipts with what credits them', true);
     const plot = watched.page.locator('#history .chart-plot');
-    await waitFor('the chart of a day', 10, async () =>
+    await watched.until('the chart of a day', async () =>
         await plot.locator('.chart-bar').count() > 0);
     const day = await plot.getAttribute('aria-label');
     await watched.page.locator('[data-span="week"]').click();
-    await waitFor('the chart of a week', 10, async () =>
+    await watched.until('the chart of a week', async () =>
         await plot.getAttribute('aria-label') !== day);
     checkEqual('which span is shown is told', await watched.page.locator('[data-span="week"]')
         .getAttribute('aria-pressed'), 'true');
-    await dashboard.cho.process.kill();
-    await watched.goTo(`miner/${dashboard.address('p2pkh')}`);
+    scene.cho.connection.close();
+    await watched.goTo(`miner/${scene.address('p2pkh')}`);
     await watched.waitForText('#verdict', 'Not mining here');
     check('who lost his only worker reads it at once', true);
-    await watched.goTo(`miner/${dashboard.address('p2wsh')}`);
+    await watched.goTo(`miner/${scene.address('p2wsh')}`);
     await watched.waitForText('#expected-lead', 'No work is recorded');
     check('a stranger sees that nothing is credited to him', true);
     watched.judgeQuiet('pages of miners');
@@ -315,9 +313,7 @@ async function judgeMiner(dashboard, watched) {
     await watched.waitForText('main', 'Not available');
     check('what is no address is told to be none', true);
     await watched.goTo('');
-    const others = watched.problems.filter((text) => !text.includes('status of 400'));
-    check('and the console knows of nothing else', others.length === 0, others.join('; '));
-    watched.problems.length = 0;
+    watched.judgeQuiet('expected errors', /status of 400/);
 }
 
 async function judgeTheme(watched) {
@@ -338,17 +334,17 @@ async function judgeTheme(watched) {
 const NAMES = ['name', 'worker', 'user', 'address', 'explanation', 'url', 'user_agent', 'device',
                'peer', 'reason', 'version', 'chain', 'team', 'text', 'advice'];
 
+function makeHostile(value) {
+    for (const [key, member] of Object.entries(value)) {
+        if (NAMES.includes(key) && typeof member === 'string')
+            value[key] = HTML;
+        else if (typeof member === 'object' && member !== null)
+            makeHostile(member);
+    }
+}
+
 async function judgeHostileNames(browser, url) {
-    const route = ['**/api/v1/*', async (routed) => {
-        if (routed.request().resourceType() === 'eventsource')
-            return routed.continue();
-        const answer = await routed.fetch();
-        const document = await answer.json();
-        const hostile = JSON.parse(JSON.stringify(document), (key, value) =>
-            (NAMES.includes(key) && typeof value === 'string' ? HTML : value));
-        return routed.fulfill({ response: answer, json: hostile });
-    }];
-    const watched = await WatchedPage.open(browser, url, { route });
+    const watched = await WatchedPage.openChanged(browser, url, makeHostile);
     for (const name of PAGES) {
         await watched.goTo(name);
         await watched.waitForText('body', HTML);
@@ -356,43 +352,40 @@ async function judgeHostileNames(browser, url) {
             'main img, h1 img, .banners img, .foot img, #pool-name img').count() === 0);
     }
     watched.judgeQuiet('hostile names');
-    await watched.page.unrouteAll({ behavior: 'ignoreErrors' }); // the page keeps sending requests
-    await watched.context.close();
+    await watched.close();
 }
 
 // Pretends that every worker has been silent for a long time.
 async function judgeSilent(browser, url) {
-    const route = ['**/api/v1/addresses?*', async (routed) => {
-        const answer = await routed.fetch();
-        const document = await answer.json();
+    const watched = await WatchedPage.openChanged(browser, url, (document) => {
+        if (document.document !== 'addresses')
+            return;
         for (const miner of document.addresses)
             miner.workers_silent = miner.workers_count;
         document.workers_silent = document.addresses.reduce((sum, miner) =>
             sum + miner.workers_count, 0);
-        return routed.fulfill({ response: answer, json: document });
-    }];
-    const watched = await WatchedPage.open(browser, url, { route });
+    });
     await watched.waitForText('#verdict', 'No shares arrive');
     await watched.waitForText('#health', 'no shares arrive');
     check('the overview counts miners that send no shares as not working', true);
     await watched.goTo('miners');
     await watched.waitForText('#addresses', 'silent');
     check('and so does the list of miners', true);
-    await watched.page.unrouteAll({ behavior: 'ignoreErrors' });
-    await watched.context.close();
+    await watched.close();
 }
 
 // A proxy that blocks event streams.
-async function judgePolling(browser, url) {
+async function judgePolling(browser, { url, ana }) {
     const route = ['**/api/v1/events*', (routed) => routed.fulfill({ status: 404, body: '' })];
     const watched = await WatchedPage.open(browser, url, { route });
     await watched.waitForText('#health', 'link');
     const before = await watched.text('#health');
     const link = (text) => Number(/link(\d+)/.exec(text.replace(/\s/g, ''))[1]);
-    await waitFor('newer links without events', 30, async () =>
+    await ana.link();
+    await watched.until('newer links without events', async () =>
         link(await watched.text('#health')) > link(before));
     check('without events the page asks again, and is current as well', true);
-    await watched.context.close();
+    await watched.close();
 }
 
 function judgeSize(watched) {
@@ -400,35 +393,20 @@ function judgeSize(watched) {
     check(`the overview with its documents has ${size} bytes`, size > 0 && size <= PAGE_BYTES_MAX);
 }
 
-await script('page', async () => {
+export async function judgeVisitor(scene, watched, browser) {
     await part('the units', judgeUnits);
-    const dashboard = new Dashboard();
-    await dashboard.begin('page', { 'peer-listen': `127.0.0.1:${await freePort()}`, upnp: 0 });
-    const browser = await launchBrowser();
-    try {
-        const watched = await WatchedPage.open(browser, dashboard.url);
-        dashboard.startMiners();
-        await part('the beginning', () => judgeBeginning(watched));
-        await part('the server', () => judgeServer(dashboard));
-        await part('the payouts', () => judgePayouts(watched, dashboard.node));
-        await part('the chart', () => judgeChart(watched));
-        judgeSize(watched);
-        await part('the documents', () => judgeDocuments(dashboard));
-        await part('a new miner', () => judgeNewMiner(dashboard, watched));
-        await part('the blocks', () => judgeBlocks(watched));
-        await part('the chain', () => judgeChain(watched));
-        await part('the peers', () => judgePeers(dashboard, watched));
-        await part('navigation', () => judgeNavigation(watched));
-        await part('the theme', () => judgeTheme(watched));
-        await part('the keyboard', () => judgeKeyboard(dashboard, watched));
-        await part('a miner', () => judgeMiner(dashboard, watched));
-        await part('a worker that is down', () => judgeAway(dashboard, watched));
-        await part('silent miners', () => judgeSilent(browser, dashboard.url));
-        await part('hostile names', () => judgeHostileNames(browser, dashboard.url));
-        await part('polling', () => judgePolling(browser, dashboard.url));
-        watched.judgeQuiet('everything');
-        watched.judgeHosts(dashboard);
-    } finally {
-        await browser.close();
-    }
-});
+    await part('the server', () => judgeServer(scene));
+    await part('a new miner', () => judgeNewMiner(scene, watched));
+    await part('the blocks', () => judgeBlocks(watched));
+    await part('the chain', () => judgeChain(watched));
+    await part('the peers', () => judgePeers(scene, watched));
+    await part('navigation', () => judgeNavigation(watched));
+    await part('the theme', () => judgeTheme(watched));
+    await part('the keyboard', () => judgeKeyboard(scene, watched));
+    await part('a miner', () => judgeMiner(scene, watched));
+    await part('a worker that is down', () => judgeAway(scene, watched));
+    await part('names', () => judgeNames(scene, watched));
+    await part('silent miners', () => judgeSilent(browser, scene.url));
+    await part('hostile names', () => judgeHostileNames(browser, scene.url));
+    await part('polling', () => judgePolling(browser, scene));
+}

@@ -1,35 +1,16 @@
 // The dashboard as seen by the owner of some miners: in a new pool, and in late or rare states,
 // which the script simulates by changing documents on their way to the page.
-import { Dashboard, WatchedPage, launchBrowser } from './lib/dashboard.mjs';
-import { CpuMiner } from './lib/miner.mjs';
-import { shoal } from './lib/shoal.mjs';
-import { check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
+import { WatchedPage } from '../lib/browser.mjs';
+import { check, checkEqual, part } from '../lib/checks.mjs';
+import { shoal } from '../lib/shoal.mjs';
 
-const SLOW_SPACING_S = 600; // no block comes while this script runs
 const WIDTHS = [360, 768, 1440];
 const COIN = 100000000;
 
-/**
- * @param {import('playwright-core').Browser} browser
- * @param {string} url - Of the dashboard.
- * @param {Record<string, (document: any) => void>} changes - By the name of a document.
- * @returns {Promise<WatchedPage>}
- */
-async function openChanged(browser, url, changes) {
-    const route = ['**/api/v1/**', async (routed) => {
-        if (routed.request().resourceType() === 'eventsource')
-            return routed.continue();
-        const answer = await routed.fetch();
-        const document = await answer.json();
-        changes[document.document]?.(document);
-        return routed.fulfill({ response: answer, json: document });
-    }];
-    return WatchedPage.open(browser, url, { route });
-}
-
-async function close(watched) {
-    await watched.page.unrouteAll({ behavior: 'ignoreErrors' });
-    await watched.context.close();
+/** @param {Record<string, (document: any) => void>} changes by the name of a document */
+function openChanged(browser, url, changes) {
+    return WatchedPage.openChanged(browser, url,
+                                   (document) => changes[document.document]?.(document));
 }
 
 function figure(watched, label) {
@@ -37,35 +18,29 @@ function figure(watched, label) {
         .innerText();
 }
 
-async function judgeNewPool(browser) {
-    const dashboard = new Dashboard();
-    await dashboard.begin('page-owner-new', {}, SLOW_SPACING_S);
-    dashboard.startMiner('ana', 'p2wpkh');
-    const watched = await WatchedPage.open(browser, dashboard.url);
-    const address = dashboard.address('p2wpkh');
-    await waitFor('credited work', 60, async () =>
-        (await dashboard.node.report('payouts')).upcoming.payees_count === 1);
+export async function judgeNewPool(scene, watched) {
+    const address = scene.address('p2wpkh');
+    for (let i = 0; i < 3; i++)
+        await scene.ana.link();
     for (const page of ['', `miner/${address}`]) {
         await watched.goTo(page);
-        await waitFor('the whole block', 10, async () =>
+        await watched.until('the whole block', async () =>
             /50\.\d+\s+coins/.test(await figure(watched, 'From next block')));
         check(`“${page}”: the only miner of a new pool expects the whole block`, true);
         const day = await figure(watched, 'Per day');
         check('and something a day', /[1-9].*\s+coins/.test(day), day);
     }
-    // A period of the chart that has just begun has no share yet.
-    await checkReached('its chart begins with its first share', 20, async () =>
+    await watched.until('its chart to begin with its first share', async () =>
         !/Lowest 0\s/.test(await watched.text('#history .readout')));
-    const { history } = await (await fetch(`${dashboard.url}api/v1/addresses/${address}`)).json();
+    const { history } = await (await fetch(`${scene.url}api/v1/addresses/${address}`)).json();
     checkEqual('in the document the hashrate of the time before is unknown', history.week[0][1],
                null);
-    const { stratum } = await dashboard.node.report('status');
+    const { stratum } = await scene.node.report('status');
     await watched.goTo('miners');
     await watched.page.getByText('Stratum V2', { exact: false }).first().click();
     const settings = await watched.text('#connect');
     check('the page Miners has the URL for Stratum V2', settings.includes(
         `stratum2+tcp://127.0.0.1:${stratum.ports[0]}/${stratum.authority_key}`), settings);
-    await watched.context.close();
 }
 
 function payment(place, height) {
@@ -82,8 +57,8 @@ function addPower(power) {
         { name: 'garage', temperature_c: 58.25, ...figures }] });
 }
 
-async function judgeGone(browser, dashboard) {
-    const watched = await openChanged(browser, dashboard.url, { power: addPower, address(miner) {
+async function judgeGone(browser, scene) {
+    const watched = await openChanged(browser, scene.url, { power: addPower, address(miner) {
         Object.assign(miner, { connections: 0, hashrate_10m: 12000, workers_mining: 0,
                                workers_away: 1,
                                paid: [payment(null, 9), payment('in_chain', 8)] });
@@ -97,7 +72,7 @@ async function judgeGone(browser, dashboard) {
     }, shares: ({ shares }) => shares.forEach((share, i) => {
         share.id = `${58267740 + i}${share.id.slice(8)}`;
     }) });
-    await watched.goTo(`miner/${dashboard.address('p2wpkh')}`);
+    await watched.goTo(`miner/${scene.address('p2wpkh')}`);
     await watched.waitForText('#verdict', 'Not mining here');
     check('a miner that is gone has no hashrate now',
           !/(?<!\d)12\.0\s*kH/.test(await watched.text('main')));
@@ -114,11 +89,11 @@ async function judgeGone(browser, dashboard) {
     check('power, temperature and margin of its device are there',
           ['17.5', '58.25', '14.6', '0.066'].every((number) => power.includes(number)), power);
     for (const width of WIDTHS) {
-        await watched.page.setViewportSize({ width, height: 800 });
+        await watched.resize(width);
         const split = await watched.splitNumbers();
         check(`${width} pixels: every number is in one line`, split.length === 0, split.join());
     }
-    await close(watched);
+    await watched.close();
 }
 
 function asFarm(address) {
@@ -138,16 +113,17 @@ function asFarm(address) {
     };
 }
 
-async function judgeFarm(browser, dashboard) {
-    const watched = await openChanged(browser, dashboard.url, asFarm(dashboard.address('p2wpkh')));
+async function judgeCounts(browser, scene) {
+    const watched = await openChanged(browser, scene.url, asFarm(scene.address('p2wpkh')));
     await watched.waitForText('#payouts', 's19-1, s19-2, s19-3 and 197 more');
     check('all workers of a farm are counted, not only those of a page', true);
     await watched.waitForText('#health', '31');
     check('and so are those away', /Away\s*31\s+workers/.test(await watched.text('#health')));
-    await close(watched);
+    await watched.close();
 }
 
 const PHONE = { width: 360, height: 740 };
+const FARM = 500;
 const BROKEN = 4;
 
 function firstLines(watched) {
@@ -155,71 +131,66 @@ function firstLines(watched) {
         text: line.innerText, bottom: line.getBoundingClientRect().bottom })));
 }
 
-async function judgePhone(browser, dashboard) {
-    const user = (name) => `${dashboard.address('p2wpkh')}.${name}`;
-    const broken = new CpuMiner('page-owner-broken', dashboard.node.port, [user('hall1-broken%n')],
-                                200000, ['--connections', String(BROKEN)]);
-    await waitFor('a share of each', 60, async () =>
-        (await dashboard.node.report('workers')).workers
-            .filter(({ name, shares }) =>
-                name.includes('broken') && shares.accepted > 0).length === BROKEN);
-    const farm = new CpuMiner('page-owner-farm', dashboard.node.port,
-                              [user('hall1-%n'), user('hall2-%n')], 100000,
-                              ['--connections', String(500 - BROKEN)]);
-    const watched = await WatchedPage.open(browser, dashboard.url, { viewport: PHONE });
+export async function judgeFarm(scene, watched) {
+    const connectAll = (count, nameOf) => Promise.all(Array.from({ length: count }, (_, i) =>
+        scene.connect(nameOf(i), 'p2wpkh')));
+    for (const kind of ['p2wpkh', 'p2pkh']) // workers that other parts have left
+        await shoal('forget', scene.address(kind), '--data', scene.node.data);
+    const broken = await connectAll(BROKEN, (i) => `hall1-broken${i}`);
+    for (const rig of broken)
+        await rig.grain();
+    const farm = await connectAll(FARM - BROKEN, (i) => `hall${1 + i % 2}-${i}`);
+    await watched.page.setViewportSize(PHONE);
     await watched.goTo('miners');
-    await broken.process.kill();
-    await watched.waitForText('#workers', `Away ${BROKEN}`, 60);
-    await watched.waitForText('#workers', 'All 50', 60); // the miners of the other parts, too
+    broken.forEach(({ connection }) => connection.close());
+    await watched.waitForText('#workers', `Away ${BROKEN}`);
+    await watched.waitForText('#workers', 'All 50'); // with the miners of the other parts
     const lines = await firstLines(watched);
     const seen = lines.filter(({ text, bottom }) => /broken\d+\s+away/.test(text) &&
                                                     bottom <= PHONE.height);
     checkEqual('500 workers: those away are on the first screen of a phone', seen.length, BROKEN);
     await watched.page.getByRole('searchbox').fill('L1-BROKEN');
-    await waitFor('the workers found', 10, async () =>
+    await watched.until('the workers found', async () =>
         (await firstLines(watched)).length === BROKEN);
     await watched.page.getByRole('searchbox').fill('');
     await watched.page.getByLabel('Group').selectOption('hall2-');
-    await waitFor('the workers of a group', 10, async () =>
+    await watched.until('the workers of a group', async () =>
         (await firstLines(watched)).every(({ text }) => text.startsWith('hall2-')));
     check('they are found by name and by group', true);
-    const findings = await watched.axeFindings();
-    check('axe finds nothing', findings.length === 0, findings.join('; '));
-    const told = await shoal('workers', '--away', '--data', dashboard.node.data);
+    await watched.judgeAccess('500 workers');
+    const told = await shoal('workers', '--away', '--data', scene.node.data);
     checkEqual('shoal workers --away ends with 1', told.code, 1);
     checkEqual('and lists them', told.out.match(/broken\d/g)?.length, BROKEN);
-    await shoal('forget', dashboard.address('p2wpkh'), '--data', dashboard.node.data);
-    const left = await shoal('workers', '--away', '--data', dashboard.node.data);
+    await shoal('forget', scene.address('p2wpkh'), '--data', scene.node.data);
+    const left = await shoal('workers', '--away', '--data', scene.node.data);
     checkEqual('once removed, they are no problem any more', left.code, 0);
-    await farm.process.kill();
-    watched.judgeQuiet('500 workers');
-    await watched.context.close();
+    farm.forEach(({ connection }) => connection.close());
 }
 
 const REASON = 'the coinbase has 412 bytes now, but this device takes at most 255 and would ' +
     'ignore its jobs. Use other firmware, or a pool with fewer outputs';
 
-async function judgeReason(browser, dashboard) {
-    const watched = await openChanged(browser, dashboard.url, { miners: (document) => {
+async function judgeReason(browser, scene) {
+    const watched = await openChanged(browser, scene.url, { miners: (document) => {
         document.refused = [{ at: document.now - 60, peer: null, user: 'x', device: 'NerdMiner',
                               user_agent: 'NerdMinerV2', coinbase_max: 255, reason: REASON }];
     } });
     await watched.goTo('miners');
     for (const width of WIDTHS) {
-        await watched.page.setViewportSize({ width, height: 800 });
+        await watched.resize(width);
         const cut = await watched.page.locator('#refused .main').evaluateAll((all) => all.filter(
             (one) => one.scrollHeight > one.clientHeight + 1 && one.clientHeight > 0).length);
         checkEqual(`${width} pixels: the reason of a refusal is there to its end`, cut, 0);
     }
-    await close(watched);
+    await watched.close();
 }
 
-async function judgeRows(watched, dashboard) {
-    const pages = ['', 'blocks', 'chain', 'peers', `miner/${dashboard.address('p2wpkh')}`];
-    for (const width of WIDTHS) {
-        await watched.page.setViewportSize({ width, height: 800 });
-        for (const name of pages) {
-            await watched.goTo(name);
+async function judgeRows(watched, scene) {
+    const pages = ['', 'blocks', 'chain', 'peers', `miner/${scene.address('p2wpkh')}`];
+    for (const name of pages) {
+        await watched.goTo(name);
+        for (const width of WIDTHS) {
+            await watched.resize(width);
             const missing = await watched.page.locator('.page > .figures').evaluate((list) =>
                 list.getBoundingClientRect().right -
                 list.lastElementChild.getBoundingClientRect().right);
@@ -229,23 +200,9 @@ async function judgeRows(watched, dashboard) {
     }
 }
 
-await script('page_owner', async () => {
-    const dashboard = new Dashboard();
-    await dashboard.begin('page-owner');
-    dashboard.startMiners();
-    const browser = await launchBrowser();
-    try {
-        await part('a new pool', () => judgeNewPool(browser));
-        await waitFor('payouts to two miners', 60, async () =>
-            (await dashboard.node.report('payouts')).next_block?.outputs.length === 2);
-        await part('a miner that is gone', () => judgeGone(browser, dashboard));
-        await part('a farm', () => judgeFarm(browser, dashboard));
-        await part('500 workers on a phone', () => judgePhone(browser, dashboard));
-        await part('reasons', () => judgeReason(browser, dashboard));
-        const watched = await WatchedPage.open(browser, dashboard.url);
-        await part('figures', () => judgeRows(watched, dashboard));
-        watched.judgeQuiet('everything');
-    } finally {
-        await browser.close();
-    }
-});
+export async function judgeOwner(scene, watched, browser) {
+    await part('a miner that is gone', () => judgeGone(browser, scene));
+    await part('the workers of a farm', () => judgeCounts(browser, scene));
+    await part('reasons', () => judgeReason(browser, scene));
+    await part('figures', () => judgeRows(watched, scene));
+}

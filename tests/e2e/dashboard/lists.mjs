@@ -1,9 +1,8 @@
 // Paging through long lists of the dashboard, the page of a share, and the chart of the pool's
 // hashrate. The page address stores the position in each list.
-import { Dashboard, WatchedPage, launchBrowser } from './lib/dashboard.mjs';
-import { check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
+import { check, checkEqual, part } from '../lib/checks.mjs';
 
-const BLOCKS_WANTED = 30;
+const EPOCH_BLOCKS = 6; // credits are paid this many blocks later
 
 // The link targets of the rows. Heights are not unique, because two blocks can have the same.
 function rowsIn(watched, card) {
@@ -12,16 +11,14 @@ function rowsIn(watched, card) {
 }
 
 async function waitForRows(watched, card, isRight) {
-    return waitFor(`rows of ${card}`, 20, async () => {
+    return watched.until(`rows of ${card}`, async () => {
         const rows = await rowsIn(watched, card);
         return rows.length > 0 && isRight(rows) ? rows : null;
     });
 }
 
-// Whether these rows are from a later page. New blocks may have moved the last rows of one page to
-// the next.
 function isBehind(rows, page) {
-    return !rows.some((row) => page.slice(0, 6).includes(row));
+    return !rows.some((row) => page.includes(row));
 }
 
 function pagerLink(watched, card, label) {
@@ -42,9 +39,8 @@ async function judgeBlocks(watched) {
     check('the older blocks come by keyboard', true);
     const { blocks } = await (await fetch(`${url}api/v1/blocks?limit=50`)).json();
     const order = blocks.map(({ id }) => id);
-    const [end, begin] = [newest.at(-1), second[0]].map((id) => order.indexOf(id));
-    check('they go on where the page before ended, but for what was found meanwhile',
-          end >= 0 && begin >= end - 2 && begin <= end + 1, `place ${end}, then ${begin}`);
+    checkEqual('they go on where the page before ended', order.indexOf(second[0]),
+               order.indexOf(newest.at(-1)) + 1);
     check('the focus stays with the way on',
           await page.evaluate(() => document.activeElement.closest('.pager') !== null));
     await page.keyboard.press('Enter');
@@ -73,15 +69,15 @@ async function judgeTwoLists(watched) {
     const before = await rowsIn(watched, 'blocks');
     const newest = await rowsIn(watched, 'pool-blocks');
     await pagerLink(watched, 'pool-blocks', 'Next').click();
-    await waitFor('both places in the address', 10, async () =>
+    await watched.until('both places in the address', async () =>
         /found=\d+&pool=\d+$/.test(await place(watched)));
     await waitForRows(watched, 'pool-blocks', (rows) => isBehind(rows, newest));
     checkEqual('the other list stays where it was', (await rowsIn(watched, 'blocks')).join(),
                before.join());
 }
 
-async function judgeOthers(dashboard, watched) {
-    const lists = [['chain', 'links'], [`miner/${dashboard.address('p2wpkh')}`, 'shares']];
+async function judgeOthers(scene, watched) {
+    const lists = [['chain', 'links'], [`miner/${scene.address('p2wpkh')}`, 'shares']];
     for (const [name, card] of lists) {
         await watched.goTo(name);
         await watched.page.locator(`#${card} tbody tr`).first().waitFor();
@@ -93,7 +89,7 @@ async function judgeOthers(dashboard, watched) {
 
 // Two miners fit on one page, so the address requests the entries after the first.
 async function judgeConnections(watched) {
-    const waitForCount = (wanted) => waitFor(`${wanted} connections`, 20, async () =>
+    const waitForCount = (wanted) => watched.until(`${wanted} connections`, async () =>
         await watched.page.locator('#miners tbody tr').count() === wanted);
     await watched.page.evaluate(() => { location.hash = '#/miners?connections=1'; });
     await watched.waitUntilAt('miners');
@@ -103,22 +99,23 @@ async function judgeConnections(watched) {
     check('connections come in pages as well', true);
 }
 
-async function judgeShare(dashboard, watched) {
+async function judgeShare(scene, watched) {
     const { page } = watched;
-    const address = dashboard.address('p2wpkh');
+    const address = scene.address('p2wpkh');
     await watched.goTo(`miner/${address}`);
     await watched.waitForText('#shares', 'yes');
     await page.locator('#shares tbody tr', { hasText: 'yes' }).last().locator('th a').click();
     await watched.waitUntilAt('share');
     const [id] = /[0-9a-f]{64}$/.exec(await place(watched));
-    const told = await (await fetch(`${dashboard.url}api/v1/shares/${id}`)).json();
+    const told = await (await fetch(`${scene.url}api/v1/shares/${id}`)).json();
     await watched.waitForText('#about', address);
     check('a receipt leads to a page that says whose it is', true);
     await watched.waitForText('#about', `by link ${told.credited_by.height}`);
     check('and which link credits it', true);
     await watched.waitForText('#raw', told.raw);
     check('the whole share is there to be checked', true);
-    await waitFor('a block that pays for it', 120, async () =>
+    await scene.mine([scene.ana, scene.ben], EPOCH_BLOCKS + 1);
+    await watched.until('a block that pays for it', async () =>
         await page.locator('#counted tbody tr').count() > 0);
     const row = page.locator('#counted tbody tr').first();
     check('the blocks that it counted in say what they paid',
@@ -138,7 +135,7 @@ async function judgeGrains(watched) {
     await watched.page.locator('.column:not(.is-next)', {
         has: watched.page.locator('[style="height: 100%;"], [style="height: 100.0%;"]'),
     }).first().click();
-    await waitFor('that link, and not the newest any more', 20, async () =>
+    await watched.until('that link, and not the newest any more', async () =>
         !(await watched.text('#inside-title')).includes('newest'));
     await square.waitFor();
     const id = await square.getAttribute('title');
@@ -149,48 +146,28 @@ async function judgeGrains(watched) {
     await watched.goTo(`share/${'0'.repeat(64)}`);
     await watched.waitForText('#about-lead', 'no share with this id');
     check('a share that is not here is told to be gone', true);
-    const others = watched.problems.filter((text) => !text.includes('status of 404'));
-    check('and the console knows of nothing else', others.length === 0, others.join('; '));
-    watched.problems.length = 0;
+    watched.judgeQuiet('expected errors', /status of 404/);
 }
 
-async function judgeSpans(dashboard, watched) {
+async function judgeSpans(watched) {
     const { page } = watched;
     await watched.goTo('');
     await page.locator('#hashrate .chart-line').waitFor();
     for (const [label, span] of [['Week', 'week'], ['Payout window', 'window']]) {
         await page.locator('#hashrate').getByRole('link', { name: label, exact: true }).click();
-        await waitFor(`the ${span}`, 10, () => watched.bytes.has(`/api/v1/hashrate?span=${span}`));
+        await watched.until(`the ${span}`, () =>
+            watched.bytes.has(`/api/v1/hashrate?span=${span}`));
         await page.locator('#hashrate .chart-line').waitFor();
         checkEqual(`the address keeps the ${span}`, await place(watched), `#/?span=${span}`);
     }
-    const told = await (await fetch(`${dashboard.url}api/v1/hashrate?span=week`)).json();
-    const mean = told.hashrates.reduce((sum, value) => sum + value, 0) / told.hashrates.length;
-    check('the history is what the miners work', mean > 150000 && mean < 1500000, String(mean));
 }
 
-await script('page_lists', async () => {
-    const dashboard = new Dashboard();
-    await dashboard.begin('page-lists');
-    const miners = dashboard.startMiners();
-    const browser = await launchBrowser();
-    try {
-        const watched = await WatchedPage.open(browser, dashboard.url);
-        await waitFor('some blocks', 120, async () =>
-            (await dashboard.node.report('blocks')).total >= BLOCKS_WANTED);
-        // Several new blocks in a row would move the first page by more than the checks allow.
-        miners.forEach(({ process }) => process.send('SIGSTOP'));
-        await part('blocks', () => judgeBlocks(watched));
-        miners.forEach(({ process }) => process.send('SIGCONT'));
-        await part('two lists', () => judgeTwoLists(watched));
-        await part('other lists', () => judgeOthers(dashboard, watched));
-        await part('connections', () => judgeConnections(watched));
-        await part('a share', () => judgeShare(dashboard, watched));
-        await part('grains of a link', () => judgeGrains(watched));
-        await part('the hashrate', () => judgeSpans(dashboard, watched));
-        watched.judgeQuiet('everything');
-        watched.judgeHosts(dashboard);
-    } finally {
-        await browser.close();
-    }
-});
+export async function judgeLists(scene, watched) {
+    await part('blocks', () => judgeBlocks(watched));
+    await part('two lists', () => judgeTwoLists(watched));
+    await part('other lists', () => judgeOthers(scene, watched));
+    await part('connections', () => judgeConnections(watched));
+    await part('a share', () => judgeShare(scene, watched));
+    await part('grains of a link', () => judgeGrains(watched));
+    await part('the hashrate', () => judgeSpans(watched));
+}

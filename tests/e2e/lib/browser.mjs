@@ -1,100 +1,39 @@
-// The dashboard under test: a node whose miners find about one block per second, and a page in
-// headless Chromium with checks for errors, layout and foreign requests.
+// A page in headless Chromium, with checks for errors, layout and foreign requests.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { chromium } from 'playwright-core';
-import { Devchain } from './daemons.mjs';
-import { CpuMiner } from './miner.mjs';
-import { Node, newPool } from './shoal.mjs';
-import { addressOf } from './addresses.mjs';
-import { folder, freePort } from './processes.mjs';
-import { check, waitFor } from './checks.mjs';
-
-export { httpAnswer } from './http.mjs';
+import { WAIT_S, check, waitFor } from './checks.mjs';
 
 const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium';
 const CHROMIUM_FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
     '--disable-background-networking', '--disable-component-update', '--disable-sync'];
-const HASHRATE = 300000; // of each miner
-const SCRYPT_HASHRATE = 300; // of all miners together
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+const SKIP_MS = 5000; // the longest rest between two requests for a document: node/web/documents.js
+const SKIP_EVERY_MS = 400;
 
 export const PAGES = ['', 'miners', 'blocks', 'chain', 'peers', 'standings', 'settings'];
 
-export function launchBrowser(flags = []) {
-    return chromium.launch({ executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS, ...flags] });
-}
-
-export class Dashboard {
-    // options: flags of the node. spacing: seconds between blocks at 1 MH/s.
-    async begin(name, options = {}, spacing = 1) {
-        const coin = ['--hashrate', '1M', '--spacing', spacing, '--data', folder(`${name}-coin`)];
-        this.name = name;
-        this.daemon = await Devchain.make(`${name}-devchain`, coin);
-        await this.daemon.start();
-        this.pool = await newPool(`${name}-pool`, {
-            chain: 'devchain', daemon: this.daemon.url, 'link-spacing': 1, 'half-life': 60,
-            'easiest-bits': '1e200000', 'grains-per-link': 10 });
-        await this.startNode(this.pool, options);
-    }
-
-    async startNode(pool, options) {
-        this.port = await freePort();
-        this.node = await Node.make(`${this.name}-node`, pool, [this.daemon.url],
-                                    { 'http-listen': `127.0.0.1:${this.port}`, ...options });
-        await this.node.start();
-        this.url = `http://127.0.0.1:${this.port}/`;
-    }
-
-    address(kind) {
-        return addressOf('devchain', kind, 'shoal page').address;
-    }
-
-    startMiner(name, kind) {
-        return new CpuMiner(`${this.name}-miner-${name}`, this.node.port,
-                            [`${this.address(kind)}.${name}`], HASHRATE);
-    }
-
-    startMiners() {
-        return [this.startMiner('ana', 'p2wpkh'), this.startMiner('ben', 'p2tr')];
+/** Runs `use` with a browser that resolves no names.
+ *  @param {Record<string, string>} hosts exceptions: addresses by name */
+export async function withBrowser(use, hosts = {}) {
+    const rules = [...Object.entries(hosts).map(([name, address]) => `MAP ${name} ${address}`),
+                   'MAP * ~NOTFOUND', ...['127.0.0.1', ...new Set(Object.values(hosts))]
+                       .map((address) => `EXCLUDE ${address}`)];
+    const browser = await chromium.launch({
+        executablePath: CHROMIUM, args: [...CHROMIUM_FLAGS, `--host-resolver-rules=${rules}`] });
+    try {
+        await use(browser);
+    } finally {
+        await browser.close();
     }
 }
 
-// A pool with an auxiliary chain: devchain-aux stands for Dogecoin. Ana and Ben have addresses
-// there, Cleo gives these coins up.
-export class MergedDashboard extends Dashboard {
-    async begin(name, hasAuxDaemon = true) {
-        this.name = name;
-        const rate = ['--hashrate', SCRYPT_HASHRATE, '--spacing', 2];
-        this.daemon = await Devchain.make(`${name}-devchain`, ['--scrypt', ...rate]);
-        this.auxDaemon = await Devchain.make(`${name}-aux`, ['--aux', ...rate]);
-        await Promise.all([this.daemon.start(), this.auxDaemon.start()]);
-        const pool = await newPool(`${name}-pool`, {
-            chain: 'devchain-scrypt', 'aux-chain': 'devchain-aux', daemon: this.daemon.url,
-            'link-spacing': 1, 'half-life': 60, 'easiest-bits': '2000a3d7',
-            'grains-per-link': 10 });
-        await this.startNode(pool, hasAuxDaemon ? { 'aux-daemon': this.auxDaemon.url } : {});
-    }
-
-    address(kind) {
-        return addressOf('devchain-scrypt', kind, 'shoal page').address;
-    }
-
-    auxAddress(name) {
-        return addressOf('devchain', 'p2pkh', name).address; // of the same form
-    }
-
-    startMiner(name, kind, doge) {
-        return new CpuMiner(`${this.name}-miner-${name}`, this.node.port,
-                            [`${this.address(kind)}.${name}`], SCRYPT_HASHRATE / 3,
-                            ['--scrypt', '--password', `doge=${doge}`]);
-    }
-
-    startMiners() {
-        this.startMiner('ana', 'p2wpkh', this.auxAddress('ana'));
-        this.startMiner('ben', 'p2tr', this.auxAddress('ben'));
-        this.startMiner('cleo', 'p2pkh', 'none');
-    }
+// Runs in the page. Timers keep their pace, so that no request times out by a skip.
+function installClock() {
+    const real = performance.now.bind(performance);
+    let skipped = 0;
+    performance.now = () => real() + skipped;
+    globalThis.skipTime = (ms) => { skipped += ms; };
 }
 
 export class WatchedPage {
@@ -104,6 +43,8 @@ export class WatchedPage {
         const { route, ...contextOptions } = options;
         watched.url = url;
         watched.context = await browser.newContext(contextOptions);
+        watched.context.setDefaultTimeout(WAIT_S * 1000);
+        await watched.context.addInitScript(installClock);
         watched.page = await watched.context.newPage();
         watched.problems = []; // console errors, warnings and exceptions
         watched.hosts = new Set();
@@ -113,6 +54,24 @@ export class WatchedPage {
             await watched.page.route(...route);
         await watched.page.goto(url);
         return watched;
+    }
+
+    /** A page whose documents are changed on their way from the node.
+     *  @param {(document: any) => void} change */
+    static openChanged(browser, url, change) {
+        return WatchedPage.open(browser, url, { route: ['**/api/v1/**', async (routed) => {
+            if (routed.request().resourceType() === 'eventsource')
+                return routed.continue();
+            const response = await routed.fetch();
+            const json = await response.json();
+            change(json);
+            return routed.fulfill({ response, json });
+        }] });
+    }
+
+    async close() {
+        await this.page.unrouteAll({ behavior: 'ignoreErrors' }); // the page keeps sending requests
+        await this.context.close();
     }
 
     listen() {
@@ -146,22 +105,41 @@ export class WatchedPage {
     waitUntilAt(name) {
         const [section, , worker] = name.split('/');
         const page = worker === undefined ? section : 'worker';
-        return this.page.locator(`.page.is-filled[data-page="${page}"]`)
-            .waitFor({ timeout: 20000 });
+        return this.page.locator(`.page.is-filled[data-page="${page}"]`).waitFor();
     }
 
     text(selector) {
         return this.page.locator(selector).innerText();
     }
 
-    waitForText(selector, wanted, secondsMax = 20) {
-        return waitFor(`"${wanted}" in ${selector}`, secondsMax, async () =>
-            (await this.text(selector)).includes(wanted));
+    // Waits for a condition, and advances the page's clock meanwhile.
+    until(what, condition) {
+        let skippedAt = 0;
+        return waitFor(what, WAIT_S, async () => {
+            const value = await condition();
+            if (!value && Date.now() - skippedAt >= SKIP_EVERY_MS) {
+                skippedAt = Date.now();
+                await this.page.evaluate((ms) => globalThis.skipTime(ms), SKIP_MS);
+            }
+            return value;
+        });
     }
 
-    // Opens a page and checks that nothing overflows, and that no word or number is broken.
-    async judgeLayout(name, what) {
-        await this.goTo(name);
+    waitForText(selector, wanted) {
+        return this.until(`"${wanted}" in ${selector}`, async () =>
+            (await this.page.locator(selector).allInnerTexts()).join('\n').includes(wanted));
+    }
+
+    // Resizes the window, and waits until the charts are drawn again.
+    async resize(width) {
+        await this.page.setViewportSize({ width, height: 800 });
+        await this.page.evaluate(() => new Promise((done) => {
+            requestAnimationFrame(() => requestAnimationFrame(done));
+        }));
+    }
+
+    // Checks that nothing overflows, and that no word or number is broken.
+    async judgeLayout(what) {
         const wide = await this.tooWide();
         check(`${what}: nothing sticks out`, wide.length === 0, wide.slice(0, 5).join(' '));
         const squeezed = await this.squeezed();
@@ -216,17 +194,20 @@ export class WatchedPage {
         });
     }
 
-    async axeFindings() {
-        await this.page.evaluate(AXE);
-        const { violations } = await this.page.evaluate(() => globalThis.axe.run());
-        return violations.map(({ id, impact, nodes }) =>
-            `${impact} ${id}: ${nodes.slice(0, 2).map(({ target }) => target).join(' ')}`);
+    async judgeAccess(what) {
+        if (!await this.page.evaluate(() => 'axe' in globalThis))
+            await this.page.evaluate(AXE);
+        const findings = await this.page.evaluate(async () =>
+            (await globalThis.axe.run({ resultTypes: ['violations'] })).violations
+                .map(({ id, impact, nodes }) =>
+                    `${impact} ${id}: ${nodes.slice(0, 2).map(({ target }) => target).join(' ')}`));
+        check(`${what}: axe finds nothing`, findings.length === 0, findings.join('; '));
     }
 
-    judgeQuiet(what) {
-        check(`nothing on the console, nothing broken: ${what}`, this.problems.length === 0,
-              this.problems.join('; '));
-        this.problems.length = 0;
+    // expected: a pattern of the messages that the script has caused
+    judgeQuiet(what, expected = null) {
+        const others = this.problems.splice(0).filter((text) => !expected?.test(text));
+        check(`${what}: no error on the console`, others.length === 0, others.join('; '));
     }
 
     // Checks that all requests went to the node.

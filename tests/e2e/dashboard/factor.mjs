@@ -1,8 +1,8 @@
 // Two-factor authentication in the browser: creates a secret, turns it on with a code, signs in
 // with a new code each time, and turns it off.
-import { Dashboard, WatchedPage, launchBrowser } from './lib/dashboard.mjs';
-import { shoalWithInput, totpCode } from './lib/api_client.mjs';
-import { check, part, script } from './lib/checks.mjs';
+import { shoalWithInput, totpCode } from '../lib/api_client.mjs';
+import { WatchedPage } from '../lib/browser.mjs';
+import { check } from '../lib/checks.mjs';
 
 const PASSWORD = 'a long enough password';
 const STEP_S = 30;
@@ -54,7 +54,7 @@ async function enrol(watched) {
 }
 
 // Returns a used code.
-async function judgeFactor(watched) {
+async function turnOn(watched) {
     await signIn(watched);
     await watched.waitForText('#session', 'Signed in as');
     const { secret, first } = await enrol(watched);
@@ -79,22 +79,14 @@ async function judgeRemoval(watched) {
     check('once it is removed the password is enough', true);
 }
 
-await script('page_factor', async () => {
-    const dashboard = new Dashboard();
-    await dashboard.begin('page-factor');
+export async function judgeFactor({ node, url }, watched, browser) {
     const made = shoalWithInput(`${PASSWORD}\n`, 'account', 'add', 'ada', '--role', 'admin',
-                                '--data', dashboard.node.data);
+                                '--data', node.data);
     check('an account is made', made.code === 0, made.error);
-    const browser = await launchBrowser();
-    try {
-        const watched = await WatchedPage.open(browser, dashboard.url);
-        const other = await WatchedPage.open(browser, dashboard.url);
-        const code = await judgeFactor(watched);
-        await part('somebody else', () => judgeRefused(other, 'the same code once more', code));
-        await part('without it again', () => judgeRemoval(watched));
-        const others = watched.problems.filter((text) => !/status of 40[01]/.test(text));
-        check('the console knows of nothing else', others.length === 0, others.join('; '));
-    } finally {
-        await browser.close();
-    }
-});
+    const code = await turnOn(watched);
+    const other = await WatchedPage.open(browser, url);
+    await judgeRefused(other, 'the same code once more', code);
+    await other.close();
+    await judgeRemoval(watched);
+    watched.judgeQuiet('wrong codes', /status of 40[01]/);
+}

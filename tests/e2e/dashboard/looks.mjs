@@ -1,0 +1,24 @@
+// Every page from phones to wide windows: nothing overflows, and axe reports no problem in the
+// light and the dark theme.
+import { PAGES } from '../lib/browser.mjs';
+
+const WIDTHS = [320, 360, 768, 1280];
+const THEMES = { 360: 'dark', 1280: 'light' }; // for axe, by width
+
+export async function judgeLooks(scene, watched) {
+    const { blocks } = await scene.node.ask('blocks');
+    const { links } = await scene.node.ask('links');
+    const owner = `miner/${scene.address('p2wpkh')}`;
+    for (const name of [...PAGES, owner, `${owner}/ana`, owner.replace('miner', 'payments'),
+                        `block/${blocks[0].id}`, `share/${links.at(-1).id}`]) {
+        await watched.goTo(name);
+        for (const width of WIDTHS) {
+            const colorScheme = THEMES[width];
+            await watched.page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+            await watched.resize(width);
+            await watched.judgeLayout(`“${name}”, ${width} pixels`);
+            if (colorScheme !== undefined)
+                await watched.judgeAccess(`“${name}”, ${width} pixels, ${colorScheme}`);
+        }
+    }
+}

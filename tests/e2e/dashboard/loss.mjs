@@ -1,0 +1,66 @@
+// The dashboard while the coin daemon or the node is down, and after they return.
+import { check, checkEqual } from '../lib/checks.mjs';
+import { httpAnswer } from '../lib/http.mjs';
+
+// No page shows a green status below a red alarm.
+async function judgePages(scene, watched) {
+    const tone = () => watched.page.locator('#verdict').getAttribute('data-tone');
+    await watched.goTo(`miner/${scene.address('p2wpkh')}`);
+    checkEqual('the page of a miner is not green under an alarm', await tone(), 'bad');
+    await watched.goTo('');
+    checkEqual('nor is the overview', await tone(), 'bad');
+}
+
+async function judgeConnect(watched) {
+    for (const name of ['', 'miners']) {
+        await watched.goTo(name);
+        check(`“${name}” does not tell how to connect while miners are sent away`,
+              !await watched.page.locator('#connect').isVisible());
+    }
+    await watched.goTo('');
+}
+
+async function loseDaemon(scene, watched) {
+    const { daemon } = scene;
+    await daemon.process.kill();
+    // The first alarm can be about a request that the kill interrupted.
+    await watched.until('an alarm with the daemon and what to do', async () => {
+        const alarm = await watched.text('#alarms');
+        return ['daemon', daemon.url, 'start'].every((words) => alarm.includes(words));
+    });
+    check('the title of the tab names the daemon too',
+          (await watched.page.title()).includes('daemon'));
+    await judgePages(scene, watched);
+    await watched.judgeAccess('the alarm');
+    watched.judgeQuiet('the loss of a daemon');
+}
+
+// The node returns before the daemon, and so without work for its miners.
+async function loseNode({ node, port }, watched) {
+    await node.process.kill();
+    await watched.waitForText('#alarms', 'Connection lost');
+    checkEqual('the page says that it is not live', await watched.text('#live'), 'Connection lost');
+    node.launch();
+    await watched.waitForText('#live', 'Live');
+    await watched.waitForText('#alarms', 'Miners are not served');
+    check('the sentence on top says it as well',
+          (await watched.text('#verdict')).includes('not served'));
+    await judgeConnect(watched);
+    const ready = await httpAnswer(port, '/readyz');
+    check('/readyz is a 503 with the reason',
+          ready.status === 503 && ready.body.includes('no work'), ready.body);
+}
+
+export async function judgeLoss(scene, watched) {
+    await watched.page.evaluate(() => { globalThis.isSamePage = true; });
+    await loseDaemon(scene, watched);
+    await loseNode(scene, watched);
+    await scene.daemon.start();
+    await scene.node.waitForJob();
+    await scene.mine([scene.ana, scene.ben], 1);
+    await watched.until('the alarms to go', async () => await watched.text('#alarms') === '');
+    await watched.waitForText('#verdict', 'Working');
+    check('the page goes on without a reload',
+          await watched.page.evaluate(() => globalThis.isSamePage === true));
+    watched.judgeQuiet('the loss of the node', /net::ERR_/);
+}

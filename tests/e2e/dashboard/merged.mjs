@@ -1,0 +1,103 @@
+// The dashboard of a pool that pays two coins: both are on every page about money, in one line also
+// on phones; each miner sees its auxiliary addresses, or what to do without one.
+import { readFileSync } from 'node:fs';
+import { WatchedPage } from '../lib/browser.mjs';
+import { check, part } from '../lib/checks.mjs';
+import { MergedScene } from '../lib/devchain_scene.mjs';
+import { shoal } from '../lib/shoal.mjs';
+
+const BLOCKS = 10; // the last ones pay a window
+const WIDTHS = [320, 768, 1280];
+
+async function judgeWords(watched, scene) {
+    await watched.goTo('');
+    await watched.waitForText('#payouts', 'cleo');
+    await watched.until('the payouts of the second coin to name the miners', async () => {
+        const text = await watched.text('#aux-payouts');
+        return text.includes('ana') && text.includes('ben');
+    });
+    const payouts = await watched.text('#aux-payouts');
+    check('the second coin does not pay the miner that gave it up', !payouts.includes('cleo'),
+          payouts);
+    await watched.waitForText('#aux-blocks', 'spendable in');
+    await watched.waitForText('#activity', 'of the auxiliary chain');
+    check('the latest events name blocks of the auxiliary chain', true);
+    await watched.goTo(`miner/${scene.address('p2wpkh')}`);
+    await watched.waitForText('#aux', scene.auxAddress('ana').slice(-6));
+    check('a miner sees its auxiliary address', true);
+    await watched.goTo(`miner/${scene.address('p2pkh')}`);
+    await watched.waitForText('#aux', 'put doge=ADDRESS into the password of your miner');
+    check('a miner without one sees what to do', true);
+}
+
+// The payments of an auxiliary address, and the file that the browser saves.
+async function judgePayments(watched, scene) {
+    const address = scene.auxAddress('ana');
+    await watched.goTo(`payments/${address}?coin=aux`);
+    await watched.waitForText('#payments', 'in the chain');
+    const { page } = watched;
+    const [file] = await Promise.all([page.waitForEvent('download'),
+                                      page.click('#payments-file button')]);
+    const text = readFileSync(await file.path(), 'utf8');
+    check('the browser saves the payments as a file', file.suggestedFilename().endsWith('.csv') &&
+          text.split('\r\n')[1].endsWith(address), text.slice(0, 300));
+    await watched.goTo(`payments/${scene.address('p2wpkh')}`);
+    await page.fill('#statement input[name=sum]', '0.1');
+    await page.click('#statement button');
+    await watched.waitForText('#statement', '0.10000000');
+    check('a sum is divided among the workers', true);
+}
+
+async function judgeCommands(scene) {
+    const { data } = scene.node;
+    const payouts = (await shoal('payouts', '--data', data)).out;
+    check('“shoal payouts” lists both coins', payouts.includes('Auxiliary chain:') &&
+        payouts.includes(scene.auxAddress('ana')), payouts);
+    const blocks = (await shoal('blocks', '--data', data)).out;
+    check('“shoal blocks” lists both coins', /Auxiliary chain:\n.*aux coins/.test(blocks), blocks);
+    const miners = (await shoal('miners', '--data', data)).out;
+    check('“shoal miners” shows auxiliary addresses',
+          miners.includes(scene.auxAddress('ben')), miners);
+    const daemons = (await shoal('daemons', '--data', data)).out;
+    check('“shoal daemons” lists those of both chains',
+          /in use[^]* \(auxiliary chain\) +ready, in use/.test(daemons), daemons);
+}
+
+async function judgeNodeWithoutDaemon(scene, watched, rig) {
+    const { node } = scene;
+    await node.process.kill();
+    delete node.flags['aux-daemon'];
+    await node.start();
+    await rig.update();
+    await rig.find((pow) => rig.isGrain(pow));
+    await watched.goTo(`miner/${scene.address('p2wpkh')}`);
+    await watched.waitForText('#aux', 'because it has no daemon of that chain');
+    const advice = await watched.text('#aux');
+    check('a miner is told to use another node, or to ask for a daemon',
+          advice.includes('use another node, or ask its operator to set aux-daemon'), advice);
+}
+
+export async function judgeMerged(browser) {
+    const scene = await MergedScene.begin('merged');
+    const rigs = [await scene.connect('ana', 'p2wpkh', scene.auxAddress('ana')),
+                  await scene.connect('ben', 'p2tr', scene.auxAddress('ben')),
+                  await scene.connect('cleo', 'p2pkh', 'none')];
+    const watched = await WatchedPage.open(browser, scene.url);
+    await watched.waitForText('#live', 'Live');
+    await scene.mine(rigs, BLOCKS);
+    await part('words', () => judgeWords(watched, scene));
+    await part('payments', () => judgePayments(watched, scene));
+    await part('commands', () => judgeCommands(scene));
+    const { aux: { blocks: [block] } } = await scene.node.ask('blocks');
+    for (const name of ['', 'miners', 'blocks', `block/${block.id}`,
+                        `payments/${scene.address('p2wpkh')}`,
+                        ...['p2wpkh', 'p2pkh'].map((kind) => `miner/${scene.address(kind)}`)]) {
+        await watched.goTo(name);
+        for (const width of WIDTHS) {
+            await watched.resize(width);
+            await watched.judgeLayout(`two coins, “${name}”, ${width} pixels`);
+        }
+    }
+    watched.judgeQuiet('two coins');
+    await judgeNodeWithoutDaemon(scene, watched, rigs[0]);
+}
