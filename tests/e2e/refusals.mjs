@@ -110,7 +110,7 @@ async function configuration() {
         chain: 'regtest', 'easiest-bits': '207fffff', 'anchor-header': '00'.repeat(72) +
             'ffff7f2000000000' });
     const good = (key) => Object.entries({ pool: pool.path, daemon: 'http://127.0.0.1:1',
-                                           data: folder('refusals-data') })
+                                           data: folder('refusals-data'), upnp: 0 })
         .filter(([name]) => name !== key).map(([name, value]) => `--${name}=${value}`);
     for (const row of WRONG_VALUES)
         await wrongValues(good, row);
@@ -269,7 +269,7 @@ async function ports() {
     const pool = await newPool('port', { chain: 'devchain', daemon: daemon.url,
                                          'easiest-bits': '207fffff' });
     const good = ['node', '--pool', pool.path, '--data', folder('port-data'), '--daemon',
-                  daemon.url, '--http-listen=', '--first-node', '--log-level=error'];
+                  daemon.url, '--http-listen=', '--first-node', '--log-level=error', '--upnp=0'];
     await refuses('a Stratum port that is in use is refused',
                   [...good, '--peer-listen=', '--stratum-listen', `127.0.0.1:${daemon.port}`],
                   FAILED, [literal(`127.0.0.1:${daemon.port}`), /port is in use/]);

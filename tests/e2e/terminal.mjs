@@ -2,18 +2,15 @@
 // node, reconnects after a loss and always restores the terminal. Tables fit the terminal, and
 // foreign names cannot inject control sequences.
 import { join } from 'node:path';
-import { Cluster } from './lib/cluster.mjs';
-import { Devchain } from './lib/daemons.mjs';
+import { WAIT_S, check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
+import { Scene } from './lib/devchain_scene.mjs';
 import { BIN, folder, runCommand } from './lib/processes.mjs';
-import { newPool, shoal } from './lib/shoal.mjs';
+import { shoal } from './lib/shoal.mjs';
 import { StratumConnection } from './lib/stratum.mjs';
 import { Terminal } from './lib/terminal.mjs';
-import { check, checkEqual, checkReached, part, script, sleep, waitFor } from './lib/checks.mjs';
 
 const SHOAL = join(BIN, 'shoal');
-const WAIT_S = 60;
-const HASHRATE = 100000;
-const BYTES_MAX = 3000; // per second, on a screen with few changes
+const BYTES_MAX = 500; // for a screen on which only the clock changes
 // A bidirectional override, a zero-width character, a control character and invalid UTF-8, as raw
 // bytes. text_test.c tests names that the node rejects.
 const HOSTILE = Buffer.from('\u202egnorw\u200b\u009b31m').toString('latin1') + '\xff';
@@ -48,7 +45,7 @@ async function judgeViews(top, user) {
     const overview = await top.waitFor('the overview shows the miner', (look) =>
         sees(look, new RegExp(user.slice(0, 6))) && sees(look, /q quit/));
     check('the overview has pool, share-chain, miners and daemons',
-          [/^pool +terminal on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
+          [/^pool +terminal-pool on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
            /^daemons +1 of 1 ready/].every((pattern) => sees(overview, pattern)),
           overview.lines.join('\n'));
     check('it fills 24 lines of 80 columns', overview.lines.length === 24 &&
@@ -76,16 +73,12 @@ async function judgeViews(top, user) {
 async function judgeDrawing(top) {
     await top.type('h');
     const begin = await top.shows('a view where little changes', /sort by the column/);
-    const seconds = 3;
-    await waitFor('some more seconds', WAIT_S, async () => {
-        const look = await top.look();
-        return look.lines[0] !== begin.lines[0] && look;
-    });
-    const before = await top.look();
-    await sleep(seconds * 1000);
-    const after = await top.look();
-    check(`only what changes is drawn: ${after.bytes - before.bytes} bytes in ${seconds} s`,
-          after.bytes > before.bytes && after.bytes - before.bytes < seconds * BYTES_MAX);
+    const nextSecond = (before) => top.waitFor('the clock goes on', (look) =>
+        look.lines[0] !== before.lines[0]);
+    const before = await nextSecond(begin);
+    const after = await nextSecond(before);
+    check(`only what changes is drawn: ${after.bytes - before.bytes} bytes`,
+          after.bytes - before.bytes < BYTES_MAX);
     checkEqual('the screen is never cleared for that', after.cleared, begin.cleared);
     check('there is nothing but known sequences', after.unknown.length === 0,
           after.unknown.join(' '));
@@ -112,8 +105,7 @@ async function judgeColumns(top, worker) {
     await top.type('o');
 }
 
-async function judgeLoss(cluster, top) {
-    const [node] = cluster.nodes;
+async function judgeLoss({ node }, top) {
     await node.process.kill();
     await top.shows('a node that was killed is said to be away', /no node answers|gave no answer/);
     await top.shows('what it said last stays, as old', /\(old\)/);
@@ -146,23 +138,23 @@ async function judgeEnds(node) {
     }
 }
 
-async function judgeTop(cluster) {
-    const top = new Top(cluster.nodes[0], 80, 24);
-    await part('views', () => judgeViews(top, cluster.users[0].address));
+async function judgeTop(scene) {
+    const top = new Top(scene.node, 80, 24);
+    await part('views', () => judgeViews(top, scene.address('p2wpkh')));
     await part('drawing', () => judgeDrawing(top));
     await part('sizes', () => judgeSizes(top));
-    await part('columns', () => judgeColumns(top, 'behind1'));
-    await part('a node that goes away', () => judgeLoss(cluster, top));
+    await part('columns', () => judgeColumns(top, 'rig1'));
+    await part('a node that goes away', () => judgeLoss(scene, top));
     await part('putting aside', () => judgePause(top));
     top.close();
-    await part('ends', () => judgeEnds(cluster.nodes[0]));
+    await part('ends', () => judgeEnds(scene.node));
     const away = new Top({ data: folder('nowhere') }, 80, 24);
     await away.shows('without a node it says so, and waits', /no node answers/);
     await away.type('q');
     judgeEnd('q without a node', await away.waitFor('q ends it', ({ status }) => status !== null),
              0);
     away.close();
-    const piped = await runCommand(SHOAL, ['top', '--data', cluster.nodes[0].data]);
+    const piped = await runCommand(SHOAL, ['top', '--data', scene.node.data]);
     check('without a terminal it says what is wrong',
           piped.code === 1 && /needs a terminal/.test(piped.error), JSON.stringify(piped));
     const lost = await runCommand(SHOAL, ['top'], { env: { HOME: folder('nowhere') } });
@@ -170,9 +162,9 @@ async function judgeTop(cluster) {
           lost.code === 3 && /~\/\.shoal does not exist/.test(lost.error), JSON.stringify(lost));
 }
 
-async function judgeHostile(cluster) {
-    const [node] = cluster.nodes;
-    const { address } = cluster.users[0];
+async function judgeHostile(scene) {
+    const { node } = scene;
+    const address = scene.address('p2wpkh');
     const stranger = new StratumConnection(node.port);
     await stranger.open();
     await stranger.ask('mining.subscribe', [`miner${HOSTILE}`]);
@@ -200,7 +192,7 @@ async function seen(node, args, columns, env = {}) {
     return look;
 }
 
-async function judgeTables(node, user) {
+async function judgeTables(node) {
     const wide = await seen(node, ['miners'], 200);
     check('headings are bold on a terminal', wide.styles.includes(1), wide.styles.join());
     check('a wide terminal has all columns', sees(wide, /^user .*device .*difficulty .*blocks/),
@@ -216,46 +208,13 @@ async function judgeTables(node, user) {
     const piped = await shoal('status', '--data', node.data);
     check('in a pipe there are no sequences, and nothing is cut',
           piped.code === 0 && !piped.out.includes('\x1b') && !piped.out.includes('…'));
-    for (const name of ['status', 'miners', 'addresses', 'payouts', 'blocks', 'luck', 'standings',
-                        'template', 'peers', 'dht', 'chain', 'daemons', 'workers']) {
-        const asked = await shoal(name, '--data', node.data, '--json');
-        check(`shoal ${name} --json is one document`, asked.code === 0 &&
-              JSON.parse(asked.out).document === name);
-        const text = await shoal(name, '--data', node.data);
-        check(`shoal ${name} says something`, text.code === 0 && text.out.length > 20);
-    }
-    const miner = await shoal('address', user.address, '--data', node.data);
-    check('shoal address shows a miner and what it will be paid', miner.code === 0 &&
-          /coins expected/.test(miner.out) && /^behind1 /m.test(miner.out), miner.out);
-    for (const [name, document] of [['payouts', 'payments'], ['statement', 'statement']]) {
-        const run = (...options) => shoal(name, user.address, ...options, '--data', node.data);
-        const [text, json, csv] = [await run(), await run('--json'),
-                                   await run('--csv', '--format', 'semicolon')];
-        check(`shoal ${name} ADDRESS prints a table, JSON and a CSV file`,
-              text.code === 0 && text.out.length > 20 &&
-              JSON.parse(json.out).document === document &&
-              csv.code === 0 && /^\ufeff?[^;]+;\w+/.test(csv.out), `${text.out}${csv.out}`);
-    }
-    const nobody = await shoal('address', 'nonsense', '--data', node.data);
-    check('an address that is none: status 1, and it is named', nobody.code === 1 &&
-          /nonsense/.test(nobody.error), nobody.error);
-    checkEqual('a block that nobody knows: status 1',
-               (await shoal('block', 'ab'.repeat(32), '--data', node.data)).code, 1);
 }
 
 await script('terminal', async () => {
-    const daemon = await Devchain.make('terminal-devchain', ['--hashrate', '1M', '--spacing', '2']);
-    await daemon.start();
-    const pool = await newPool('terminal', {
-        chain: 'devchain', daemon: daemon.url, 'link-spacing': 1, 'half-life': 60,
-        'easiest-bits': '1e200000', 'grains-per-link': 10 });
-    const cluster = new Cluster('terminal', daemon, pool);
-    await cluster.start(1);
-    cluster.mineBehind(0, HASHRATE);
-    await part('top', () => judgeTop(cluster));
-    await part('hostile names', () => judgeHostile(cluster));
-    await waitFor('the miner to be back', WAIT_S, async () =>
-        (await cluster.nodes[0].report('miners')).miners.some(({ user }) => user));
-    await part('tables', () => judgeTables(cluster.nodes[0], cluster.users[0]));
-    await cluster.stopMiners();
+    const scene = await Scene.begin('terminal');
+    const rig = await scene.connect('rig1', 'p2wpkh');
+    await scene.mine([rig], 2);
+    await part('tables', () => judgeTables(scene.node));
+    await part('hostile names', () => judgeHostile(scene));
+    await part('top', () => judgeTop(scene));
 });

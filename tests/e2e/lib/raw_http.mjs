@@ -14,6 +14,7 @@ export class RawConnection {
         raw.isClosed = false;
         raw.waiting = [];
         raw.socket = place.tls ? connectTls(options) : connect(options);
+        raw.socket.setNoDelay(true);
         raw.socket.on('data', (data) => raw.take(data));
         raw.socket.on('error', () => {});
         raw.socket.on('close', () => { raw.isClosed = true; raw.take(Buffer.alloc(0)); });

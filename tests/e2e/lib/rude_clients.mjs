@@ -1,11 +1,11 @@
 // Many HTTP clients that disconnect at random moments, together with some well-behaved ones that
 // expect an answer to each request.
 import { RawConnection } from './raw_http.mjs';
-import { sleep } from './checks.mjs';
+import { WAIT_S, sleep } from './checks.mjs';
 
 const RUDE = 16;
 const POLITE = 4;
-const ANSWER_S_MAX = 5;
+const ANSWERS_MIN = 100;
 // Rude connections during one polite request. The server has room for 256; beyond that it closes
 // the longest idle one, which can be a polite one if the server has had no processor for a while.
 const AHEAD_MAX = 100;
@@ -48,8 +48,8 @@ function lastWords(random) {
     ]);
 }
 
-async function beRude(place, random, until, told) {
-    while (Date.now() < until) {
+async function beRude(place, random, count, told) {
+    while (told.connections < count) {
         if ([...told.askedAt.values()].some((then) => told.connections - then >= AHEAD_MAX)) {
             await sleep(5);
             continue;
@@ -68,15 +68,15 @@ async function beRude(place, random, until, told) {
     }
 }
 
-async function bePolite(place, random, until, told) {
+async function bePolite(place, random, count, told) {
     const etags = new Map();
     const raw = await RawConnection.open(place);
-    while (Date.now() < until) {
+    while (told.connections < count || told.answers < ANSWERS_MIN) {
         const path = pick(random, PATHS);
         const known = random() < 0.7 ? etags.get(path) : undefined;
         told.askedAt.set(raw, told.connections);
         raw.write(get(path, known === undefined ? '' : `If-None-Match: ${known}\r\n`));
-        const answer = await raw.answer(false, ANSWER_S_MAX).catch(() => null);
+        const answer = await raw.answer(false, WAIT_S).catch(() => null);
         if (answer === null) {
             told.lost.push(path);
             break;
@@ -89,13 +89,12 @@ async function bePolite(place, random, until, told) {
     raw.close();
 }
 
-// place: { port, tls }. Resolves to { connections, answers, notModified, lost }: of the rude, of
-// the polite, and the paths of questions that had no answer.
-export async function crowd(place, seconds, seed) {
+// place: { port, tls }. count: of the rude connections. Resolves to { answers, notModified, lost }
+// of the polite ones; lost has the paths of requests without an answer.
+export async function crowd(place, count, seed) {
     const told = { connections: 0, answers: 0, notModified: 0, lost: [], askedAt: new Map() };
-    const until = Date.now() + seconds * 1000;
     const all = Array.from({ length: RUDE + POLITE }, (_, i) =>
-        (i < RUDE ? beRude : bePolite)(place, makeRandom(seed * 100 + i), until, told));
+        (i < RUDE ? beRude : bePolite)(place, makeRandom(seed * 100 + i), count, told));
     await Promise.all(all);
     return told;
 }

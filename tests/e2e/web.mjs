@@ -1,0 +1,13 @@
+// The node's HTTP server with real clients. The parts are in web/.
+import { part, script } from './lib/checks.mjs';
+import { Scene } from './lib/devchain_scene.mjs';
+import { judgeFiles, judgeMonitoring, startMonitoring } from './web/prometheus.mjs';
+import { judgeServer } from './web/server.mjs';
+
+await script('web', async () => {
+    const scene = await Scene.begin('web', { 'log-level': 'info' });
+    const monitoring = await startMonitoring(scene); // its first scrape comes some seconds later
+    await part('the files for Prometheus', judgeFiles);
+    await judgeServer(scene);
+    await judgeMonitoring(scene, monitoring);
+});
