@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/routing/customer.h"
+#include "node/base/backoff.h"
 #include "node/base/memory.h"
 
 #define NAMES_MAX       4096
@@ -144,11 +145,7 @@ static bool address_wrong(struct lockout *lockout, const char *address, struct n
         i >= 0 ? &lockout->addresses[i] : address_take(lockout, address);
     if (now.mono.ms - record->record.last.ms > FORGET_LOCKS_MS)
         record->locks = 0;
-    int64_t lock_s = LOCKOUT_ADDRESS_S;
-    for (unsigned j = 0; j < record->locks && lock_s < LOCKOUT_ADDRESS_MAX_S; j++)
-        lock_s *= 2;
-    if (lock_s > LOCKOUT_ADDRESS_MAX_S)
-        lock_s = LOCKOUT_ADDRESS_MAX_S;
+    int64_t lock_s = backoff_after(record->locks + 1, LOCKOUT_ADDRESS_S, LOCKOUT_ADDRESS_MAX_S);
     bool is_locked = record_wrong(&record->record, lock_s, now);
     record->locks += is_locked ? 1 : 0;
     return is_locked;

@@ -163,18 +163,22 @@ static void on_event(void *context, const struct notify_event *event)
     }
 }
 
+static void report_now(struct notify *notify, const char *kind, struct notify_fact fact)
+{
+    const struct notify_event event = {
+        .kind = kind, .at = now_of(notify).wall, .facts = &fact, .count = 1};
+    if (notify->to_count > 0)
+        on_event(notify, &event);
+}
+
+// Blocks and payments are read from the books instead (watch_money.c), so that a restart neither
+// loses nor repeats one.
 void notify_apply(struct notify *notify, const struct event *event)
 {
-    if (event->kind != EVENT_CHAIN_REPLACED && event->kind != EVENT_DEEP_FORK)
-        return;
-    const struct notify_fact fact = {.links_left = event->links_left};
-    const struct notify_event news = {.kind = event->kind == EVENT_DEEP_FORK ? "deep_fork"
-                                                                             : "chain_replaced",
-                                      .at = now_of(notify).wall,
-                                      .facts = &fact,
-                                      .count = 1};
-    if (notify->to_count > 0)
-        on_event(notify, &news);
+    if (event->kind == EVENT_CHAIN_REPLACED)
+        report_now(notify, "chain_replaced", (struct notify_fact){.links_left = event->links_left});
+    if (event->kind == EVENT_DEEP_FORK)
+        report_now(notify, "deep_fork", (struct notify_fact){.links_left = event->links_left});
 }
 
 static void save_state(struct notify *notify)

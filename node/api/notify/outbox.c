@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/base/codec.h"
 #include "node/base/memory.h"
 
@@ -210,14 +211,6 @@ const struct waiting_message *outbox_take(const struct outbox *outbox, struct ou
     return outbox->items[i];
 }
 
-static int64_t retry_ms(unsigned failures)
-{
-    int64_t wait_ms = RETRY_MS_MIN;
-    for (unsigned i = 1; i < failures && wait_ms < RETRY_MS_MAX; i++)
-        wait_ms *= 2;
-    return wait_ms < RETRY_MS_MAX ? wait_ms : RETRY_MS_MAX;
-}
-
 void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
                      const struct outbox_answer *answer, int64_t wait_ms, struct now now)
 {
@@ -225,7 +218,8 @@ void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
     queue->is_sending = false;
     queue->answer = *answer;
     queue->failures = answer->result == OUTBOX_FAILED ? queue->failures + 1 : 0;
-    int64_t usual_ms = queue->failures > 0 ? retry_ms(queue->failures) : PAUSE_MS;
+    int64_t usual_ms =
+        queue->failures > 0 ? backoff_after(queue->failures, RETRY_MS_MIN, RETRY_MS_MAX) : PAUSE_MS;
     if (wait_ms > OUTBOX_LIFE_MS)
         wait_ms = OUTBOX_LIFE_MS;
     queue->next_at = mono_after(now.mono, wait_ms > 0 ? wait_ms : usual_ms);

@@ -242,6 +242,20 @@ struct json *node_client_get(struct node_client *client, const char *command,
     return node_client_answer(client, error);
 }
 
+static void on_pause_end(void *loop, struct now now)
+{
+    (void)now;
+    net_loop_stop(loop);
+}
+
+void node_client_pause(struct node_client *client, int64_t ms)
+{
+    struct net_timer *timer = net_timer_new(client->loop, on_pause_end, client->loop);
+    net_timer_start(timer, mono_after(net_loop_now(client->loop).mono, ms));
+    net_loop_run(client->loop);
+    net_timer_free(timer);
+}
+
 const struct buffer *node_client_text(const struct node_client *client)
 {
     return &client->answer;

@@ -22,6 +22,8 @@ struct json *node_client_answer(struct node_client *client, char error[CLIENT_ER
 // The same for a request without other members.
 struct json *node_client_get(struct node_client *client, const char *command,
                              char error[CLIENT_ERROR_SIZE]);
+// Waits between two requests.
+void node_client_pause(struct node_client *client, int64_t ms);
 // The text of the last answer, without the newline.
 const struct buffer *node_client_text(const struct node_client *client);
 // Parses an answer. NULL with an error if it is one, or is not JSON.

@@ -1,7 +1,6 @@
 // notify-test: sends a test message to each receiver of notifications and prints its answer.
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"
@@ -94,8 +93,7 @@ static int await_answers(const struct tests *tests)
     buffer_init(&text, SHOWN_MAX);
     for (int i = 0; i < LOOKS_MAX && missing > 0; i++) {
         char error[CLIENT_ERROR_SIZE];
-        const struct timespec wait = {.tv_nsec = LOOK_MS * 1000000L};
-        nanosleep(&wait, NULL);
+        node_client_pause(tests->client, LOOK_MS);
         struct json *json = node_client_get(tests->client, "notifications", error);
         if (json == NULL) {
             buffer_clear(&text);
