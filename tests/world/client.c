@@ -24,7 +24,7 @@ struct client *client_new(struct shoal *shoal, const char *host)
     struct world *world = shoal_world(shoal);
     struct client *client = memory_new(1, sizeof(*client));
     client->world = world;
-    client->loop = host_loop(world_host(world, host));
+    client->loop = host_loop(world_home_host(world, host));
     client->origin = world_text(world, "http://%s:%d", host_ip(shoal_host(shoal)), SHOAL_HTTP_PORT);
     world_at_end(world, free, client);
     return client;

@@ -20,7 +20,7 @@ struct answer {
     struct json_value json; // absent unless the body is JSON
 };
 
-// A visitor on the host of this name.
+// A visitor on the host of this name; a new host has a private address.
 struct client *client_new(struct shoal *shoal, const char *host);
 // A program with a new token of this role: "viewer", "operator" or "admin". Costs no password hash.
 struct client *client_with_role(struct shoal *shoal, const char *role);

@@ -68,6 +68,8 @@ __attribute__((format(printf, 2, 3))) const char *world_text(struct world *world
 // The host of this name; the first call creates it. Resolvers know the name. Each host has an
 // address in a network of its own, and reaches itself at 127.0.0.1 too.
 struct host *world_host(struct world *world, const char *name);
+// The same, but a new host gets a private address.
+struct host *world_home_host(struct world *world, const char *name);
 const char *host_ip(const struct host *host);
 // A new loop on the host. The world runs it and frees it.
 struct net_loop *host_loop(struct host *host);

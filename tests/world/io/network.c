@@ -19,7 +19,7 @@ static struct host *find_host(const char *name)
     return NULL;
 }
 
-struct host *world_host(struct world *world, const char *name)
+static struct host *find_or_add_host(struct world *world, const char *name, bool is_home)
 {
     struct host *host = find_host(name);
     if (host != NULL)
@@ -28,12 +28,23 @@ struct host *world_host(struct world *world, const char *name)
     size_t number = world->hosts_count++;
     host = &world->hosts[number];
     *host = (struct host){.name = world_text(world, "%s", name),
-                          .ip_text = world_text(world, "%zu.1.1.1", 31 + number),
+                          .ip_text =
+                              world_text(world, is_home ? "10.%zu.1.1" : "%zu.1.1.1", 31 + number),
                           .number = number,
                           .mono_ahead_ms = (int64_t)(number + 1) * HOUR,
                           .last_port = FIRST_SELECTED_PORT};
     ip_parse(host->ip_text, &host->ip);
     return host;
+}
+
+struct host *world_host(struct world *world, const char *name)
+{
+    return find_or_add_host(world, name, false);
+}
+
+struct host *world_home_host(struct world *world, const char *name)
+{
+    return find_or_add_host(world, name, true);
 }
 
 const char *host_ip(const struct host *host)

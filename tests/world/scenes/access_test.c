@@ -1,0 +1,198 @@
+// Sessions, accounts and tokens over HTTP. The rules behind them have unit tests; a password costs
+// a tenth of a second, so these tests check each route once.
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include "node/api/accounts/totp.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+#define PASSWORD "correct horse battery"
+
+// A running node with the admin ada, who is signed in.
+static struct client *begin_as_ada(struct scene *scene)
+{
+    assert_int_equal(mkdir(shoal_data(scene->node), 0700), 0);
+    shoal_run(scene->node, "account add ada --role admin <" PASSWORD); // while no node runs
+    scene_start(scene);
+    struct client *ada = client_new(scene->node, "ada");
+    assert_int_equal(client_sign_in(ada, "ada", PASSWORD, NULL).status, 200);
+    return ada;
+}
+
+static const char *role_of(struct client *client)
+{
+    return text_at(client_read(client, "session"), "role");
+}
+
+static void assert_file_is_private_and_lacks(struct shoal *node, const char *name,
+                                             const char *secret)
+{
+    static char text[65536];
+    struct stat status;
+    FILE *file = fopen(world_text(shoal_world(node), "%s/%s", shoal_data(node), name), "r");
+    assert_non_null(file);
+    size_t size = fread(text, 1, sizeof(text), file);
+    assert_int_equal(fstat(fileno(file), &status), 0);
+    fclose(file);
+    assert_int_equal(status.st_mode & 0777, 0600);
+    assert_in_range(size, 1, sizeof(text) - 1);
+    assert_null(memmem(text, size, secret, strlen(secret)));
+}
+
+WORLD_TEST(session_has_a_strict_cookie_needs_its_csrf_text_and_ends_with_its_streams)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *visitor = client_new(scene.node, "visitor");
+    assert_string_equal(role_of(visitor), "public");
+    assert_int_equal(client_get(visitor, "accounts").status, 401);
+    struct answer session = client_get(ada, "session");
+    assert_string_equal(text_at(session.json, "name"), "ada");
+    assert_string_equal(session.reply.cache_control, "no-store");
+    assert_false(session.reply.has_etag);
+
+    client_set_field(ada, HTTP_CSRF, NULL);
+    assert_int_equal(client_post(ada, "drain", NULL).status, 401);
+    client_set_field(ada, HTTP_CSRF, "00000000000000000000000000000000");
+    assert_int_equal(client_post(ada, "drain", NULL).status, 401);
+    client_set_field(ada, HTTP_CSRF, text_at(session.json, "csrf"));
+    client_set_field(ada, HTTP_CONTENT_TYPE, "text/plain"); // as a form sends it
+    assert_int_equal(client_post(ada, "log-level", "{'level':'debug'}").status, 415);
+    client_set_field(ada, HTTP_CONTENT_TYPE, NULL);
+    assert_true(rig_is_connected(scene.rig));
+
+    struct stream *stream = client_stream(ada, "events");
+    struct answer ended = client_send(ada, HTTP_DELETE, "session", NULL);
+    assert_contains(ended.reply.set_cookie, "=; Path=/; HttpOnly; SameSite=Strict; Max-Age=0");
+    assert_null(strstr(ended.reply.set_cookie, "Secure"));
+    world_until(world, !stream_is_open(stream), 5 * SECOND);
+    assert_int_equal(client_get(ada, "accounts").status, 401); // with the old cookie
+    assert_contains(shoal_run(scene.node, "audit"), "session/end");
+
+    // Behind a proxy that has TLS
+    client_set_field(visitor, HTTP_ORIGIN,
+                     world_text(world, "https://%s:8080", host_ip(shoal_host(scene.node))));
+    assert_contains(client_sign_in(visitor, "ada", PASSWORD, NULL).reply.set_cookie,
+                    "; Path=/; HttpOnly; SameSite=Strict; Max-Age=43200; Secure");
+    assert_file_is_private_and_lacks(scene.node, "accounts.json", PASSWORD);
+    assert_file_is_private_and_lacks(scene.node, "audit.log", PASSWORD);
+}
+
+WORLD_TEST(ten_wrong_passwords_lock_the_address_for_a_minute_and_no_other)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *guesser = client_new(scene.node, "guesser");
+    const char *wrong = client_sign_in(guesser, "ada", "a wrong guess", NULL).text;
+    assert_contains(wrong, "\"status\":401");
+    for (int i = 1; i < 10; i++)
+        assert_string_equal(client_sign_in(guesser, "nobody", "a wrong guess", NULL).text, wrong);
+    struct answer locked = client_sign_in(guesser, "ada", PASSWORD, NULL);
+    assert_int_equal(locked.status, 429);
+    assert_in_range(locked.reply.retry_after_s, 50, 60);
+    assert_int_equal(client_sign_in(client_new(scene.node, "other"), "ada", PASSWORD, NULL).status,
+                     200);
+    assert_contains(client_get(ada, "audit").text, "refused; locked");
+}
+
+static const char *code_in(struct world *world, const char *secret, int64_t steps)
+{
+    uint8_t bytes[TOTP_SECRET_SIZE];
+    char code[TOTP_CODE_SIZE];
+    assert_true(totp_secret_read(secret, bytes));
+    totp_code(bytes, (WORLD_START_S + world_elapsed(world) / SECOND) / TOTP_STEP_S + steps, code);
+    return world_text(world, "%s", code);
+}
+
+WORLD_TEST(second_factor_is_confirmed_asked_for_and_removed)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *again = client_new(scene.node, "again");
+    const char *path = "accounts/ada/totp";
+    const char *secret = text_at(client_post(ada, path, "{}").json, "secret");
+    assert_int_equal(client_post(ada, path, "{'code':'000000'}").status, 400);
+    const char *confirmation = world_text(world, "{'code':'%s'}", code_in(world, secret, 0));
+    assert_int_equal(client_post(ada, path, confirmation).status, 200);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, NULL).status, 401);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, code_in(world, secret, 1)).status, 200);
+    assert_int_equal(client_send(again, HTTP_DELETE, path, NULL).status, 200);
+    assert_int_equal(client_sign_in(again, "ada", PASSWORD, NULL).status, 200);
+}
+
+WORLD_TEST(account_is_added_changes_its_own_password_and_is_removed_with_its_session)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *tom = client_new(scene.node, "tom");
+    struct answer refused =
+        client_post(ada, "accounts", "{'name':'tom','role':'viewer','password':'short'}");
+    assert_int_equal(refused.status, 400);
+    assert_string_equal(text_at(refused.json, "parameter"), "password");
+    const char *account = "{'name':'tom','role':'viewer','password':'" PASSWORD "'}";
+    assert_int_equal(client_post(ada, "accounts", account).status, 200);
+    assert_contains(text_at(client_read(ada, "audit"), "entries.0.what"), "name=tom role=viewer");
+    assert_int_equal(client_post(ada, "accounts", account).status, 409);
+    assert_int_equal(count_at(client_read(ada, "accounts"), "accounts"), 2);
+
+    assert_int_equal(client_sign_in(tom, "tom", PASSWORD, NULL).status, 200);
+    assert_int_equal(client_get(tom, "accounts").status, 403);
+    const char *wrong = "{'old':'not the old one','password':'another password'}";
+    const char *right = "{'old':'" PASSWORD "','password':'another password'}";
+    assert_int_equal(client_send(tom, HTTP_PUT, "accounts/ada/password", right).status, 403);
+    assert_int_equal(client_send(tom, HTTP_PUT, "accounts/tom/password", wrong).status, 403);
+    assert_int_equal(client_send(tom, HTTP_PUT, "accounts/tom/password", right).status, 200);
+    assert_int_equal(client_sign_in(tom, "tom", "another password", NULL).status, 200);
+    assert_int_equal(client_send(ada, HTTP_DELETE, "accounts/tom", NULL).status, 200);
+    assert_string_equal(role_of(tom), "public");
+    assert_int_equal(client_send(ada, HTTP_DELETE, "accounts/ada", NULL).status, 409);
+}
+
+WORLD_TEST(token_has_its_role_until_it_expires_or_is_revoked)
+{
+    struct scene scene = scene_prepare(world);
+    struct client *ada = begin_as_ada(&scene), *viewer = client_new(scene.node, "viewer");
+    struct client *brief = client_new(scene.node, "brief");
+    struct json_value made = client_post(ada, "tokens", "{'label':'Grafana','role':'viewer'}").json;
+    const char *secret = strrchr(text_at(made, "token"), '_') + 1;
+    const char *wish = "{'label':'x','role':'operator','expires_s':60}";
+    client_set_token(viewer, text_at(made, "token"));
+    client_set_token(brief, text_at(client_post(ada, "tokens", wish).json, "token"));
+    assert_string_equal(role_of(viewer), "viewer");
+    assert_int_equal(client_post(viewer, "drain", NULL).status, 403);
+    assert_int_equal(client_post(brief, "tokens", wish).status, 403);
+    assert_int_equal(count_at(client_read(ada, "tokens"), "tokens"), 2);
+    assert_null(strstr(client_get(ada, "tokens").text, secret));
+    assert_file_is_private_and_lacks(scene.node, "accounts.json", secret);
+    world_advance(world, 61 * SECOND);
+    assert_int_equal(client_get(brief, "status").status, 401);
+
+    struct stream *stream = client_stream(viewer, "events");
+    const char *path = world_text(world, "tokens/%s", text_at(made, "id"));
+    assert_int_equal(client_send(ada, HTTP_DELETE, path, NULL).status, 200);
+    world_until(world, !stream_is_open(stream), 5 * SECOND);
+    for (int i = 0; i < 10; i++)
+        assert_int_equal(client_get(viewer, "status").status, 401);
+    struct answer limited = client_get(viewer, "status");
+    assert_int_equal(limited.status, 429);
+    assert_in_range(limited.reply.retry_after_s, 1, 60);
+}
+
+WORLD_TEST(node_stops_while_a_password_waits_for_its_check)
+{
+    struct scene scene = scene_begin(world);
+    const char *body = "{\"name\":\"ada\",\"password\":\"" PASSWORD "\"}";
+    const struct visit_options options = {.method = HTTP_POST,
+                                          .url = "http://127.0.0.1:8080/api/v1/session",
+                                          .fields[HTTP_CONTENT_TYPE] = "application/json",
+                                          .body = body,
+                                          .body_size = strlen(body)};
+    shoal_hold_tasks(scene.node, true);
+    struct visit *visit = visit_begin(host_loop(shoal_host(scene.node)), &options);
+    world_advance(world, SECOND);
+    assert_false(visit_answer(visit)->has_arrived);
+    shoal_stop(scene.node);
+    world_advance(world, SECOND);
+    assert_true(visit_answer(visit)->has_arrived);
+    assert_int_not_equal(visit_answer(visit)->result, HTTP_OK);
+    visit_free(visit);
+    assert_int_equal(shoal_try(scene.node, "drain").status, 3); // actions need a node
+}

@@ -1,0 +1,160 @@
+// What the commands print of a running node into a pipe, and names of workers in all outputs.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/io/net/tcp.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+static void assert_document(struct world *world, const char *json, const char *name)
+{
+    assert_string_equal(text_at(document_parse(world, json, strlen(json)), "document"), name);
+}
+
+WORLD_TEST(each_query_prints_plain_text_or_its_document)
+{
+    static const char *const names[] = {"status", "miners",    "addresses", "payouts", "blocks",
+                                        "luck",   "standings", "template",  "peers",   "dht",
+                                        "chain",  "daemons",   "workers"};
+    struct scene scene = scene_begin(world);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        assert_document(world, shoal_run(scene.node, "%s --json", names[i]), names[i]);
+        const char *text = shoal_run(scene.node, "%s", names[i]);
+        assert_true(strlen(text) > 20 && text[0] != '{');
+        assert_null(strchr(text, '\x1b'));
+        assert_null(strstr(text, "…"));
+    }
+}
+
+WORLD_TEST(queries_of_an_address_show_it_and_unknown_ones_fail)
+{
+    struct scene scene = scene_begin(world);
+    const char *address = rig_address(scene.rig);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, SECOND);
+    assert_contains(shoal_run(scene.node, "address %s", address), "coins expected");
+    assert_contains(shoal_run(scene.node, "address %s", address), "\nrig ");
+    assert_contains(shoal_run(scene.node, "payouts %s", address), "50.000");
+    assert_contains(shoal_run(scene.node, "statement %s", address), "rig ");
+    assert_document(world, shoal_run(scene.node, "payouts %s --json", address), "payments");
+    assert_document(world, shoal_run(scene.node, "statement %s --json", address), "statement");
+    struct command_output nobody = shoal_try(scene.node, "address nonsense");
+    assert_int_equal(nobody.status, 1);
+    assert_contains(nobody.error, "nonsense");
+    assert_int_equal(shoal_try(scene.node, "block %064d", 1).status, 1);
+}
+
+// Two of them differ only in characters outside ASCII.
+static const struct {
+    const char *name;
+    size_t columns; // in a terminal
+} workers[] = {{"矿机一", 6}, {"矿机二", 6}, {"Ферма", 5}, {"Küche", 5}};
+#define WORKERS_COUNT (sizeof(workers) / sizeof(workers[0]))
+
+// The terminal column of the device in the row of worker i.
+static size_t device_column(struct world *world, const char *table, size_t i)
+{
+    const char *begin = world_text(world, "\n%s ", workers[i].name);
+    assert_contains(table, begin);
+    const char *rest = strstr(table, begin) + strlen(begin);
+    return workers[i].columns + (size_t)(strstr(rest, "shoal miner") - rest);
+}
+
+WORLD_TEST(names_in_all_alphabets_are_the_same_everywhere_also_after_a_restart)
+{
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "visitor");
+    struct stream *stream = client_stream(client, "events?kinds=miner_up");
+    const char *ben = owner_address(world, "devchain", "ben");
+    for (size_t i = 0; i < WORKERS_COUNT; i++)
+        rig_submit(rig_start(scene.node, world_text(world, "ben.%s", workers[i].name)),
+                   SHARE_PLAIN);
+    const char *table = shoal_run(scene.node, "address %s", ben);
+    const char *miners = shoal_run(scene.node, "miners");
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    struct answer page = client_get(client, world_text(world, "addresses/%s", ben));
+    assert_int_equal(count_at(page.json, "workers"), WORKERS_COUNT);
+    for (size_t i = 0; i < WORKERS_COUNT; i++) {
+        const char *user = world_text(world, ".%s", workers[i].name);
+        const char *quoted = world_text(world, "\"%s\"", workers[i].name);
+        assert_contains(page.text, quoted);
+        assert_contains(stream_text(stream), quoted);
+        assert_contains(shoal_log(scene.node), user);
+        assert_contains(miners, user);
+        assert_int_equal(device_column(world, table, i), device_column(world, table, 0));
+    }
+}
+
+struct login {
+    const char *lines;
+    char answers[4096];
+};
+
+static void on_connected(void *context, struct net_connection *connection)
+{
+    const struct login *login = context;
+    net_connection_write(connection, login->lines, strlen(login->lines));
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    struct login *login = context;
+    size_t at = strlen(login->answers);
+    (void)connection;
+    snprintf(login->answers + at, sizeof(login->answers) - at, "%.*s", (int)size, data);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)context;
+    (void)connection;
+    (void)reason;
+}
+
+// Signs in with any user name, which a rig cannot. Returns the node's lines, and stays connected.
+static const char *sign_in(struct shoal *node, const char *user)
+{
+    static const struct net_connection_events events = {
+        .connected = on_connected, .received = on_received, .closed = on_closed};
+    struct world *world = shoal_world(node);
+    struct login *login = memory_new(1, sizeof(*login));
+    world_at_end(world, free, login);
+    login->lines = world_text(world,
+                              "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}\n"
+                              "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}\n",
+                              user);
+    const struct net_connect_options to = {.host = host_ip(shoal_host(node)),
+                                           .port = SHOAL_STRATUM_PORT};
+    net_connect(host_loop(world_host(world, "stranger")), &to, &events, login);
+    world_advance(world, SECOND);
+    return login->answers;
+}
+
+WORLD_TEST(refused_user_name_is_explained_to_the_miner_and_the_operator)
+{
+    struct scene scene = scene_begin(world);
+    const char *reason = "an MWEB address cannot be paid";
+    char user[130] = "ltcmweb1";
+    memset(user + 8, 'q', 113);
+    assert_contains(sign_in(scene.node, user), reason);
+    assert_int_equal(shoal_logged(scene.node, reason), 1);
+    assert_contains(shoal_run(scene.node, "miners"), reason);
+}
+
+WORLD_TEST(hostile_name_puts_no_control_character_into_a_table)
+{
+    // A bidirectional override, a zero-width space, a control character and invalid UTF-8
+    static const char *const hostile[] = {"\xe2\x80\xae", "\xe2\x80\x8b", "\xc2\x9b", "\xff"};
+    struct scene scene = scene_begin(world);
+    sign_in(scene.node, world_text(world, "%s.%sgnorw%s%s31m%s", rig_address(scene.rig), hostile[0],
+                                   hostile[1], hostile[2], hostile[3]));
+    const char *table = shoal_run(scene.node, "miners");
+    assert_contains(table, "gnorw");
+    for (size_t i = 0; i < 4; i++)
+        assert_null(strstr(table, hostile[i]));
+}

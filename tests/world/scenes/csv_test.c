@@ -1,0 +1,111 @@
+// The CSV files of payments and statements, as a user downloads or prints them.
+#include <string.h>
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+#define BOM "\xef\xbb\xbf"
+
+static const char *download(const struct scene *scene, const char *file)
+{
+    struct answer answer =
+        client_get(client_new(scene->node, "visitor"),
+                   world_text(scene->world, "addresses/%s/%s", rig_address(scene->rig), file));
+    assert_int_equal(answer.status, 200);
+    assert_string_equal(answer.reply.content_type, "text/csv; charset=utf-8");
+    return answer.text;
+}
+
+// A block in the first minute of 2027 by UTC. It pays 50 coins and some fees to the scene's miner.
+static struct coin_block find_block(const struct scene *scene)
+{
+    rig_submit(scene->rig, SHARE_BLOCK);
+    struct coin_block block = coin_daemon_tip(scene->daemon);
+    world_advance(scene->world, SECOND);
+    return block;
+}
+
+// The digits after the decimal point.
+static int fees_of(struct coin_block block)
+{
+    return (int)(block.value_sats - 5000000000);
+}
+
+// The test cannot choose the second of a block.
+static void assert_matches(const char *text, const char *pattern)
+{
+    size_t i = 0;
+    while (text[i] != '\0' && (pattern[i] == text[i] || pattern[i] == '?'))
+        i++;
+    if (text[i] != pattern[i])
+        assert_string_equal(text, pattern);
+}
+
+WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
+{
+    struct scene scene = scene_begin(world);
+    const char *address = rig_address(scene.rig);
+    struct coin_block first = find_block(&scene), second = find_block(&scene);
+    struct rig *ben = rig_start(scene.node, "ben");
+    rig_submit(ben, SHARE_BLOCK);
+    find_block(&scene);
+    coin_daemon_reorganise(scene.daemon, 1);
+    world_advance(world, SECOND);
+    rig_submit(scene.rig, SHARE_LINK);
+    world_advance(world, 10 * SECOND);
+    const char *file = download(&scene, "payments.csv");
+    assert_matches(file, world_text(world,
+                                    BOM "date (UTC),coin,block,hash,amount,address\r\n"
+                                        "2027-01-01 00:00:??,devchain,1,%s,50.%08d,%s\r\n"
+                                        "2027-01-01 00:00:??,devchain,2,%s,50.%08d,%s\r\n",
+                                    first.id, fees_of(first), address, second.id, fees_of(second),
+                                    address));
+    assert_string_equal(shoal_run(scene.node, "payouts --csv %s", address), file);
+    const char *of_all = shoal_run(scene.node, "payouts --csv");
+    assert_memory_equal(of_all, file, strlen(file));
+    assert_contains(of_all + strlen(file), rig_address(ben));
+}
+
+WORLD_TEST(date_year_and_price_follow_the_time_zone_of_the_user)
+{
+    struct scene scene = scene_begin(world);
+    const char *address = rig_address(scene.rig);
+    const struct coin_block block = find_block(&scene);
+    const char *id = block.id;
+    const char *file = download(&scene, "payments.csv?zone=-05:00&since=2026&until=2026&"
+                                        "format=decimal-comma&price=2026-12+2.5+2027-01+10");
+    assert_matches(file,
+                   world_text(world,
+                              BOM "date (UTC-05:00);coin;block;hash;amount;address;price;value\r\n"
+                                  "2026-12-31 19:00:??;devchain;1;%s;50,%08d;%s;2,5;"
+                                  "125,00\r\n",
+                              id, fees_of(block), address));
+    assert_string_equal(shoal_run(scene.node,
+                                  "payouts --csv %s --zone=-05:00 --from 2026 --to 2026 --format "
+                                  "decimal-comma --price 2026-12=2.5;2027-01=10",
+                                  address),
+                        file);
+    assert_contains(download(&scene, "payments.csv?price=2026-12+2.5+2027-01+10"), ",10,500.00\r");
+    assert_null(strstr(download(&scene, "payments.csv?until=2026"), id));
+    assert_null(strstr(download(&scene, "payments.csv?zone=-05:00&since=2027"), id));
+}
+
+WORLD_TEST(statement_divides_a_sum_by_the_work_of_each_worker_and_defuses_names)
+{
+    struct scene scene = scene_begin(world);
+    rig_submit(rig_start(scene.node, "ana.-1"), SHARE_PLAIN);
+    rig_submit(rig_start(scene.node, "ben.other"), SHARE_PLAIN);
+    for (int i = 0; i < 3; i++)
+        rig_submit(scene.rig, SHARE_PLAIN);
+    world_advance(world, MINUTE);
+    const char *file = download(&scene, "statement.csv?sum=100.04&decimals=2&format=semicolon");
+    assert_string_equal(file, BOM "worker;shares;percent;amount\r\n"
+                                  "'-1;0;25.0000;25.01\r\n"
+                                  "rig;0;75.0000;75.03\r\n");
+    assert_string_equal(shoal_run(scene.node,
+                                  "statement %s --csv --sum 100.04 --decimals 2 --format semicolon",
+                                  rig_address(scene.rig)),
+                        file);
+    assert_string_equal(download(&scene, "statement.csv?until=2026"),
+                        BOM "worker,shares,percent,amount\r\n");
+}

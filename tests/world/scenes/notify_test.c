@@ -1,0 +1,251 @@
+// Notifications: who gets which message, when, and what happens if a receiver fails.
+#include <string.h>
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+#define SECRET "T0kenOfTheBot"
+#define AWAY   MINUTE // the limit in these tests
+
+static struct scene begin_with(struct world *world, const char *receivers)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "notify-away = 1\nnotify = %s", receivers);
+    scene_start(&scene);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    world_advance(world, 10 * SECOND); // a worker that stops earlier counts as lost in an outage
+    return scene;
+}
+
+static struct rig *start_worker(const struct scene *scene, const char *name)
+{
+    struct rig *rig = rig_start(scene->node, name);
+    rig_submit(rig, SHARE_PLAIN);
+    return rig;
+}
+
+static void stop_worker(const struct scene *scene, struct rig *rig)
+{
+    rig_disconnect(rig);
+    world_advance(scene->world, AWAY + 10 * SECOND);
+}
+
+static struct json_value only_message(const struct inbox *inbox, const char *text)
+{
+    assert_int_equal(inbox_count(inbox, text), 1);
+    return value_at(inbox_messages(inbox, text), "0");
+}
+
+WORLD_TEST(each_kind_of_receiver_gets_one_message_also_beside_one_that_hangs)
+{
+    struct inbox *hook = inbox_new(world, "hook"), *ntfy = inbox_new(world, "ntfy");
+    struct inbox *telegram = inbox_new(world, "api.telegram.org");
+    struct inbox *discord = inbox_new(world, "discord.com"), *mail = inbox_new(world, "mail");
+    struct inbox *hanging = inbox_new(world, "hanging");
+    inbox_set(hanging, INBOX_HANGS);
+    struct scene scene =
+        begin_with(world, "http://hanging/, http://hook/shoal, ntfy://:tk_1@ntfy/rigs, "
+                          "telegram://1:" SECRET "/-5, https://discord.com/api/webhooks/1/" SECRET
+                          ", smtp://ana:" SECRET "@mail/ana@example.org");
+    struct rig *rig = start_worker(&scene, "ana.rig_1");
+    rig_disconnect(rig);
+    world_advance(world, AWAY - 5 * SECOND);
+    assert_int_equal(inbox_attempts(hook), 0);
+    world_advance(world, 15 * SECOND);
+
+    struct json_value message = only_message(hook, "worker_away");
+    assert_string_equal(text_at(message, "path"), "/shoal");
+    assert_int_equal(count_at(message, "body.workers"), 1);
+    assert_string_equal(text_at(message, "body.workers.0"), "rig_1");
+    assert_true(json_is_null(value_at(message, "body.address")));
+    message = only_message(ntfy, "has stopped mining");
+    assert_string_equal(text_at(message, "body.topic"), "rigs");
+    assert_string_equal(text_at(message, "authorization"), "Basic OnRrXzE="); // ":tk_1"
+    message = only_message(telegram, "\"rig_1 has stopped mining\\n");
+    assert_string_equal(text_at(message, "path"), "/bot1:" SECRET "/sendMessage");
+    assert_string_equal(text_at(message, "body.chat_id"), "-5");
+    only_message(discord, "\"rig\\\\_1 has stopped mining");
+    message = only_message(mail, "Check its power");
+    assert_string_equal(text_at(message, "to"), "ana@example.org");
+    assert_string_equal(text_at(message, "password"), SECRET);
+    assert_int_equal(inbox_attempts(hanging), 1);
+
+    assert_true(rig_connect(rig));
+    rig_submit(rig, SHARE_PLAIN);
+    world_advance(world, AWAY);
+    struct inbox *const all[] = {hook, ntfy, telegram, discord, mail};
+    for (size_t i = 0; i < 5; i++) {
+        only_message(all[i], "is mining again");
+        assert_int_equal(inbox_attempts(all[i]), 2);
+    }
+    assert_int_equal(shoal_logged(scene.node, "notification not delivered"), 1);
+    assert_int_equal(shoal_logged(scene.node, SECRET), 0);
+    assert_null(
+        strstr(client_get(client_with_role(scene.node, "admin"), "notifications").text, SECRET));
+}
+
+WORLD_TEST(receiver_of_one_address_gets_only_its_messages)
+{
+    struct inbox *of_ana = inbox_new(world, "ana"), *of_all = inbox_new(world, "all");
+    const char *ana = owner_address(world, "devchain", "ana");
+    struct scene scene = begin_with(world, world_text(world, "%s http://ana/, http://all/", ana));
+    stop_worker(&scene, start_worker(&scene, "ben.first"));
+    assert_int_equal(inbox_count(of_all, "first has stopped"), 1);
+    assert_int_equal(inbox_attempts(of_ana), 0);
+
+    rig_disconnect(start_worker(&scene, "ben.second"));
+    stop_worker(&scene, scene.rig);
+    assert_int_equal(inbox_count(of_all, "2 workers have stopped"), 1);
+    struct json_value message = only_message(of_ana, "");
+    assert_string_equal(text_at(message, "body.title"), "rig has stopped mining");
+    assert_string_equal(text_at(message, "body.address"), ana);
+}
+
+// As the page of the owner shows it.
+static const char *topic_of(struct shoal *node, const char *owner)
+{
+    const char *address = owner_address(shoal_world(node), "devchain", owner);
+    struct json_value page = client_read(client_new(node, owner), "addresses/%s", address);
+    return strrchr(text_at(page, "notifications_url"), '/') + 1;
+}
+
+WORLD_TEST(each_owner_has_a_topic_that_only_this_node_can_derive)
+{
+    struct inbox *ntfy = inbox_new(world, "ntfy");
+    struct scene scene = begin_with(world, "owners ntfy://ntfy");
+    const char *of_ana = topic_of(scene.node, "ana"), *of_ben = topic_of(scene.node, "ben");
+    rig_disconnect(start_worker(&scene, "ben.s19"));
+    stop_worker(&scene, scene.rig);
+    assert_string_equal(text_at(only_message(ntfy, of_ana), "body.title"),
+                        "rig has stopped mining");
+    assert_string_equal(text_at(only_message(ntfy, of_ben), "body.title"),
+                        "s19 has stopped mining");
+
+    struct shoal *other = scene_add_node(&scene, "other");
+    shoal_configure(other, "notify = owners ntfy://ntfy");
+    shoal_start(other);
+    assert_string_not_equal(topic_of(other, "ana"), of_ana);
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_string_equal(topic_of(scene.node, "ana"), of_ana);
+}
+
+WORLD_TEST(failed_message_is_repeated_after_a_restart_and_a_refused_one_is_not)
+{
+    struct inbox *late = inbox_new(world, "late"), *strict = inbox_new(world, "strict");
+    inbox_set(late, INBOX_FAILS);
+    inbox_set(strict, INBOX_REFUSES);
+    struct scene scene = begin_with(world, "http://late/, smtp://late/a@example.org?from=b@late, "
+                                           "http://strict/, smtp://strict/a@example.org?from=b@c");
+    stop_worker(&scene, start_worker(&scene, "ben.s19"));
+    world_advance(world, 20 * SECOND);
+    assert_in_range(inbox_attempts(late), 4, 8);
+    shoal_stop(scene.node);
+    inbox_set(late, INBOX_ACCEPTS);
+    world_advance(world, 5 * MINUTE);
+    shoal_start(scene.node);
+    world_advance(world, 5 * SECOND);
+    assert_int_equal(inbox_count(late, "s19 has stopped mining"), 2);
+    assert_int_equal(inbox_count(late, "min late"), 1); // the mail; a webhook has the time
+    assert_int_equal(inbox_attempts(strict), 2);
+}
+
+WORLD_TEST(restart_of_the_node_repeats_and_invents_no_news_about_workers)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with(world, "http://hook/");
+    struct rig *absent = start_worker(&scene, "ben.s19");
+    stop_worker(&scene, absent);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, 2 * AWAY); // miners have three times the limit to return
+    assert_true(rig_connect(scene.rig));
+    rig_submit(scene.rig, SHARE_PLAIN);
+    world_advance(world, 2 * AWAY);
+    assert_int_equal(inbox_count(hook, "\"event\":\"worker_"), 1);
+    assert_true(rig_connect(absent));
+    rig_submit(absent, SHARE_PLAIN);
+    world_advance(world, AWAY);
+    only_message(hook, "s19 is mining again");
+}
+
+WORLD_TEST(lost_daemon_is_reported_with_the_advice_of_the_dashboard_and_a_drain_is_not)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with(world, "http://hook/");
+    coin_daemon_stop(scene.daemon);
+    world_until(world, inbox_count(hook, "\"event\":\"problem\"") > 0, 2 * MINUTE);
+    struct json_value message = only_message(hook, "");
+    assert_string_equal(text_at(message, "body.code"), "daemon");
+    assert_contains(text_at(message, "body.text"),
+                    text_at(shoal_ask(scene.node, "status"), "banner.advice"));
+    coin_daemon_start(scene.daemon);
+    world_until(world, inbox_count(hook, "\"event\":\"solved\"") == 1, 2 * MINUTE);
+    shoal_run(scene.node, "drain");
+    world_advance(world, 4 * AWAY);
+    assert_int_equal(inbox_attempts(hook), 2);
+}
+
+WORLD_TEST(block_is_reported_at_once_and_its_payment_after_six_confirmations)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with(world, "http://hook/");
+    scene_share_payouts(&scene);
+    world_advance(world, 10 * SECOND);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    int64_t height = coin_daemon_height(scene.daemon);
+    world_advance(world, 10 * SECOND);
+    struct json_value message = only_message(hook, "\"event\":\"block\"");
+    assert_int_equal(integer_at(message, "body.height"), height);
+    assert_contains(text_at(message, "body.text"), "rig found block");
+    for (int confirmations = 2; confirmations <= 6; confirmations++) {
+        assert_int_equal(inbox_count(hook, "\"event\":\"payment\""), 0);
+        coin_daemon_mine(scene.daemon, 1);
+        world_advance(world, SECOND);
+        rig_submit(scene.rig, SHARE_LINK);
+        world_advance(world, 10 * SECOND);
+    }
+    int64_t paid = coin_daemon_paid(scene.daemon, height, rig_address(scene.rig));
+    assert_string_equal(text_at(only_message(hook, "\"event\":\"payment\""), "body.amount_sats"),
+                        world_text(world, "%lld", (long long)paid));
+}
+
+WORLD_TEST(reload_changes_the_receivers_and_notify_test_prints_each_answer)
+{
+    struct inbox *old = inbox_new(world, "old"), *added = inbox_new(world, "added");
+    struct scene scene = begin_with(world, "http://old/");
+    world_host(world, "closed");
+    shoal_configure(scene.node, "notify = http://added/" SECRET ", http://closed/");
+    assert_contains(shoal_run(scene.node, "reload"), "notify");
+    struct command_output test = shoal_try(scene.node, "notify-test");
+    assert_int_equal(test.status, 1);
+    assert_contains(test.out, "added: accepted (HTTP 200)\n");
+    assert_contains(test.out, "closed: connection refused\n");
+    assert_null(strstr(test.out, SECRET));
+    only_message(added, "\"event\":\"test\"");
+    assert_int_equal(inbox_attempts(old), 0);
+}
+
+WORLD_TEST(receiver_added_in_the_dashboard_stays_until_it_is_removed)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_begin(world);
+    struct client *client = client_with_role(scene.node, "operator");
+    const char *receiver = "{'url':'http://hook/'}";
+    assert_int_equal(
+        client_post(client_with_role(scene.node, "viewer"), "notifications/add", receiver).status,
+        403);
+    struct answer added = client_post(client, "notifications/add", receiver);
+    const char *id = text_at(added.json, "id");
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(
+        client_post(client, world_text(world, "notifications/%s/test", id), NULL).status, 200);
+    world_until(world, inbox_count(hook, "Test message") == 1, 5 * SECOND);
+    assert_int_equal(
+        client_post(client, world_text(world, "notifications/%s/remove", id), NULL).status, 200);
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(count_at(client_read(client, "notifications"), "receivers"), 0);
+}

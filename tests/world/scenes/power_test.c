@@ -1,0 +1,67 @@
+// Power and temperature of miners: the node asks the devices of its own network, and no other.
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+
+// Answers like AxeOS.
+struct device {
+    struct http_server *server;
+    size_t requests;
+};
+
+static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+{
+    struct device *device = context;
+    device->requests++;
+    assert_string_equal(request->path, "/api/system/info");
+    write_text(reply->text, "{\"power\":17.5,\"temp\":58.25,\"hashRate\":1200.5}");
+}
+
+static void free_device(void *context)
+{
+    struct device *device = context;
+    http_server_close(device->server);
+    free(device);
+}
+
+// A miner of ana on this host, whose worker has the name of the host.
+static struct device *start_device(struct shoal *node, struct host *host, const char *name)
+{
+    char error[HTTP_SERVER_ERROR_SIZE];
+    struct world *world = shoal_world(node);
+    struct device *device = memory_new(1, sizeof(*device));
+    const struct http_server_options options = {.address = "0.0.0.0:80",
+                                                .reply_size_max = 1000,
+                                                .handler = on_request,
+                                                .context = device,
+                                                .log = world_env(world)->log};
+    device->server = http_server_open(host_loop(host), &options, error);
+    world_at_end(world, free_device, device);
+    const struct rig_options miner = {
+        .name = world_text(world, "ana.%s", name), .agent = "bitaxe/1", .host = name};
+    assert_true(rig_connect(rig_new(node, &miner)));
+    return device;
+}
+
+WORLD_TEST(device_with_a_private_address_is_asked_each_minute_and_its_cost_is_shown)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "devices = 1\npower-price = 0.3\ncoin-price = 60000");
+    scene_start(&scene);
+    struct device *garage = start_device(scene.node, world_home_host(world, "garage"), "garage");
+    struct device *remote = start_device(scene.node, world_host(world, "remote"), "remote");
+    world_advance(world, 20 * SECOND);
+    struct json_value power = client_read(client_new(scene.node, "visitor"), "addresses/%s/power",
+                                          rig_address(scene.rig));
+    assert_int_equal(count_at(power, "workers"), 1);
+    assert_string_equal(text_at(power, "workers.0.name"), "garage");
+    assert_true(number_at(power, "workers.0.watts") == 17.5);
+    assert_true(number_at(power, "workers.0.temperature_c") == 58.25);
+    assert_true(number_at(power, "workers.0.cost_per_day") == 0.126);
+    assert_int_equal(garage->requests, 1);
+    world_advance(world, MINUTE);
+    assert_int_equal(garage->requests, 2);
+    assert_int_equal(remote->requests, 0);
+}
