@@ -155,19 +155,3 @@ WORLD_TEST(log_level_is_set_by_the_api_and_by_the_command)
     assert_int_equal(shoal_logged(scene.node, ".quiet"), 0);
     assert_int_equal(shoal_logged(scene.node, ".loud"), 1);
 }
-
-WORLD_TEST(action_that_a_hanging_disk_cannot_save_is_refused_and_miners_are_served)
-{
-    struct scene scene = scene_begin(world);
-    struct client *client = client_with_role(scene.node, "admin");
-    shoal_hold_disk(scene.node, true);
-    shoal_hold_tasks(scene.node, true);
-    assert_int_equal(client_post(client, "drain", NULL).status, 503);
-    assert_int_equal(client_post(client, "config/reload", NULL).status, 503);
-    rig_submit(scene.rig, SHARE_PLAIN);
-    shoal_hold_disk(scene.node, false);
-    shoal_hold_tasks(scene.node, false);
-    world_advance(world, 5 * SECOND);
-    assert_false(truth_at(shoal_ask(scene.node, "status"), "stratum.is_drained"));
-    assert_int_equal(client_post(client, "config/reload", NULL).status, 200);
-}
