@@ -15,15 +15,18 @@ struct luck_span {
 };
 
 static const struct column span_columns[] = {
-    COLUMN("name", luck_span, name, TEXT, NULL, .words = "day week all"),
+    COLUMN("name", luck_span, name, TEXT, NULL, .words = "day week all", .head = "period"),
     COLUMN("since", luck_span, since, TIME,
            "When the span begins: not before the oldest link whose credits are known."),
-    COLUMN("found", luck_span, found, COUNT, "Blocks that the pool found."),
-    COLUMN("found_here", luck_span, found_here, COUNT, "Of these, found by miners of this node."),
+    COLUMN("found", luck_span, found, COUNT, "Blocks that the pool found.",
+           .head = "blocks of the pool"),
+    COLUMN("found_here", luck_span, found_here, COUNT, "Of these, found by miners of this node.",
+           .head = "found here"),
     COLUMN("expected", luck_span, expected, ESTIMATE,
-           "Blocks that the credited work finds on average."),
+           "Blocks that the credited work finds on average.", .head = "expected"),
     COLUMN("luck", luck_span, luck, ESTIMATE,
-           "Found blocks divided by expected ones; null: no credited work.", .null = IF_UNSET),
+           "Found blocks divided by expected ones; null: no credited work.", .null = IF_UNSET,
+           .head = "luck"),
 };
 static const struct schema span_schema = SCHEMA(luck_span, span_columns);
 

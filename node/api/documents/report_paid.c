@@ -5,15 +5,16 @@
 #define SHOWN_MAX 100
 
 static const struct column block_columns[] = {
-    COLUMN("height", report_payment, height, COUNT, "Height of the block."),
+    COLUMN("height", report_payment, height, COUNT, "Height of the block.", .head = "block"),
     COLUMN("id", report_payment, id, BLOCK_ID, "Hash of the block."),
 };
 static const struct schema block_schema = SCHEMA(report_payment, block_columns);
 
 static const struct column amount_columns[] = {
-    COLUMN("amount_sats", report_payment, amount_sats, SATS,
-           "What this block paid to the address."),
-    COLUMN("found_at", report_payment, found_at, TIME, "Time in the header of the block."),
+    COLUMN("amount_sats", report_payment, amount_sats, SATS, "What this block paid to the address.",
+           .head = "COIN"),
+    COLUMN("found_at", report_payment, found_at, TIME, "Time in the header of the block.",
+           .head = "found"),
     COLUMN("is_solo", report_payment, is_solo, BOOL,
            "True if the block pays this miner alone, because it mines solo by choice."),
     INLINE(report_payment, maturity, report_maturity_schema),

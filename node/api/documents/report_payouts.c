@@ -60,9 +60,11 @@ static const struct column payee_columns[] = {
     INLINE(window_payee, payee, report_coin_payee_schema),
     COLUMN("weight", window_payee, weight, DECIMAL, "Credits in the window."),
     COLUMN("part", window_payee, part, ESTIMATE,
-           "Fraction of all credits in the window, from 0 to 1."),
+           "Fraction of all credits in the window, from 0 to 1.", .unit = UNIT_PART,
+           .head = "part"),
     COLUMN("expected_sats", window_payee, expected_sats, SATS,
-           "Average payout of the next block; 0 while a block pays only its finder."),
+           "Average payout of the next block; 0 while a block pays only its finder.",
+           .head = "expected COIN"),
     LIST("beside", put_beside, report_beside_schema,
          "Addresses of the other chain in its shares; only with an auxiliary chain.",
          .omit = UNLESS(window_payee, has_aux)),
@@ -173,8 +175,9 @@ struct output_row {
 
 static const struct column output_columns[] = {
     INLINE(output_row, payee, report_coin_payee_schema),
-    COLUMN("amount_sats", output_row, amount_sats, SATS, NULL),
-    COLUMN("part", output_row, part, ESTIMATE, "Fraction of the sum of all outputs, from 0 to 1."),
+    COLUMN("amount_sats", output_row, amount_sats, SATS, NULL, .head = "COIN"),
+    COLUMN("part", output_row, part, ESTIMATE, "Fraction of the sum of all outputs, from 0 to 1.",
+           .unit = UNIT_PART, .head = "part"),
 };
 const struct schema report_output_schema =
     SCHEMA(output_row, output_columns, .name = "Output", .doc = "One output of a coinbase.");

@@ -112,18 +112,23 @@ struct rank_row {
 static const struct column figures_columns[] = {
     COLUMN("work", rank_row, entry.work, DECIMAL, "Work credited in the period."),
     COLUMN("part", rank_row, part, ESTIMATE,
-           "Fraction of the work of all addresses in the period, from 0 to 1."),
+           "Fraction of the work of all addresses in the period, from 0 to 1.", .unit = UNIT_PART,
+           .head = "part"),
     COLUMN("hashrate", rank_row, entry.hashrate, ESTIMATE,
-           "Credited work per second of the period, in H/s."),
+           "Credited work per second of the period, in H/s.", .unit = UNIT_HASHRATE,
+           .head = "hashrate"),
     COLUMN("shares", rank_row, entry.shares, COUNT, "Shares credited in the period."),
-    COLUMN("blocks", rank_row, entry.blocks, COUNT, "Of these, shares that are coin blocks."),
+    COLUMN("blocks", rank_row, entry.blocks, COUNT, "Of these, shares that are coin blocks.",
+           .head = "blocks"),
     COLUMN("best_hash", rank_row, entry.best, BLOCK_ID,
            "Lowest proof-of-work hash in the period; null: no share.",
            .null = UNLESS(rank_row, has_shares)),
     COLUMN("best_difficulty", rank_row, best_difficulty, NUMBER,
-           "Difficulty of that hash; null: no share.", .null = UNLESS(rank_row, has_shares)),
+           "Difficulty of that hash; null: no share.", .null = UNLESS(rank_row, has_shares),
+           .unit = UNIT_LARGE, .head = "best share"),
     COLUMN("streak_days", rank_row, entry.streak_days, COUNT,
-           "Days in a row with a credited share, up to today or yesterday; 0: none."),
+           "Days in a row with a credited share, up to today or yesterday; 0: none.",
+           .head = "days in a row"),
     COLUMN("streak_longest_days", rank_row, entry.streak_longest_days, COUNT,
            "Longest such run since counting began."),
     COLUMN("first_at", rank_row, entry.first_at, TIME,
@@ -134,12 +139,12 @@ static const struct column figures_columns[] = {
 static const struct schema figures_schema = SCHEMA(rank_row, figures_columns);
 
 static const struct column address_columns[] = {
-    COLUMN("place", rank_row, rank, COUNT, "Place in the ranking, from 1."),
+    COLUMN("place", rank_row, rank, COUNT, "Place in the ranking, from 1.", .head = "place"),
     INLINE(rank_row, entry.script, report_payee_schema),
     COLUMN("team", rank_row, team.name, TEXT,
            "Team that the address did most work for; null: none. Among the members of a team: the "
            "team itself.",
-           .null = IF_ZERO),
+           .null = IF_ZERO, .head = "team"),
     INLINE_SELF(rank_row, figures_schema),
 };
 static const struct schema address_schema = SCHEMA(rank_row, address_columns);

@@ -33,10 +33,11 @@ static void add_device(void *context, const struct stratum_session_view *session
 }
 
 static const struct column device_columns[] = {
-    COLUMN("device", device_limit, kind, TEXT, "Kind of device."),
-    COLUMN("connections", device_limit, connections, COUNT, NULL),
+    COLUMN("device", device_limit, kind, TEXT, "Kind of device.", .head = "device"),
+    COLUMN("connections", device_limit, connections, COUNT, NULL, .head = "connections"),
     COLUMN("coinbase_max", device_limit, coinbase_max, COUNT,
-           "Largest coinbase for them, in bytes; null: unknown or unlimited.", .null = IF_ZERO),
+           "Largest coinbase for them, in bytes; null: unknown or unlimited.", .null = IF_ZERO,
+           .head = "largest coinbase"),
 };
 static const struct schema device_schema = SCHEMA(device_limit, device_columns);
 

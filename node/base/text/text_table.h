@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include "node/base/bytes.h"
 
-#define TEXT_TABLE_COLUMNS_MAX 16
+#define TEXT_TABLE_COLUMNS_MAX 24
 
 struct text_table;
 

@@ -15,54 +15,69 @@ static struct show_text get_bytes(struct json_value object, const char *name)
     return text;
 }
 
-static void add_peer(struct text_table *table, struct json_value peer, int64_t now)
+static void add_way(struct text_table *table, struct json_value row, const struct show_rows *rows)
 {
-    struct show_text way = show_get_text(peer, "way"), place = show_get_text(peer, "place");
-    bool is_inbound = strcmp(way.value, "inbound") == 0;
-    text_table_add(table, show_get_text(peer, "address").value);
-    text_table_add_format(table, "%s%s%s", way.value, is_inbound ? "" : ", ",
-                          is_inbound ? "" : place.value);
-    text_table_add_format(table, "%.*s", ID_SHOWN, show_get_text(peer, "node_id").value);
-    text_table_add_format(table, "%" PRId64 " ms", show_get_number(peer, "round_trip_ms"));
-    text_table_set_key(table, show_get_double(peer, "round_trip_ms"));
-    show_add_number(table, show_get_number(peer, "height"));
-    text_table_add_format(table, "%.2f %%", 100 * show_get_double(peer, "work_part"));
-    text_table_set_key(table, show_get_double(peer, "work_part"));
-    show_add_number(table, show_get_number(peer, "delivered"));
-    show_add_number(table, show_get_number(peer, "score"));
-    text_table_add(table, get_bytes(peer, "bytes_received").value);
-    text_table_set_key(table, show_get_double(peer, "bytes_received"));
-    text_table_add(table, get_bytes(peer, "bytes_sent").value);
-    text_table_set_key(table, show_get_double(peer, "bytes_sent"));
-    show_add_ago(table, peer, "since", now);
+    (void)rows;
+    struct show_text way = show_get_text(row, "way");
+    if (strcmp(way.value, "inbound") == 0)
+        text_table_add(table, way.value);
+    else
+        text_table_add_format(table, "%s, %s", way.value, show_get_text(row, "place").value);
 }
 
-void show_bans(struct json_value document, struct show_out *out)
+static void add_node_id(struct text_table *table, struct json_value row,
+                        const struct show_rows *rows)
 {
-    struct json_value bans = json_get(document, "bans");
-    struct text_table *table = text_table_new("banned|>until");
-    int64_t now = show_get_number(document, "now");
-    for (struct json_value v = json_first(bans); json_exists(v); v = json_next(v)) {
-        text_table_add(table, show_get_text(v, "address").value);
-        show_add_ago(table, v, "until", now);
-    }
-    if (json_size(bans) > 0)
-        write_text(out->text, "\n");
-    show_table(out, table, NULL);
+    (void)rows;
+    text_table_add_format(table, "%.*s", ID_SHOWN, show_get_text(row, "node_id").value);
 }
+
+static void add_work(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    text_table_add_format(table, "%.2f %%", 100 * show_get_double(row, "work_part"));
+    text_table_set_key(table, show_get_double(row, "work_part"));
+}
+
+static const struct show_cell peers_layout[] = {
+    {.member = "address"},
+    {.member = "way", .add = add_way},
+    {.member = "node_id", .fit = "~", .add = add_node_id},
+    {.member = "round_trip_ms"},
+    {.member = "height"},
+    {.member = "work_part", .fit = "~", .add = add_work},
+    {.member = "delivered"},
+    {.member = "score"},
+    {.member = "bytes_received", .fit = "~"},
+    {.member = "bytes_sent", .fit = "~"},
+    {.member = "since", .fit = "~"},
+    {.member = NULL},
+};
 
 struct text_table *show_peers_table(struct json_value document)
 {
-    struct text_table *table =
-        text_table_new("address|way|~node|>round trip|>height|~>work|>delivered|>score|~>bytes in|"
-                       "~>bytes out|~>since");
-    int64_t now = show_get_number(document, "now");
-    struct json_value peers = json_get(document, "peers");
-    for (struct json_value v = json_first(peers); json_exists(v); v = json_next(v)) {
+    struct show_rows rows = show_rows(document, "peers");
+    struct show_list list = show_list_begin(show_schema("peers", "peers"), peers_layout, &rows);
+    for (struct json_value v = json_first(rows.list); json_exists(v); v = json_next(v)) {
         if (show_get_bool(v, "is_open"))
-            add_peer(table, v, now);
+            show_list_add(&list, v, &rows);
     }
-    return table;
+    return list.table;
+}
+
+static const struct show_cell bans_layout[] = {
+    {.member = "address"},
+    {.member = "until"},
+    {.member = NULL},
+};
+
+void show_bans(struct json_value document, struct show_out *out)
+{
+    struct show_rows rows = show_rows(document, "bans");
+    const struct schema *ban = show_schema("peers", "bans")->columns[0].schema;
+    if (json_size(rows.list) > 0)
+        write_text(out->text, "\n");
+    show_table(out, show_list_table(ban, bans_layout, &rows), NULL);
 }
 
 void show_peers(struct json_value document, struct show_out *out)

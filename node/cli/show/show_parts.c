@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include "node/api/documents/report.h"
 #include "node/base/text/text.h"
 #include "node/base/text/units.h"
 
@@ -136,33 +137,41 @@ struct show_text show_get_payee(struct json_value object)
     return text.value[0] != '\0' ? text : show_get_text(object, "script");
 }
 
+const struct schema *show_schema(const char *document, const char *path)
+{
+    const struct schema *schema = report_find(document)->route.schema;
+    return path == NULL ? schema : schema_get(schema, path)->schema;
+}
+
+struct show_rows show_rows(struct json_value document, const char *member)
+{
+    return (struct show_rows){.list = json_get(document, member),
+                              .now = show_get_number(document, "now")};
+}
+
 void show_add_number(struct text_table *table, int64_t number)
 {
     text_table_add_format(table, "%" PRId64, number);
     text_table_set_key(table, (double)number);
 }
 
-void show_add_hashrate(struct text_table *table, struct json_value object, const char *name)
+void show_add_payee(struct text_table *table, struct json_value row, const struct show_rows *rows)
 {
-    text_table_add(table, show_get_hashrate(object, name).value);
-    text_table_set_key(table, show_get_double(object, name));
+    (void)rows;
+    text_table_add(table, show_get_payee(row).value);
 }
 
-void show_add_coins(struct text_table *table, struct json_value object, const char *name)
+void show_add_accepted(struct text_table *table, struct json_value row,
+                       const struct show_rows *rows)
 {
-    text_table_add(table, show_get_coins(object, name).value);
-    text_table_set_key(table, strtod(show_get_text(object, name).value, NULL));
+    (void)rows;
+    show_add_number(table, show_get_number(json_get(row, "shares"), "accepted"));
 }
 
-void show_add_ago(struct text_table *table, struct json_value object, const char *name, int64_t now)
+void show_add_mode(struct text_table *table, struct json_value row, const struct show_rows *rows)
 {
-    text_table_add(table, show_get_ago(object, name, now).value);
-    text_table_set_key(table, show_get_double(object, name));
-}
-
-void show_add_mode(struct text_table *table, struct json_value object)
-{
-    int64_t percent = show_get_number(object, "solo_percent");
+    (void)rows;
+    int64_t percent = show_get_number(row, "solo_percent");
     if (percent > 0 && percent < 100)
         text_table_add_format(table, "solo %" PRId64 " %%", percent);
     else
@@ -175,26 +184,6 @@ bool show_has_solo(struct json_value array)
     while (json_exists(v) && show_get_number(v, "solo_percent") == 0)
         v = json_next(v);
     return json_exists(v);
-}
-
-void show_add_count(struct text_table *table, struct json_value object, const char *name)
-{
-    char text[UNITS_TEXT_SIZE];
-    double count = show_get_double(object, name);
-    units_count(count, text);
-    text_table_add(table, count > 0 ? text : "-");
-    text_table_set_key(table, count);
-}
-
-void show_add_current_hashrate(struct text_table *table, struct json_value object,
-                               bool is_connected)
-{
-    if (is_connected) {
-        show_add_hashrate(table, object, "hashrate_10m");
-        return;
-    }
-    text_table_add(table, "-");
-    text_table_set_key(table, 0);
 }
 
 // Writes the label and the text, wrapped to the width of the terminal.

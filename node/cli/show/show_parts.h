@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/cli/show/show.h"
+#include "node/cli/show/show_columns.h"
 #include "node/base/text/text_table.h"
 
 #define SHOW_VALUE_SIZE 320
@@ -41,21 +41,17 @@ struct show_text show_part(double part);
 // The address, or the script if it has no address.
 struct show_text show_get_payee(struct json_value object);
 
-// Add a cell with the formatted value, sortable by the number.
+// The schema of a document, or of its member at a path of schema_get.
+const struct schema *show_schema(const char *document, const char *path);
+// The list that is a member of the document itself.
+struct show_rows show_rows(struct json_value document, const char *member);
+
+// Adds a cell that is sorted by the number.
 void show_add_number(struct text_table *table, int64_t number);
-void show_add_hashrate(struct text_table *table, struct json_value object, const char *name);
-void show_add_coins(struct text_table *table, struct json_value object, const char *name);
-void show_add_ago(struct text_table *table, struct json_value object, const char *name,
-                  int64_t now);
-// "solo 20 %" of a miner or worker; "pool" if it mines for the pool only.
-void show_add_mode(struct text_table *table, struct json_value object);
+// Cells of several layouts: the address or script, the accepted shares, and "pool" or "solo 20 %".
+show_cell_add show_add_payee, show_add_accepted, show_add_mode;
 // Whether one of these mines solo: only then, tables have a column for it.
 bool show_has_solo(struct json_value array);
-// A large number with a unit prefix, or "-" for 0.
-void show_add_count(struct text_table *table, struct json_value object, const char *name);
-// The ten-minute average, or "-" without a connection, which it outlasts.
-void show_add_current_hashrate(struct text_table *table, struct json_value object,
-                               bool is_connected);
 
 // Writes "label   text", escaped for terminals and wrapped to their width.
 void show_line(struct show_out *out, const char *label, const char *format, ...)
@@ -81,16 +77,24 @@ void show_dht(struct json_value document, struct show_out *out);
 void show_chain_document(struct json_value document, struct show_out *out);
 // An empty line and the member "bans" of "peers" or "miners"; nothing without bans.
 void show_bans(struct json_value document, struct show_out *out);
-// In show_address.c.
+// In show_miners.c.
+void show_miners(struct json_value document, struct show_out *out);
 void show_workers(struct json_value document, struct show_out *out);
+void show_addresses(struct json_value document, struct show_out *out);
 // Writes how many workers have a problem, and the advice; nothing without any.
 void show_idle(struct json_value counts, struct show_out *out, const char *advice);
-void show_addresses(struct json_value document, struct show_out *out);
+// In show_address.c.
 void show_address(struct json_value document, struct show_out *out);
-void show_luck(struct json_value document, struct show_out *out);
-void show_template(struct json_value document, struct show_out *out);
-void show_standings(struct json_value document, struct show_out *out);
 void show_payments(struct json_value document, struct show_out *out);
 void show_statement(struct json_value document, struct show_out *out);
+// In show_blocks.c.
+void show_blocks(struct json_value document, struct show_out *out);
+void show_block(struct json_value document, struct show_out *out);
+void show_payouts(struct json_value document, struct show_out *out);
+// In show_pool.c.
+void show_daemons(struct json_value document, struct show_out *out);
+void show_template(struct json_value document, struct show_out *out);
+void show_luck(struct json_value document, struct show_out *out);
+void show_standings(struct json_value document, struct show_out *out);
 
 #endif

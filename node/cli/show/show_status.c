@@ -23,7 +23,7 @@ static void show_banner(struct json_value document, struct show_out *out)
     show_problem_of(out, "", "", banner, "advice");
 }
 
-static void show_miners(struct json_value document, struct show_out *out)
+static void show_miners_summary(struct json_value document, struct show_out *out)
 {
     struct json_value stratum = json_get(document, "stratum");
     if (show_get_bool(stratum, "is_paused") && !is_in_banner(document, stratum, "pause_reason"))
@@ -86,7 +86,7 @@ static void show_aux_tips(struct json_value tips, struct show_out *out)
                   show_part(known).value, show_part(unknown).value, show_part(none).value);
 }
 
-static void show_blocks(struct json_value document, struct show_out *out)
+static void show_blocks_summary(struct json_value document, struct show_out *out)
 {
     struct json_value job = json_get(document, "job"), found = json_get(document, "found");
     if (json_is_object(job)) {
@@ -107,7 +107,7 @@ static void show_blocks(struct json_value document, struct show_out *out)
                   show_get_count(found, "solo_blocks", "block").value);
 }
 
-static void show_daemons(struct json_value daemons, struct show_out *out)
+static void show_daemons_summary(struct json_value daemons, struct show_out *out)
 {
     struct show_text active = show_get_text(daemons, "active");
     show_line(out, "daemons", "%" PRId64 " of %" PRId64 " ready; %s%s",
@@ -152,10 +152,10 @@ static void show_pool(struct json_value document, struct show_out *out)
 void show_overview(struct json_value document, struct show_out *out)
 {
     show_banner(document, out);
-    show_miners(document, out);
+    show_miners_summary(document, out);
     show_earnings(document, out);
-    show_blocks(document, out);
-    show_daemons(json_get(document, "daemons"), out);
+    show_blocks_summary(document, out);
+    show_daemons_summary(json_get(document, "daemons"), out);
     show_nodes(document, out);
     show_pool(document, out);
 }

@@ -476,6 +476,32 @@ static void each_daemon_has_its_series_and_no_other(void **state)
     assert_null(strstr(write_all(test), "daemon=\"3\""));
 }
 
+static void metric_of_a_null_member_keeps_its_series(void **state)
+{
+    struct test *test = *state;
+    assert_value(test, "shoal_miners_upstream", 0); // no fall-back pool is configured
+    assert_true(isnan(value_of(test, "shoal_network_difficulty")));
+}
+
+// Prometheus refuses a text that has a metric or a series twice.
+static void each_metric_and_series_is_written_once(void **state)
+{
+    struct test *test = *state;
+    struct config_list *urls = &test->fixture.config.aux_daemon.urls;
+    snprintf(urls->items[urls->count++], sizeof(urls->items[0]), "http://ana:secret@127.0.0.1:2");
+    assert_true(mining_open_daemons(&test->fixture.node.mining, COIN_AUX, test->fixture.error));
+    const char *text = write_all(test);
+    assert_null(strstr(text, "daemon=\"2\"")); // the auxiliary one has no number
+    for (const char *line = text; *line != '\0'; line = strchr(line, '\n') + 1) {
+        char key[160];
+        size_t size = line[0] == '#' ? strlen("# HELP ") : 0;
+        size += strcspn(line + size, " ") + 1;
+        snprintf(key, sizeof(key), "\n%.*s", (int)size, line);
+        if (strstr(line, key) != NULL)
+            fail_msg("twice: %s", key);
+    }
+}
+
 static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
 {
     struct test *test = *state;
@@ -516,6 +542,9 @@ int main(void)
         TEST(turn_is_measured_from_the_end_of_the_last),
         TEST(pool_with_an_odd_name_is_one_series),
         TEST(each_daemon_has_its_series_and_no_other),
+        TEST(metric_of_a_null_member_keeps_its_series),
+        cmocka_unit_test_setup_teardown(each_metric_and_series_is_written_once, set_up_merged,
+                                        tear_down),
         TEST(pool_without_auxiliary_chain_has_no_metrics_of_one),
         cmocka_unit_test_setup_teardown(blocks_of_the_auxiliary_chain_are_counted_apart,
                                         set_up_merged, tear_down),

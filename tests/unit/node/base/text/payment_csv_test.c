@@ -62,6 +62,39 @@ static void text_stays_text_in_a_spreadsheet(void **state)
     }
 }
 
+struct portion {
+    const char *name, *amount;
+    double shares, part;
+    unsigned hidden;
+};
+static const struct column portion_columns[] = {
+    COLUMN("name", portion, name, TEXT, NULL, .null = IF_UNSET, .csv_head = "worker"),
+    COLUMN("hidden", portion, hidden, COUNT, NULL),
+    COLUMN("shares", portion, shares, ESTIMATE, NULL, .unit = UNIT_LARGE, .csv_head = "shares"),
+    COLUMN("part", portion, part, ESTIMATE, NULL, .unit = UNIT_PART, .csv_head = "percent"),
+    COLUMN("amount", portion, amount, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "amount"),
+};
+static const struct schema portion_schema = SCHEMA(portion, portion_columns);
+
+static void row_and_its_json_give_the_same_line(void **state)
+{
+    (void)state;
+    static const char text[] =
+        "{\"name\":null,\"hidden\":7,\"shares\":1.5e12,\"part\":0.125,\"amount\":\"-1.50\"}";
+    const struct portion portion = {NULL, "-1.50", 1.5e12, 0.125, 7};
+    struct json *json = json_parse(text, strlen(text), 20);
+    struct csv csv = {.form = CSV_DECIMAL_COMMA};
+    struct buffer out;
+    buffer_init(&out, 1000);
+    csv_begin(&csv, &portion_schema, &out);
+    CSV_ADD(&csv, &portion);
+    csv_add_json(&csv, json_root(json));
+    assert_written(&out, MARK "worker;shares;percent;amount\r\n"
+                              ";1500000000000;12,5000;-1,50\r\n"
+                              ";1500000000000;12,5000;-1,50\r\n");
+    json_free(json);
+}
+
 static const struct payment_csv_row row = {.time_s = 1798759800, // 2026-12-31 23:30:00 UTC
                                            .coin = "BTC",
                                            .height = 1,
@@ -164,6 +197,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(text_stays_text_in_a_spreadsheet),
+        cmocka_unit_test(row_and_its_json_give_the_same_line),
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
         cmocka_unit_test(price_applies_from_its_day_until_the_next),
         cmocka_unit_test(price_that_could_mean_two_things_is_refused),

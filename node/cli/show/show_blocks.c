@@ -1,0 +1,191 @@
+// Formats the documents "blocks", "block" and "payouts" for terminals.
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include "node/cli/show/show_parts.h"
+
+static struct show_text block_state(struct json_value block)
+{
+    struct show_text fate = show_get_text(block, "fate"), place = show_get_text(block, "place"),
+                     state;
+    struct show_text reason = show_get_text(block, "reason");
+    if (strcmp(place.value, "in_chain") == 0)
+        return show_get_depth(block, show_get_count(block, "confirmations", "confirmation").value);
+    if (place.value[0] != '\0')
+        snprintf(state.value, sizeof(state.value), "%.100s", place.value);
+    else if (fate.value[0] != '\0')
+        snprintf(state.value, sizeof(state.value), "%.100s%s%.100s", fate.value,
+                 reason.value[0] != '\0' ? ": " : "", reason.value);
+    else
+        snprintf(state.value, sizeof(state.value), "waiting for the daemon");
+    return state;
+}
+
+static void add_state(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    text_table_add(table, block_state(row).value);
+}
+
+static void add_luck(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    if (show_get_bool(row, "is_solo"))
+        text_table_add(table, "solo");
+    else if (json_is_present(json_get(row, "luck")))
+        text_table_add_format(table, "%.0f %%", 100 * show_get_double(row, "luck"));
+    else
+        text_table_add(table, "-");
+    text_table_set_key(table, show_get_double(row, "luck"));
+}
+
+static const struct show_cell blocks_layout[] = {
+    {.member = "height"},
+    {.member = "found_at"},
+    {.member = "value_sats"},
+    {.member = "place", .head = "state", .add = add_state},
+    {.member = "luck", .fit = "~", .add = add_luck},
+    {.member = "user", .fit = "~="},
+    {.member = "id", .fit = "="},
+    {.member = NULL},
+};
+
+struct text_table *show_blocks_table(struct json_value document, bool is_aux, const char *coin)
+{
+    struct show_rows rows = {.list =
+                                 json_get(is_aux ? json_get(document, "aux") : document, "blocks"),
+                             .now = show_get_number(document, "now"),
+                             .coin = coin};
+    return show_list_table(show_schema("blocks", "blocks"), blocks_layout, &rows);
+}
+
+void show_blocks(struct json_value document, struct show_out *out)
+{
+    // Rows may be wider than the terminal, so that the whole hash can be copied.
+    struct show_out whole = *out;
+    whole.width = 0;
+    show_table(&whole, show_blocks_table(document, false, out->coin), "No blocks found yet.\n");
+    show_more(out, document, "blocks", "older");
+    struct json_value aux = json_get(document, "aux");
+    if (!json_is_object(aux))
+        return;
+    write_text(out->text, "\nAuxiliary chain:\n");
+    show_table(&whole, show_blocks_table(document, true, out->aux_coin), "No blocks found yet.\n");
+    show_more(out, aux, "blocks", "older");
+    struct json_value unseen = json_get(aux, "unseen");
+    for (struct json_value v = json_first(unseen); json_exists(v); v = json_next(v))
+        show_line(out, "never seen",
+                  "%s found by %s: the auxiliary daemon of this node has not received them",
+                  show_get_count(v, "blocks", "block").value, show_get_payee(v).value);
+}
+
+// The addresses of the other chain beside that of a payee.
+static void add_beside(struct text_table *table, struct json_value row,
+                       const struct show_rows *rows)
+{
+    (void)rows;
+    struct json_value beside = json_get(row, "beside");
+    struct show_text all = {""};
+    size_t used = 0;
+    for (struct json_value v = json_first(beside); json_exists(v) && used < sizeof(all.value);
+         v = json_next(v)) {
+        int added = snprintf(all.value + used, sizeof(all.value) - used, "%s%s",
+                             used == 0 ? "" : ", ", show_get_payee(v).value);
+        used += added > 0 ? (size_t)added : 0;
+    }
+    text_table_add(table, used == 0 ? "-" : all.value);
+}
+
+static bool has_beside(struct json_value payees)
+{
+    return json_exists(json_get(json_first(payees), "beside"));
+}
+
+static const struct show_cell payees_layout[] = {
+    {.member = "address", .fit = "=", .head = "payee", .add = show_add_payee},
+    {.member = "expected_sats"},
+    {.member = "part"},
+    {.member = "beside",
+     .fit = "~=",
+     .head = "on the other chain",
+     .add = add_beside,
+     .is_shown = has_beside},
+    {.member = NULL},
+};
+
+static const struct show_cell outputs_layout[] = {
+    {.member = "address", .fit = "=", .head = "payee", .add = show_add_payee},
+    {.member = "amount_sats"},
+    {.member = "part"},
+    {.member = NULL},
+};
+
+struct text_table *show_outputs_table(struct json_value block, const char *coin)
+{
+    struct show_rows rows = {.list = json_get(block, "outputs"), .coin = coin};
+    return show_list_table(show_schema("block", "outputs"), outputs_layout, &rows);
+}
+
+static void show_window(struct json_value window, const char *what, struct show_out *out)
+{
+    struct show_rows rows = {.list = json_get(window, "payees"), .coin = out->coin};
+    write_format(out->text,
+                 "\n%s (%" PRId64 " links up to link %" PRId64 "; payees: %" PRId64 "):\n", what,
+                 show_get_number(window, "links"), show_get_number(window, "link_height"),
+                 show_get_number(window, "payees_count"));
+    show_table(out,
+               show_list_table(show_schema("payouts", "upcoming.payees"), payees_layout, &rows),
+               "none yet\n");
+}
+
+// The payouts of one coin.
+static void show_payouts_of(struct json_value document, struct show_out *out)
+{
+    struct json_value block = json_get(document, "next_block");
+    if (json_is_object(block)) {
+        char height[32] = "";
+        if (json_is_present(json_get(block, "height")))
+            snprintf(height, sizeof(height), "%" PRId64 ", ", show_get_number(block, "height"));
+        show_line(out, "next block", "%s%s: %s.", height,
+                  show_get_amount(block, "value_sats", out).value,
+                  show_get_text(block, "explanation").value);
+        show_table(out, show_outputs_table(block, out->coin), NULL);
+        show_window(json_get(block, "window"), "Work paid by this block", out);
+    } else {
+        write_text(out->text, "No work yet; \"shoal status\" shows the reason.\n");
+    }
+    show_window(json_get(document, "upcoming"), "Work paid in about six blocks", out);
+}
+
+void show_payouts(struct json_value document, struct show_out *out)
+{
+    struct json_value aux = json_get(document, "aux");
+    struct show_out aux_out = show_for_aux(out);
+    show_payouts_of(document, out);
+    if (!json_is_object(aux))
+        return;
+    write_text(out->text, "\nAuxiliary chain:\n");
+    show_payouts_of(aux, &aux_out);
+}
+
+void show_block(struct json_value document, struct show_out *out)
+{
+    struct json_value found = json_get(document, "found"), epoch = json_get(found, "epoch");
+    struct show_out aux_out = show_for_aux(out);
+    if (show_get_bool(document, "is_aux"))
+        out = &aux_out;
+    if (json_is_object(found)) {
+        show_line(out, "block", "%" PRId64 ", %s, %s", show_get_number(found, "height"),
+                  show_get_amount(found, "value_sats", out).value, block_state(found).value);
+        show_line(out, "found by", "%s", show_get_text(found, "user").value);
+    }
+    if (show_get_number(epoch, "links") > 0)
+        show_line(out, "pays for", "the work of %" PRId64 " links up to link %" PRId64,
+                  show_get_number(epoch, "links"), show_get_number(epoch, "height"));
+    else if (json_is_object(epoch))
+        show_line(out, "pays", "only the finder: shared payouts had not started");
+    if (json_is_array(json_get(document, "outputs")))
+        show_table(out, show_outputs_table(document, out->coin), NULL);
+    else
+        write_text(out->text, "This node stores no share with this hash.\n");
+}
