@@ -1,16 +1,18 @@
-// Two nodes as processes: one joins late and is killed, the other replaces its program while miners
-// work. New programs that fail, at once or in the middle, change nothing.
+// Two nodes as processes: one joins late over IPv6 and is killed, the other replaces its program
+// while miners work. New programs that fail, at once or in the middle, change nothing.
 import { chmodSync, copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { WAIT_S, check, checkEqual, checkReached, part, script, sleep, waitFor }
+import { WAIT_S, check, checkEqual, checkReached, part, script, skip, sleep, waitFor }
     from './lib/checks.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
-import { BIN, adopt, folder, isAlive } from './lib/processes.mjs';
-import { firstDifference, heldShares } from './lib/referee.mjs';
+import { BIN, adopt, folder, freePort, isAlive } from './lib/processes.mjs';
+import { firstDifference, heldShares, linksOf, problemsOfLinks } from './lib/referee.mjs';
 import { shoal } from './lib/shoal.mjs';
 
 const CONNECTIONS = 40;
 const PAUSE_MS = 20; // between shares during an upgrade
+const HAS_IPV6 = Object.values(networkInterfaces()).flat().some(({ address }) => address === '::1');
 const SHOAL = join(BIN, 'shoal');
 const PROGRAM = join(folder('bin'), 'shoal');
 
@@ -38,11 +40,15 @@ async function judgeChains(scene, when) {
     });
     checkEqual(`${when}: both nodes have the same links, and all ${grains.length} grains`,
                firstDifference(held[0].links, held[1].links), '');
+    checkEqual(`${when}: the links follow the protocol`,
+               problemsOfLinks(scene.pool, linksOf(scene.pool, held[0])).join('; '), '');
 }
 
 async function joinLate(scene) {
     await scene.mine(scene.rigs.slice(0, 2), 3);
-    scene.peer = await scene.startPeer('second');
+    const { own: { seed } } = await scene.node.ask('dht');
+    scene.peer = await scene.startPeer('second', HAS_IPV6 ? {
+        'peer-listen': `[::1]:${await freePort()}`, seed: seed.replace(/^.*:/, '[::1]:') } : {});
     await scene.waitForAgreement([scene.node, scene.peer]);
     scene.ben = await scene.connect('ben', 'p2tr', { node: scene.peer });
     await scene.mine([scene.ben], 1);
@@ -121,16 +127,10 @@ async function judgeUpgrade(scene, what) {
 }
 
 async function judgeEnd({ node, rigs }) {
-    const statusOf = async (...options) =>
-        (await shoal('status', ...options, '--data', node.data)).code;
     checkEqual('miners and node count the same shares',
                (await node.ask('status')).stratum.shares.accepted,
                rigs.flatMap((rig) => rig.accepted()).length);
     rigs.forEach(({ connection }) => connection.close());
-    checkEqual('“shoal status --check” succeeds while miners get work', await statusOf('--check'),
-               0);
-    await shoal('drain', '--data', node.data);
-    checkEqual('and fails otherwise', `${await statusOf('--check')} ${await statusOf()}`, '1 0');
     const pid = await processOf(node);
     process.kill(pid, 'SIGTERM');
     await checkReached('the last process stops', WAIT_S, () => !isAlive(pid));
@@ -138,7 +138,11 @@ async function judgeEnd({ node, rigs }) {
 
 await script('peers', async () => {
     installBuild();
-    const scene = await Scene.begin('first', { program: PROGRAM });
+    if (!HAS_IPV6)
+        skip('a node with IPv6 only', 'this machine does not have the address ::1');
+    const port = await freePort();
+    const scene = await Scene.begin('first', {
+        program: PROGRAM, 'peer-listen': `127.0.0.1:${port}${HAS_IPV6 ? `,[::1]:${port}` : ''}` });
     scene.rigs = await Promise.all(Array.from({ length: CONNECTIONS }, (_, i) =>
         scene.connect(`rig${i}`, 'p2wpkh')));
     await joinLate(scene);

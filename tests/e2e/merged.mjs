@@ -33,7 +33,7 @@ const FARMS = [
 
 class Merged {
     async startDaemons() {
-        this.daemon = await Litecoind.make('merged-run-litecoind');
+        this.daemon = await Litecoind.make('merged-litecoind');
         await this.daemon.start();
         const { rpc } = this.daemon;
         await rpc.call('createwallet', '');
@@ -46,18 +46,18 @@ class Merged {
         const path = process.env.SHOAL_DOGECOIND ?? '';
         if (path === '')
             skip('a real dogecoind', 'SHOAL_DOGECOIND is not set; devchain --aux replaces it');
-        this.aux = path !== '' ? await Dogecoind.make('merged-run-dogecoind', path)
-            : await Devchain.make('merged-run-devchain',
+        this.aux = path !== '' ? await Dogecoind.make('merged-dogecoind', path)
+            : await Devchain.make('merged-devchain',
                                   ['--aux', '--bits', AUX_BITS, '--data', folder('aux')]);
         await this.aux.start();
         this.auxBegin = await this.aux.rpc.call('getblockcount');
     }
 
     async startNodes() {
-        this.pool = await steadyPool('merged-run', this.daemon, {
+        this.pool = await steadyPool('merged', this.daemon, {
             'aux-chain': this.aux.chain, 'easiest-bits': '200fffff', outputs: PLACES,
             'window-multiple': 1000000 });
-        this.cluster = new Cluster('merged-run', this.daemon, this.pool);
+        this.cluster = new Cluster('merged', this.daemon, this.pool);
         const aux = { 'aux-daemon': this.aux.url, ...this.aux.flags };
         await this.cluster.add(aux);
         [this.first] = this.cluster.nodes;
@@ -201,7 +201,7 @@ function judgeBlocks(coin, blocks, shares, payoutsOf) {
           early > 0 && early < blocks.length);
 }
 
-await script('merged_run', async () => {
+await script('merged', async () => {
     const run = new Merged();
     await run.startDaemons();
     await run.startNodes();
