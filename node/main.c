@@ -2,8 +2,9 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/cli/command/command_help.h"
 #include "node/cli/command/command_line.h"
-#include "node/cli/command/command_text.h"
+#include "node/cli/command/command_table.h"
 
 static bool is_help(const char *word)
 {
@@ -25,18 +26,19 @@ static int run(const char *name, int argc, const char *const *argv)
         name = "help";
     if (strcmp(name, "--version") == 0)
         name = "version";
-    const struct command *command = command_find(name);
+    const struct command *command = command_find(command_table, name);
     if (command == NULL)
-        return command_unknown(name);
+        return command_unknown(command_table, name);
     if (wants_help(argc, argv))
-        return command_line_run(command_find("help"), 1, &command->name);
-    return command_line_run(command, argc, argv);
+        return command_line_run(command_table, command_find(command_table, "help"), 1,
+                                &command->name);
+    return command_line_run(command_table, command, argc, argv);
 }
 
 int main(int argc, char **argv)
 {
     if (argc < 2) {
-        command_line_run(command_find("help"), 0, NULL);
+        command_line_run(command_table, command_find(command_table, "help"), 0, NULL);
         return EXIT_MISUSED;
     }
     int status = run(argv[1], argc - 2, (const char *const *)(argv + 2));

@@ -6,6 +6,7 @@
 #include <unistd.h>
 #include "node/base/memory.h"
 #include "node/cli/command/command_line.h"
+#include "node/cli/command/command_table.h"
 
 #define LINE_SIZE 1024
 #define WORDS_MAX 32
@@ -51,13 +52,14 @@ static struct command_output run(struct shoal *shoal, const char *format, va_lis
         words[count++] = strsep(&rest, " ");
     words[count++] = "--data";
     words[count++] = shoal_data(shoal);
-    const struct command *command = command_find(words[0]);
+    const struct command *command = command_find(command_table, words[0]);
     assert_non_null(command);
 
     struct redirection in =
         redirect(STDIN_FILENO, rest == NULL ? "" : world_text(world, "%s\n", rest + 1));
     struct redirection out = redirect(STDOUT_FILENO, ""), error = redirect(STDERR_FILENO, "");
-    struct command_output output = {.status = command_line_run(command, count - 1, words + 1)};
+    struct command_output output = {
+        .status = command_line_run(command_table, command, count - 1, words + 1)};
     output.error = restore(world, error);
     output.out = restore(world, out);
     (void)restore(world, in);

@@ -2,6 +2,7 @@
 // zsh and fish, from the tables of commands and configuration keys.
 #include <stdio.h>
 #include <string.h>
+#include "node/cli/command/command_help.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
@@ -165,22 +166,21 @@ static const char bash_end[] = "    *) return ;;\n"
                                "}\n"
                                "complete -F _shoal shoal\n";
 
-static void write_bash(struct buffer *out)
+static void write_bash(const struct command *commands, struct buffer *out)
 {
-    const struct command *command;
     write_text(out, bash_begin);
     write_text(out, "    commands='");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++)
-        write_format(out, "%s%s", i == 0 ? "" : " ", command->name);
+    for (const struct command *command = commands; command->name != NULL; command++)
+        write_format(out, "%s%s", command == commands ? "" : " ", command->name);
     write_text(out, "'\n");
     write_text(out, bash_middle);
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
+    for (const struct command *command = commands; command->name != NULL; command++) {
         if (command->verbs != NULL)
             write_format(out, "    %s) [ \"$COMP_CWORD\" -eq 2 ] || verb=${COMP_WORDS[2]} ;;\n",
                          command->name);
     }
     write_text(out, "    esac\n    case \"${COMP_WORDS[1]} $verb\" in\n");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++)
+    for (const struct command *command = commands; command->name != NULL; command++)
         bash_command(out, command);
     write_text(out, bash_end);
 }
@@ -281,20 +281,19 @@ static void zsh_command(struct buffer *out, const struct command *command)
         zsh_branch(out, command, verb);
 }
 
-static void write_zsh(struct buffer *out)
+static void write_zsh(const struct command *commands, struct buffer *out)
 {
-    const struct command *command;
     write_text(out, "#compdef shoal\n"
                     "# Completes the command shoal in zsh; written by \"shoal completion zsh\".\n"
                     "_shoal() {\n    local -a commands verbs\n    local name verb\n"
                     "    commands=(\n");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++)
+    for (const struct command *command = commands; command->name != NULL; command++)
         zsh_entry(out, command->name, command->meaning);
     write_text(out, "    )\n    if (( CURRENT == 2 )); then\n"
                     "        _describe command commands\n        return\n    fi\n"
                     "    shift words\n    (( CURRENT-- ))\n    name=$words[1]\n"
                     "    case $name in\n");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
+    for (const struct command *command = commands; command->name != NULL; command++) {
         if (command->verbs == NULL)
             continue;
         write_format(out,
@@ -303,7 +302,7 @@ static void write_zsh(struct buffer *out)
                      command->name);
     }
     write_text(out, "    esac\n    case \"$name $verb\" in\n");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++)
+    for (const struct command *command = commands; command->name != NULL; command++)
         zsh_command(out, command);
     write_text(out, "    esac\n}\n_shoal \"$@\"\n");
 }
@@ -391,15 +390,14 @@ static void fish_command(struct buffer *out, const struct command *command)
     }
 }
 
-static void write_fish(struct buffer *out)
+static void write_fish(const struct command *commands, struct buffer *out)
 {
-    const struct command *command;
     write_text(out, "# Completes the command shoal in fish; written by \"shoal completion fish\".\n"
                     "set -g shoal_commands");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++)
+    for (const struct command *command = commands; command->name != NULL; command++)
         write_format(out, " %s", command->name);
     write_text(out, "\ncomplete -c shoal -f\ncomplete -c shoal -l help -d 'show help'\n");
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++)
+    for (const struct command *command = commands; command->name != NULL; command++)
         fish_command(out, command);
 }
 
@@ -409,10 +407,10 @@ int command_completion(struct command_line *line)
     buffer_init(&text, COMMAND_TEXT_MAX);
     const char *shell = line->arguments[0];
     if (strcmp(shell, "bash") == 0)
-        write_bash(&text);
+        write_bash(line->commands, &text);
     else if (strcmp(shell, "zsh") == 0)
-        write_zsh(&text);
+        write_zsh(line->commands, &text);
     else
-        write_fish(&text);
+        write_fish(line->commands, &text);
     return command_print(&text);
 }

@@ -1,37 +1,30 @@
 // `shoal help` and `shoal version`.
+#include "node/cli/command/command_help.h"
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
-#include <unistd.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
 #include "node/base/text/text.h"
 #include "sharechain/pool.h"
 
-#define WIDTH_USUAL 80
 #define WIDTH_MAX   100
 #define NAME_COLUMN 13 // of commands, with the two spaces in front
 #define INDENT      6
-
-#define TABLE_TEXT_MAX  (1u << 24)
-#define ANSWER_TEXT_MAX (1u << 30)
 
 static const char exit_text[] =
     "Exit status: 0 success; 1 failure, or a negative answer; 2 wrong arguments or configuration; "
     "3 no running node.\n";
 
-void command_write_list(struct buffer *out, size_t width)
+static void write_list(const struct command *commands, struct buffer *out, size_t width)
 {
     write_format(out,
                  "shoal %s: node of a decentralized mining pool\n\n"
                  "Usage: shoal COMMAND [ARGUMENT ...] [--flag value ...]\n",
                  SHOAL_VERSION);
-    const struct command *command;
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
-        if (command_group_begins(i) != NULL)
-            write_format(out, "\n%s:\n", command_group_begins(i));
+    for (const struct command *command = commands; command->name != NULL; command++) {
+        if (command_group_begins(commands, command) != NULL)
+            write_format(out, "\n%s:\n", command_group_begins(commands, command));
         // "  name        meaning": the meaning is wrapped within its column.
         struct buffer text;
         buffer_init(&text, COMMAND_TEXT_MAX);
@@ -139,7 +132,7 @@ static void write_all_flags(const struct command *command, struct buffer *out, s
     }
 }
 
-void command_write_help(const struct command *command, struct buffer *out, size_t width)
+static void write_command_help(const struct command *command, struct buffer *out, size_t width)
 {
     struct buffer usage;
     buffer_init(&usage, COMMAND_TEXT_MAX);
@@ -173,65 +166,15 @@ void command_write_help(const struct command *command, struct buffer *out, size_
     write_all_flags(command, out, width);
 }
 
-size_t console_width(void)
-{
-    struct winsize size;
-    if (!isatty(STDOUT_FILENO))
-        return 0;
-    if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_col == 0)
-        return WIDTH_USUAL;
-    return size.ws_col;
-}
-
-bool console_has_colours(void)
-{
-    const char *none = getenv("NO_COLOR"), *terminal = getenv("TERM");
-    return isatty(STDOUT_FILENO) && (none == NULL || none[0] == '\0') && terminal != NULL &&
-           strcmp(terminal, "dumb") != 0;
-}
-
 static size_t help_width(void)
 {
     size_t width = console_width();
-    return width == 0 ? WIDTH_USUAL : width > WIDTH_MAX ? WIDTH_MAX : width;
+    return width == 0 ? CONSOLE_WIDTH_USUAL : width > WIDTH_MAX ? WIDTH_MAX : width;
 }
 
-int command_print(struct buffer *text)
+int command_unknown(const struct command *commands, const char *name)
 {
-    bool is_whole = !text->failed && fwrite(text->data, 1, text->size, stdout) == text->size;
-    if (text->failed)
-        command_fail(EXIT_FAILED, "the answer is too long to print");
-    buffer_clear(text);
-    return is_whole ? EXIT_OK : EXIT_FAILED;
-}
-
-int command_print_table(struct text_table *table, const char *empty)
-{
-    struct buffer text;
-    buffer_init(&text, TABLE_TEXT_MAX);
-    text_table_write(
-        table, &(struct text_table_look){console_width(), console_has_colours(), empty}, &text);
-    text_table_free(table);
-    return command_print(&text);
-}
-
-int command_print_answer(const struct command_line *line, const struct command_answer *answer)
-{
-    const struct show_coins *coins = answer->coins;
-    struct buffer text;
-    struct show_out out = {&text, console_width(), console_has_colours(),
-                           coins == NULL ? NULL : coins->own, coins == NULL ? NULL : coins->aux};
-    buffer_init(&text, ANSWER_TEXT_MAX);
-    if (command_line_has(line, "json") || !show_document(answer->name, answer->document, &out)) {
-        write_bytes(&text, answer->text->data, answer->text->size);
-        write_text(&text, "\n");
-    }
-    return command_print(&text);
-}
-
-int command_unknown(const char *name)
-{
-    const struct command *nearest = command_nearest(name);
+    const struct command *nearest = command_nearest(commands, name);
     if (nearest != NULL)
         return command_fail(EXIT_MISUSED,
                             "unknown command \"%s\"; did you mean \"%s\"? \"shoal help\" lists all",
@@ -244,13 +187,13 @@ int command_help(struct command_line *line)
     struct buffer text;
     buffer_init(&text, COMMAND_TEXT_MAX);
     const char *name = line->arguments[0];
-    const struct command *command = name == NULL ? NULL : command_find(name);
+    const struct command *command = name == NULL ? NULL : command_find(line->commands, name);
     if (name != NULL && command == NULL)
-        return command_unknown(name);
+        return command_unknown(line->commands, name);
     if (command != NULL)
-        command_write_help(command, &text, help_width());
+        write_command_help(command, &text, help_width());
     else
-        command_write_list(&text, help_width());
+        write_list(line->commands, &text, help_width());
     return command_print(&text);
 }
 

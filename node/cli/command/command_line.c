@@ -382,9 +382,11 @@ static bool read_line(struct command_line *line)
     return read_config(&gathering);
 }
 
-int command_line_run(const struct command *command, int argc, const char *const *argv)
+int command_line_run(const struct command *commands, const struct command *command, int argc,
+                     const char *const *argv)
 {
     struct command_line *line = memory_new(1, sizeof(*line));
+    line->commands = commands;
     line->command = command;
     line->argc = argc;
     line->argv = argv;

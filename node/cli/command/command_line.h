@@ -4,13 +4,14 @@
 #define SHOAL_NODE_CLI_COMMAND_COMMAND_LINE_H
 
 #include <stdbool.h>
-#include "node/cli/command/command_table.h"
+#include "node/cli/command/command_syntax.h"
 #include "node/config/config.h"
 
 #define COMMAND_ARGUMENTS_MAX 4
 #define COMMAND_OPTIONS_MAX   32 // of a command and one of its verbs
 
 struct command_line {
+    const struct command *commands; // the whole table, for help
     const struct command *command;
     int argc; // all arguments as typed
     const char *const *argv;
@@ -27,7 +28,8 @@ struct command_line {
 };
 
 // Parses the arguments and runs the command. Returns the exit status.
-int command_line_run(const struct command *command, int argc, const char *const *argv);
+int command_line_run(const struct command *commands, const struct command *command, int argc,
+                     const char *const *argv);
 // The value of an option; NULL if not given.
 const char *command_line_value(const struct command_line *line, const char *name);
 static inline bool command_line_has(const struct command_line *line, const char *name)

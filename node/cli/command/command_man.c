@@ -2,6 +2,7 @@
 // configuration keys and pool file keys. The packages install them.
 #include <stdio.h>
 #include <string.h>
+#include "node/cli/command/command_help.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
@@ -161,7 +162,7 @@ static const char shoal_end[] =
     "Accessible only to its owner.\n"
     ".SH SEE ALSO\n.BR shoal.conf (5)\n";
 
-static void write_shoal_page(struct buffer *out)
+static void write_shoal_page(const struct command *commands, struct buffer *out)
 {
     write_head(out, "SHOAL", "1", "shoal", "node of a decentralized mining pool");
     write_text(out, ".SH SYNOPSIS\n.B shoal\n.I COMMAND\n[\\fIARGUMENT\\fR ...]\n"
@@ -174,10 +175,9 @@ static void write_shoal_page(struct buffer *out)
                     "it.\nThey connect to a socket in its data directory,\n"
                     "which only the same user and root can open.\n");
     write_text(out, ".SH COMMANDS\n");
-    const struct command *command;
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
-        if (command_group_begins(i) != NULL)
-            write_format(out, ".SS %s\n", command_group_begins(i));
+    for (const struct command *command = commands; command->name != NULL; command++) {
+        if (command_group_begins(commands, command) != NULL)
+            write_format(out, ".SS %s\n", command_group_begins(commands, command));
         write_command(out, command);
     }
     struct command_pool_key key;
@@ -254,6 +254,6 @@ int command_man(struct command_line *line)
     if (line->arguments[0] != NULL && strcmp(line->arguments[0], "shoal.conf") == 0)
         write_conf_page(&text);
     else
-        write_shoal_page(&text);
+        write_shoal_page(line->commands, &text);
     return command_print(&text);
 }

@@ -1,8 +1,5 @@
 // Options of the commands with most of them, and keys of pool files as options.
 #include "node/cli/command/command_table.h"
-#include <stdio.h>
-#include <string.h>
-#include "node/coin/chain_names.h"
 
 #define POOL_DAEMON_OPTIONS                                                                        \
     {"daemon-user", "NAME", "RPC user, as for \"shoal node\"", false},                             \
@@ -132,34 +129,3 @@ const struct command_option command_statement_options[] = {
     {"json", NULL, "print the whole document as JSON", false},
     {0},
 };
-
-// "shoal pool new" chooses newer values for these than those of a file that omits them.
-static const char *new_pool_default(const struct pool_key_info *info)
-{
-    static const char *const defaults[][2] = {
-        {"version", "3"},
-        {"grains_per_link", "8, on scrypt chains 16"},
-        {"body_grains_max", "64, on scrypt chains 128; at least 8 times grains-per-link"},
-        {"window_blocks", "1008, on scrypt chains 1152"},
-    };
-    for (size_t i = 0; i < sizeof(defaults) / sizeof(defaults[0]); i++) {
-        if (strcmp(info->name, defaults[i][0]) == 0)
-            return defaults[i][1];
-    }
-    return info->default_text;
-}
-
-bool command_pool_key(size_t i, struct command_pool_key *key)
-{
-    if (!pool_key_row(i, &key->info))
-        return false;
-    if (strcmp(key->info.name, "aux_chain") == 0)
-        snprintf(key->default_text, sizeof(key->default_text), "%s, none on other chains",
-                 chain_names_of(CHAINS_MERGED).text);
-    else
-        snprintf(key->default_text, sizeof(key->default_text), "%s", new_pool_default(&key->info));
-    snprintf(key->flag, sizeof(key->flag), "%s", key->info.name);
-    for (char *at = key->flag; (at = strchr(at, '_')) != NULL;)
-        *at = '-';
-    return true;
-}

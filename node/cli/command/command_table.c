@@ -1,7 +1,5 @@
 #include "node/cli/command/command_table.h"
-#include <string.h>
 #include "node/mining/swarm/identity_file.h"
-#include "node/base/text/text.h"
 
 static const struct command_option json_option[] = {
     {"json", NULL, "print the whole document as JSON", false},
@@ -48,7 +46,7 @@ static const struct command_option unban_options[] = {
 #define TABLE_THEN_JSON                                                                            \
     "Prints a table; --json prints the whole document, which docs/api.md describes."
 
-static const struct command commands[] = {
+const struct command command_table[] = {
     {"node", COMMAND_GROUP_RUN, "", "run a node",
      .description =
          "Runs until SIGINT or SIGTERM. The node then asks miners to reconnect, writes all data "
@@ -260,51 +258,3 @@ static const struct command commands[] = {
      .description = "The same as \"shoal --version\".", .run = command_version},
     {0},
 };
-
-const struct command *command_row(size_t i)
-{
-    return i + 1 < sizeof(commands) / sizeof(commands[0]) ? &commands[i] : NULL;
-}
-
-const struct command *command_find(const char *name)
-{
-    const struct command *command;
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
-        if (strcmp(command->name, name) == 0)
-            return command;
-    }
-    return NULL;
-}
-
-const struct command_verb *command_verb_find(const struct command *command, const char *name)
-{
-    for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
-         verb++) {
-        if (strcmp(verb->name, name) == 0)
-            return verb;
-    }
-    return NULL;
-}
-
-const struct command *command_nearest(const char *name)
-{
-    const struct command *best = NULL, *command;
-    size_t least = SIZE_MAX;
-    for (size_t i = 0; (command = command_row(i)) != NULL; i++) {
-        if (text_is_nearer(name, command->name, &least))
-            best = command;
-    }
-    return best;
-}
-
-const char *command_group_begins(size_t i)
-{
-    static const char *const texts[] = {
-        [COMMAND_GROUP_RUN] = "Run a node",
-        [COMMAND_GROUP_ASK] = "Query a running node",
-        [COMMAND_GROUP_OPERATE] = "Control a running node",
-        [COMMAND_GROUP_ABOUT] = "Help",
-    };
-    enum command_group group = command_row(i)->group;
-    return i == 0 || command_row(i - 1)->group != group ? texts[group] : NULL;
-}

@@ -4,81 +4,14 @@
 #ifndef SHOAL_NODE_CLI_COMMAND_COMMAND_TABLE_H
 #define SHOAL_NODE_CLI_COMMAND_COMMAND_TABLE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include "node/cli/command/commands.h"
-#include "sharechain/pool.h"
+#include "node/cli/command/command_syntax.h"
 
-// Sections of the help and the man page. The rows of a group are adjacent in the table.
-enum command_group {
-    COMMAND_GROUP_RUN,     // run or prepare a node
-    COMMAND_GROUP_ASK,     // query a running node
-    COMMAND_GROUP_OPERATE, // control a running node
-    COMMAND_GROUP_ABOUT,   // the program itself
-};
-
-// Configuration flags that a command accepts in addition to its options.
-enum command_keys {
-    COMMAND_KEYS_NONE,
-    COMMAND_KEYS_DATA, // uses --data and --config; accepts all
-    COMMAND_KEYS_ALL,  // every key of the configuration; the command reads them itself
-};
-
-struct command_option {
-    const char *name;    // "json" is the flag --json
-    const char *value;   // "FILE", "DIR" or "text|json" (completed by shells), or another word;
-                         // NULL: no value
-    const char *meaning; // lower-case first letter, no full stop at the end
-    bool is_required;
-};
-
-// A subcommand: `new` in `shoal pool new`.
-struct command_verb {
-    const char *name;
-    const char *arguments; // as in struct command
-    const char *meaning;
-    const struct command_option *options; // in addition to those of the command
-    bool takes_pool_keys;                 // keys of pool files are options, too
-};
-
-struct command {
-    const char *name;
-    enum command_group group;
-    // Words separated by spaces: "HASH"; "[PAGE]" is optional; "bash|zsh|fish" lists all allowed
-    // values; "" for none.
-    const char *arguments;
-    const char *meaning; // one line in lists: lower-case first letter, no full stop
-    // Paragraphs separated by empty lines, wrapped when shown. A line that begins with a space is
-    // not wrapped.
-    const char *description;
-    enum command_keys keys;
-    const struct command_option *options; // ends with a row without a name; NULL: none
-    const struct command_verb *verbs;     // the same
-    command_run *run;
-};
+// Ends with a row without a name.
+extern const struct command command_table[];
 
 // command_options.c: rows that are long.
 extern const struct command_verb command_pool_verbs[], command_account_verbs[],
     command_token_verbs[];
 extern const struct command_option command_payouts_options[], command_statement_options[];
-
-// Key i of pool files as an option, with hyphens in its name.
-struct command_pool_key {
-    char flag[32];
-    char default_text[POOL_RANGE_SIZE]; // of "pool new"; "" if the flag is required
-    struct pool_key_info info;
-};
-// False past the end.
-bool command_pool_key(size_t i, struct command_pool_key *key);
-
-// Row i, or NULL past the end.
-const struct command *command_row(size_t i);
-// NULL if unknown.
-const struct command *command_find(const char *name);
-const struct command_verb *command_verb_find(const struct command *command, const char *name);
-// The command with the most similar name; NULL if none is similar.
-const struct command *command_nearest(const char *name);
-// The heading of the group that begins with row i ("Query a running node"); NULL if none does.
-const char *command_group_begins(size_t i);
 
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/cli/command/command_line.h"
+#include "node/cli/command/command_table.h"
 
 #define ARGUMENTS_MAX 40
 
@@ -46,7 +47,8 @@ static inline int run(const struct run *run, struct said *said)
     dup2(error, STDERR_FILENO);
     while (run->argv[argc] != NULL)
         argc++;
-    int status = command_line_run(command_find(run->command), argc, run->argv);
+    int status =
+        command_line_run(command_table, command_find(command_table, run->command), argc, run->argv);
     fflush(NULL);
     dup2(old_out, STDOUT_FILENO);
     dup2(old_error, STDERR_FILENO);

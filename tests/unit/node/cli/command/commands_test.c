@@ -99,8 +99,7 @@ static void every_command_is_in_the_help_the_manual_and_the_completions(void **s
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         struct run what = {texts[i].name, ARGV(texts[i].argument)};
         assert_int_equal(run(&what, said), EXIT_OK);
-        const struct command *command;
-        for (size_t j = 0; (command = command_row(j)) != NULL; j++) {
+        for (const struct command *command = command_table; command->name != NULL; command++) {
             char part[128], name[64];
             bool is_roff = strcmp(texts[i].name, "man") == 0;
             write_name(command->name, is_roff, name);

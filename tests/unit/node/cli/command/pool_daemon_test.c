@@ -10,6 +10,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/cli/command/command_line.h"
+#include "node/cli/command/command_table.h"
 #include "node/cli/pool/pool_daemon.h"
 #include "tests/support/fake_daemon.h"
 
@@ -148,7 +149,7 @@ static int upgrade(const char *old_path, const char *new_path)
     start(&thread, &(struct fake_daemon_settings){0}, 5000);
     snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
     const char *const argv[] = {"upgrade", old_path, new_path, "--daemon", url};
-    int status = command_line_run(command_find("pool"), 5, argv);
+    int status = command_line_run(command_table, command_find(command_table, "pool"), 5, argv);
     net_wake_send(thread.end);
     pthread_join(thread.thread, NULL);
     clear(&thread);
