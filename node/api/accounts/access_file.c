@@ -15,6 +15,24 @@
 #define TOKENS_MAX      16384 // of JSON
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789._-"
 
+struct access_account *access_account_find(struct access_book *book, const char *name)
+{
+    for (size_t i = 0; i < book->accounts_count; i++) {
+        if (strcmp(book->accounts[i].name, name) == 0)
+            return &book->accounts[i];
+    }
+    return NULL;
+}
+
+struct access_token *access_token_find(struct access_book *book, const char *id)
+{
+    for (size_t i = 0; i < book->tokens_count; i++) {
+        if (strcmp(book->tokens[i].id, id) == 0)
+            return &book->tokens[i];
+    }
+    return NULL;
+}
+
 bool access_name_is_right(const char *name)
 {
     size_t size = strlen(name);

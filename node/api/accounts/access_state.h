@@ -1,6 +1,7 @@
-// Internal to access*.c: access.c (requests, sessions), access_login.c, access_account.c and
-// access_token.c (changes), access_change.c (saving them), access_task.c (their order),
-// access_file.c (accounts.json), access_locks.c (lock-outs).
+// Internal to access*.c. Each file uses only those after it: access.c (opening and closing),
+// access_task.c (the order of changes), access_account.c, access_token.c and access_login.c
+// (changes), access_change.c (saving them), access_check.c (the client of a request),
+// access_locks.c (lock-outs), access_file.c (accounts.json).
 #ifndef SHOAL_NODE_API_ACCOUNTS_ACCESS_STATE_H
 #define SHOAL_NODE_API_ACCOUNTS_ACCESS_STATE_H
 
@@ -55,7 +56,7 @@ struct web_session {
 
 // A new two-factor secret that has not been confirmed.
 struct totp_begun {
-    char name[ACCESS_NAME_SIZE]; // "": the place is free
+    char name[ACCESS_NAME_SIZE]; // "": the entry is free
     uint8_t secret[TOTP_SECRET_SIZE];
     struct mono_time at;
 };
@@ -101,19 +102,21 @@ bool access_book_prepare(const char *path, const struct access_book *book,
                          struct api_problem *problem);
 bool access_book_commit(const char *path, struct api_problem *problem);
 
+struct access_account *access_account_find(struct access_book *book, const char *name);
+struct access_token *access_token_find(struct access_book *book, const char *id);
+
 // Whether this is a valid account name: 1 to 32 of a-z 0-9 . _ -, beginning with a letter or digit.
 bool access_name_is_right(const char *name);
 bool access_label_is_right(const char *label);
 
-// access.c.
+// access_check.c.
 
-struct access_account *access_account_find(struct access_book *book, const char *name);
-struct access_token *access_token_find(struct access_book *book, const char *id);
 // BLAKE2b of a secret's text.
 void access_hash(const char *text, uint8_t hash[ACCESS_HASH_SIZE]);
 struct web_session *access_session_find(struct access *access, uint64_t number);
 // Ends the sessions of the account except the one with this number.
 void access_sessions_end(struct access *access, const char *name, uint64_t but);
+bool access_token_is_expired(const struct access_token *token, struct now now);
 
 // access_locks.c.
 
@@ -128,10 +131,6 @@ void access_keep_locks(struct access *access, struct now now);
 
 // Sets a problem 429 and returns false.
 bool access_refuse_locked(struct api_problem *problem, int64_t wait_s);
-
-// access_token.c.
-
-bool access_token_is_expired(const struct access_token *token, struct now now);
 
 // access_change.c.
 

@@ -27,11 +27,6 @@ static bool check_wish(const struct api_identity *who, const struct access_token
     return true;
 }
 
-bool access_token_is_expired(const struct access_token *token, struct now now)
-{
-    return token->expires_at != ACCESS_TOKEN_NEVER && wall_seconds(now.wall) >= token->expires_at;
-}
-
 // At the limit, removes expired tokens.
 static bool make_room(struct access_book *book, struct now now, struct api_problem *problem)
 {
