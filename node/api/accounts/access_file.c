@@ -59,9 +59,9 @@ struct file_position {
 };
 
 // Sets the error and returns false.
-static bool fail(const struct file_position *place, const char *format, ...)
+static bool fail(const struct file_position *position, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-static bool fail(const struct file_position *place, const char *format, ...)
+static bool fail(const struct file_position *position, const char *format, ...)
 {
     char what[160];
     va_list args;
@@ -69,10 +69,10 @@ static bool fail(const struct file_position *place, const char *format, ...)
     vsnprintf(what, sizeof(what), format, args);
     va_end(args);
     snprintf(
-        place->error, API_PROBLEM_SIZE,
+        position->error, API_PROBLEM_SIZE,
         "accounts: \"%.200s\": %s. Repair the file or restore a copy. If you delete it, create "
         "all accounts again with \"shoal account add\"",
-        place->path, what);
+        position->path, what);
     return false;
 }
 
@@ -98,74 +98,74 @@ static bool read_totp(struct json_value value, struct access_account *account)
     return is_right;
 }
 
-static bool read_account(const struct file_position *place, struct json_value value,
+static bool read_account(const struct file_position *position, struct json_value value,
                          struct access_book *book)
 {
     struct access_account *account = &book->accounts[book->accounts_count];
     if (!json_is_object(value) || json_size(value) != 5 ||
         !json_to_text(json_get(value, "name"), account->name, sizeof(account->name)) ||
         !access_name_is_right(account->name) || strcmp(account->name, ACCESS_LOCAL_NAME) == 0)
-        return fail(place, "account %zu is invalid or has an invalid name",
+        return fail(position, "account %zu is invalid or has an invalid name",
                     book->accounts_count + 1);
     if (access_account_find(book, account->name) != NULL)
-        return fail(place, "account \"%s\" occurs twice", account->name);
+        return fail(position, "account \"%s\" occurs twice", account->name);
     if (!read_role(json_get(value, "role"), &account->role))
-        return fail(place, "account \"%s\" has no role", account->name);
+        return fail(position, "account \"%s\" has no role", account->name);
     if (!json_to_text(json_get(value, "password"), account->password, sizeof(account->password)) ||
         !password_hash_is_ours(account->password))
-        return fail(place, "account \"%s\" has no password hash", account->name);
+        return fail(position, "account \"%s\" has no password hash", account->name);
     if (!json_to_i64(json_get(value, "created_at"), &account->created_at))
-        return fail(place, "account \"%s\" has no created_at", account->name);
+        return fail(position, "account \"%s\" has no created_at", account->name);
     if (!read_totp(json_get(value, "totp"), account))
-        return fail(place, "account \"%s\" has an invalid second factor", account->name);
+        return fail(position, "account \"%s\" has an invalid second factor", account->name);
     return true;
 }
 
-static bool read_token(const struct file_position *place, struct json_value value,
+static bool read_token(const struct file_position *position, struct json_value value,
                        struct access_book *book)
 {
     struct access_token *token = &book->tokens[book->tokens_count];
     if (!json_is_object(value) || json_size(value) != 7 ||
         !json_to_text(json_get(value, "id"), token->id, sizeof(token->id)) ||
         strspn(token->id, "0123456789abcdef") != ACCESS_TOKEN_ID_SIZE - 1)
-        return fail(place, "token %zu is invalid", book->tokens_count + 1);
+        return fail(position, "token %zu is invalid", book->tokens_count + 1);
     if (access_token_find(book, token->id) != NULL)
-        return fail(place, "token %s occurs twice", token->id);
+        return fail(position, "token %s occurs twice", token->id);
     if (!json_to_text(json_get(value, "label"), token->label, sizeof(token->label)) ||
         !access_label_is_right(token->label) || !read_role(json_get(value, "role"), &token->role))
-        return fail(place, "token %s has no label or no role", token->id);
+        return fail(position, "token %s has no label or no role", token->id);
     if (!json_to_text(json_get(value, "owner"), token->owner, sizeof(token->owner)) ||
         !access_name_is_right(token->owner))
-        return fail(place, "token %s has no owner", token->id);
+        return fail(position, "token %s has no owner", token->id);
     if (!json_to_hex(json_get(value, "hash"), token->hash, sizeof(token->hash)))
-        return fail(place, "token %s has no hash", token->id);
+        return fail(position, "token %s has no hash", token->id);
     struct json_value expires = json_get(value, "expires_at");
     if (!json_to_i64(json_get(value, "created_at"), &token->created_at) ||
         (!json_is_null(expires) &&
          (!json_to_i64(expires, &token->expires_at) || token->expires_at <= 0)))
-        return fail(place, "token %s has no created_at or expires_at", token->id);
+        return fail(position, "token %s has no created_at or expires_at", token->id);
     return true;
 }
 
-static bool read_book(const struct file_position *place, struct json_value root,
+static bool read_book(const struct file_position *position, struct json_value root,
                       struct access_book *book)
 {
     uint64_t version;
     struct json_value accounts = json_get(root, "accounts"), tokens = json_get(root, "tokens");
     if (!json_to_u64(json_get(root, "version"), &version) || version != VERSION)
-        return fail(place, "unsupported version (this program supports %d)", VERSION);
+        return fail(position, "unsupported version (this program supports %d)", VERSION);
     if (json_size(root) != 3 || !json_is_array(accounts) || !json_is_array(tokens))
-        return fail(place, "it must contain exactly version, accounts and tokens");
+        return fail(position, "it must contain exactly version, accounts and tokens");
     if (json_size(accounts) > ACCESS_ACCOUNTS_MAX || json_size(tokens) > ACCESS_TOKENS_MAX)
-        return fail(place, "more than %d accounts or %d tokens", ACCESS_ACCOUNTS_MAX,
+        return fail(position, "more than %d accounts or %d tokens", ACCESS_ACCOUNTS_MAX,
                     ACCESS_TOKENS_MAX);
     for (struct json_value v = json_first(accounts); json_exists(v); v = json_next(v)) {
-        if (!read_account(place, v, book))
+        if (!read_account(position, v, book))
             return false;
         book->accounts_count++;
     }
     for (struct json_value v = json_first(tokens); json_exists(v); v = json_next(v)) {
-        if (!read_token(place, v, book))
+        if (!read_token(position, v, book))
             return false;
         book->tokens_count++;
     }
@@ -174,7 +174,7 @@ static bool read_book(const struct file_position *place, struct json_value root,
         const struct access_token *token = &book->tokens[i];
         if (strcmp(token->owner, ACCESS_LOCAL_NAME) != 0 &&
             access_account_find(book, token->owner) == NULL)
-            return fail(place, "the owner of token %s, \"%s\", has no account", token->id,
+            return fail(position, "the owner of token %s, \"%s\", has no account", token->id,
                         token->owner);
     }
     return true;
@@ -183,13 +183,13 @@ static bool read_book(const struct file_position *place, struct json_value root,
 bool access_book_decode(const char *path, const struct buffer *text, struct access_book *book,
                         char error[API_PROBLEM_SIZE])
 {
-    const struct file_position at = {path, error}, *place = &at;
+    const struct file_position at = {path, error}, *position = &at;
     if (text->failed)
-        return fail(place, "larger than %u bytes", FILE_SIZE_MAX);
+        return fail(position, "larger than %u bytes", FILE_SIZE_MAX);
     struct json *json = json_parse((const char *)text->data, text->size, TOKENS_MAX);
     if (json == NULL)
-        return fail(place, "not valid JSON");
-    bool is_right = read_book(place, json_root(json), book);
+        return fail(position, "not valid JSON");
+    bool is_right = read_book(position, json_root(json), book);
     json_free(json);
     return is_right;
 }

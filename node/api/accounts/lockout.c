@@ -4,7 +4,9 @@
 #include <string.h>
 #include "node/api/routing/customer.h"
 #include "node/base/backoff.h"
+#include "node/base/codec.h"
 #include "node/base/memory.h"
+#include "node/base/ring.h"
 
 #define NAMES_MAX       4096
 #define FORGET_MS       ((int64_t)900 * 1000)
@@ -21,7 +23,7 @@ struct wrong_attempts {
 struct address_record {
     uint8_t key[crypto_shorthash_BYTES];
     bool is_used;
-    unsigned locks;
+    uint32_t locks;
     struct wrong_attempts record;
 };
 
@@ -29,14 +31,15 @@ struct lockout {
     uint8_t key[crypto_shorthash_KEYBYTES];
     struct wrong_attempts names[NAMES_MAX];
     struct address_record addresses[LOCKOUT_ADDRESSES_MAX];
-    // Hashes of names with the addresses from which they signed in: a ring.
+    // Hashes of names with the addresses from which they signed in.
     uint8_t known[KNOWN_MAX][crypto_shorthash_BYTES];
-    uint32_t known_next;
+    struct ring known_ring; // always full; unused entries are zero
 };
 
 struct lockout *lockout_new(const struct env *env)
 {
     struct lockout *lockout = memory_new(1, sizeof(*lockout));
+    lockout->known_ring.count = KNOWN_MAX;
     env_random_bytes(env, lockout->key, sizeof(lockout->key));
     return lockout;
 }
@@ -168,18 +171,48 @@ void lockout_right(struct lockout *lockout, const char *name, const char *addres
     // Not for loopback: a known address bypasses the lock of the name, and loopback has no lock.
     if (is_everybodys(address) || is_known(lockout, key))
         return;
-    memcpy(lockout->known[lockout->known_next], key, sizeof(key));
-    lockout->known_next = (lockout->known_next + 1) % KNOWN_MAX;
+    memcpy(lockout->known[ring_push(&lockout->known_ring, KNOWN_MAX)], key, sizeof(key));
 }
 
-static void write_time(struct buffer *out, struct mono_time time, struct now now)
+// Saved as wall-clock time, because the monotonic clock restarts with the machine.
+static void time_field(struct codec *codec, const char *name, struct mono_time *time,
+                       struct now now)
 {
-    write_u64(out, (uint64_t)(now.wall.ms + (time.ms - now.mono.ms)));
+    struct wall_time wall = {now.wall.ms + (time->ms - now.mono.ms)};
+    codec_wall(codec, name, &wall);
+    time->ms = wall.ms - now.wall.ms + now.mono.ms;
 }
 
-static struct mono_time read_time(struct reader *reader, struct now now)
+// number: the index of the name plus 1. False at the end of the list, which is number 0.
+static bool name_fields(struct codec *codec, uint16_t *number, struct mono_time *until,
+                        struct now now)
 {
-    return (struct mono_time){(int64_t)read_u64(reader) - now.wall.ms + now.mono.ms};
+    codec_u16(codec, "number", number);
+    codec_require(codec, *number <= NAMES_MAX);
+    if (*number == 0)
+        return false;
+    time_field(codec, "until", until, now);
+    return codec_is_ok(codec);
+}
+
+// False at the end of the list, which is an address without locks.
+static bool address_fields(struct codec *codec, struct address_record *record, struct now now)
+{
+    codec_u32(codec, "locks", &record->locks);
+    if (record->locks == 0)
+        return false;
+    codec_bytes(codec, "key", record->key, sizeof(record->key));
+    time_field(codec, "last", &record->record.last, now);
+    time_field(codec, "until", &record->record.until, now);
+    return codec_is_ok(codec);
+}
+
+static void known_fields(struct codec *codec, struct lockout *lockout)
+{
+    uint32_t oldest = (uint32_t)lockout->known_ring.first;
+    codec_bytes(codec, "known", lockout->known, sizeof(lockout->known));
+    codec_u32(codec, "oldest", &oldest);
+    lockout->known_ring = (struct ring){oldest % KNOWN_MAX, KNOWN_MAX};
 }
 
 // Addresses stay in the table after their lock, because the next lock is longer.
@@ -189,29 +222,22 @@ static bool is_kept(const struct address_record *record, struct now now)
            now.mono.ms - record->record.last.ms <= FORGET_LOCKS_MS;
 }
 
-void lockout_save(const struct lockout *lockout, struct now now, struct buffer *out)
+void lockout_save(struct lockout *lockout, struct now now, struct buffer *out)
 {
-    write_u8(out, SAVED_VERSION);
-    write_bytes(out, lockout->key, sizeof(lockout->key));
-    for (uint16_t i = 0; i < NAMES_MAX; i++) {
-        if (wait_s(&lockout->names[i], now) == 0)
-            continue;
-        write_u16(out, i + 1u);
-        write_time(out, lockout->names[i].until, now);
+    struct codec codec = codec_writer(CODEC_PACKED, out);
+    codec_version(&codec, SAVED_VERSION);
+    codec_bytes(&codec, "key", lockout->key, sizeof(lockout->key));
+    for (uint16_t number = 1; number <= NAMES_MAX; number++) {
+        if (wait_s(&lockout->names[number - 1], now) > 0)
+            name_fields(&codec, &number, &lockout->names[number - 1].until, now);
     }
-    write_u16(out, 0);
+    name_fields(&codec, &(uint16_t){0}, &(struct mono_time){0}, now);
     for (size_t i = 0; i < LOCKOUT_ADDRESSES_MAX; i++) {
-        const struct address_record *record = &lockout->addresses[i];
-        if (!is_kept(record, now))
-            continue;
-        write_u32(out, record->locks);
-        write_bytes(out, record->key, sizeof(record->key));
-        write_time(out, record->record.last, now);
-        write_time(out, record->record.until, now);
+        if (is_kept(&lockout->addresses[i], now))
+            address_fields(&codec, &lockout->addresses[i], now);
     }
-    write_u32(out, 0);
-    write_bytes(out, lockout->known, sizeof(lockout->known));
-    write_u32(out, lockout->known_next);
+    address_fields(&codec, &(struct address_record){.locks = 0}, now);
+    known_fields(&codec, lockout);
 }
 
 // After the clock was set back, a lock must not last longer than its full duration.
@@ -224,37 +250,25 @@ static void shorten(struct wrong_attempts *record, int64_t longest_s, struct now
 
 bool lockout_load(struct lockout *lockout, const void *data, size_t size, struct now now)
 {
-    struct reader reader = reader_init(data, size);
+    struct codec codec = codec_reader(CODEC_PACKED, data, size);
     struct lockout *loaded = memory_new(1, sizeof(*loaded));
-    reader.failed = read_u8(&reader) != SAVED_VERSION;
-    read_bytes(&reader, loaded->key, sizeof(loaded->key));
-    for (uint16_t place = read_u16(&reader); place != 0 && !reader.failed;
-         place = read_u16(&reader)) {
-        struct mono_time until = read_time(&reader, now);
-        if (place > NAMES_MAX)
-            reader.failed = true;
-        else
-            loaded->names[place - 1].until = until;
+    struct mono_time until = {0};
+    struct address_record record = {.is_used = true};
+    codec_version(&codec, SAVED_VERSION);
+    codec_bytes(&codec, "key", loaded->key, sizeof(loaded->key));
+    for (uint16_t number = 0; name_fields(&codec, &number, &until, now);)
+        loaded->names[number - 1].until = until;
+    for (size_t i = 0; address_fields(&codec, &record, now); i++) {
+        codec_require(&codec, i < LOCKOUT_ADDRESSES_MAX);
+        if (codec_is_ok(&codec))
+            loaded->addresses[i] = record;
     }
-    size_t count = 0;
-    for (uint32_t locks = read_u32(&reader); locks != 0 && !reader.failed;
-         locks = read_u32(&reader)) {
-        struct address_record record = {.is_used = true, .locks = locks};
-        read_bytes(&reader, record.key, sizeof(record.key));
-        record.record.last = read_time(&reader, now);
-        record.record.until = read_time(&reader, now);
-        if (count == LOCKOUT_ADDRESSES_MAX)
-            reader.failed = true;
-        else
-            loaded->addresses[count++] = record;
-    }
-    read_bytes(&reader, loaded->known, sizeof(loaded->known));
-    loaded->known_next = read_u32(&reader) % KNOWN_MAX;
+    known_fields(&codec, loaded);
     for (size_t i = 0; i < NAMES_MAX; i++)
         shorten(&loaded->names[i], LOCKOUT_NAME_S, now);
     for (size_t i = 0; i < LOCKOUT_ADDRESSES_MAX; i++)
         shorten(&loaded->addresses[i].record, LOCKOUT_ADDRESS_MAX_S, now);
-    bool is_whole = reader_is_done(&reader);
+    bool is_whole = codec_is_done(&codec);
     if (is_whole)
         *lockout = *loaded;
     free(loaded);

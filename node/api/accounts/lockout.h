@@ -41,7 +41,7 @@ void lockout_right(struct lockout *lockout, const char *name, const char *addres
 // Save and restore the state across restarts: current locks, known pairs of name and address, and
 // the key of the buckets. It contains hashes only, and no attempts that have not led to a lock.
 #define LOCKOUT_SAVED_MAX 131072
-void lockout_save(const struct lockout *lockout, struct now now, struct buffer *out);
+void lockout_save(struct lockout *lockout, struct now now, struct buffer *out);
 // False if the data is damaged: then nothing is locked.
 bool lockout_load(struct lockout *lockout, const void *data, size_t size, struct now now);
 
