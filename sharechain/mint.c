@@ -1,6 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/fields.h"
+#include "node/base/codec.h"
 #include "node/base/memory.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
@@ -299,47 +299,51 @@ void mint_grain_target(const struct mint *mint, uint8_t grain_shift, struct u256
 // The payout plans follow from the anchor and the block that the mint builds on, so they are
 // computed again.
 
-#define MINT(path) MEMBER(struct mint, path)
-
-static const struct member rows[] = {
-    MINT(info.version),
-    MINT(info.anchor),
-    MINT(info.link_height),
-    MINT(info.time),
-    MINT(info.link_bits),
-    MINT(info.node_tag),
-    MINT(info.body_root),
-    MINT(link_target),
-    MINT(grain_target),
-    MINT(grain_shift_max),
-    MINT(height),
-    MINT(coinbase_value),
-    MINT(header_time_min),
-    MINT(header_time_max),
-    MINT(header_bits),
-    MINT(prev),
-    MINT(has_witness),
-    MINT(witness_commitment),
-    MINT(is_solo),
-    MINT(is_detached),
-    MINT(has_aux_work),
-    MINT(aux_work.version),
-    MINT(aux_work.prev),
-    MINT(aux_work.time),
-    MINT(aux_work.bits),
-    MINT(aux_work.height),
-    MINT(aux_work.value),
-    MINT(aux_work.branch.count),
-    MINT(aux_work.branch.hashes),
-    MINT(is_aux_solo),
-    MINT(grains_count),
-};
-static const struct members members = MEMBERS_OF(rows);
-
-void mint_save(const struct mint *mint, struct buffer *out)
+static void aux_work_fields(struct codec *codec, struct aux_work *work)
 {
-    write_members(out, &members, mint);
-    write_field(out, "body", mint->body, mint->body_size);
+    codec_u32(codec, "aux_work.version", &work->version);
+    codec_hash(codec, "aux_work.prev", &work->prev);
+    codec_u32(codec, "aux_work.time", &work->time);
+    codec_u32(codec, "aux_work.bits", &work->bits);
+    codec_u32(codec, "aux_work.height", &work->height);
+    codec_u64(codec, "aux_work.value", &work->value);
+    codec_count(codec, "aux_work.branch.count", &work->branch.count, AUX_BRANCH_MAX);
+    codec_bytes(codec, "aux_work.branch.hashes", work->branch.hashes, sizeof(work->branch.hashes));
+}
+
+static void mint_fields(struct codec *codec, struct mint *mint, struct bytes_view *body)
+{
+    codec_u8(codec, "info.version", &mint->info.version);
+    codec_hash(codec, "info.anchor", &mint->info.anchor);
+    codec_u32(codec, "info.link_height", &mint->info.link_height);
+    codec_u32(codec, "info.time", &mint->info.time);
+    codec_u32(codec, "info.link_bits", &mint->info.link_bits);
+    codec_bytes(codec, "info.node_tag", mint->info.node_tag, sizeof(mint->info.node_tag));
+    codec_hash(codec, "info.body_root", &mint->info.body_root);
+    codec_u256(codec, "link_target", &mint->link_target);
+    codec_u256(codec, "grain_target", &mint->grain_target);
+    codec_u8(codec, "grain_shift_max", &mint->grain_shift_max);
+    codec_i64(codec, "height", &mint->height);
+    codec_u64(codec, "coinbase_value", &mint->coinbase_value);
+    codec_u32(codec, "header_time_min", &mint->header_time_min);
+    codec_u32(codec, "header_time_max", &mint->header_time_max);
+    codec_u32(codec, "header_bits", &mint->header_bits);
+    codec_hash(codec, "prev", &mint->prev);
+    codec_bool(codec, "has_witness", &mint->has_witness);
+    codec_hash(codec, "witness_commitment", &mint->witness_commitment);
+    codec_bool(codec, "is_solo", &mint->is_solo);
+    codec_bool(codec, "is_detached", &mint->is_detached);
+    codec_bool(codec, "has_aux_work", &mint->has_aux_work);
+    aux_work_fields(codec, &mint->aux_work);
+    codec_bool(codec, "is_aux_solo", &mint->is_aux_solo);
+    codec_u32(codec, "grains_count", &mint->grains_count);
+    codec_view(codec, "body", body);
+}
+
+void mint_save(const struct mint *mint, struct codec *codec)
+{
+    struct mint copy = *mint;
+    mint_fields(codec, &copy, &(struct bytes_view){mint->body, mint->body_size});
 }
 
 static bool restore_plans(struct sharechain *chain, struct mint *mint)
@@ -350,24 +354,18 @@ static bool restore_plans(struct sharechain *chain, struct mint *mint)
            (link != NULL && prev != NULL && mint_plans(chain, link, prev, mint));
 }
 
-struct mint *sharechain_mint_restore(struct sharechain *chain, struct reader fields)
+struct mint *sharechain_mint_restore(struct sharechain *chain, struct codec *codec)
 {
     struct mint *mint = memory_new(1, sizeof(*mint));
-    struct field field;
+    struct bytes_view body = {NULL, 0};
     mint->references = 1;
-    read_members(fields, &members, mint);
+    mint_fields(codec, mint, &body);
     mint->info.pool_id = chain->pool->id;
-    bool is_whole = mint->aux_work.branch.count <= AUX_BRANCH_MAX && restore_plans(chain, mint);
-    while (is_whole && field_next(&fields, &field)) {
-        if (!field_is(&field, "body"))
-            continue;
-        is_whole = mint->body == NULL;
-        free(mint->body);
-        mint->body = memory_copy(field.value.at, field.value.left);
-        mint->body_size = field.value.left;
+    if (!codec_is_ok(codec) || body.data == NULL || !restore_plans(chain, mint)) {
+        mint_release(mint);
+        return NULL;
     }
-    if (is_whole && mint->body != NULL)
-        return mint;
-    mint_release(mint);
-    return NULL;
+    mint->body = memory_copy(body.data, body.size);
+    mint->body_size = body.size;
+    return mint;
 }

@@ -455,10 +455,10 @@ struct mint {
 enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spec *spec,
                                  struct mint **result);
 struct mint *mint_hold(struct mint *mint);
-// Writes a mint as fields (node/base/fields.h), and makes it again with a share-chain that has the
+// Writes a mint as a named record, and makes it again with a share-chain that has the
 // same links. sharechain_mint_restore returns NULL if it lacks the anchor.
-void mint_save(const struct mint *mint, struct buffer *out);
-struct mint *sharechain_mint_restore(struct sharechain *chain, struct reader fields);
+void mint_save(const struct mint *mint, struct codec *codec);
+struct mint *sharechain_mint_restore(struct sharechain *chain, struct codec *codec);
 void mint_release(struct mint *mint);
 // True if every miner has a coinbase of its own.
 bool mint_is_own(const struct mint *mint);

@@ -2,10 +2,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/backoff.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/base/token_bucket.h"
 #include "node/coin/pow/sha256.h"
-#include "stratum/rate.h"
 
 #define SCORE_BAN        100.0
 #define SCORE_FADES_A_MS (SCORE_BAN / BAN_SCORE_MS)
@@ -17,7 +18,7 @@
 // State of one address or user name.
 struct ban_entry {
     uint32_t sessions;
-    struct tokens connections;
+    struct token_bucket connections;
     double score;
     struct mono_time scored_at;
     struct mono_time banned_until;
@@ -49,66 +50,22 @@ void ban_table_free(struct ban_table *table)
     free(table);
 }
 
-// IPv4-mapped IPv6 addresses count as IPv4.
-static void normalize(const struct stratum_peer *peer, uint8_t *family, uint8_t bytes[16])
+static struct hash256 address_key(const struct ip *address)
 {
-    static const uint8_t mapped[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
-    memset(bytes, 0, 16);
-    *family = peer->family;
-    if (peer->family == 6 && memcmp(peer->bytes, mapped, sizeof(mapped)) == 0) {
-        *family = 4;
-        memcpy(bytes, peer->bytes + 12, 4);
-    } else {
-        memcpy(bytes, peer->bytes, peer->family == 4 ? 4 : 16);
-    }
-}
-
-static struct hash256 address_key(const struct stratum_peer *peer)
-{
-    struct hash256 key = {{0}};
-    uint8_t bytes[16];
-    normalize(peer, &key.bytes[0], bytes);
-    // IPv6 customers usually have a whole /64.
-    memcpy(key.bytes + 1, bytes, key.bytes[0] == 4 ? 4 : 8);
+    struct ip host = ip_host(address);
+    struct hash256 key = {{(uint8_t)host.family}};
+    memcpy(key.bytes + 1, host.bytes, sizeof(host.bytes));
     return key;
 }
 
-bool ban_is_same_address(const struct stratum_peer *a, const struct stratum_peer *b)
+bool ban_is_trusted(const struct ban_table *table, const struct ip *address)
 {
-    struct hash256 a_key = address_key(a), b_key = address_key(b);
-    return hash_equal(&a_key, &b_key);
-}
-
-static bool prefix_matches(const struct stratum_network *network, uint8_t family,
-                           const uint8_t bytes[16])
-{
-    unsigned bits = network->prefix_bits;
-    if (network->family != family || bits > (family == 4 ? 32u : 128u))
-        return false;
-    if (memcmp(network->bytes, bytes, bits / 8) != 0)
-        return false;
-    unsigned rest = bits % 8;
-    return rest == 0 || (network->bytes[bits / 8] ^ bytes[bits / 8]) >> (8 - rest) == 0;
-}
-
-bool ban_is_trusted(const struct ban_table *table, const struct stratum_peer *peer)
-{
-    static const struct stratum_network loopback[] = {
-        {4, {127}, 8},
-        {6, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}, 128},
-    };
-    uint8_t family;
-    uint8_t bytes[16];
-    normalize(peer, &family, bytes);
-    for (size_t i = 0; i < sizeof(loopback) / sizeof(loopback[0]); i++) {
-        if (prefix_matches(&loopback[i], family, bytes))
-            return true;
-    }
     for (size_t i = 0; i < table->config->networks_trusted_count; i++) {
-        if (prefix_matches(&table->config->networks_trusted[i], family, bytes))
+        const struct stratum_network *network = &table->config->networks_trusted[i];
+        if (ip_is_in(address, &network->ip, network->prefix_bits))
             return true;
     }
-    return false;
+    return ip_is_loopback(address);
 }
 
 static double score_at(const struct ban_entry *entry, struct mono_time now)
@@ -117,18 +74,20 @@ static double score_at(const struct ban_entry *entry, struct mono_time now)
     return entry->score > faded ? entry->score - faded : 0;
 }
 
-static struct tokens_rule connection_rule(const struct ban_table *table)
+static struct token_limit connection_limit(const struct ban_table *table)
 {
     const struct stratum_config *config = table->config;
-    return (struct tokens_rule){config->connections_per_second_address,
-                                2.0 * config->sessions_per_address_max};
+    return (struct token_limit){.count = config->connections_per_second_address,
+                                .per_ms = 1000,
+                                .burst = 2.0 * config->sessions_per_address_max};
 }
 
 static bool is_forgettable(const struct ban_table *table, const struct ban_entry *entry,
                            struct mono_time now)
 {
+    struct token_limit limit = connection_limit(table);
     if (entry->sessions > 0 || entry->banned_until.ms > now.ms ||
-        !tokens_are_full(&entry->connections, connection_rule(table), now))
+        token_bucket_left(&entry->connections, &limit, now) < limit.burst)
         return false;
     return entry->backoff_ms > 0 ? now.ms - entry->scored_at.ms > USER_FORGET_MS
                                  : score_at(entry, now) <= 0;
@@ -191,24 +150,23 @@ static struct ban_entry *entry_for_score(struct ban_table *table, const struct h
     return entry_get(table, key);
 }
 
-bool ban_is_banned(const struct ban_table *table, const struct stratum_peer *peer,
-                   struct mono_time now)
+bool ban_is_banned(const struct ban_table *table, const struct ip *address, struct mono_time now)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     const struct ban_entry *entry = map_find(table->entries, &key);
     return entry != NULL && entry->banned_until.ms > now.ms;
 }
 
 bool ban_next(const struct ban_table *table, size_t *cursor, struct mono_time now,
-              struct stratum_peer *peer, struct mono_time *until)
+              struct ip *address, struct mono_time *until)
 {
     struct hash256 key;
     void *value;
     while (map_next(table->entries, cursor, &key, &value)) {
         const struct ban_entry *entry = value;
         if (entry->banned_until.ms > now.ms) { // never true for user names
-            *peer = (struct stratum_peer){.family = key.bytes[0]};
-            memcpy(peer->bytes, key.bytes + 1, peer->family == 4 ? 4 : 8);
+            address->family = (enum ip_family)key.bytes[0];
+            memcpy(address->bytes, key.bytes + 1, sizeof(address->bytes));
             *until = entry->banned_until;
             return true;
         }
@@ -219,23 +177,23 @@ bool ban_next(const struct ban_table *table, size_t *cursor, struct mono_time no
 uint32_t ban_count(const struct ban_table *table, struct mono_time now)
 {
     size_t cursor = 0;
-    struct stratum_peer peer;
+    struct ip address;
     struct mono_time until;
     uint32_t count = 0;
-    while (ban_next(table, &cursor, now, &peer, &until))
+    while (ban_next(table, &cursor, now, &address, &until))
         count++;
     return count;
 }
 
-void ban_set(struct ban_table *table, const struct stratum_peer *peer, struct mono_time until)
+void ban_set(struct ban_table *table, const struct ip *address, struct mono_time until)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     entry_get(table, &key)->banned_until = until;
 }
 
-bool ban_lift(struct ban_table *table, const struct stratum_peer *peer, struct mono_time now)
+bool ban_lift(struct ban_table *table, const struct ip *address, struct mono_time now)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
     if (entry == NULL || entry->banned_until.ms <= now.ms)
         return false;
@@ -259,13 +217,13 @@ static double points_of(enum ban_offence offence)
     return 0;
 }
 
-bool ban_add_offence(struct ban_table *table, const struct stratum_peer *peer,
-                     enum ban_offence offence, struct mono_time now)
+bool ban_add_offence(struct ban_table *table, const struct ip *address, enum ban_offence offence,
+                     struct mono_time now)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     double points = points_of(offence);
     struct ban_entry *entry = points < 0 ? map_find(table->entries, &key) : NULL;
-    if (points > 0 && !ban_is_trusted(table, peer))
+    if (points > 0 && !ban_is_trusted(table, address))
         entry = entry_for_score(table, &key, now);
     if (entry == NULL)
         return false;
@@ -282,33 +240,33 @@ bool ban_add_offence(struct ban_table *table, const struct stratum_peer *peer,
     return true;
 }
 
-bool ban_take_connection(struct ban_table *table, const struct stratum_peer *peer,
-                         struct mono_time now)
+bool ban_take_connection(struct ban_table *table, const struct ip *address, struct mono_time now)
 {
-    struct hash256 key = address_key(peer);
-    if (ban_is_trusted(table, peer))
+    struct hash256 key = address_key(address);
+    if (ban_is_trusted(table, address))
         return true;
     struct ban_entry *entry = entry_for_score(table, &key, now);
-    return entry == NULL || tokens_take(&entry->connections, connection_rule(table), now);
+    struct token_limit limit = connection_limit(table);
+    return entry == NULL || token_bucket_take(&entry->connections, &limit, 1, now);
 }
 
-void ban_session_joined(struct ban_table *table, const struct stratum_peer *peer)
+void ban_session_joined(struct ban_table *table, const struct ip *address)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     entry_get(table, &key)->sessions++;
 }
 
-void ban_session_left(struct ban_table *table, const struct stratum_peer *peer)
+void ban_session_left(struct ban_table *table, const struct ip *address)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     struct ban_entry *entry = map_find(table->entries, &key);
     if (entry != NULL && entry->sessions > 0)
         entry->sessions--;
 }
 
-uint32_t ban_sessions(const struct ban_table *table, const struct stratum_peer *peer)
+uint32_t ban_sessions(const struct ban_table *table, const struct ip *address)
 {
-    struct hash256 key = address_key(peer);
+    struct hash256 key = address_key(address);
     const struct ban_entry *entry = map_find(table->entries, &key);
     return entry != NULL ? entry->sessions : 0;
 }
@@ -322,9 +280,7 @@ int64_t ban_user_backoff_ms(struct ban_table *table, const char *user, struct mo
         return BACKOFF_MAX_MS;
     bool is_forgotten = now.ms - entry->scored_at.ms > USER_FORGET_MS;
     entry->backoff_ms =
-        entry->backoff_ms == 0 || is_forgotten ? BACKOFF_FIRST_MS : entry->backoff_ms * 2;
-    if (entry->backoff_ms > BACKOFF_MAX_MS)
-        entry->backoff_ms = BACKOFF_MAX_MS;
+        backoff_next(is_forgotten ? 0 : entry->backoff_ms, BACKOFF_FIRST_MS, BACKOFF_MAX_MS);
     entry->scored_at = now;
     return entry->backoff_ms;
 }

@@ -32,34 +32,30 @@ struct ban_table;
 struct ban_table *ban_table_new(const struct env *env, const struct stratum_config *config);
 void ban_table_free(struct ban_table *table);
 
-bool ban_is_trusted(const struct ban_table *table, const struct stratum_peer *peer);
-bool ban_is_banned(const struct ban_table *table, const struct stratum_peer *peer,
-                   struct mono_time now);
-// True if both addresses belong to the same entry, so that a ban of one covers the other.
-bool ban_is_same_address(const struct stratum_peer *a, const struct stratum_peer *b);
+bool ban_is_trusted(const struct ban_table *table, const struct ip *address);
+bool ban_is_banned(const struct ban_table *table, const struct ip *address, struct mono_time now);
 // The number of banned addresses.
 uint32_t ban_count(const struct ban_table *table, struct mono_time now);
 // Iterates over banned addresses in no particular order. Start with cursor 0; the table must not
-// change meanwhile. For an IPv6 /64 the peer is its first address; `text` is empty.
+// change meanwhile. For an IPv6 /64 it is the first address.
 bool ban_next(const struct ban_table *table, size_t *cursor, struct mono_time now,
-              struct stratum_peer *peer, struct mono_time *until);
+              struct ip *address, struct mono_time *until);
 // Sets an operator's ban and replaces any other ban of this address. There is always room for it,
 // even if clients have filled the table.
-void ban_set(struct ban_table *table, const struct stratum_peer *peer, struct mono_time until);
+void ban_set(struct ban_table *table, const struct ip *address, struct mono_time until);
 // Ends any ban and resets the score. Returns false if the address is not banned.
-bool ban_lift(struct ban_table *table, const struct stratum_peer *peer, struct mono_time now);
+bool ban_lift(struct ban_table *table, const struct ip *address, struct mono_time now);
 // Records an offence. Returns true if it led to a ban.
-bool ban_add_offence(struct ban_table *table, const struct stratum_peer *peer,
-                     enum ban_offence offence, struct mono_time now);
+bool ban_add_offence(struct ban_table *table, const struct ip *address, enum ban_offence offence,
+                     struct mono_time now);
 
 // Counts the sessions of an address. Each one that joined must leave once.
-void ban_session_joined(struct ban_table *table, const struct stratum_peer *peer);
-void ban_session_left(struct ban_table *table, const struct stratum_peer *peer);
+void ban_session_joined(struct ban_table *table, const struct ip *address);
+void ban_session_left(struct ban_table *table, const struct ip *address);
 // Returns false if this address connects too often. It may open twice its number of allowed
 // sessions at once, because a whole farm can reconnect together.
-bool ban_take_connection(struct ban_table *table, const struct stratum_peer *peer,
-                         struct mono_time now);
-uint32_t ban_sessions(const struct ban_table *table, const struct stratum_peer *peer);
+bool ban_take_connection(struct ban_table *table, const struct ip *address, struct mono_time now);
+uint32_t ban_sessions(const struct ban_table *table, const struct ip *address);
 
 // A user name was refused: returns how long its connection stays open before the miner can try
 // again. 3 s at first, doubling up to 600 s; reset after an hour without a refusal.

@@ -11,7 +11,7 @@
 #define V2_COINBASE_MAX 65000 // its messages have 16-bit lengths
 #define LOG_AGAIN_MS    600000
 
-static const struct tokens_rule log_rule = {.per_second = 1.0 / 60, .most = 20};
+static const struct token_limit log_limit = {.count = 1, .per_ms = 60000, .burst = 20};
 
 struct stratum_refused_device device_describe(const struct channel *channel, const char *reason)
 {
@@ -161,10 +161,9 @@ void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor
                           void *context)
 {
     const struct refused_ring *ring = &stratum->refused;
-    for (size_t i = 1; i <= ring->count; i++)
-        visitor(
-            context,
-            &ring->entries[(ring->next + STRATUM_REFUSED_MAX - i) % STRATUM_REFUSED_MAX].device);
+    for (size_t i = 0; i < ring->order.count; i++)
+        visitor(context,
+                &ring->entries[ring_from_newest(&ring->order, i, STRATUM_REFUSED_MAX)].device);
 }
 
 // Compares hosts without ports.
@@ -185,7 +184,7 @@ static struct refused_entry *find(struct refused_ring *ring,
                                   const struct stratum_refused_device *device)
 {
     size_t owner = owner_size(device->user);
-    for (size_t i = 0; i < ring->count; i++) {
+    for (size_t i = 0; i < ring->order.count; i++) {
         const struct stratum_refused_device *a = &ring->entries[i].device;
         if (strncmp(a->address, device->address, host_size(a->address)) == 0 &&
             owner_size(a->user) == owner && memcmp(a->user, device->user, owner) == 0 &&
@@ -198,10 +197,8 @@ static struct refused_entry *find(struct refused_ring *ring,
 
 static struct refused_entry *add(struct refused_ring *ring, struct mono_time now)
 {
-    struct refused_entry *entry = &ring->entries[ring->next];
+    struct refused_entry *entry = &ring->entries[ring_push(&ring->order, STRATUM_REFUSED_MAX)];
     entry->logged_at.ms = now.ms - LOG_AGAIN_MS;
-    ring->next = (ring->next + 1) % STRATUM_REFUSED_MAX;
-    ring->count += ring->count < STRATUM_REFUSED_MAX ? 1 : 0;
     return entry;
 }
 
@@ -217,7 +214,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
     if (is_shared)
         entry->device.user[owner_size(device->user)] = '\0';
     if (now.ms - entry->logged_at.ms < LOG_AGAIN_MS ||
-        !tokens_take(&ring->log_lines, log_rule, now))
+        !token_bucket_take(&ring->log_lines, &log_limit, 1, now))
         return false;
     entry->logged_at = now;
     return true;

@@ -7,6 +7,8 @@
 #define SHOAL_STRATUM_ENGINE_H
 
 #include "node/base/limits.h"
+#include "node/base/ring.h"
+#include "node/base/token_bucket.h"
 #include "stratum/ban.h"
 #include "stratum/job.h"
 #include "stratum/line.h"
@@ -22,6 +24,7 @@
 // Hex text and its zero
 #define SESSION_NAME_SIZE      (2 * (EXTRANONCE_NUMBER_SIZE + SESSION_RESUME_KEY_SIZE) + 1)
 #define SESSION_USER_AGENT_MAX 96
+#define SESSION_LINES_PER_MS   1000 // the limit of lines is a number in this time
 #define STRATUM_REFUSED_MAX    32
 #define SESSION_SLOT_BITS      24 // low bits of an id; above them, a serial number never reused
 
@@ -165,7 +168,7 @@ struct session {
     bool is_orphan; // the connection has ended; received lines are still processed
     size_t queued;  // bytes in the transport's queue
     uint32_t hashes_pending;
-    struct tokens lines;
+    struct token_bucket lines;
 };
 
 // What Stratum V1 and V2 write differently.
@@ -194,10 +197,9 @@ struct answer {
 
 // Answers that wait until their share is on disk, oldest first.
 struct answer_queue {
-    struct held_answer *items; // ring buffer
-    size_t capacity;           // a power of two
-    size_t first;
-    size_t count;
+    struct held_answer *items;
+    size_t capacity;
+    struct ring order;
 };
 
 // Submits whose hash a worker thread is computing.
@@ -216,9 +218,8 @@ struct refused_ring {
         struct stratum_refused_device device;
         struct mono_time logged_at;
     } entries[STRATUM_REFUSED_MAX];
-    size_t count;
-    size_t next;
-    struct tokens log_lines;
+    struct ring order;
+    struct token_bucket log_lines;
 };
 
 struct stratum {
@@ -261,7 +262,7 @@ struct stratum {
     const char *pause_reason; // why there is no own work; NULL if there is
     bool is_holding;          // miners may connect nevertheless
     bool is_draining;
-    struct tokens connections;
+    struct token_bucket connections;
     struct mono_time housekeeping_at;
 
     struct answer_queue answers;
@@ -315,6 +316,7 @@ void session_count_further(struct session *session, bool is_added);
 void session_set_device(struct session *session, const char *text, size_t size);
 // Counts a line or message. Returns false and closes the session if there are too many.
 bool session_take_token(struct session *session);
+void session_return_token(struct session *session);
 // True if miners of this session receive jobs.
 bool session_has_miner(const struct session *session);
 void session_name(const struct session *session, char out[SESSION_NAME_SIZE]);

@@ -38,31 +38,6 @@ double rate_get(const struct rate *rate, enum rate_span span, struct mono_time n
     return sum / (span_seconds[span] * -expm1(-age / span_seconds[span]));
 }
 
-static double spent_at(const struct tokens *tokens, struct tokens_rule rule, struct mono_time now)
-{
-    return fmax(tokens->spent - seconds_between(tokens->at, now) * rule.per_second, 0);
-}
-
-bool tokens_take(struct tokens *tokens, struct tokens_rule rule, struct mono_time now)
-{
-    tokens->spent = spent_at(tokens, rule, now);
-    tokens->at = now;
-    if (tokens->spent + 1 > rule.most)
-        return false;
-    tokens->spent += 1;
-    return true;
-}
-
-void tokens_give_back(struct tokens *tokens)
-{
-    tokens->spent -= 1;
-}
-
-bool tokens_are_full(const struct tokens *tokens, struct tokens_rule rule, struct mono_time now)
-{
-    return spent_at(tokens, rule, now) <= 0;
-}
-
 #define FADE_SECONDS     300.0 // decay time of the window after the fast phase
 #define STEP_DOWN_MAX    8.0   // largest factor of one decrease; increases are not limited
 #define CLEAN_FROM       8.0   // from this factor on, an increase also discards old work

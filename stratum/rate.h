@@ -1,5 +1,4 @@
-// Rates: the hashrate of miners, the difficulty that follows from it, and limits for how often
-// something can happen.
+// Rates: the hashrate of miners, and the difficulty that follows from it.
 #ifndef SHOAL_STRATUM_RATE_H
 #define SHOAL_STRATUM_RATE_H
 
@@ -22,23 +21,6 @@ struct rate {
 void rate_init(struct rate *rate, struct mono_time now);
 void rate_add(struct rate *rate, double hashes, struct mono_time now);
 double rate_get(const struct rate *rate, enum rate_span span, struct mono_time now);
-
-// A token bucket: an action can happen `most` times at once and `per_second` times a second on
-// average. A zeroed struct is full.
-struct tokens {
-    double spent;
-    struct mono_time at;
-};
-
-struct tokens_rule {
-    double per_second;
-    double most;
-};
-
-// Takes a token. Returns false if there is none.
-bool tokens_take(struct tokens *tokens, struct tokens_rule rule, struct mono_time now);
-void tokens_give_back(struct tokens *tokens);
-bool tokens_are_full(const struct tokens *tokens, struct tokens_rule rule, struct mono_time now);
 
 // Variable difficulty.
 //

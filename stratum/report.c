@@ -76,10 +76,10 @@ void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban
                       void *context)
 {
     size_t cursor = 0;
-    struct stratum_peer peer;
+    struct ip address;
     struct mono_time until;
-    while (ban_next(stratum->bans, &cursor, now.mono, &peer, &until))
-        visitor(context, &peer, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
+    while (ban_next(stratum->bans, &cursor, now.mono, &address, &until))
+        visitor(context, &address, (struct wall_time){now.wall.ms + until.ms - now.mono.ms});
 }
 
 const char *stratum_verdict_text(enum stratum_verdict verdict)

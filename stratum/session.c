@@ -43,10 +43,10 @@ void session_count_further(struct session *session, bool is_added)
     struct stratum *stratum = session->engine;
     if (is_added) {
         stratum->channels_further++;
-        ban_session_joined(stratum->bans, &session->peer);
+        ban_session_joined(stratum->bans, &session->peer.ip);
     } else {
         stratum->channels_further--;
-        ban_session_left(stratum->bans, &session->peer);
+        ban_session_left(stratum->bans, &session->peer.ip);
     }
 }
 
@@ -67,7 +67,7 @@ struct session *session_open(struct stratum *stratum, const struct stratum_peer 
     take_slot(stratum, session);
     channel_open(&session->channel, session, session->id);
     env_random_bytes(stratum->env, session->resume_key, sizeof(session->resume_key));
-    ban_session_joined(stratum->bans, &session->peer);
+    ban_session_joined(stratum->bans, &session->peer.ip);
     stratum->totals.connections++;
     session_reschedule(session);
     return session;
@@ -104,7 +104,7 @@ void session_close(struct session *session, enum stratum_close reason)
     stratum->slots[session->id & SLOT_MASK] = NULL;
     stratum->slots_used--;
     schedule_remove(&stratum->schedule, &session->node);
-    ban_session_left(stratum->bans, &session->peer);
+    ban_session_left(stratum->bans, &session->peer.ip);
     for (size_t i = 1; i < session->channels_count; i++)
         session_count_further(session, false);
     session->next_closed = stratum->closed;
@@ -205,13 +205,26 @@ void session_set_device(struct session *session, const char *text, size_t size)
     session->kind = miner_kind_find(session->user_agent, session->v2 != NULL);
 }
 
+static struct token_limit lines_limit(const struct session *session)
+{
+    const struct stratum_config *config = &session->engine->config;
+    double miners = (double)(session->channels_count > 0 ? session->channels_count : 1);
+    return (struct token_limit){.count = miners * config->lines_per_second,
+                                .per_ms = SESSION_LINES_PER_MS,
+                                .burst = miners * config->lines_burst};
+}
+
+void session_return_token(struct session *session)
+{
+    struct token_limit limit = lines_limit(session);
+    token_bucket_charge(&session->lines, &limit, -1);
+}
+
 bool session_take_token(struct session *session)
 {
-    struct stratum *stratum = session->engine;
-    const struct stratum_config *config = &stratum->config;
-    double miners = (double)(session->channels_count > 0 ? session->channels_count : 1);
-    struct tokens_rule rule = {miners * config->lines_per_second, miners * config->lines_burst};
-    if (rule.per_second <= 0 || tokens_take(&session->lines, rule, stratum->now.mono))
+    struct token_limit limit = lines_limit(session);
+    if (limit.count <= 0 ||
+        token_bucket_take(&session->lines, &limit, 1, session->engine->now.mono))
         return true;
     session_offend(session, BAN_FLOOD, STRATUM_CLOSE_FLOOD);
     session_close(session, STRATUM_CLOSE_FLOOD);
@@ -233,7 +246,7 @@ void session_offend(struct session *session, enum ban_offence offence, enum stra
 {
     struct stratum *stratum = session->engine;
     stratum->offended_at = stratum->now.mono;
-    if (!ban_add_offence(stratum->bans, &session->peer, offence, stratum->now.mono))
+    if (!ban_add_offence(stratum->bans, &session->peer.ip, offence, stratum->now.mono))
         return;
     log_event(stratum->env->log, LOG_WARN, "stratum", "address banned",
               LOG_TEXT("address", session->peer.text), LOG_TEXT("why", stratum_close_text(reason)),

@@ -102,15 +102,15 @@ enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_
     const struct stratum_config *config = &stratum->config;
     if (stratum->pause_reason != NULL && !stratum->is_holding)
         return STRATUM_REFUSED_PAUSED;
-    if (ban_is_banned(stratum->bans, peer, stratum->now.mono))
+    if (ban_is_banned(stratum->bans, &peer->ip, stratum->now.mono))
         return STRATUM_REFUSED_BANNED;
     if (engine_miners(stratum) >= config->sessions_max)
         return STRATUM_REFUSED_FULL;
-    if (ban_sessions(stratum->bans, peer) >= config->sessions_per_address_max &&
-        !ban_is_trusted(stratum->bans, peer))
+    if (ban_sessions(stratum->bans, &peer->ip) >= config->sessions_per_address_max &&
+        !ban_is_trusted(stratum->bans, &peer->ip))
         return STRATUM_REFUSED_ADDRESS;
-    return ban_take_connection(stratum->bans, peer, stratum->now.mono) ? STRATUM_CONNECTED
-                                                                       : STRATUM_REFUSED_RATE;
+    return ban_take_connection(stratum->bans, &peer->ip, stratum->now.mono) ? STRATUM_CONNECTED
+                                                                            : STRATUM_REFUSED_RATE;
 }
 
 void engine_count_refusal(struct stratum *stratum, enum stratum_refusal refusal)
@@ -125,10 +125,12 @@ static enum stratum_refusal admit_connection(struct stratum *stratum,
                                              const struct stratum_peer *peer)
 {
     const struct stratum_config *config = &stratum->config;
-    struct tokens_rule rule = {config->connections_per_second, config->connections_burst};
+    struct token_limit limit = {.count = config->connections_per_second,
+                                .per_ms = 1000,
+                                .burst = config->connections_burst};
     enum stratum_refusal refusal = engine_admit(stratum, peer);
     return refusal != STRATUM_CONNECTED ||
-                   tokens_take(&stratum->connections, rule, stratum->now.mono)
+                   token_bucket_take(&stratum->connections, &limit, 1, stratum->now.mono)
                ? refusal
                : STRATUM_REFUSED_RATE;
 }
@@ -296,7 +298,7 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     *totals = stratum->totals;
     totals->sessions = (uint32_t)engine_miners(stratum);
     totals->sessions_parked = (uint32_t)stratum->parked_count;
-    totals->answers_held = (uint32_t)stratum->answers.count;
+    totals->answers_held = (uint32_t)stratum->answers.order.count;
     totals->hashes_pending = stratum->hashing.count;
     totals->bans = ban_count(stratum->bans, now.mono);
     totals->is_paused = stratum->pause_reason != NULL && stratum->feeds_working == 0 &&
@@ -322,15 +324,14 @@ bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now)
     return channel != NULL;
 }
 
-size_t stratum_ban(struct stratum *stratum, const struct stratum_peer *peer, int64_t ms,
-                   struct now now)
+size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms, struct now now)
 {
     size_t count = 0;
     engine_enter(stratum, now);
-    ban_set(stratum->bans, peer, mono_after(now.mono, ms));
+    ban_set(stratum->bans, address, mono_after(now.mono, ms));
     for (size_t i = 0; i < stratum->slots_count; i++) {
         struct session *session = stratum->slots[i];
-        if (session != NULL && ban_is_same_address(&session->peer, peer)) {
+        if (session != NULL && ip_is_same_host(&session->peer.ip, address)) {
             session_close(session, STRATUM_CLOSE_OPERATOR);
             count++;
         }
@@ -339,15 +340,14 @@ size_t stratum_ban(struct stratum *stratum, const struct stratum_peer *peer, int
     return count;
 }
 
-bool stratum_unban(struct stratum *stratum, const struct stratum_peer *peer, struct now now)
+bool stratum_unban(struct stratum *stratum, const struct ip *address, struct now now)
 {
-    return ban_lift(stratum->bans, peer, now.mono);
+    return ban_lift(stratum->bans, address, now.mono);
 }
 
-bool stratum_is_banned(const struct stratum *stratum, const struct stratum_peer *peer,
-                       struct now now)
+bool stratum_is_banned(const struct stratum *stratum, const struct ip *address, struct now now)
 {
-    return ban_is_banned(stratum->bans, peer, now.mono);
+    return ban_is_banned(stratum->bans, address, now.mono);
 }
 
 void stratum_send_away(struct stratum *stratum, const char *reason, struct now now)

@@ -18,6 +18,7 @@
 #include "node/base/env.h"
 #include "node/base/hash.h"
 #include "node/base/team.h"
+#include "node/base/ip.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
 #include "node/coin/chain_params.h"
@@ -89,18 +90,16 @@ _Static_assert(STRATUM_UNAUTHORIZED == 10 && STRATUM_REFUSED_MEMORY == 6 &&
                "saved state has counts by these numbers: add a verdict or reason at the end");
 const char *stratum_close_text(enum stratum_close reason);
 
-// Address of a miner. IPv4-mapped IPv6 addresses count as IPv4.
+// Address of a miner.
 struct stratum_peer {
-    uint8_t family;    // 4 or 6
-    uint8_t bytes[16]; // 4 or 16 of them, network order
-    char text[64];     // for people, with the port: "192.0.2.1:40312"
+    struct ip ip;
+    char text[64]; // for people, with the port: "192.0.2.1:40312"
 };
 
 // Trusted addresses. Misbehaviour from them ends a connection but never leads to a ban; an operator
 // can still ban them. Loopback is always trusted.
 struct stratum_network {
-    uint8_t family;
-    uint8_t bytes[16];
+    struct ip ip;
     uint8_t prefix_bits;
 };
 
@@ -358,13 +357,11 @@ void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct strat
 // not exist.
 bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now);
 // Bans an address for this time, even in a trusted network, and closes its sessions. Returns their
-// number. Only the address of `peer` is used, here and below; an IPv6 address stands for its /64.
-size_t stratum_ban(struct stratum *stratum, const struct stratum_peer *peer, int64_t ms,
-                   struct now now);
+// number. An IPv6 address stands for its /64, here and below.
+size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms, struct now now);
 // Ends a ban, automatic or by an operator. Returns false if there is none.
-bool stratum_unban(struct stratum *stratum, const struct stratum_peer *peer, struct now now);
-bool stratum_is_banned(const struct stratum *stratum, const struct stratum_peer *peer,
-                       struct now now);
+bool stratum_unban(struct stratum *stratum, const struct ip *address, struct now now);
+bool stratum_is_banned(const struct stratum *stratum, const struct ip *address, struct now now);
 
 // Settings that can change while the engine runs. They apply to new sessions.
 struct stratum_limits {
@@ -440,8 +437,7 @@ typedef void stratum_refused_visitor(void *context, const struct stratum_refused
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context);
 
-typedef void stratum_ban_visitor(void *context, const struct stratum_peer *peer,
-                                 struct wall_time until);
+typedef void stratum_ban_visitor(void *context, const struct ip *address, struct wall_time until);
 // Visits all banned addresses in no particular order. The visitor must not call the engine.
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
                       void *context);

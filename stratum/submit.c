@@ -17,7 +17,7 @@
 #define REJECTS_RESEND_MS    60000
 #define REJECTS_RECONNECT_MS 120000
 #define REJECTS_DROP_MS      180000
-#define ANSWERS_FIRST        64
+#define ANSWERS_KEPT         64 // an empty queue with more room frees its memory
 #define ANSWERS_MAX          65536
 
 // The effect of refused shares on the ban score.
@@ -43,23 +43,17 @@ struct held_answer {
     struct answer answer;
 };
 
-static struct held_answer *held_at(const struct answer_queue *answers, size_t i)
+static const struct held_answer *oldest(const struct answer_queue *answers)
 {
-    return &answers->items[(answers->first + i) & (answers->capacity - 1)];
+    return &answers->items[answers->order.first];
 }
 
 static bool grow(struct answer_queue *answers)
 {
-    size_t capacity = answers->capacity == 0 ? ANSWERS_FIRST : answers->capacity * 2;
-    if (capacity > ANSWERS_MAX)
+    if (answers->capacity >= ANSWERS_MAX)
         return false;
-    struct held_answer *items = memory_resize(NULL, capacity, sizeof(*items));
-    for (size_t i = 0; i < answers->count; i++)
-        items[i] = *held_at(answers, i);
-    free(answers->items);
-    answers->items = items;
-    answers->capacity = capacity;
-    answers->first = 0;
+    answers->items =
+        ring_grow(&answers->order, answers->items, &answers->capacity, sizeof(*answers->items));
     return true;
 }
 
@@ -80,9 +74,7 @@ static void give_answer(struct channel *channel, const struct answer *answer)
 static void answer_first(struct stratum *stratum, bool is_saved)
 {
     struct answer_queue *answers = &stratum->answers;
-    struct held_answer held = *held_at(answers, 0);
-    answers->first = (answers->first + 1) & (answers->capacity - 1);
-    answers->count--;
+    struct held_answer held = answers->items[ring_pop(&answers->order, answers->capacity)];
     struct channel *channel = engine_channel(stratum, held.channel);
     if (channel == NULL)
         return;
@@ -99,13 +91,13 @@ static void hold_answer(struct channel *channel, const struct answer *answer, ui
         return;
     // The queue is full: send this answer early rather than another miner's.
     bool has_room = channel->answers_held < LIMIT_SESSION_ANSWERS_HELD &&
-                    (answers->count < answers->capacity || grow(answers));
+                    (answers->order.count < answers->capacity || grow(answers));
     if (!has_room) {
         stratum->totals.answers_unsaved++;
         give_answer(channel, answer);
         return;
     }
-    *held_at(answers, answers->count++) =
+    answers->items[ring_push(&answers->order, answers->capacity)] =
         (struct held_answer){.channel = channel->id,
                              .sequence = sequence,
                              .due = mono_after(stratum->now.mono, stratum->config.answer_hold_ms),
@@ -116,14 +108,14 @@ static void hold_answer(struct channel *channel, const struct answer *answer, ui
 void answers_release(struct stratum *stratum, uint64_t sequence)
 {
     struct answer_queue *answers = &stratum->answers;
-    while (answers->count > 0) {
-        const struct held_answer *first = held_at(answers, 0);
+    while (answers->order.count > 0) {
+        const struct held_answer *first = oldest(answers);
         bool is_saved = first->sequence <= sequence;
         if (!is_saved && first->due.ms > stratum->now.mono.ms)
             break;
         answer_first(stratum, is_saved);
     }
-    if (answers->count == 0 && answers->capacity > ANSWERS_FIRST) {
+    if (answers->order.count == 0 && answers->capacity > ANSWERS_KEPT) {
         free(answers->items);
         *answers = (struct answer_queue){.items = NULL};
     }
@@ -131,7 +123,7 @@ void answers_release(struct stratum *stratum, uint64_t sequence)
 
 struct mono_time answers_deadline(const struct stratum *stratum)
 {
-    return stratum->answers.count > 0 ? held_at(&stratum->answers, 0)->due : MONO_NEVER;
+    return stratum->answers.order.count > 0 ? oldest(&stratum->answers)->due : MONO_NEVER;
 }
 
 static bool is_time_valid(const struct stratum *stratum, const struct job *job, uint32_t time)
@@ -316,12 +308,13 @@ static void accept_work(struct stratum *stratum, struct channel *channel, const 
     channel->spoiled_shares = 0;
     // Credited shares never count as a flood, also if another pool credits them.
     if (is_credited)
-        tokens_give_back(&channel->session->lines);
+        session_return_token(channel->session);
     // Shares found before a reconnect do not show the present speed.
     if (channel->is_mining && job->made.ms >= channel->opened.ms)
         vardiff_add_share(&channel->vardiff, checked->difficulty, stratum->now.mono);
     if (stratum->now.mono.ms - stratum->offended_at.ms < BAN_SCORE_MS)
-        ban_add_offence(stratum->bans, &channel->session->peer, BAN_SHARE_GOOD, stratum->now.mono);
+        ban_add_offence(stratum->bans, &channel->session->peer.ip, BAN_SHARE_GOOD,
+                        stratum->now.mono);
 }
 
 // A new job has an empty set of duplicates.

@@ -44,7 +44,7 @@ static enum stratum_refusal admit(const struct session *session)
     if (session->channels_count > 0)
         return engine_admit(stratum, &session->peer);
     return session->v2->next_number == 1 ||
-                   ban_take_connection(stratum->bans, &session->peer, stratum->now.mono)
+                   ban_take_connection(stratum->bans, &session->peer.ip, stratum->now.mono)
                ? STRATUM_CONNECTED
                : STRATUM_REFUSED_RATE;
 }

@@ -323,9 +323,11 @@ struct codec codec_begin(struct codec *parent, const char *name, enum codec_layo
     assert(parent->layout == CODEC_NAMED);
     struct bytes_view value = {NULL, 0};
     codec_view(parent, name, &value);
-    if (codec_is_reading(parent))
-        return codec_reader(layout, value.data, value.size);
-    return (struct codec){.layout = layout, .out = parent->out, .start = parent->out->size};
+    if (!codec_is_reading(parent))
+        return (struct codec){.layout = layout, .out = parent->out, .start = parent->out->size};
+    struct codec nested = codec_reader(layout, value.data, value.size);
+    codec_require(&nested, value.data != NULL);
+    return nested;
 }
 
 void codec_end(struct codec *nested)

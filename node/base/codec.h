@@ -87,7 +87,7 @@ void codec_text16(struct codec *codec, const char *name, char *text, size_t capa
 void codec_view(struct codec *codec, const char *name, struct bytes_view *view);
 
 // A record as a field of a named one. Use the parent again only after codec_end. A missing record
-// reads as an empty one. Damage inside it does not mark the parent.
+// reads as a damaged one. Neither marks the parent.
 struct codec codec_begin(struct codec *parent, const char *name, enum codec_layout layout);
 void codec_end(struct codec *nested);
 // Reads a list: the next named record that was written under this name. Start with cursor 0.

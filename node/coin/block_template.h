@@ -8,6 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/codec.h"
 #include "node/base/hash.h"
 #include "node/base/json.h"
 #include "node/coin/chain_params.h"
@@ -92,9 +93,9 @@ void block_template_unknown_rule(struct json_value result, char name[TEMPLATE_RU
 // Takes one more reference; every one needs its release.
 struct block_template *block_template_hold(struct block_template *block_template);
 void block_template_release(struct block_template *block_template); // NULL is fine
-// Writes a template as fields (node/base/fields.h), and reads them. NULL if they are damaged.
-void block_template_save(const struct block_template *block_template, struct buffer *out);
-struct block_template *block_template_restore(struct reader fields);
+// Writes a template as a named record, and reads it. NULL if it is damaged.
+void block_template_save(const struct block_template *block_template, struct codec *codec);
+struct block_template *block_template_restore(struct codec *codec);
 
 // Appends what follows the header in a block: the number of transactions, the coinbase (given
 // without witness; the 32-zero-byte nonce is added if has_witness), the others and, if there is

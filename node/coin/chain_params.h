@@ -36,6 +36,7 @@ struct chain_params {
     enum pow_kind pow;
     uint64_t fixed_subsidy; // of every block; 0: 50 coins, halved at each interval
     uint32_t halving_interval;
+    uint16_t maturity; // confirmations until a coinbase can be spent
     enum bits_rule bits_rule;
     uint32_t bits_limit; // easiest bits of the coin; 0 with BITS_OF_ANCHOR
     // Target time between blocks in s; 2016 of them are the timespan of a retarget
@@ -80,9 +81,8 @@ struct aux_chain {
     uint64_t nominal_value; // R0 of the payout list: the least value of a block
     uint16_t outputs;       // K
     uint64_t min_payout;
-    uint16_t maturity;        // confirmations until a coinbase can be spent
     const char *password_key; // miners give their address as "doge=ADDRESS"
-    // Name, subsidy, addresses and daemon. The values for retargets are not used.
+    // Name, subsidy, maturity, addresses and daemon. The values for retargets are not used.
     struct chain_params params;
 };
 

@@ -141,41 +141,13 @@ bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return pool_url_parse(value, &pool, &text) || fail(wrong, text);
 }
 
-bool config_parse_host(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
-                       const char **wrong)
-{
-    const char *end = text.at + text.size, *colon = memrchr(text.at, ':', text.size);
-    char digits[6] = "";
-    uint64_t number = 0;
-    *wrong = "has no valid port (1 to 65535)";
-    if (colon == NULL || end - colon - 1 >= (ptrdiff_t)sizeof(digits))
-        return false;
-    memcpy(digits, colon + 1, (size_t)(end - colon - 1));
-    if (!config_parse_count(digits, 65535, &number) || number == 0)
-        return false;
-    const char *name = text.at;
-    size_t size = (size_t)(colon - name);
-    bool is_ipv6 = size > 2 && name[0] == '[' && name[size - 1] == ']';
-    *wrong = "has no valid host before the port";
-    if (is_ipv6 ? !is_ip(name, size) : memchr(name, ':', size) != NULL)
-        return false;
-    name += is_ipv6 ? 1 : 0;
-    size -= is_ipv6 ? 2 : 0;
-    if (size == 0 || size >= CONFIG_HOST_SIZE)
-        return false;
-    memcpy(host, name, size);
-    host[size] = '\0';
-    *port = (uint16_t)number;
-    return strcspn(host, " \t@[]") == size;
-}
-
 bool seed_name_parse(const char *text, struct seed_name *seed, const char **wrong)
 {
     const char *slash = strrchr(text, '/');
     memset(seed, 0, sizeof(*seed));
     *wrong = "has no /KEY at the end";
-    if (slash == NULL || !config_parse_host((struct text_span){text, (size_t)(slash - text)},
-                                            seed->host, &seed->port, wrong))
+    if (slash == NULL || !host_port_parse((struct text_span){text, (size_t)(slash - text)},
+                                          seed->host, &seed->port, wrong))
         return false;
     *wrong = "has no key of 64 hex digits after the slash";
     return hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key));

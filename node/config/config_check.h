@@ -5,6 +5,7 @@
 
 #include "node/base/plain_text.h"
 #include "node/config/config.h"
+#include "node/config/host_port.h"
 
 // Whether a valid address with a port has clients in the home network only. 0.0.0.0 and [::] count:
 // a server that listens there can refuse all others.
@@ -31,12 +32,6 @@ bool config_check_seed(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 bool config_check_receiver(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 // A fall-back pool (pool_url.h).
 bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
-
-#define CONFIG_HOST_SIZE 256
-// Reads HOST:PORT, with IPv6 addresses in brackets, which `host` does not contain. False with the
-// reason.
-bool config_parse_host(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
-                       const char **wrong);
 
 // HOST:PORT/KEY: a bootstrap node and its DHT key.
 struct seed_name {

@@ -62,5 +62,5 @@ bool pool_url_parse(const char *text, struct pool_url *pool, const char **wrong)
     *wrong = "has a space: separate several pools with commas";
     if (strcspn(host, " \t") < size)
         return false;
-    return config_parse_host((struct text_span){host, size}, pool->host, &pool->port, wrong);
+    return host_port_parse((struct text_span){host, size}, pool->host, &pool->port, wrong);
 }

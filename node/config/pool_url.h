@@ -7,7 +7,7 @@
 #ifndef SHOAL_NODE_CONFIG_POOL_URL_H
 #define SHOAL_NODE_CONFIG_POOL_URL_H
 
-#include "node/config/config_check.h"
+#include "node/config/host_port.h"
 
 struct pool_url {
     bool is_own_pool; // "pool": any node of the same pool that serves miners; the rest is empty

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/codec.h"
 #include "node/base/memory.h"
 #include "node/mining/daemons.h"
 #include "node/books/payments/aux_paid.h"
@@ -11,7 +12,6 @@
 #define RECORD_OWN      1 // first byte of a record
 #define RECORD_AUX      2 // the same, and the share at the end
 #define RECORD_SIZE_MAX 512
-#define OWN_MATURITY    100
 // Flags of a record. Only the first is known to earlier versions, which take any for it.
 #define FLAG_LINK 1
 #define FLAG_SOLO 2
@@ -21,7 +21,7 @@
 int64_t blocks_maturity(const struct pool *pool, enum coin coin)
 {
     const struct aux_chain *aux = pool->aux_chain;
-    return coin == COIN_AUX && aux != NULL ? aux->maturity : OWN_MATURITY;
+    return coin == COIN_AUX && aux != NULL ? aux->params.maturity : pool->chain->maturity;
 }
 
 // With several daemons the best result counts: one that accepted the block is enough.
@@ -34,84 +34,32 @@ static bool is_better_fate(enum block_fate a, enum block_fate b)
     return rank[a] > rank[b];
 }
 
-static void write_record_text(struct buffer *out, const char *text)
+// The number is in the key.
+static void block_fields(struct codec *codec, struct found_block *block)
 {
-    size_t size = strlen(text);
-    write_varint(out, size);
-    write_bytes(out, text, size);
-}
-
-static void read_record_text(struct reader *reader, char *out, size_t capacity)
-{
-    size_t size = (size_t)read_varint(reader);
-    const uint8_t *bytes = size < capacity ? read_view(reader, size) : NULL;
-    if (bytes == NULL) {
-        reader->failed = true;
-        return;
-    }
-    memcpy(out, bytes, size);
-    out[size] = '\0';
-}
-
-static void write_script(struct buffer *out, const struct script *script)
-{
-    write_u8(out, script->size);
-    write_bytes(out, script->bytes, script->size);
-}
-
-static void read_script(struct reader *reader, struct script *script)
-{
-    uint8_t size = read_u8(reader);
-    const uint8_t *bytes = read_view(reader, size);
-    reader->failed |= bytes == NULL || !script_from_bytes(script, bytes, size);
-}
-
-static void record_encode(const struct found_block *block, struct buffer *out)
-{
-    write_u8(out, block->coin == COIN_AUX ? RECORD_AUX : RECORD_OWN);
-    write_bytes(out, block->id.bytes, 32);
-    write_u64(out, (uint64_t)block->height);
-    write_u64(out, (uint64_t)block->found_at);
-    write_u64(out, block->coinbase_value);
-    write_script(out, &block->payout_script);
-    write_record_text(out, block->user);
-    write_u8(out, (block->is_link ? FLAG_LINK : 0) | (block->is_solo ? FLAG_SOLO : 0));
-    write_u8(out, block->has_fate);
-    write_u8(out, (uint8_t)block->fate);
-    write_u8(out, (uint8_t)block->place);
-    write_u64(out, (uint64_t)block->confirmations);
-    write_record_text(out, block->reason);
-    if (block->coin == COIN_AUX)
-        write_bytes(out, block->share.bytes, 32);
-    if (block->coin == COIN_AUX && block->is_solo)
-        write_script(out, &block->aux_script);
-}
-
-static bool record_decode(const uint8_t *bytes, size_t size, struct found_block *block)
-{
-    struct reader reader = reader_init(bytes, size);
-    uint8_t kind = read_u8(&reader);
+    uint8_t kind = block->coin == COIN_AUX ? RECORD_AUX : RECORD_OWN;
+    uint8_t flags = (block->is_link ? FLAG_LINK : 0) | (block->is_solo ? FLAG_SOLO : 0);
+    codec_u8(codec, "kind", &kind);
+    codec_require(codec, kind == RECORD_OWN || kind == RECORD_AUX);
     block->coin = kind == RECORD_AUX ? COIN_AUX : COIN_OWN;
-    read_bytes(&reader, block->id.bytes, 32);
-    block->height = (int64_t)read_u64(&reader);
-    block->found_at = (int64_t)read_u64(&reader);
-    block->coinbase_value = read_u64(&reader);
-    read_script(&reader, &block->payout_script);
-    read_record_text(&reader, block->user, sizeof(block->user));
-    uint8_t flags = read_u8(&reader);
+    codec_hash(codec, "id", &block->id);
+    codec_i64(codec, "height", &block->height);
+    codec_i64(codec, "found_at", &block->found_at);
+    codec_u64(codec, "coinbase_value", &block->coinbase_value);
+    codec_script(codec, "payout_script", &block->payout_script);
+    codec_text(codec, "user", block->user, sizeof(block->user));
+    codec_u8(codec, "flags", &flags);
     block->is_link = (flags & FLAG_LINK) != 0;
     block->is_solo = (flags & FLAG_SOLO) != 0;
-    block->has_fate = read_u8(&reader) != 0;
-    block->fate = (enum block_fate)read_u8(&reader);
-    block->place = (enum block_place)read_u8(&reader);
-    block->confirmations = (int64_t)read_u64(&reader);
-    read_record_text(&reader, block->reason, sizeof(block->reason));
-    if (kind == RECORD_AUX)
-        read_bytes(&reader, block->share.bytes, 32);
-    if (kind == RECORD_AUX && block->is_solo)
-        read_script(&reader, &block->aux_script);
-    return (kind == RECORD_OWN || kind == RECORD_AUX) && reader_is_done(&reader) &&
-           block->fate <= BLOCK_UNREACHABLE && block->place <= BLOCK_PLACE_MATURE;
+    codec_bool(codec, "has_fate", &block->has_fate);
+    block->fate = codec_enum(codec, "fate", block->fate, BLOCK_UNREACHABLE + 1);
+    block->place = codec_enum(codec, "place", block->place, BLOCK_PLACE_MATURE + 1);
+    codec_i64(codec, "confirmations", &block->confirmations);
+    codec_text(codec, "reason", block->reason, sizeof(block->reason));
+    if (block->coin == COIN_AUX)
+        codec_hash(codec, "share", &block->share);
+    if (block->coin == COIN_AUX && block->is_solo)
+        codec_script(codec, "aux_script", &block->aux_script);
 }
 
 // The key of a block's bytes is the key of its record plus one byte, so the bytes follow the
@@ -127,14 +75,15 @@ static void block_key(const struct found_block *block, uint8_t key[BYTES_KEY_SIZ
     key[RECORD_KEY_SIZE] = 0;
 }
 
-static void block_save(const struct node_blocks *blocks, const struct found_block *block)
+static void block_save(const struct node_blocks *blocks, struct found_block *block)
 {
     uint8_t key[BYTES_KEY_SIZE];
     block_key(block, key);
     uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    record_encode(block, &value);
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    block_fields(&codec, block);
     store_put(blocks->core->store, STORE_BLOCKS, key, RECORD_KEY_SIZE, value.data, value.size);
     store_flush(blocks->core->store);
 }
@@ -186,7 +135,9 @@ static bool load_block(void *context, const void *key, size_t key_size, const vo
         last->is_kept = true; // these are its bytes, which follow the record
         return true;
     }
-    if (reader_is_done(&reader) && record_decode(value, value_size, &block) && block.coin == coin) {
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    block_fields(&codec, &block);
+    if (reader_is_done(&reader) && codec_is_done(&codec) && block.coin == coin) {
         block_append(blocks, &block);
         return true;
     }

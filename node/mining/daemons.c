@@ -76,7 +76,6 @@ static struct backend *open_aux(const struct node_daemons *daemons, char error[N
         .coinbase_sigops = coinbase_sigops_max(aux->outputs),
         .unsafe_after_ms = AUX_UNSAFE_AFTER_MS,
         .template_age_max_ms = AUX_UNSAFE_AFTER_MS,
-        .maturity = aux->maturity,
     };
     fill_daemons(&daemons->core->config->aux_daemon, &config);
     return backend_new(daemons->core->loop, daemons->core->env, &config, &daemons->events, error);

@@ -107,16 +107,12 @@ static const struct net_connection_events first_events = {
 static void fill_peer(const struct net_connection *connection, struct stratum_peer *peer)
 {
     const struct net_address *address = net_connection_peer(connection);
-    *peer = (struct stratum_peer){.family = 6};
+    *peer = (struct stratum_peer){.ip = address->ip};
     net_address_to_text(address, peer->text);
-    if (address->is_unix) {
-        // All clients of a unix socket are local and share this address. As loopback they have no
-        // connection limit, and only a ban of loopback applies to them.
-        peer->bytes[15] = 1;
-        return;
-    }
-    peer->family = address->ip.family == IP_V4 ? 4 : 6;
-    memcpy(peer->bytes, address->ip.bytes, 16);
+    // All clients of a unix socket are local and share this address. As loopback they have no
+    // connection limit, and only a ban of loopback applies to them.
+    if (address->is_unix)
+        peer->ip = (struct ip){.family = IP_V6, .bytes = {[15] = 1}};
 }
 
 // Logged as a warning if a configured limit is reached, because a large farm may need a higher one.

@@ -69,7 +69,6 @@ struct miners_connection {
     uint64_t session;
     uint32_t listener; // index in node_miners.listeners
     struct net_address peer;
-    uint8_t peer_v6[16]; // peer.ip in a hand-over (ip_to_v6)
     int descriptor;
 };
 // While paused, nothing is read from miners without TLS.

@@ -130,7 +130,7 @@ uint64_t world_open_session(struct world *world, const char *user_agent)
                         "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" WORLD_ADDRESS
                         ".worker\",\"x\"]}\n",
                         user_agent);
-    struct stratum_peer peer = {.family = 4, .bytes = {127, 0, 0, 1}};
+    struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}};
     uint64_t session = 0;
     if (stratum_connected(world->stratum, &peer, world->now, &session) != STRATUM_CONNECTED)
         abort();

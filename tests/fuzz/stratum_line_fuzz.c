@@ -136,7 +136,7 @@ static void try_stream(const uint8_t *data, size_t size)
     struct env env = {.random = no_random, .log = log_new_silent()};
     struct now now = {{1000}, {1700000000000}};
     struct stratum *stratum = make_engine(&env, now);
-    struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 1}};
+    struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}};
     uint64_t session;
     if (size > 0 && stratum_connected(stratum, &peer, now, &session) == STRATUM_CONNECTED) {
         size_t cut = (size_t)(data[0] >> 1) + 1;

@@ -234,7 +234,7 @@ static void choose(void *context, const struct stratum_session_view *session)
 
 static void operate(struct world *world)
 {
-    struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 1}};
+    struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}};
     struct choice choice = {.left = pick(world, 8)};
     switch (pick(world, 8)) {
     case 0:
@@ -244,7 +244,7 @@ static void operate(struct world *world)
         stratum_send_away(world->stratum, "test", world->now);
         break;
     case 2:
-        stratum_ban(world->stratum, &peer, 1000, world->now);
+        stratum_ban(world->stratum, &peer.ip, 1000, world->now);
         break;
     default:
         stratum_each_session(world->stratum, world->now, choose, &choice);
@@ -255,7 +255,7 @@ static void operate(struct world *world)
 static void connect_client(struct world *world, size_t i)
 {
     struct v2_client *client = &world->clients[i];
-    const struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 1}};
+    const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}};
     uint8_t hello[V2_NOISE_HELLO_SIZE] = {0x81, (uint8_t)i};
     uint64_t session;
     if (client->session != 0 ||

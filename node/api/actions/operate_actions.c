@@ -61,14 +61,13 @@ static void ban(struct operation *operation, struct json_writer *answer)
     int64_t until_s = (now.wall.ms + ms) / 1000;
     struct ip address;
     read_address(operation, &address);
-    struct stratum_peer miner = bans_miner(&address);
     bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
     store_flush(operate->core->store);
     json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
     json_write_i64(answer, "until", until_s);
     if (is_for_miners)
         json_write_u64(answer, "sessions_ended",
-                       stratum_ban(operate->mining->miners.stratum, &miner, ms, now));
+                       stratum_ban(operate->mining->miners.stratum, &address, ms, now));
     else
         json_write_u64(answer, "links_ended",
                        network_ban(network_of(operation), &address, ms, now));
@@ -84,8 +83,7 @@ static bool check_unban(struct operation *operation)
     size_t cursor = 0;
     if ((!is_for_miners && network == NULL) || !read_address(operation, &address))
         return false;
-    struct stratum_peer miner = bans_miner(&address);
-    bool is_banned = is_for_miners && stratum_is_banned(operate->mining->miners.stratum, &miner,
+    bool is_banned = is_for_miners && stratum_is_banned(operate->mining->miners.stratum, &address,
                                                         net_loop_now(operate->core->loop));
     while (!is_for_miners && !is_banned &&
            peers_next_ban(network_peers(network), &cursor, &banned, &until))
@@ -101,12 +99,11 @@ static void unban(struct operation *operation, struct json_writer *answer)
     bool is_for_miners = operation->action->is_for_miners;
     struct ip address;
     read_address(operation, &address);
-    struct stratum_peer miner = bans_miner(&address);
     bans_forget(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
     store_flush(operate->core->store);
     json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
     json_write_bool(answer, "was_banned",
-                    is_for_miners ? stratum_unban(operate->mining->miners.stratum, &miner,
+                    is_for_miners ? stratum_unban(operate->mining->miners.stratum, &address,
                                                   net_loop_now(operate->core->loop))
                                   : peers_unban(network_peers(network_of(operation)), &address));
 }

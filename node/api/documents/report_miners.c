@@ -180,10 +180,9 @@ static void put_refusals(struct sink *sink, const void *parent)
     stratum_each_refused(sources->stratum, put_refusal, &visit);
 }
 
-static void put_ban(void *sink, const struct stratum_peer *peer, struct wall_time until)
+static void put_ban(void *sink, const struct ip *address, struct wall_time until)
 {
-    struct ip address = peer->family == 4 ? ip_v4(peer->bytes) : ip_v6(peer->bytes);
-    report_put_ban(sink, &address, until);
+    report_put_ban(sink, address, until);
 }
 
 static void put_miner_bans(struct sink *sink)

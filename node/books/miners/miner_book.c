@@ -17,13 +17,6 @@
 // Histories are saved once an hour, within this time of its beginning.
 #define HISTORIES_MS INT64_C(600000)
 
-struct hash256 miner_session_key(uint64_t session)
-{
-    struct hash256 key = {{0}};
-    memcpy(key.bytes, &session, sizeof(session));
-    return key;
-}
-
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout)
 {
     struct hash256 key = worker_key(payout, "");
@@ -173,8 +166,7 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now)
 {
-    struct hash256 key = miner_session_key(session->session);
-    if (session->payout == NULL || map_find(book->sessions, &key) != NULL)
+    if (session->payout == NULL || map_find_number(book->sessions, session->session) != NULL)
         return;
     struct payout_group *group = miner_book_group(book, session->payout);
     if (group == NULL)
@@ -186,7 +178,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
         worker = group_add_worker(book, group, session->worker, now);
     struct session_owner *owner = memory_new(1, sizeof(*owner));
     *owner = (struct session_owner){group, worker};
-    map_set(book->sessions, &key, owner);
+    map_set_number(book->sessions, session->session, owner);
     group->connections++;
     group->seen_at = now.wall;
     group->is_changed = true;
@@ -205,8 +197,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
 
 void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
 {
-    struct hash256 key = miner_session_key(session);
-    struct session_owner *owner = map_remove(book->sessions, &key);
+    struct session_owner *owner = map_remove_number(book->sessions, session);
     if (owner == NULL)
         return;
     owner->group->connections--;
@@ -219,15 +210,13 @@ void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
 
 double miner_book_speed(const struct miner_book *book, uint64_t session)
 {
-    struct hash256 key = miner_session_key(session);
-    const struct session_owner *owner = map_find(book->sessions, &key);
+    const struct session_owner *owner = map_find_number(book->sessions, session);
     return owner != NULL && owner->worker != NULL ? owner->worker->speed : 0;
 }
 
 void miner_book_set_speed(struct miner_book *book, uint64_t session, double hashrate)
 {
-    struct hash256 key = miner_session_key(session);
-    struct session_owner *owner = map_find(book->sessions, &key);
+    struct session_owner *owner = map_find_number(book->sessions, session);
     if (owner == NULL || owner->worker == NULL)
         return;
     owner->worker->speed = hashrate;
@@ -304,8 +293,7 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now)
 {
-    struct hash256 key = miner_session_key(checked->session);
-    struct session_owner *owner = map_find(book->sessions, &key);
+    struct session_owner *owner = map_find_number(book->sessions, checked->session);
     if (owner == NULL)
         return;
     bool is_good = checked->verdict == STRATUM_ACCEPTED;

@@ -124,7 +124,6 @@ struct session_owner {
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
                                           struct now now);
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout);
-struct hash256 miner_session_key(uint64_t session);
 // At the limit a worker or address had to go, last seen then, or found no room. Reported to the
 // operator unless it is inactive.
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);

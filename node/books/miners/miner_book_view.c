@@ -54,8 +54,7 @@ uint32_t worker_connections(const struct miner_book *book, const struct worker *
     if (worker->connections > 0 || worker->proxy == 0 ||
         now.wall.ms - worker->tally.share_at.ms >= WORKER_INACTIVE_MS)
         return worker->connections;
-    struct hash256 proxy = miner_session_key(worker->proxy);
-    return map_find(book->sessions, &proxy) != NULL ? 1 : 0;
+    return map_find_number(book->sessions, worker->proxy) != NULL ? 1 : 0;
 }
 
 const char *worker_state_text(enum worker_state state)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/coin/script.h"
 #include "node/books/miners/miner_book_parts.h"
 
@@ -15,18 +16,15 @@ static int compare_workers(const struct worker *a, const struct worker *b)
     return order != 0 ? order : script_compare(&a->group->payout, &b->group->payout);
 }
 
+static bool is_before(const void *item, const void *worker)
+{
+    return compare_workers(*(struct worker *const *)item, worker) < 0;
+}
+
 // The index of the first worker that does not come before this one.
 static size_t order_find(const struct worker_order *order, const struct worker *worker)
 {
-    size_t low = 0, high = order->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (compare_workers(order->items[middle], worker) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
+    return sorted_index(worker, order->items, order->count, sizeof(struct worker *), is_before);
 }
 
 // Moves pointers only: 20,000 of them take a few microseconds, once for each new name.

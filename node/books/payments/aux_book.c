@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/base/ring.h"
 #include "node/coin/pow/sha256.h"
 
 // Blocks until credits count for payouts (docs/protocol.md, section 8).
@@ -39,9 +40,9 @@ struct aux_book {
     struct map *pairs;
     struct aux_link *oldest, *newest;  // one after another on the best chain
     struct hash256 tip;                // of the chain when all its links were read
-    struct hash256 aux_tips[TIPS_MAX]; // of the own daemon, a ring
-    size_t aux_tips_count;             // of all times
-    uint32_t aux_tips_from;            // the first link that is compared with them
+    struct hash256 aux_tips[TIPS_MAX]; // of the own daemon
+    struct ring aux_tips_order;
+    uint32_t aux_tips_from; // the first link that is compared with them
     bool has_more;
 };
 
@@ -219,8 +220,7 @@ static bool add_link(struct aux_book *book, uint32_t first, uint32_t last)
 
 static bool is_known_tip(const struct aux_book *book, const struct hash256 *tip)
 {
-    size_t count = book->aux_tips_count < TIPS_MAX ? book->aux_tips_count : TIPS_MAX;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < book->aux_tips_order.count; i++) {
         if (hash_equal(&book->aux_tips[i], tip))
             return true;
     }
@@ -231,13 +231,16 @@ bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
 {
     struct link_view tip;
     sharechain_tip(book->chain, &tip);
-    size_t tips = book->aux_tips_count;
-    bool is_new_tip = aux_tip != NULL &&
-                      (tips == 0 || !hash_equal(&book->aux_tips[(tips - 1) % TIPS_MAX], aux_tip));
+    size_t tips = book->aux_tips_order.count;
+    bool is_new_tip =
+        aux_tip != NULL &&
+        (tips == 0 ||
+         !hash_equal(&book->aux_tips[ring_from_newest(&book->aux_tips_order, 0, TIPS_MAX)],
+                     aux_tip));
     if (is_new_tip) {
         if (tips == 0)
             book->aux_tips_from = tip.height + TIPS_DELAY;
-        book->aux_tips[book->aux_tips_count++ % TIPS_MAX] = *aux_tip;
+        book->aux_tips[ring_push(&book->aux_tips_order, TIPS_MAX)] = *aux_tip;
     }
     book->has_more = false;
     if (sharechain_pool(book->chain)->aux_chain == NULL || hash_equal(&tip.id, &book->tip))
@@ -276,7 +279,7 @@ struct aux_tips aux_book_tips(const struct aux_book *book)
     struct aux_tips tips = {0};
     unsigned links = 0;
     for (const struct aux_link *link = book->newest;
-         link != NULL && book->aux_tips_count > 0 && link->height >= book->aux_tips_from &&
+         link != NULL && book->aux_tips_order.count > 0 && link->height >= book->aux_tips_from &&
          links < TIPS_LINKS;
          link = link->older, links++) {
         for (size_t i = 0; i < link->count; i++) {

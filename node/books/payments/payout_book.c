@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/codec.h"
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/coin/pow/target.h"
 #include "node/books/payments/payments.h"
 
@@ -85,6 +86,17 @@ static void block_free(struct paid_block *block)
     free(block);
 }
 
+static bool is_lower(const void *block, const void *height)
+{
+    return (*(struct paid_block *const *)block)->height < *(const int64_t *)height;
+}
+
+// The index of the first block at this height or above.
+static size_t lower_bound(const struct payout_book *book, int64_t height)
+{
+    return sorted_index(&height, book->blocks, book->count, sizeof(struct paid_block *), is_lower);
+}
+
 // Takes ownership of the block, and sums up its value.
 static void insert(struct payout_book *book, struct paid_block *block)
 {
@@ -92,28 +104,12 @@ static void insert(struct payout_book *book, struct paid_block *block)
         block->value_sats += block->outputs[i].amount;
     book->blocks =
         memory_grow(book->blocks, book->count, &book->capacity, sizeof(struct paid_block *));
-    size_t index = book->count;
-    while (index > 0 && book->blocks[index - 1]->height > block->height)
-        index--;
+    size_t index = lower_bound(book, block->height + 1);
     memmove(&book->blocks[index + 1], &book->blocks[index],
             (book->count - index) * sizeof(struct paid_block *));
     book->blocks[index] = block;
     book->count++;
     book->unrecorded = book->count;
-}
-
-// The index of the first block at this height or above.
-static size_t lower_bound(const struct payout_book *book, int64_t height)
-{
-    size_t low = 0, high = book->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (book->blocks[middle]->height < height)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
 }
 
 static const struct paid_block *find_at(const struct payout_book *book, const struct hash256 *id,

@@ -237,7 +237,7 @@ static void fill_defaults(struct backend_config *config)
     fill_default(&config->backoff_min_ms, 1000);
     fill_default(&config->backoff_max_ms, 5000);
     fill_default(&config->submit_for_ms, 600000);
-    fill_default(&config->maturity, 100);
+    fill_default(&config->maturity, config->params->maturity);
     if (config->coinbase_weight == 0)
         config->coinbase_weight = COINBASE_WEIGHT_DEFAULT;
     if (config->coinbase_sigops == 0)

@@ -53,7 +53,7 @@ struct backend_config {
     int64_t backoff_max_ms; // 5 s: the longest delay until a daemon that is back is used
     int64_t submit_for_ms;  // retry submission to a daemon for this long; 10 min
     int64_t header_floor;   // height of the pool's anchor header; no header below it is fetched
-    int64_t maturity;       // confirmations until a block is no longer watched; 100
+    int64_t maturity;       // confirmations until a block is no longer watched; that of the chain
 };
 
 // Result of submitting a block to one daemon.

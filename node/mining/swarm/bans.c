@@ -1,5 +1,6 @@
 #include "node/mining/swarm/bans.h"
 #include <string.h>
+#include "node/base/codec.h"
 #include "sharechain/store.h"
 
 #define VALUE_SIZE (8 + 1 + 16)
@@ -27,11 +28,11 @@ static struct ban_key make_key(enum bans_kind kind, const struct ip *address)
     return key;
 }
 
-struct stratum_peer bans_miner(const struct ip *address)
+static void ban_fields(struct codec *codec, struct ip *address, int64_t *until_s)
 {
-    struct stratum_peer peer = {.family = address->family == IP_V4 ? 4 : 6};
-    memcpy(peer.bytes, address->bytes, sizeof(peer.bytes));
-    return peer;
+    codec_i64(codec, "until_s", until_s);
+    address->family = codec_enum(codec, "family", address->family, IP_V6 + 1);
+    codec_bytes(codec, "bytes", address->bytes, sizeof(address->bytes));
 }
 
 void bans_keep(struct store *store, enum bans_kind kind, const struct ip *address, int64_t until_s)
@@ -40,9 +41,9 @@ void bans_keep(struct store *store, enum bans_kind kind, const struct ip *addres
     struct buffer buffer;
     struct ban_key key = make_key(kind, address);
     buffer_init_fixed(&buffer, value, sizeof(value));
-    write_u64(&buffer, (uint64_t)until_s);
-    write_u8(&buffer, (uint8_t)address->family);
-    write_bytes(&buffer, address->bytes, sizeof(address->bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &buffer);
+    struct ip copy = *address;
+    ban_fields(&codec, &copy, &until_s);
     store_put(store, STORE_META, key.bytes, key.size, value, sizeof(value));
 }
 
@@ -65,21 +66,20 @@ static bool restore(void *context, const void *key, size_t key_size, const void 
                     size_t value_size)
 {
     struct bans_restore *all = context;
-    struct reader reader = reader_init(value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    int64_t until_s = 0;
     struct ip address = {0};
     size_t name_size = strlen(names[all->kind]);
     if (key_size < name_size || memcmp(key, names[all->kind], name_size) != 0)
         return false; // past the last ban
-    int64_t left_ms = (int64_t)read_u64(&reader) * 1000 - all->now.wall.ms;
-    address.family = read_u8(&reader) == IP_V4 ? IP_V4 : IP_V6;
-    read_bytes(&reader, address.bytes, sizeof(address.bytes));
-    if (!reader_is_done(&reader))
+    ban_fields(&codec, &address, &until_s);
+    if (!codec_is_done(&codec))
         return true;
-    struct stratum_peer miner = bans_miner(&address);
+    int64_t left_ms = until_s * 1000 - all->now.wall.ms;
     if (left_ms > 0 && all->kind == BANS_NODES)
         network_ban(all->network, &address, left_ms, all->now);
     else if (left_ms > 0)
-        stratum_ban(all->stratum, &miner, left_ms, all->now);
+        stratum_ban(all->stratum, &address, left_ms, all->now);
     else if (all->over_count < sizeof(all->over) / sizeof(all->over[0]))
         all->over[all->over_count++] = address;
     return true;

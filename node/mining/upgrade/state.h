@@ -1,9 +1,9 @@
 // What both processes of an upgrade agree on. Later versions read what this one writes: they may
-// add fields (node/base/fields.h), but must not change the meaning of existing ones.
+// add fields (node/base/codec.h), but must not change the meaning of existing ones.
 #ifndef SHOAL_NODE_MINING_UPGRADE_STATE_H
 #define SHOAL_NODE_MINING_UPGRADE_STATE_H
 
-#include "node/base/fields.h"
+#include "node/base/codec.h"
 #include "node/mining/miners.h"
 #include "node/mining/work.h"
 
@@ -25,8 +25,23 @@ struct upgrade_facts {
     bool is_idle; // there was no valid template
     char version[32];
 };
-extern const struct members upgrade_facts;
 
-extern const struct members upgrade_connection; // of struct miners_connection
+// The connections that pass on, in the order of their descriptors.
+struct upgrade_connections {
+    struct miners_connection *items;
+    size_t count;
+};
+
+// The hand-over is a named record of three parts. Each function writes or reads its part.
+
+void upgrade_facts_record(struct codec *state, struct upgrade_facts *facts);
+// For stratum_save or stratum_restore; end it with codec_end.
+struct codec upgrade_stratum_record(struct codec *state);
+// Reading allocates the items, without descriptors; the caller frees them.
+void upgrade_connection_records(struct codec *state, struct upgrade_connections *connections);
+
+// The owner of a work of the Stratum engine. Reading leaves NULL what is damaged, and the mint if
+// the share-chain lacks its anchor.
+void upgrade_work_fields(struct codec *codec, struct sharechain *chain, struct node_workbase *work);
 
 #endif

@@ -16,30 +16,11 @@
 #define GO_MS    20000
 #define PEERS_MS 60000 // for peers to connect again
 
-#define FACT(path)       MEMBER(struct upgrade_facts, path)
-#define CONNECTION(path) MEMBER(struct miners_connection, path)
-
-static const struct member fact_rows[] = {
-    FACT(started.mono), FACT(started.wall), FACT(frozen_ns), FACT(tip),     FACT(root),
-    FACT(is_synced),    FACT(is_drained),   FACT(is_idle),   FACT(version),
-};
-const struct members upgrade_facts = MEMBERS_OF(fact_rows);
-
-static const struct member connection_rows[] = {
-    CONNECTION(session),
-    CONNECTION(listener),
-    {"peer.ip", offsetof(struct miners_connection, peer_v6), 16},
-    CONNECTION(peer.port),
-    CONNECTION(peer.is_unix),
-};
-const struct members upgrade_connection = MEMBERS_OF(connection_rows);
-
 struct takeover {
     struct net_predecessor predecessor;
     struct buffer state;
     struct upgrade_facts facts;
-    int *files; // of the connections
-    size_t files_count, files_taken;
+    struct upgrade_connections connections;
 };
 
 struct takeover *takeover_new(void)
@@ -70,7 +51,7 @@ void takeover_free(struct takeover *takeover)
         return;
     close(takeover->predecessor.socket);
     buffer_clear(&takeover->state);
-    free(takeover->files);
+    free(takeover->connections.items);
     free(takeover);
 }
 
@@ -91,18 +72,17 @@ void takeover_fail(struct takeover *takeover, const char *error)
     net_successor_quit();
 }
 
-static bool receive_files(struct takeover *takeover, size_t count)
+static bool receive_descriptors(struct takeover *takeover)
 {
+    struct upgrade_connections *connections = &takeover->connections;
     struct net_message message;
-    takeover->files = memory_resize(NULL, count + NET_FILES_MAX, sizeof(int));
-    while (takeover->files_count < count) {
+    for (size_t received = 0; received < connections->count;) {
         if (net_message_receive(takeover->predecessor.socket, STATE_MS, &message) !=
                 NET_MESSAGE_ARRIVED ||
-            message.files_count == 0)
+            message.files_count == 0 || message.files_count > connections->count - received)
             return false;
-        memcpy(takeover->files + takeover->files_count, message.files,
-               message.files_count * sizeof(int));
-        takeover->files_count += message.files_count;
+        for (size_t i = 0; i < message.files_count; i++)
+            connections->items[received++].descriptor = message.files[i];
     }
     return true;
 }
@@ -110,19 +90,14 @@ static bool receive_files(struct takeover *takeover, size_t count)
 static bool receive_state(struct takeover *takeover)
 {
     struct net_message message;
-    struct field field;
-    size_t connections = 0;
     if (net_message_receive(takeover->predecessor.socket, STATE_MS, &message) !=
             NET_MESSAGE_ARRIVED ||
         message.files_count != 1 || !net_memory_read(message.files[0], &takeover->state))
         return false;
-    struct reader state = reader_init(takeover->state.data, takeover->state.size);
-    while (field_next(&state, &field)) {
-        if (field_is(&field, "node"))
-            read_members(field.value, &upgrade_facts, &takeover->facts);
-        connections += field_is(&field, "connection") ? 1 : 0;
-    }
-    return receive_files(takeover, connections);
+    struct codec state = codec_reader(CODEC_NAMED, takeover->state.data, takeover->state.size);
+    upgrade_facts_record(&state, &takeover->facts);
+    upgrade_connection_records(&state, &takeover->connections);
+    return receive_descriptors(takeover);
 }
 
 bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
@@ -156,20 +131,12 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
 
 // Restores the owner of a work of the Stratum engine. The first one is the current work of the
 // node, too. NULL if the share-chain lacks its anchor.
-static void *restore_work(void *context, struct reader fields)
+static void *restore_work(void *context, struct codec *codec)
 {
     struct node_upgrade *upgrade = context;
     struct node_workbase *work = memory_new(1, sizeof(*work));
-    struct field field;
     buffer_init(&work->prefix, 0); // the engine has its copy
-    while (field_next(&fields, &field)) {
-        if (field_is(&field, "mint") && work->mint == NULL)
-            work->mint = sharechain_mint_restore(upgrade->mining->core->sharechain, field.value);
-        else if (field_is(&field, "template") && work->block_template == NULL)
-            work->block_template = block_template_restore(field.value);
-        else if (field_is(&field, "aux_template") && work->aux_template == NULL)
-            work->aux_template = block_template_restore(field.value);
-    }
+    upgrade_work_fields(codec, upgrade->mining->core->sharechain, work);
     if (work->mint == NULL || work->block_template == NULL) {
         work_released(NULL, work);
         return NULL;
@@ -184,23 +151,14 @@ static void *restore_work(void *context, struct reader fields)
 static bool restore(struct takeover *takeover, struct node_upgrade *upgrade)
 {
     const struct stratum_restorer restorer = {.context = upgrade, .restore_owner = restore_work};
-    struct reader state = reader_init(takeover->state.data, takeover->state.size);
-    struct field field;
-    bool is_restored = true;
-    while (is_restored && field_next(&state, &field)) {
-        if (field_is(&field, "stratum"))
-            is_restored = stratum_restore(upgrade->mining->miners.stratum, &restorer, field.value,
-                                          net_loop_now(upgrade->mining->core->loop));
-        if (!field_is(&field, "connection"))
-            continue;
-        struct miners_connection connection = {.session = 0};
-        read_members(field.value, &upgrade_connection, &connection);
-        if (!connection.peer.is_unix)
-            connection.peer.ip = ip_v6(connection.peer_v6);
-        connection.descriptor = takeover->files[takeover->files_taken++];
-        is_restored = is_restored && miners_take_over(&upgrade->mining->miners, &connection);
-    }
-    return is_restored && !state.failed;
+    struct node_miners *miners = &upgrade->mining->miners;
+    struct codec state = codec_reader(CODEC_NAMED, takeover->state.data, takeover->state.size);
+    struct codec stratum = upgrade_stratum_record(&state);
+    bool is_restored = stratum_restore(miners->stratum, &restorer, &stratum,
+                                       net_loop_now(upgrade->mining->core->loop));
+    for (size_t i = 0; is_restored && i < takeover->connections.count; i++)
+        is_restored = miners_take_over(miners, &takeover->connections.items[i]);
+    return is_restored;
 }
 
 static void note_session(void *context, const struct stratum_session_view *session)
@@ -233,7 +191,7 @@ bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade,
     snprintf(upgrade->before, sizeof(upgrade->before), "%s", takeover->facts.version);
     log_event(core->log, LOG_INFO, "upgrade", "took over from the running process",
               LOG_TEXT("version", SHOAL_VERSION), LOG_TEXT("before", upgrade->before),
-              LOG_U64("connections", takeover->files_count),
+              LOG_U64("connections", takeover->connections.count),
               LOG_I64("silence_ms", upgrade->silence_ms));
     return true;
 }

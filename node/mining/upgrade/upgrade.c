@@ -95,74 +95,50 @@ void upgrade_close(struct node_upgrade *upgrade)
 
 struct passing {
     struct node_upgrade *upgrade;
-    struct miners_connection *connections; // in the order of their descriptors
-    size_t count;
+    struct upgrade_connections connections;
 };
 
 static bool pass_on(void *context, uint64_t session)
 {
     struct passing *passing = context;
-    return passing->count < SOCKETS_MAX &&
+    return passing->connections.count < SOCKETS_MAX &&
            miners_pass_on(&passing->upgrade->mining->miners, session,
-                          &passing->connections[passing->count]) &&
-           ++passing->count > 0;
+                          &passing->connections.items[passing->connections.count]) &&
+           ++passing->connections.count > 0;
 }
 
-static void save_template(const char *name, const struct block_template *block_template,
-                          struct buffer *out)
+static void save_work(void *context, void *owner, struct codec *codec)
 {
-    size_t place = field_begin(out, name);
-    block_template_save(block_template, out);
-    field_end(out, place);
+    const struct passing *passing = context;
+    upgrade_work_fields(codec, passing->upgrade->mining->core->sharechain, owner);
 }
 
-// The owner of a work of the Stratum engine, as fields.
-static void save_work(void *context, void *owner, struct buffer *out)
-{
-    (void)context;
-    const struct node_workbase *work = owner;
-    size_t place = field_begin(out, "mint");
-    mint_save(work->mint, out);
-    field_end(out, place);
-    save_template("template", work->block_template, out);
-    if (work->aux_template != NULL)
-        save_template("aux_template", work->aux_template, out);
-}
-
-static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, struct buffer *out)
+static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, struct codec *state)
 {
     struct node_core *core = upgrade->mining->core;
     struct link_view tip;
     sharechain_tip(core->sharechain, &tip);
-    const struct upgrade_facts facts = {.started = core->started,
-                                        .frozen_ns = (int64_t)frozen_ns,
-                                        .tip = tip.id,
-                                        .root = sharechain_root_height(core->sharechain),
-                                        .is_synced =
-                                            swarm_refuses_work(upgrade->mining->swarm) == NULL,
-                                        .is_drained = upgrade->mining->work.is_drained,
-                                        .is_idle = upgrade->mining->work.block_template == NULL,
-                                        .version = SHOAL_VERSION};
-    size_t place = field_begin(out, "node");
-    write_members(out, &upgrade_facts, &facts);
-    field_end(out, place);
+    struct upgrade_facts facts = {.started = core->started,
+                                  .frozen_ns = (int64_t)frozen_ns,
+                                  .tip = tip.id,
+                                  .root = sharechain_root_height(core->sharechain),
+                                  .is_synced = swarm_refuses_work(upgrade->mining->swarm) == NULL,
+                                  .is_drained = upgrade->mining->work.is_drained,
+                                  .is_idle = upgrade->mining->work.block_template == NULL,
+                                  .version = SHOAL_VERSION};
+    upgrade_facts_record(state, &facts);
 }
 
 static void save_all(struct passing *passing, uint64_t frozen_ns, struct buffer *out)
 {
     const struct stratum_saver saver = {
         .context = passing, .save_owner = save_work, .is_passed_on = pass_on};
-    save_facts(passing->upgrade, frozen_ns, out);
-    size_t place = field_begin(out, "stratum");
-    stratum_save(passing->upgrade->mining->miners.stratum, &saver, out);
-    field_end(out, place);
-    for (size_t i = 0; i < passing->count; i++) {
-        place = field_begin(out, "connection");
-        struct miners_connection connection = passing->connections[i];
-        ip_to_v6(&connection.peer.ip, connection.peer_v6);
-        write_members(out, &upgrade_connection, &connection);
-        field_end(out, place);
-    }
+    struct codec state = codec_writer(CODEC_NAMED, out);
+    save_facts(passing->upgrade, frozen_ns, &state);
+    struct codec stratum = upgrade_stratum_record(&state);
+    stratum_save(passing->upgrade->mining->miners.stratum, &saver, &stratum);
+    codec_end(&stratum);
+    upgrade_connection_records(&state, &passing->connections);
 }
 
 static bool send_state(int socket, const struct buffer *state)
@@ -178,10 +154,10 @@ static bool send_state(int socket, const struct buffer *state)
 static bool send_connections(int socket, const struct passing *passing)
 {
     bool is_sent = true;
-    for (size_t at = 0; at < passing->count && is_sent;) {
+    for (size_t at = 0; at < passing->connections.count && is_sent;) {
         struct net_message message = {.text = UPGRADE_FILES};
-        while (message.files_count < NET_FILES_MAX && at < passing->count)
-            message.files[message.files_count++] = passing->connections[at++].descriptor;
+        while (message.files_count < NET_FILES_MAX && at < passing->connections.count)
+            message.files[message.files_count++] = passing->connections.items[at++].descriptor;
         is_sent = net_message_send(socket, &message);
     }
     return is_sent;
@@ -193,11 +169,12 @@ static bool send_all(struct node_upgrade *upgrade, uint64_t frozen_ns)
     struct passing passing = {.upgrade = upgrade};
     struct buffer state;
     buffer_init(&state, SIZE_MAX);
-    passing.connections = memory_resize(NULL, SOCKETS_MAX, sizeof(*passing.connections));
+    passing.connections.items =
+        memory_resize(NULL, SOCKETS_MAX, sizeof(*passing.connections.items));
     save_all(&passing, frozen_ns, &state);
     bool is_sent =
         !state.failed && send_state(socket, &state) && send_connections(socket, &passing);
-    free(passing.connections);
+    free(passing.connections.items);
     buffer_clear(&state);
     return is_sent;
 }

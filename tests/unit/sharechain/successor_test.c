@@ -107,9 +107,10 @@ static void successor_makes_the_same_shares(void **state)
         assert_true(sharechain_load_newer(pair.successor.chain));
         struct buffer saved;
         buffer_init(&saved, 1 << 20);
-        mint_save(mint, &saved);
-        struct mint *again =
-            sharechain_mint_restore(pair.successor.chain, reader_init(saved.data, saved.size));
+        struct codec codec = codec_writer(CODEC_NAMED, &saved);
+        mint_save(mint, &codec);
+        codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
+        struct mint *again = sharechain_mint_restore(pair.successor.chain, &codec);
         assert_non_null(again);
         assert_same_shares(mint, again, 3);
         struct made_share made;
@@ -119,9 +120,10 @@ static void successor_makes_the_same_shares(void **state)
         mint_release(again);
         mint_release(mint);
         // Damaged in any place, it is refused or harmless.
-        for (size_t size = 0; size < saved.size; size += 7)
-            mint_release(
-                sharechain_mint_restore(pair.successor.chain, reader_init(saved.data, size)));
+        for (size_t size = 0; size < saved.size; size += 7) {
+            codec = codec_reader(CODEC_NAMED, saved.data, size);
+            mint_release(sharechain_mint_restore(pair.successor.chain, &codec));
+        }
         buffer_clear(&saved);
         pair_close(&pair);
     }

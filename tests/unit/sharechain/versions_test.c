@@ -172,9 +172,11 @@ static void work_passed_to_a_new_process_still_commits_to_the_pool(void **state)
     node_open(&node, 3, 1);
     struct mint *mint = mint_after(&node, SPACING_S);
     buffer_init(&saved, 100000);
-    mint_save(mint, &saved);
+    struct codec codec = codec_writer(CODEC_NAMED, &saved);
+    mint_save(mint, &codec);
+    codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
     mint_release(mint);
-    mint = sharechain_mint_restore(node.chain, reader_init(saved.data, saved.size));
+    mint = sharechain_mint_restore(node.chain, &codec);
     assert_non_null(mint);
     struct hash256 id = mine(&node, mint, NULL);
     assert_int_equal(sharechain_link_verdict(node.chain, &id, NULL), VERDICT_VALID);

@@ -14,24 +14,24 @@ static void zero_random(void *context, void *out, size_t size)
 }
 
 static const struct env test_env = {.random = zero_random};
-static const struct stratum_network lan = {4, {192, 168}, 16};
+static const struct stratum_network lan = {{IP_V4, {192, 168}}, 16};
 static const struct stratum_config test_config = {
     .ban_ms = 600000, .networks_trusted = &lan, .networks_trusted_count = 1};
 static const struct mono_time start = {1000000};
 
-static struct stratum_peer ipv4(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
+static struct ip ipv4(uint8_t a, uint8_t b, uint8_t c, uint8_t d)
 {
-    return (struct stratum_peer){.family = 4, .bytes = {a, b, c, d}};
+    return (struct ip){.family = IP_V4, .bytes = {a, b, c, d}};
 }
 
-static struct stratum_peer ipv6(uint8_t subnet, uint8_t host)
+static struct ip ipv6(uint8_t subnet, uint8_t host)
 {
-    return (struct stratum_peer){
-        .family = 6, .bytes = {0x20, 1, 0x0d, 0xb8, 0, 0, 0, subnet, 0, 0, 0, 0, 0, 0, 0, host}};
+    return (struct ip){.family = IP_V6,
+                       .bytes = {0x20, 1, 0x0d, 0xb8, 0, 0, 0, subnet, 0, 0, 0, 0, 0, 0, 0, host}};
 }
 
-static bool offend(struct ban_table *table, struct stratum_peer peer, enum ban_offence offence,
-                   size_t times, struct mono_time now)
+static bool offend(struct ban_table *table, struct ip peer, enum ban_offence offence, size_t times,
+                   struct mono_time now)
 {
     bool is_ban = false;
     for (size_t i = 0; i < times; i++)
@@ -43,7 +43,7 @@ static void score_fills_up_to_a_ban_and_the_ban_ends(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer peer = ipv4(203, 0, 113, 1);
+    struct ip peer = ipv4(203, 0, 113, 1);
     assert_false(offend(table, peer, BAN_SHARE_INVALID, 99, start));
     assert_false(ban_is_banned(table, &peer, start));
     assert_true(offend(table, peer, BAN_SHARE_INVALID, 1, start));
@@ -61,12 +61,12 @@ static void score_fades_and_good_shares_take_it_away(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer peer = ipv4(203, 0, 113, 1);
+    struct ip peer = ipv4(203, 0, 113, 1);
     assert_false(offend(table, peer, BAN_SHARE_INVALID, 99, start));
     struct mono_time later = {start.ms + 60000};
     assert_false(offend(table, peer, BAN_SHARE_INVALID, 19, later));
     assert_true(offend(table, peer, BAN_SHARE_INVALID, 2, later));
-    struct stratum_peer other = ipv4(203, 0, 113, 2);
+    struct ip other = ipv4(203, 0, 113, 2);
     for (size_t i = 0; i < 1000; i++) {
         assert_false(offend(table, other, BAN_SHARE_INVALID, 1, start));
         assert_false(offend(table, other, BAN_SHARE_GOOD, 1, start));
@@ -78,17 +78,17 @@ static void ipv6_is_banned_by_64_and_ipv4_by_address(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer same = ipv6(1, 99);
-    struct stratum_peer other = ipv6(2, 1);
+    struct ip same = ipv6(1, 99);
+    struct ip other = ipv6(2, 1);
     assert_true(offend(table, ipv6(1, 1), BAN_FLOOD, 2, start));
     assert_true(ban_is_banned(table, &same, start));
     assert_false(ban_is_banned(table, &other, start));
-    struct stratum_peer neighbour = ipv4(203, 0, 113, 2);
+    struct ip neighbour = ipv4(203, 0, 113, 2);
     assert_true(offend(table, ipv4(203, 0, 113, 1), BAN_FLOOD, 2, start));
     assert_false(ban_is_banned(table, &neighbour, start));
     // The same address, as an IPv6 socket reports it.
-    struct stratum_peer mapped = {
-        .family = 6, .bytes = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 203, 0, 113, 1}};
+    struct ip mapped =
+        ip_v6((const uint8_t[]){0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 203, 0, 113, 1});
     assert_true(ban_is_banned(table, &mapped, start));
     ban_table_free(table);
 }
@@ -97,21 +97,21 @@ static void loopback_and_trusted_networks_are_never_banned(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer loopback6 = {.family = 6, .bytes = {[15] = 1}};
-    const struct stratum_peer peers[] = {
+    struct ip loopback6 = {.family = IP_V6, .bytes = {[15] = 1}};
+    const struct ip peers[] = {
         ipv4(127, 0, 0, 1),
         ipv4(127, 9, 9, 9),
         ipv4(192, 168, 0, 1),
         ipv4(192, 168, 255, 7),
         loopback6,
-        {.family = 6, .bytes = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 192, 168, 3, 3}},
+        ip_v6((const uint8_t[]){0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 192, 168, 3, 3}),
     };
     for (size_t i = 0; i < sizeof(peers) / sizeof(peers[0]); i++) {
         assert_true(ban_is_trusted(table, &peers[i]));
         assert_false(offend(table, peers[i], BAN_FLOOD, 100, start));
         assert_false(ban_is_banned(table, &peers[i], start));
     }
-    const struct stratum_peer strangers[] = {ipv4(192, 169, 0, 1), ipv4(128, 0, 0, 1), ipv6(0, 1)};
+    const struct ip strangers[] = {ipv4(192, 169, 0, 1), ipv4(128, 0, 0, 1), ipv6(0, 1)};
     for (size_t i = 0; i < sizeof(strangers) / sizeof(strangers[0]); i++) {
         assert_false(ban_is_trusted(table, &strangers[i]));
         assert_true(offend(table, strangers[i], BAN_FLOOD, 2, start));
@@ -123,7 +123,7 @@ static void ban_of_an_operator_counts_for_trusted_networks_until_it_is_lifted(vo
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    const struct stratum_peer peers[] = {ipv4(127, 0, 0, 1), ipv4(192, 168, 0, 1), ipv6(1, 1)};
+    const struct ip peers[] = {ipv4(127, 0, 0, 1), ipv4(192, 168, 0, 1), ipv6(1, 1)};
     struct mono_time until = {start.ms + 5000};
     for (size_t i = 0; i < sizeof(peers) / sizeof(peers[0]); i++) {
         assert_false(ban_lift(table, &peers[i], start));
@@ -141,7 +141,7 @@ static void offences_do_not_shorten_the_ban_of_an_operator(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer peer = ipv4(203, 0, 113, 1);
+    struct ip peer = ipv4(203, 0, 113, 1);
     struct mono_time later = {start.ms + 2 * test_config.ban_ms};
     ban_set(table, &peer, (struct mono_time){later.ms + 1});
     assert_true(offend(table, peer, BAN_FLOOD, 2, start));
@@ -153,7 +153,7 @@ static void bans_are_listed_whoever_made_them(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer earned = ipv4(203, 0, 113, 1), ordered = ipv6(1, 7), found;
+    struct ip earned = ipv4(203, 0, 113, 1), ordered = ipv6(1, 7), found;
     struct mono_time until;
     size_t cursor = 0, count = 0;
     assert_true(offend(table, earned, BAN_FLOOD, 2, start));
@@ -161,8 +161,8 @@ static void bans_are_listed_whoever_made_them(void **state)
     ban_user_backoff_ms(table, "wrong", start);
     ban_set(table, &ordered, (struct mono_time){start.ms + 5000});
     while (ban_next(table, &cursor, start, &found, &until)) {
-        bool is_earned = ban_is_same_address(&found, &earned);
-        assert_true(is_earned || ban_is_same_address(&found, &ordered));
+        bool is_earned = ip_is_same_host(&found, &earned);
+        assert_true(is_earned || ip_is_same_host(&found, &ordered));
         assert_int_equal(until.ms - start.ms, is_earned ? test_config.ban_ms : 5000);
         count++;
     }
@@ -175,8 +175,8 @@ static void sessions_of_an_address_are_counted(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer first = ipv6(1, 1);
-    struct stratum_peer second = ipv6(1, 2);
+    struct ip first = ipv6(1, 1);
+    struct ip second = ipv6(1, 2);
     ban_session_joined(table, &first);
     ban_session_joined(table, &second);
     assert_int_equal(ban_sessions(table, &first), 2);
@@ -212,7 +212,7 @@ static void table_full_of_bans_takes_one_of_an_operator(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer peer = ipv4(198, 51, 100, 1);
+    struct ip peer = ipv4(198, 51, 100, 1);
     for (uint32_t i = 0; i < 20000; i++)
         offend(table, ipv4(10, (uint8_t)(i >> 16), (uint8_t)(i >> 8), (uint8_t)i), BAN_FLOOD, 2,
                start);
@@ -226,10 +226,10 @@ static void flood_of_addresses_does_not_displace_a_ban(void **state)
 {
     (void)state;
     struct ban_table *table = ban_table_new(&test_env, &test_config);
-    struct stratum_peer banned = ipv4(198, 51, 100, 1);
+    struct ip banned = ipv4(198, 51, 100, 1);
     assert_true(offend(table, banned, BAN_FLOOD, 2, start));
     for (uint32_t i = 0; i < 100000; i++) {
-        struct stratum_peer peer = ipv4(10, (uint8_t)(i >> 16), (uint8_t)(i >> 8), (uint8_t)i);
+        struct ip peer = ipv4(10, (uint8_t)(i >> 16), (uint8_t)(i >> 8), (uint8_t)i);
         ban_add_offence(table, &peer, BAN_SHARE_INVALID, start);
     }
     assert_true(ban_is_banned(table, &banned, start));

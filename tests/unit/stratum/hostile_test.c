@@ -172,7 +172,7 @@ static void refused_device_on_another_port_is_the_same_device(void **state)
     struct rig *rig = large_pool();
     rig_start(rig);
     for (size_t i = 0; i < 6; i++) {
-        struct stratum_peer peer = {.family = 6, .bytes = {0x20, 1, 0x0d, 0xb8, [15] = 1}};
+        struct stratum_peer peer = {.ip = {IP_V6, {0x20, 1, 0x0d, 0xb8, [15] = 1}}};
         uint64_t session;
         snprintf(peer.text, sizeof(peer.text), "[2001:db8::%d]:%zu", i < 3 ? 1 : 2, 40000 + i);
         assert_int_equal(stratum_connected(rig->stratum, &peer, rig->now, &session),

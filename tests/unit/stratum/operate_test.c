@@ -33,19 +33,19 @@ static void ban_ends_the_sessions_of_an_address_and_takes_no_new_ones(void **sta
 {
     (void)state;
     struct rig *rig = working_rig();
-    const struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 7}};
+    const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 7}}};
     struct rig_miner first = rig_miner_open(rig, "test/1"); // of 192.0.2.7
     struct rig_miner second = rig_miner_open(rig, "test/1");
     uint64_t other = rig_connect(rig, "192.0.2.8"), session;
-    assert_int_equal(stratum_ban(rig->stratum, &peer, 60000, rig->now), 2);
+    assert_int_equal(stratum_ban(rig->stratum, &peer.ip, 60000, rig->now), 2);
     rig_assert_closed(rig, first.session, STRATUM_CLOSE_OPERATOR);
     rig_assert_closed(rig, second.session, STRATUM_CLOSE_OPERATOR);
     rig_assert_open(rig, other);
     assert_int_equal(rig_try_connect(rig, "192.0.2.7", &session), STRATUM_REFUSED_BANNED);
-    assert_true(stratum_unban(rig->stratum, &peer, rig->now));
-    assert_false(stratum_unban(rig->stratum, &peer, rig->now));
+    assert_true(stratum_unban(rig->stratum, &peer.ip, rig->now));
+    assert_false(stratum_unban(rig->stratum, &peer.ip, rig->now));
     rig_miner_open(rig, "test/1");
-    assert_int_equal(stratum_ban(rig->stratum, &peer, 60000, rig->now), 1);
+    assert_int_equal(stratum_ban(rig->stratum, &peer.ip, 60000, rig->now), 1);
     rig_pass_ms(rig, 60000);
     rig_miner_open(rig, "test/1");
     rig_free(rig);

@@ -58,33 +58,6 @@ static void set_of_seen_shares_is_bounded_and_forgets_none(void **state)
     duplicates_clear(&set);
 }
 
-static void tokens_come_back_with_time(void **state)
-{
-    (void)state;
-    struct tokens tokens = {.spent = 0};
-    struct tokens_rule rule = {.per_second = 4, .most = 3};
-    struct mono_time now = {1000000};
-    for (size_t i = 0; i < 3; i++) {
-        assert_true(tokens_are_full(&tokens, rule, now) == (i == 0));
-        assert_true(tokens_take(&tokens, rule, now));
-    }
-    assert_false(tokens_take(&tokens, rule, now));
-    tokens_give_back(&tokens);
-    assert_true(tokens_take(&tokens, rule, now));
-    now.ms += 249;
-    assert_false(tokens_take(&tokens, rule, now));
-    now.ms += 1;
-    assert_true(tokens_take(&tokens, rule, now));
-    assert_false(tokens_take(&tokens, rule, now));
-    now.ms += 749;
-    assert_false(tokens_are_full(&tokens, rule, now));
-    now.ms += 1000000;
-    assert_true(tokens_are_full(&tokens, rule, now));
-    for (size_t i = 0; i < 3; i++)
-        assert_true(tokens_take(&tokens, rule, now));
-    assert_false(tokens_take(&tokens, rule, now));
-}
-
 static void schedule_agrees_with_a_sorted_list(void **state)
 {
     (void)state;
@@ -451,7 +424,6 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(share_is_seen_only_if_every_part_of_it_is_the_same),
         cmocka_unit_test(set_of_seen_shares_is_bounded_and_forgets_none),
-        cmocka_unit_test(tokens_come_back_with_time),
         cmocka_unit_test(schedule_agrees_with_a_sorted_list),
         cmocka_unit_test(hashrate_averages_show_a_steady_miner_from_the_first_minute),
         cmocka_unit_test(user_agents_of_the_field_are_told_apart),

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/env.h"
-#include "node/base/fields.h"
 #include "node/coin/pow/target.h"
 #include "stratum/save.h"
 
@@ -261,19 +260,17 @@ void rig_start(struct rig *rig)
     rig_work(rig, 0x11, true);
 }
 
-static void save_owner(void *context, void *owner, struct buffer *out)
+static void save_owner(void *context, void *owner, struct codec *codec)
 {
     (void)context;
-    write_field(out, "owner", &owner, sizeof(owner));
+    codec_bytes(codec, "owner", &owner, sizeof(owner));
 }
 
-static void *restore_owner(void *context, struct reader fields)
+static void *restore_owner(void *context, struct codec *codec)
 {
     const struct rig *rig = context;
-    struct field field;
-    void *owner;
-    assert_true(field_next(&fields, &field) && field_is(&field, "owner"));
-    read_bytes(&field.value, &owner, sizeof(owner));
+    void *owner = NULL;
+    codec_bytes(codec, "owner", &owner, sizeof(owner));
     return rig->owner_lost != NULL && rig->owner_lost == owner ? NULL : owner;
 }
 
@@ -289,14 +286,15 @@ void rig_pass_on(struct rig *rig, const char *more)
     const struct stratum_restorer restorer = {rig, restore_owner};
     struct buffer state;
     buffer_init(&state, SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_NAMED, &state);
     if (more != NULL)
-        write_field(&state, more, more, strlen(more));
-    stratum_save(rig->stratum, &saver, &state);
+        codec_u32(&codec, more, &(uint32_t){7});
+    stratum_save(rig->stratum, &saver, &codec);
     assert_false(state.failed);
     stratum_free(rig->stratum);
     rig->stratum = new_engine(rig);
-    assert_true(
-        stratum_restore(rig->stratum, &restorer, reader_init(state.data, state.size), rig->now));
+    codec = codec_reader(CODEC_NAMED, state.data, state.size);
+    assert_true(stratum_restore(rig->stratum, &restorer, &codec, rig->now));
     buffer_clear(&state);
 }
 
@@ -386,15 +384,8 @@ void rig_run_ms(struct rig *rig, int64_t ms)
 
 enum stratum_refusal rig_try_connect(struct rig *rig, const char *address, uint64_t *session)
 {
-    struct stratum_peer peer = {.family = 4};
-    unsigned parts[4];
-    char *end;
-    const char *at = address;
-    for (size_t i = 0; i < 4; i++) {
-        parts[i] = (unsigned)strtoul(at, &end, 10);
-        peer.bytes[i] = (uint8_t)parts[i];
-        at = end + 1;
-    }
+    struct stratum_peer peer;
+    assert_true(ip_parse(address, &peer.ip));
     snprintf(peer.text, sizeof(peer.text), "%s:40000", address);
     enum stratum_refusal refusal = stratum_connected(rig->stratum, &peer, rig->now, session);
     if (refusal == STRATUM_CONNECTED) {

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/fields.h"
 #include "stratum/save.h"
 #include "tests/unit/stratum/rig.h"
 
@@ -161,49 +160,14 @@ static void banned_address_stays_banned(void **state)
 {
     (void)state;
     struct rig *rig = rig_calm();
-    const struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 66}};
+    const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 66}}};
     uint64_t session;
-    stratum_ban(rig->stratum, &peer, 60000, rig->now);
+    stratum_ban(rig->stratum, &peer.ip, 60000, rig->now);
     rig_pass_on(rig, NULL);
     assert_int_equal(rig_try_connect(rig, "192.0.2.66", &session), STRATUM_REFUSED_BANNED);
     rig_pass_ms(rig, 60001);
     assert_int_equal(rig_try_connect(rig, "192.0.2.66", &session), STRATUM_CONNECTED);
     rig_free(rig);
-}
-
-struct widened {
-    uint64_t number;
-    uint32_t list[3];
-    uint8_t added;
-};
-struct narrow {
-    uint32_t number;
-    uint32_t list[2];
-    uint8_t removed;
-};
-
-static void members_may_grow_come_and_go(void **state)
-{
-    (void)state;
-    static const struct member old_rows[] = {
-        MEMBER(struct narrow, number), MEMBER(struct narrow, removed), MEMBER(struct narrow, list)};
-    static const struct member new_rows[] = {MEMBER(struct widened, added),
-                                             MEMBER(struct widened, list),
-                                             MEMBER(struct widened, number)};
-    static const struct members old_members = MEMBERS_OF(old_rows);
-    static const struct members new_members = MEMBERS_OF(new_rows);
-    const struct narrow before = {.number = 70000, .list = {5, 6}, .removed = 1};
-    struct widened after = {.number = UINT64_MAX, .list = {9, 9, 9}, .added = 4};
-    struct buffer out;
-    buffer_init(&out, 4096);
-    write_members(&out, &old_members, &before);
-    read_members(reader_init(out.data, out.size), &new_members, &after);
-    assert_int_equal(after.number, 70000);
-    assert_int_equal(after.list[0], 5);
-    assert_int_equal(after.list[1], 6);
-    assert_int_equal(after.list[2], 0);
-    assert_int_equal(after.added, 4);
-    buffer_clear(&out);
 }
 
 int main(void)
@@ -217,7 +181,6 @@ int main(void)
         cmocka_unit_test(state_of_a_later_version_is_understood),
         cmocka_unit_test(work_that_cannot_be_restored_ends_its_jobs_only),
         cmocka_unit_test(banned_address_stays_banned),
-        cmocka_unit_test(members_may_grow_come_and_go),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -29,7 +29,7 @@ static void nobody_is_let_in_before_there_is_work(void **state)
 static void sessions_are_bounded_in_all_and_by_address(void **state)
 {
     (void)state;
-    static const struct stratum_network lan = {4, {10}, 8};
+    static const struct stratum_network lan = {{IP_V4, {10}}, 8};
     struct rig *rig = rig_new("regtest");
     rig->config.sessions_max = 6;
     rig->config.sessions_per_address_max = 2;
@@ -81,13 +81,13 @@ static void address_that_flaps_leaves_room_for_others(void **state)
     size_t connected = 0;
     // A hundred attempts per second for ten seconds: ten succeed at once, then two per second.
     for (size_t i = 0; i < 1000; i++) {
+        rig_pass_ms(rig, 10);
         if (rig_try_connect(rig, "192.0.2.1", &session) == STRATUM_CONNECTED) {
             connected++;
             stratum_disconnected(rig->stratum, session, rig->now);
         }
-        rig_pass_ms(rig, 10);
     }
-    assert_in_range(connected, 29, 30);
+    assert_int_equal(connected, 29);
     assert_int_equal(rig_try_connect(rig, "192.0.2.1", &session), STRATUM_REFUSED_RATE);
     for (size_t i = 0; i < 38; i++) {
         char address[32];

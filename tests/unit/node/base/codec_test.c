@@ -192,7 +192,8 @@ static void nested_records_are_read_in_their_order(void **state)
     codec_u8(&odd, "number", &number);
     assert_int_equal(number, 1);
     struct codec missing = codec_begin(&codec, "prime", CODEC_PACKED);
-    assert_false(codec_has_more(&missing));
+    assert_false(codec_is_ok(&missing));
+    assert_true(codec_is_ok(&codec));
     buffer_clear(&out);
 }
 

@@ -333,8 +333,10 @@ static void saved_template_writes_the_same_block(void **state)
     struct block_template *made = parse_good(&source);
     struct buffer saved, blocks[2];
     buffer_init(&saved, 1 << 20);
-    block_template_save(made, &saved);
-    struct block_template *again = block_template_restore(reader_init(saved.data, saved.size));
+    struct codec codec = codec_writer(CODEC_NAMED, &saved);
+    block_template_save(made, &codec);
+    codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
+    struct block_template *again = block_template_restore(&codec);
     assert_non_null(again);
     for (size_t i = 0; i < 2; i++) {
         buffer_init(&blocks[i], 1 << 20);
@@ -345,8 +347,17 @@ static void saved_template_writes_the_same_block(void **state)
     assert_int_equal(blocks[0].size, blocks[1].size);
     assert_memory_equal(blocks[0].data, blocks[1].data, blocks[0].size);
     assert_int_equal(again->txs[0].fee, made->txs[0].fee);
-    for (size_t size = 0; size < saved.size; size += 5) // refused or harmless
-        block_template_release(block_template_restore(reader_init(saved.data, size)));
+    assert_null(again->mweb);
+    write_bytes(&saved, "\004mweb\003\0\0\0abc", 12); // as releases write it
+    codec = codec_reader(CODEC_NAMED, saved.data, saved.size);
+    struct block_template *extended = block_template_restore(&codec);
+    assert_int_equal(extended->mweb_size, 3);
+    assert_memory_equal(extended->mweb, "abc", 3);
+    block_template_release(extended);
+    for (size_t size = 0; size < saved.size; size += 5) { // refused or harmless
+        codec = codec_reader(CODEC_NAMED, saved.data, size);
+        block_template_release(block_template_restore(&codec));
+    }
     block_template_release(made);
     block_template_release(again);
     for (size_t i = 0; i < 2; i++)

@@ -53,6 +53,7 @@ static void assert_row_is_complete(const struct chain_params *row, enum chain_ch
 {
     assert_int_equal(row->title == NULL, row->coin == NULL);
     assert_int_not_equal(row->secret_version, 0);
+    assert_int_not_equal(row->maturity, 0);
     assert_non_null(row->address_beginnings);
     assert_non_null(strstr(chain_names_of(choice).text, row->name)); // the list is not cut
 }

@@ -103,7 +103,7 @@ static void send_burst(struct test *test)
                                 "{\"id\":2,\"method\":\"mining.authorize\",\"params\":"
                                 "[\"" USER "\",\"x\"]}\n";
     struct idle_node *node = &test->node;
-    const struct stratum_peer peer = {.family = 4, .bytes = {127, 0, 0, 1}};
+    const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}};
     struct now now = net_loop_now(node->loop);
     uint64_t session;
     char text[65536];

@@ -210,7 +210,7 @@ static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **sta
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    const struct stratum_peer peer = {.family = 4, .bytes = {127, 0, 0, 1}, .text = "127.0.0.1:9"};
+    const struct stratum_peer peer = {.ip = {IP_V4, {127, 0, 0, 1}}, .text = "127.0.0.1:9"};
     struct now now = net_loop_now(node->loop);
     uint64_t session;
     node_fixture_serve(node);
@@ -221,15 +221,15 @@ static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **sta
                    "is not banned");
     assert_answers(test, "{\"command\":\"miners/ban\",\"address\":\"127.0.0.1\",\"seconds\":60}",
                    "\"sessions_ended\":1");
-    assert_true(stratum_is_banned(node->stratum, &peer, now));
+    assert_true(stratum_is_banned(node->stratum, &peer.ip, now));
     assert_true(is_logged(test, "\"what\":\"address=127.0.0.1 seconds=60\""));
-    stratum_unban(node->stratum, &peer, now); // as an engine that has just begun
+    stratum_unban(node->stratum, &peer.ip, now); // as an engine that has just begun
     bans_restore_miners(node->store, node->stratum, now);
-    assert_true(stratum_is_banned(node->stratum, &peer, now));
+    assert_true(stratum_is_banned(node->stratum, &peer.ip, now));
     assert_answers(test, "{\"command\":\"miners/unban\",\"address\":\"::ffff:127.0.0.1\"}",
                    "\"was_banned\":true");
     bans_restore_miners(node->store, node->stratum, now);
-    assert_false(stratum_is_banned(node->stratum, &peer, now));
+    assert_false(stratum_is_banned(node->stratum, &peer.ip, now));
 }
 
 static void reload_puts_in_force_what_it_can_and_names_the_rest(void **state)
@@ -260,7 +260,7 @@ static void reload_changes_how_many_miners_may_connect(void **state)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 77}, .text = "192.0.2.77:4711"};
+    struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 77}}, .text = "192.0.2.77:4711"};
     struct now now = net_loop_now(node->loop);
     uint64_t session;
     node_fixture_serve(node);

@@ -276,7 +276,8 @@ static void payouts_of_auxiliary_blocks_are_listed_with_their_state(void **state
     assert_in_range(u256_low_u64(&amount), 1, DOGE_BLOCK);
     assert_true(json_text_equals(json_get(paid, "place"), "in_chain"));
     assert_int_equal(get_u64(paid, "confirmations"), 12);
-    assert_int_equal(get_u64(paid, "spendable_in_s"), (fixture->aux_chain.maturity - 12) * 60);
+    assert_int_equal(get_u64(paid, "spendable_in_s"),
+                     (fixture->aux_chain.params.maturity - 12) * 60);
     answer_clear(&answer);
 
     char hash[65], request[128];

@@ -47,7 +47,7 @@ static void pages_of_miners_hold_every_connection_once(void **state)
     size_t count = 0;
     node_fixture_serve(node);
     for (uint8_t i = 0; i < 120; i++) {
-        struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, i}, .text = "somewhere"};
+        struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, i}}, .text = "somewhere"};
         uint64_t session;
         assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
     }
@@ -103,13 +103,13 @@ static void addresses_of_miners_are_not_for_the_public(void **state)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 77}, .text = "192.0.2.77:4711"};
-    const struct stratum_peer banned = {.family = 4, .bytes = {192, 0, 2, 78}};
+    struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 77}}, .text = "192.0.2.77:4711"};
+    const struct stratum_peer banned = {.ip = {IP_V4, {192, 0, 2, 78}}};
     struct now now = net_loop_now(node->loop);
     uint64_t session;
     node_fixture_serve(node);
     assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
-    stratum_ban(node->stratum, &banned, 60000, now);
+    stratum_ban(node->stratum, &banned.ip, 60000, now);
     for (enum api_role role = API_PUBLIC; role <= API_ADMIN; role++) {
         struct report_call call;
         struct buffer out;

@@ -91,7 +91,7 @@ static void miners_without_work_wait_only_for_a_fall_back_pool(void **state)
     snprintf(pools->items[0], sizeof(pools->items[0]), "stratum+tcp://127.0.0.1:1");
     pools->count = 1;
     feeds_configure(node->mining.miners.feeds, node->config);
-    const struct stratum_peer peer = {.family = 4, .bytes = {192, 0, 2, 1}, .text = "192.0.2.1:7"};
+    const struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}, .text = "192.0.2.1:7"};
     uint64_t session;
     struct now now = net_loop_now(node->loop);
     assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);

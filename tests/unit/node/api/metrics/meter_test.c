@@ -123,7 +123,7 @@ static void what_engines_count_is_read_when_asked(void **state)
     assert_true(value_of(test, "process_open_fds") > 3);
     assert_true(value_of(test, "process_resident_memory_bytes") > 1 << 20);
     assert_true(value_of(test, "shoal_pool_hashrate_hashes_per_second") > 0);
-    struct stratum_peer peer = {.family = 4};
+    struct stratum_peer peer = {.ip = {.family = IP_V4}};
     uint64_t session;
     assert_int_equal(stratum_connected(node->stratum, &peer, net_loop_now(node->loop), &session),
                      STRATUM_REFUSED_PAUSED);

@@ -1,8 +1,8 @@
 // Reads a getblocktemplate result (BIP 22, 145): the scalar fields, and the transactions into flat
 // memory, of which it selects those to keep when the coinbase needs room. Steps of
 // block_template_parse, separate for tests.
-#ifndef SHOAL_NODE_COIN_TEMPLATE_PARSE_H
-#define SHOAL_NODE_COIN_TEMPLATE_PARSE_H
+#ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_PARSE_H
+#define SHOAL_NODE_COIN_BLOCK_TEMPLATE_PARSE_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -46,6 +46,9 @@ struct template_memory {
     struct template_txs txs;
     uint8_t *mweb;
 };
+
+// A template without values, with its memory and one reference.
+struct block_template *block_template_new(void);
 
 struct template_parse {
     const struct chain_params *params;

@@ -1,4 +1,4 @@
-#include "node/coin/template_parse.h"
+#include "node/coin/block_template_parse.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,0 +1,14 @@
+// Reads HOST:PORT, the part that seeds and the addresses of fall-back pools have in common. Does
+// not resolve the name.
+#ifndef SHOAL_NODE_CONFIG_HOST_PORT_H
+#define SHOAL_NODE_CONFIG_HOST_PORT_H
+
+#include "node/base/plain_text.h"
+
+#define CONFIG_HOST_SIZE 256
+
+// An IPv6 address is in brackets, which `host` does not contain. False with the reason.
+bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
+                     const char **wrong);
+
+#endif

@@ -1,0 +1,85 @@
+#include "node/mining/upgrade/state.h"
+
+#include "node/base/memory.h"
+
+#define CONNECTION "connection"
+
+void upgrade_facts_record(struct codec *state, struct upgrade_facts *facts)
+{
+    struct codec record = codec_begin(state, "node", CODEC_NAMED);
+    codec_mono(&record, "started.mono", &facts->started.mono);
+    codec_wall(&record, "started.wall", &facts->started.wall);
+    codec_i64(&record, "frozen_ns", &facts->frozen_ns);
+    codec_hash(&record, "tip", &facts->tip);
+    codec_u32(&record, "root", &facts->root);
+    codec_bool(&record, "is_synced", &facts->is_synced);
+    codec_bool(&record, "is_drained", &facts->is_drained);
+    codec_bool(&record, "is_idle", &facts->is_idle);
+    codec_text(&record, "version", facts->version, sizeof(facts->version));
+    codec_end(&record);
+}
+
+struct codec upgrade_stratum_record(struct codec *state)
+{
+    return codec_begin(state, "stratum", CODEC_NAMED);
+}
+
+static void connection_fields(struct codec *codec, struct miners_connection *connection)
+{
+    struct net_address *peer = &connection->peer;
+    uint8_t ip[16];
+    ip_to_v6(&peer->ip, ip);
+    codec_u64(codec, "session", &connection->session);
+    codec_u32(codec, "listener", &connection->listener);
+    codec_bytes(codec, "peer.ip", ip, sizeof(ip));
+    codec_u16(codec, "peer.port", &peer->port);
+    codec_bool(codec, "peer.is_unix", &peer->is_unix);
+    if (codec_is_reading(codec) && !peer->is_unix)
+        peer->ip = ip_v6(ip);
+}
+
+void upgrade_connection_records(struct codec *state, struct upgrade_connections *connections)
+{
+    struct codec record;
+    if (!codec_is_reading(state)) {
+        for (size_t i = 0; i < connections->count; i++) {
+            record = codec_begin(state, CONNECTION, CODEC_NAMED);
+            connection_fields(&record, &connections->items[i]);
+            codec_end(&record);
+        }
+        return;
+    }
+    for (size_t cursor = 0, capacity = 0; codec_next(state, CONNECTION, &cursor, &record);) {
+        connections->items = memory_grow(connections->items, connections->count, &capacity,
+                                         sizeof(*connections->items));
+        struct miners_connection *connection = &connections->items[connections->count++];
+        *connection = (struct miners_connection){.descriptor = -1};
+        connection_fields(&record, connection);
+    }
+}
+
+// Missing if there is no such template.
+static void template_field(struct codec *codec, const char *name,
+                           struct block_template **block_template)
+{
+    if (!codec_is_reading(codec) && *block_template == NULL)
+        return;
+    struct codec record = codec_begin(codec, name, CODEC_NAMED);
+    if (codec_is_reading(codec))
+        *block_template = block_template_restore(&record);
+    else
+        block_template_save(*block_template, &record);
+    codec_end(&record);
+}
+
+void upgrade_work_fields(struct codec *codec, struct sharechain *chain, struct node_workbase *work)
+{
+    struct codec record = codec_begin(codec, "mint", CODEC_NAMED);
+    if (codec_is_reading(codec))
+        work->mint = sharechain_mint_restore(chain, &record);
+    else
+        mint_save(work->mint, &record);
+    codec_end(&record);
+    template_field(codec, "template", &work->block_template);
+    template_field(codec, "aux_template", &work->aux_template);
+}

@@ -1,0 +1,278 @@
+#include "stratum/save_fields.h"
+
+#include "node/base/memory.h"
+
+void saved_outline_fields(struct codec *codec, struct saved_outline *outline)
+{
+    codec_bool(codec, "is_serving", &outline->is_serving);
+    codec_u32(codec, "slots", &outline->slots_count);
+}
+
+static void rate_fields(struct codec *codec, struct rate *rate)
+{
+    codec_doubles(codec, "rate.sums", rate->sums, RATE_SPANS);
+    codec_mono(codec, "rate.started", &rate->started);
+    codec_mono(codec, "rate.at", &rate->at);
+}
+
+static void totals_fields(struct codec *codec, struct stratum_totals *totals)
+{
+    codec_u64s(codec, "totals.shares", totals->shares, STRATUM_VERDICTS_COUNT);
+    codec_u64(codec, "totals.grains", &totals->grains);
+    codec_u64(codec, "totals.blocks", &totals->blocks);
+    codec_u64(codec, "totals.connections", &totals->connections);
+    codec_u64(codec, "totals.refused", &totals->refused);
+    codec_u64s(codec, "totals.refusals", totals->refusals, STRATUM_REFUSALS_COUNT);
+    codec_u64s(codec, "totals.closes", totals->closes, STRATUM_CLOSES_COUNT);
+    codec_u64(codec, "totals.jobs_sent", &totals->jobs_sent);
+    codec_u64(codec, "totals.jobs_replaced", &totals->jobs_replaced);
+    codec_u64(codec, "totals.answers_unsaved", &totals->answers_unsaved);
+    codec_u64(codec, "totals.lines", &totals->lines);
+    codec_u64(codec, "totals.lines_junk", &totals->lines_junk);
+}
+
+void saved_engine_fields(struct codec *codec, struct stratum *stratum)
+{
+    codec_u64(codec, "next_serial", &stratum->next_serial);
+    codec_u32(codec, "next_extranonce", &stratum->next_extranonce);
+    codec_u32(codec, "next_job", &stratum->next_job);
+    rate_fields(codec, &stratum->rate);
+    codec_doubles(codec, "pool_rate.sums", stratum->pool_rate.sums, RATE_SPANS);
+    codec_mono(codec, "pool_rate.started", &stratum->pool_rate.started);
+    codec_mono(codec, "pool_rate.at", &stratum->pool_rate.at);
+    totals_fields(codec, &stratum->totals);
+    codec_hash(codec, "prev", &stratum->own->prev);
+    codec_u64(codec, "era", &stratum->own->era);
+    codec_mono(codec, "era_begun", &stratum->own->era_begun);
+}
+
+// The family is saved as 4 or 6.
+static void ip_fields(struct codec *codec, const char *family_name, const char *bytes_name,
+                      struct ip *ip)
+{
+    uint8_t family = ip->family == IP_V4 ? 4 : 6;
+    codec_u8(codec, family_name, &family);
+    codec_bytes(codec, bytes_name, ip->bytes, sizeof(ip->bytes));
+    if (codec_is_reading(codec))
+        *ip = family == 4 ? ip_v4(ip->bytes) : ip_v6(ip->bytes);
+}
+
+void saved_ban_fields(struct codec *codec, struct saved_ban *ban)
+{
+    ip_fields(codec, "family", "bytes", &ban->address);
+    codec_mono(codec, "until", &ban->until);
+}
+
+void saved_work_fields(struct codec *codec, struct workbase *work, struct bytes_view *prefix)
+{
+    codec_u64(codec, "era", &work->era);
+    codec_mono(codec, "made", &work->made);
+    codec_hash(codec, "prev", &work->prev);
+    codec_i64(codec, "height", &work->height);
+    codec_u32(codec, "version", &work->version);
+    codec_u32(codec, "bits", &work->bits);
+    codec_u32(codec, "time", &work->time);
+    codec_u32(codec, "min_time", &work->min_time);
+    codec_count(codec, "branch.count", &work->branch.count, MERKLE_BRANCH_MAX);
+    codec_bytes(codec, "branch.hashes", work->branch.hashes, sizeof(work->branch.hashes));
+    codec_u256(codec, "network_target", &work->network_target);
+    codec_u256(codec, "aux_target", &work->aux_target);
+    codec_bool(codec, "has_toy_blocks", &work->has_toy_blocks);
+    codec_view(codec, "prefix", prefix);
+}
+
+static void payee_fields(struct codec *codec, struct payee *payee)
+{
+    codec_u8(codec, "payee.payout.size", &payee->payout.size);
+    codec_bytes(codec, "payee.payout.bytes", payee->payout.bytes, sizeof(payee->payout.bytes));
+    codec_u8(codec, "payee.aux.size", &payee->aux.size);
+    codec_bytes(codec, "payee.aux.bytes", payee->aux.bytes, sizeof(payee->aux.bytes));
+    codec_require(codec,
+                  payee->payout.size <= SCRIPT_SIZE_MAX && payee->aux.size <= SCRIPT_SIZE_MAX);
+}
+
+static void extranonce_fields(struct codec *codec, struct extranonce_parts *parts)
+{
+    codec_u8(codec, "extranonce.fixed", &parts->fixed);
+    codec_u8(codec, "extranonce.rolled", &parts->rolled);
+}
+
+static void user_fields(struct codec *codec, struct user_name *user)
+{
+    codec_u8(codec, "user.size", &user->size);
+    codec_u8(codec, "user.address_size", &user->address_size);
+    codec_u8(codec, "user.worker_at", &user->worker_at);
+    codec_text(codec, "user.text", user->text, sizeof(user->text));
+    codec_require(codec, user->size <= LIMIT_USER_NAME);
+}
+
+// The hashes of the names. Their slots depend on the seed, so reading adds them again.
+static void users_field(struct codec *codec, struct names *users, uint64_t seed)
+{
+    struct codec list = codec_begin(codec, "users", CODEC_PACKED);
+    bool is_reading = codec_is_reading(codec);
+    for (uint32_t i = 0; is_reading ? codec_has_more(&list) : i < users->capacity; i++) {
+        uint32_t hash = is_reading ? 0 : users->slots[i];
+        codec_u32(&list, "hash", &hash);
+        if (is_reading)
+            names_add_hash(users, hash, seed);
+    }
+    codec_end(&list);
+}
+
+static void vardiff_fields(struct codec *codec, struct vardiff *vardiff)
+{
+    codec_double(codec, "vardiff.difficulty", &vardiff->difficulty);
+    codec_double(codec, "vardiff.floor", &vardiff->floor);
+    codec_double(codec, "vardiff.ceiling", &vardiff->ceiling);
+    codec_double(codec, "vardiff.rate_wanted", &vardiff->rate_wanted);
+    codec_bool(codec, "vardiff.is_fixed", &vardiff->is_fixed);
+    codec_bool(codec, "vardiff.wants_powers_of_two", &vardiff->wants_powers_of_two);
+    codec_double(codec, "vardiff.shares", &vardiff->shares);
+    codec_double(codec, "vardiff.seconds", &vardiff->seconds);
+    codec_double(codec, "vardiff.shares_first", &vardiff->shares_first);
+    codec_mono(codec, "vardiff.begun", &vardiff->begun);
+    codec_mono(codec, "vardiff.updated", &vardiff->updated);
+    codec_mono(codec, "vardiff.silent_since", &vardiff->silent_since);
+    codec_mono(codec, "vardiff.burst_begun", &vardiff->burst_begun);
+    codec_double(codec, "vardiff.burst_shares", &vardiff->burst_shares);
+    codec_double(codec, "vardiff.rate_expected", &vardiff->rate_expected);
+    codec_double(codec, "vardiff.proposed", &vardiff->proposed);
+    codec_double(codec, "vardiff.proposed_confidence", &vardiff->proposed_confidence);
+    codec_u8(codec, "vardiff.share_check", &vardiff->share_check);
+    codec_u8(codec, "vardiff.time_check", &vardiff->time_check);
+    codec_u8(codec, "vardiff.idle_steps", &vardiff->idle_steps);
+    codec_bool(codec, "vardiff.is_fast", &vardiff->is_fast);
+    codec_bool(codec, "vardiff.has_shares", &vardiff->has_shares);
+}
+
+static void channel_fields(struct codec *codec, struct channel *channel)
+{
+    codec_mono(codec, "opened", &channel->opened);
+    codec_bool(codec, "is_authorized", &channel->is_authorized);
+    codec_bool(codec, "is_mining", &channel->is_mining);
+    codec_bool(codec, "is_resumed", &channel->is_resumed);
+    codec_bool(codec, "is_device_overridden", &channel->is_device_overridden);
+    codec_bool(codec, "is_too_easy", &channel->is_too_easy);
+    codec_bool(codec, "is_job_due", &channel->is_job_due);
+    codec_bool(codec, "is_job_clean", &channel->is_job_clean);
+    codec_u8(codec, "reject_tier", &channel->reject_tier);
+    codec_u8(codec, "spoiled_shares", &channel->spoiled_shares);
+    codec_bytes(codec, "number", channel->number, sizeof(channel->number));
+    extranonce_fields(codec, &channel->extranonce);
+    codec_bool(codec, "is_early", &channel->is_early);
+    codec_bool(codec, "rolls_seven", &channel->rolls_seven);
+    user_fields(codec, &channel->user);
+    payee_fields(codec, &channel->payee);
+    codec_text(codec, "team.name", channel->team.name, sizeof(channel->team.name));
+    codec_u8(codec, "solo_percent", &channel->solo_percent);
+    codec_double(codec, "wishes.fixed", &channel->wishes.fixed);
+    codec_double(codec, "wishes.start", &channel->wishes.start);
+    codec_double(codec, "wishes.min", &channel->wishes.min);
+    codec_double(codec, "wishes.suggested", &channel->wishes.suggested);
+    codec_double(codec, "wishes.easiest", &channel->wishes.easiest);
+    codec_double(codec, "difficulty_min", &channel->difficulty_min);
+    codec_double(codec, "difficulty_sent", &channel->difficulty_sent);
+    vardiff_fields(codec, &channel->vardiff);
+    codec_mono(codec, "job_until", &channel->job_until);
+    codec_mono(codec, "rejects_since", &channel->rejects_since);
+    codec_mono(codec, "rate_told_at", &channel->rate_sent_at);
+    codec_wall(codec, "share_at", &channel->share_at);
+    rate_fields(codec, &channel->rate);
+    codec_u64s(codec, "shares", channel->shares, STRATUM_VERDICTS_COUNT);
+    codec_u64(codec, "grains", &channel->grains);
+    codec_u64(codec, "blocks", &channel->blocks);
+    codec_double(codec, "work_accepted", &channel->work_accepted);
+    users_field(codec, &channel->users, channel->session->engine->duplicates_seed);
+}
+
+void saved_origin_fields(struct codec *codec, uint64_t *id, struct stratum_peer *peer)
+{
+    codec_u64(codec, "id", id);
+    ip_fields(codec, "peer.family", "peer.bytes", &peer->ip);
+    codec_text(codec, "peer.text", peer->text, sizeof(peer->text));
+}
+
+// The limit of lines is saved in tokens, whatever the unit of the bucket.
+static void lines_fields(struct codec *codec, struct token_bucket *lines)
+{
+    double spent = lines->spent / SESSION_LINES_PER_MS;
+    codec_double(codec, "lines.spent", &spent);
+    codec_mono(codec, "lines.at", &lines->at);
+    if (codec_is_reading(codec))
+        lines->spent = spent * SESSION_LINES_PER_MS;
+}
+
+static void partial_field(struct codec *codec, struct session *session)
+{
+    struct bytes_view partial = {(const uint8_t *)session->partial, session->partial_size};
+    codec_view(codec, "partial", &partial);
+    if (codec_is_reading(codec) && partial.size > 0) {
+        session->partial = memory_copy(partial.data, partial.size);
+        session->partial_size = partial.size;
+    }
+}
+
+void saved_session_fields(struct codec *codec, struct session *session)
+{
+    saved_origin_fields(codec, &session->id, &session->peer);
+    codec_bool(codec, "has_line", &session->has_line);
+    codec_bool(codec, "is_subscribed", &session->is_subscribed);
+    codec_u8(codec, "junk_lines", &session->junk_lines);
+    session->protocol = codec_enum(codec, "protocol", session->protocol, SESSION_V2 + 1);
+    codec_bytes(codec, "resume_key", session->resume_key, sizeof(session->resume_key));
+    codec_u32(codec, "version_mask", &session->version_mask);
+    codec_text(codec, "user_agent", session->user_agent, sizeof(session->user_agent));
+    codec_mono(codec, "line_awaited", &session->line_awaited);
+    codec_mono(codec, "line_at", &session->line_at);
+    codec_mono(codec, "authorize_by", &session->authorize_by);
+    codec_mono(codec, "partial_since", &session->partial_since);
+    lines_fields(codec, &session->lines);
+    codec_u32(codec, "version_sent", &session->version_sent);
+    codec_bool(codec, "takes_extranonce", &session->takes_extranonce);
+    channel_fields(codec, &session->channel);
+    partial_field(codec, session);
+}
+
+static void commitment_fields(struct codec *codec, struct stratum_commitment *commitment)
+{
+    codec_hash(codec, "commitment.share_info_hash", &commitment->share_info_hash);
+    codec_u256(codec, "commitment.grain_target", &commitment->grain_target);
+    codec_u256(codec, "commitment.link_target", &commitment->link_target);
+    codec_u8(codec, "commitment.grain_shift", &commitment->grain_shift);
+    codec_u32(codec, "commitment.time_max", &commitment->time_max);
+    codec_u64(codec, "commitment.tag", &commitment->tag);
+    codec_bool(codec, "commitment.is_solo", &commitment->is_solo);
+}
+
+void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *parts)
+{
+    codec_u32(codec, "id", &job->id);
+    codec_u256(codec, "target", &job->target);
+    codec_double(codec, "difficulty", &job->difficulty);
+    codec_mono(codec, "made", &job->made);
+    codec_u32(codec, "time", &job->time);
+    extranonce_fields(codec, &job->extranonce);
+    commitment_fields(codec, &job->commitment);
+    payee_fields(codec, &job->payee);
+    codec_bool(codec, "is_early", &job->is_early);
+    codec_u32(codec, "work", &parts->work);
+    codec_view(codec, "prefix", &parts->prefix);
+}
+
+void saved_seen_field(struct codec *codec, struct duplicates *seen, uint64_t seed)
+{
+    struct codec list = codec_begin(codec, "seen", CODEC_PACKED);
+    struct duplicates_key key = {.nonce = 0};
+    bool is_reading = codec_is_reading(codec);
+    uint32_t cursor = 0;
+    while (is_reading ? codec_has_more(&list) : duplicates_next(seen, &cursor, &key)) {
+        codec_u64(&list, "extranonce2", &key.extranonce2);
+        codec_u32(&list, "time", &key.time);
+        codec_u32(&list, "nonce", &key.nonce);
+        codec_u32(&list, "version", &key.version);
+        if (is_reading && codec_is_ok(&list))
+            (void)duplicates_insert(seen, &key, seed);
+    }
+    codec_end(&list);
+}

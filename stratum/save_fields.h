@@ -1,0 +1,49 @@
+// The records of the engine's part of a hand-over (node/base/codec.h, CODEC_NAMED). save.c walks
+// the engine and writes them; restore.c reads them and builds the objects again. Times are those of
+// the machine's monotonic clock. A later version may add names, but must keep these.
+#ifndef SHOAL_STRATUM_SAVE_FIELDS_H
+#define SHOAL_STRATUM_SAVE_FIELDS_H
+
+#include "node/base/codec.h"
+#include "stratum/engine.h"
+
+// Records inside that of the engine, any number of each.
+#define SAVED_BAN     "ban"
+#define SAVED_WORK    "work" // the current one is the first
+#define SAVED_SESSION "session"
+#define SAVED_LOST    "lost" // a session without its connection
+// Inside a work.
+#define SAVED_OWNER "owner"
+// Inside a session, newest first.
+#define SAVED_JOB "job"
+
+// What restoring needs before the first session.
+struct saved_outline {
+    bool is_serving;
+    uint32_t slots_count;
+};
+
+struct saved_ban {
+    struct ip address;
+    struct mono_time until;
+};
+
+struct saved_job {
+    uint32_t work;            // index among the saved works
+    struct bytes_view prefix; // empty: that of the work
+};
+
+void saved_outline_fields(struct codec *codec, struct saved_outline *outline);
+// Counters, rates and the tip of the node's own feed.
+void saved_engine_fields(struct codec *codec, struct stratum *stratum);
+void saved_ban_fields(struct codec *codec, struct saved_ban *ban);
+void saved_work_fields(struct codec *codec, struct workbase *work, struct bytes_view *prefix);
+// The id and address alone, which opening a session needs.
+void saved_origin_fields(struct codec *codec, uint64_t *id, struct stratum_peer *peer);
+// A session with its channel of Stratum V1, without jobs.
+void saved_session_fields(struct codec *codec, struct session *session);
+void saved_job_fields(struct codec *codec, struct job *job, struct saved_job *parts);
+// The shares that a job has received.
+void saved_seen_field(struct codec *codec, struct duplicates *seen, uint64_t seed);
+
+#endif
