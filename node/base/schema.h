@@ -90,8 +90,9 @@ struct column_metric {
     const char *value;
 };
 // clang-format off
-#define METRIC(name, help)                      METRIC_SERIES(name, NULL, NULL, help)
-#define METRIC_SERIES(name, label, value, help) (&(const struct column_metric){name, help, label, value})
+#define METRIC(name, help) METRIC_SERIES(name, NULL, NULL, help)
+#define METRIC_SERIES(name, label, value, help) \
+    (&(const struct column_metric){name, help, label, value})
 // clang-format on
 
 // Puts the rows of a column into the sink, one at a time. `parent` is the row that has the column.

@@ -14,8 +14,10 @@ struct verdict_counts {
     VERDICT("malformed", STRATUM_MALFORMED, "Parameters missing or not readable."), \
     VERDICT("job_unknown", STRATUM_JOB_UNKNOWN, "For a job that the miner was not given."), \
     VERDICT("stale", STRATUM_STALE, "For a job on an earlier block."), \
-    VERDICT("time_invalid", STRATUM_TIME_INVALID, "Time of the header too old, or more than two hours ahead."), \
-    VERDICT("version_invalid", STRATUM_VERSION_INVALID, "Version bits changed outside the negotiated mask."), \
+    VERDICT("time_invalid", STRATUM_TIME_INVALID, \
+            "Time of the header too old, or more than two hours ahead."), \
+    VERDICT("version_invalid", STRATUM_VERSION_INVALID, \
+            "Version bits changed outside the negotiated mask."), \
     VERDICT("duplicate", STRATUM_DUPLICATE, "Sent before."), \
     VERDICT("busy", STRATUM_BUSY, "Not checked: too many shares of one job."), \
     VERDICT("low_difficulty", STRATUM_LOW_DIFFICULTY, "Hash misses the difficulty of the miner."), \

@@ -45,10 +45,10 @@ struct sync_row {
 };
 
 // clang-format off
-#define COLUMN_CATCHING_UP(row, member) \
+#define COLUMN_CATCHING_UP(row, member, is_behind) \
     NESTED("catching_up", row, member, progress_schema, \
            "Progress while the node is behind its peers; null: it is not.", \
-           .null = UNLESS(row, member.is_behind), .ref = "CatchingUp")
+           .null = UNLESS(row, is_behind), .ref = "CatchingUp")
 // clang-format on
 
 static struct sync_row make_sync(const struct report_network *network)
@@ -72,7 +72,7 @@ static const struct column network_columns[] = {
            "Of these, connected by the other side."),
     COLUMN("sync", network_row, sync.phase, TEXT,
            "One of: not begun, alone, comparing, proving, fetching, done."),
-    COLUMN_CATCHING_UP(network_row, sync.progress),
+    COLUMN_CATCHING_UP(network_row, sync.progress, sync.progress.is_behind),
     COLUMN("may_mint", network_row, may_mint, BOOL,
            "True if miners get work; false while the node catches up or has no peers."),
     COLUMN("is_alone", network_row, network.view.is_alone, BOOL,
@@ -99,7 +99,7 @@ void report_put_network(struct sink *sink, const void *parent)
 static const struct column sync_columns[] = {
     COLUMN("phase", sync_row, phase, TEXT,
            "One of: not begun, alone, comparing, proving, fetching, done."),
-    COLUMN_CATCHING_UP(sync_row, progress),
+    COLUMN_CATCHING_UP(sync_row, progress, progress.is_behind),
     COLUMN("target_height", sync_row, stats.target_height, COUNT,
            "Height of the chain that is being fetched; 0: none.",
            .metric =

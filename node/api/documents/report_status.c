@@ -100,27 +100,27 @@ static const struct column counts_columns[] = {
 };
 static const struct schema counts_schema = SCHEMA(sharechain_counts, counts_columns);
 
-struct found_row {
+struct finds_row {
     uint64_t shares, links, blocks, solo_blocks;
 };
 
 static const struct column found_columns[] = {
-    COLUMN("shares", found_row, shares, COUNT, "Shares for the share-chain since the start."),
-    COLUMN("links", found_row, links, COUNT, "Links since the start.",
+    COLUMN("shares", finds_row, shares, COUNT, "Shares for the share-chain since the start."),
+    COLUMN("links", finds_row, links, COUNT, "Links since the start.",
            .metric = METRIC("shoal_links_total",
                             "Links of the share-chain found by this node's miners.")),
-    COLUMN("blocks", found_row, blocks, COUNT,
+    COLUMN("blocks", finds_row, blocks, COUNT,
            "Coin blocks of the pool, those before a restart included.",
            .metric =
                METRIC("shoal_blocks_found_total",
                       "Blocks found by this node's miners, including those before a restart.")),
-    COLUMN("solo_blocks", found_row, solo_blocks, COUNT,
+    COLUMN("solo_blocks", finds_row, solo_blocks, COUNT,
            "Coin blocks of solo miners, those before a restart included.",
            .metric =
                METRIC("shoal_solo_blocks_found_total",
                       "Blocks of solo miners, which shoal_blocks_found_total does not count.")),
 };
-static const struct schema found_schema = SCHEMA(found_row, found_columns);
+static const struct schema found_schema = SCHEMA(finds_row, found_columns);
 
 static const struct column aux_tips_columns[] = {
     COLUMN("known", aux_tips, known, ESTIMATE, "The auxiliary daemon of this node has the tip.",
@@ -203,7 +203,7 @@ struct status_page {
     struct link_view tip;
     double pool_hashrate;
     struct sharechain_counts counts;
-    struct found_row found;
+    struct finds_row found;
     double network_difficulty;
     struct aux_tips aux_tips;
     struct store_row store;

@@ -10,17 +10,22 @@
 // The characters that end the name of a group: "hall1-07", "rack3.s19".
 #define SEPARATORS "-_./:# "
 
+static const struct column facts_columns[] = {
+    COLUMN("device", worker_facts, device, TEXT, "Kind of device at its last connection.",
+           .head = "device"),
+    COLUMN_TEAM(worker_facts, team.name),
+    COLUMN("solo_percent", worker_facts, solo_percent, COUNT,
+           "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
+           .head = "mode"),
+};
+static const struct schema facts_schema = SCHEMA(worker_facts, facts_columns);
+
 static const struct column worker_columns[] = {
     INLINE_AT(report_worker, payout, report_payee_schema, .omit = IF_UNSET,
               .doc = "Payout address; only in the document workers."),
     COLUMN("name", report_worker, view.name, TEXT,
            "Worker name, the user name after the address; empty: none.", .head = "worker"),
-    COLUMN("device", report_worker, view.device, TEXT, "Kind of device at its last connection.",
-           .head = "device"),
-    COLUMN_TEAM(report_worker, view.team),
-    COLUMN("solo_percent", report_worker, view.solo_percent, COUNT,
-           "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
-           .head = "mode"),
+    INLINE_AT(report_worker, view.facts, facts_schema),
     COLUMN("is_online", report_worker, is_online, BOOL, "True if the worker is connected."),
     COLUMN("is_silent", report_worker, is_silent, BOOL, "True in the state silent."),
     COLUMN("is_away", report_worker, is_away, BOOL, "True in the state away."),

@@ -25,7 +25,7 @@ struct text_column {
     size_t width;
 };
 
-struct cell {
+struct text_cell {
     size_t offset; // of its text
     bool has_key;
     double key;
@@ -34,7 +34,7 @@ struct cell {
 struct text_table {
     struct text_column columns[TEXT_TABLE_COLUMNS_MAX];
     size_t columns_count;
-    struct cell *cells; // row by row
+    struct text_cell *cells; // row by row
     size_t cells_count, cells_capacity;
     struct buffer texts; // zero-terminated, one after another
 };
@@ -78,14 +78,14 @@ void text_table_free(struct text_table *table)
     free(table);
 }
 
-static const char *cell_text(const struct text_table *table, const struct cell *cell)
+static const char *cell_text(const struct text_table *table, const struct text_cell *cell)
 {
     return (const char *)table->texts.data + cell->offset;
 }
 
 void text_table_add(struct text_table *table, const char *text)
 {
-    struct cell cell = {.offset = table->texts.size};
+    struct text_cell cell = {.offset = table->texts.size};
     text_write_safe(&table->texts, text);
     write_u8(&table->texts, '\0');
     if (table->texts.failed)
@@ -129,8 +129,8 @@ size_t text_table_rows(const struct text_table *table)
 }
 
 // True if the row of cell a sorts after that of b.
-static bool is_behind(const struct text_table *table, const struct cell *a, const struct cell *b,
-                      bool is_reversed)
+static bool is_behind(const struct text_table *table, const struct text_cell *a,
+                      const struct text_cell *b, bool is_reversed)
 {
     if (a->has_key && b->has_key)
         return is_reversed ? a->key > b->key : a->key < b->key;
@@ -139,8 +139,8 @@ static bool is_behind(const struct text_table *table, const struct cell *a, cons
 }
 
 // Merges two sorted halves into `out`: rows from `first`, and rows from `middle`.
-static void merge(const struct text_table *table, size_t column, bool is_reversed, struct cell *out,
-                  const size_t bounds[3])
+static void merge(const struct text_table *table, size_t column, bool is_reversed,
+                  struct text_cell *out, const size_t bounds[3])
 {
     size_t row = table->columns_count, a = bounds[0], b = bounds[1];
     for (size_t i = bounds[0]; i < bounds[2]; i++) {
@@ -161,7 +161,7 @@ void text_table_sort(struct text_table *table, size_t column, bool is_reversed)
 {
     assert(column < table->columns_count);
     size_t rows = text_table_rows(table);
-    struct cell *other = memory_new(rows * table->columns_count, sizeof(*other));
+    struct text_cell *other = memory_new(rows * table->columns_count, sizeof(*other));
     for (size_t half = 1; half < rows; half *= 2) {
         for (size_t first = 0; first < rows; first += 2 * half) {
             size_t bounds[3] = {first, min_of(first + half, rows), min_of(first + 2 * half, rows)};

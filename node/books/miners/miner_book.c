@@ -189,9 +189,9 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
         worker->silent_since = now.mono;
     if (worker->connections == 0)
         worker_begin(worker, now);
-    snprintf(worker->device, sizeof(worker->device), "%s", session->kind);
-    team_from_text(session->team, strlen(session->team), &worker->team);
-    worker->solo_percent = (uint8_t)session->solo_percent;
+    snprintf(worker->facts.device, sizeof(worker->facts.device), "%s", session->kind);
+    team_from_text(session->team, strlen(session->team), &worker->facts.team);
+    worker->facts.solo_percent = (uint8_t)session->solo_percent;
     worker_arrive(book, worker, session->address, now);
 }
 
@@ -283,10 +283,10 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
     if (worker == NULL)
         return NULL;
     worker->proxy = checked->session;
-    worker->solo_percent = own == NULL ? 0 : own->solo_percent;
+    worker->facts.solo_percent = own == NULL ? 0 : own->facts.solo_percent;
     worker_touch(worker, now);
-    if (worker->device[0] == '\0' && own != NULL)
-        memcpy(worker->device, own->device, sizeof(worker->device));
+    if (worker->facts.device[0] == '\0' && own != NULL)
+        memcpy(worker->facts.device, own->facts.device, sizeof(worker->facts.device));
     return worker;
 }
 

@@ -10,6 +10,7 @@
 #define SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
 
 #include "node/base/limits.h"
+#include "node/base/team.h"
 #include "node/books/miners/worker_pace.h"
 #include "sharechain/store.h"
 #include "stratum/rate.h"
@@ -86,11 +87,17 @@ enum worker_state {
 // "away"
 const char *worker_state_text(enum worker_state state);
 
+// What documents show of a worker just as the book keeps it.
+struct worker_facts {
+    // Of its last connection.
+    char device[MINER_KIND_SIZE];
+    struct team team;     // its name is "" for none
+    uint8_t solo_percent; // not saved
+};
+
 struct worker_view {
-    const char *name;   // "" for none
-    const char *device; // of the last connection
-    const char *team;   // "" for none
-    unsigned solo_percent;
+    const char *name; // "" for none
+    const struct worker_facts *facts;
     uint32_t connections; // of its own, or the one of its proxy
     enum worker_state state;
     struct wall_time since; // when the state began; of a mining worker: when it connected

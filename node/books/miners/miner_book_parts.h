@@ -65,16 +65,14 @@ struct worker {
     uint32_t connections;
     bool is_changed;      // since it was last saved
     bool has_new_history; // the same
-    uint8_t solo_percent; // of its last connection; not saved
     char name[MINER_NAME_SIZE];
-    char device[MINER_KIND_SIZE];
     struct tally tally;
     struct worker_pace pace; // not saved
     double share_work;       // hashes of its last accepted share
     // By enum miner_history. What a share changes ends here.
     struct history histories[2];
     double speed; // of one device, as several can mine under one name
-    struct team team;
+    struct worker_facts facts;
     struct worker_siblings idle;     // in group->idle, while it is not connected
     struct worker_siblings neighbor; // in one list of its host
     struct worker_host *host;        // NULL: unknown or shared

@@ -151,10 +151,10 @@ static uint32_t address_fields(struct codec *codec, struct payout_group *group,
 static void worker_base_fields(struct codec *codec, struct worker *worker, struct tally_shape shape,
                                struct now now)
 {
-    struct team team = worker->team;
-    codec_text(codec, "device", worker->device, sizeof(worker->device));
+    struct team team = worker->facts.team;
+    codec_text(codec, "device", worker->facts.device, sizeof(worker->facts.device));
     codec_text(codec, "team", team.name, sizeof(team.name));
-    team_from_text(team.name, strlen(team.name), &worker->team);
+    team_from_text(team.name, strlen(team.name), &worker->facts.team);
     codec_wall(codec, "seen_at", &worker->seen_at);
     tally_fields(codec, &worker->tally, shape, now);
 }

@@ -96,9 +96,7 @@ void miner_book_view_worker(const struct miner_book *book, const struct worker *
 {
     *view = (struct worker_view){
         .name = worker->name,
-        .device = worker->device,
-        .team = worker->team.name,
-        .solo_percent = worker->solo_percent,
+        .facts = &worker->facts,
         .connections = worker_connections(book, worker, now),
         .pace = &worker->pace,
     };
@@ -145,7 +143,7 @@ double miner_book_solo_part(const struct miner_book *book, const struct script *
     for (size_t i = 0; i < workers.count; i++) {
         const struct worker *worker = workers.items[i];
         double hashrate = rate_get(&worker->tally.rate, RATE_1H, now.mono);
-        solo += hashrate * worker->solo_percent / 100;
+        solo += hashrate * worker->facts.solo_percent / 100;
         all += hashrate;
     }
     return all > 0 ? solo / all : 0;
@@ -162,7 +160,7 @@ size_t miner_book_list_workers(const struct miner_book *book, const struct scrip
         lines[i] = (struct worker_line){.worker = worker,
                                         .payout = &worker->group->payout,
                                         .name = worker->name,
-                                        .device = worker->device,
+                                        .device = worker->facts.device,
                                         .state = view.state,
                                         .since = view.since};
     }

@@ -209,7 +209,7 @@ static void forget_renamed(struct miner_book *book, const struct worker_host *ho
         return;
     const struct worker *fresh = only_one(&host->present, (struct wall_time){INT64_MIN});
     struct worker *old = only_one(&host->absent, (struct wall_time){now.wall.ms - WORKER_AWAY_MS});
-    if (fresh != NULL && old != NULL && strcmp(old->device, fresh->device) == 0 &&
+    if (fresh != NULL && old != NULL && strcmp(old->facts.device, fresh->facts.device) == 0 &&
         fresh->tally.rate.started.ms >= old->silent_since.ms)
         worker_forget(book, old);
 }

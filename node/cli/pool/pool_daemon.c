@@ -18,7 +18,7 @@
 struct rpc_client {
     struct net_loop *loop;
     struct http_client *http;
-    struct daemon_client link;
+    struct daemon_client daemon;
     struct daemon_call call;
     struct json *reply; // of the last call; a view of `body`
     struct buffer body;
@@ -41,7 +41,7 @@ static void on_answered(void *context, const struct daemon_answer *answer)
         return;
     }
     char problem[DAEMON_ERROR_SIZE];
-    client->reply = daemon_parse_reply(&client->link, answer, client->method, &reply, problem);
+    client->reply = daemon_parse_reply(&client->daemon, answer, client->method, &reply, problem);
     if (client->reply == NULL) {
         char rule[RPC_RULE_SIZE];
         client->lacks_rule = rpc_read_rule(&reply, rule);
@@ -83,7 +83,7 @@ static bool call(struct rpc_client *client, const char *method, const struct par
     for (size_t i = 0; i < count; i++) {
         if (parameters[i].is_rules) {
             json_begin_object(&writer, NULL);
-            daemon_write_rules(&client->link, &writer);
+            daemon_write_rules(&client->daemon, &writer);
             json_end_object(&writer);
         } else if (parameters[i].is_false)
             json_write_bool(&writer, NULL, false);
@@ -97,7 +97,7 @@ static bool call(struct rpc_client *client, const char *method, const struct par
     client->is_good = false;
     client->call = (struct daemon_call){0};
     struct daemon_call_spec spec = {&body, CALL_TIMEOUT_MS, on_answered, client};
-    if (daemon_call_start(&client->call, &client->link, &spec, problem)) {
+    if (daemon_call_start(&client->call, &client->daemon, &spec, problem)) {
         net_loop_run(client->loop);
         daemon_call_cancel(&client->call);
     } else {
@@ -117,7 +117,7 @@ static bool check_chain(struct rpc_client *client, int64_t *height)
 {
     if (!call(client, "getblockchaininfo", NULL, 0))
         return false;
-    const struct chain_params *chain = client->link.params;
+    const struct chain_params *chain = client->daemon.params;
     struct json_value name = json_get(client->result, "chain");
     bool is_right = false;
     for (size_t i = 0; i < 4 && chain->rpc_chain_names[i] != NULL; i++)
@@ -142,7 +142,7 @@ static bool is_syncing(const struct rpc_client *client)
 {
     bool is_downloading = false;
     json_to_bool(json_get(client->result, "initialblockdownload"), &is_downloading);
-    return is_downloading && !chain_is_toy(client->link.params);
+    return is_downloading && !chain_is_toy(client->daemon.params);
 }
 
 // Detects a daemon that has forked off the coin's chain under the same name: it requires unknown
@@ -253,17 +253,17 @@ static bool client_open(struct rpc_client *client, const struct pool_daemon *dae
     client->http = http_client_new(client->loop);
     if (client->http == NULL)
         return fail(client, "the system lacks resources for the HTTP client");
-    if (!daemon_client_init(&client->link, &config, chain, problem))
+    if (!daemon_client_init(&client->daemon, &config, chain, problem))
         return fail(client, problem);
-    client->link.http = client->http;
-    client->link.connect_timeout_ms = CALL_TIMEOUT_MS;
+    client->daemon.http = client->http;
+    client->daemon.connect_timeout_ms = CALL_TIMEOUT_MS;
     return true;
 }
 
 static void client_close(struct rpc_client *client)
 {
     forget_reply(client);
-    daemon_client_clear(&client->link);
+    daemon_client_clear(&client->daemon);
     http_client_free(client->http);
     net_loop_free(client->loop);
 }

@@ -6,13 +6,13 @@
 
 static struct show_text block_state(struct json_value block)
 {
-    struct show_text fate = show_get_text(block, "fate"), place = show_get_text(block, "place"),
-                     state;
+    struct show_text fate = show_get_text(block, "fate"),
+                     chain_state = show_get_text(block, "place"), state;
     struct show_text reason = show_get_text(block, "reason");
-    if (strcmp(place.value, "in_chain") == 0)
+    if (strcmp(chain_state.value, "in_chain") == 0)
         return show_get_depth(block, show_get_count(block, "confirmations", "confirmation").value);
-    if (place.value[0] != '\0')
-        snprintf(state.value, sizeof(state.value), "%.100s", place.value);
+    if (chain_state.value[0] != '\0')
+        snprintf(state.value, sizeof(state.value), "%.100s", chain_state.value);
     else if (fate.value[0] != '\0')
         snprintf(state.value, sizeof(state.value), "%.100s%s%.100s", fate.value,
                  reason.value[0] != '\0' ? ": " : "", reason.value);

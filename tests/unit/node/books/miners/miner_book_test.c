@@ -25,7 +25,7 @@ static void figures_outlive_the_connection(void **state)
     assert_true(find_worker(fixture, 1, "rig", &worker));
     assert_int_equal(worker.connections, 1);
     assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 3);
-    assert_string_equal(worker.device, "bitaxe");
+    assert_string_equal(worker.facts->device, "bitaxe");
 }
 
 static void address_sums_up_its_workers(void **state)
@@ -363,8 +363,8 @@ static void old_record_of_a_large_farm_opens_whole(void **state)
         assert_int_equal(get_miner(fixture, 1).figures.shares[STRATUM_ACCEPTED], 77);
         assert_true(find_worker(fixture, 1, "w2999", &worker));
         assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 2999);
-        assert_string_equal(worker.device, "bitaxe");
-        assert_string_equal(worker.team, "reef");
+        assert_string_equal(worker.facts->device, "bitaxe");
+        assert_string_equal(worker.facts->team.name, "reef");
     }
     connect_as(fixture, 1, 1, "w2999");
     assert_near(miner_book_speed(fixture->book, 1), 3000);
@@ -526,7 +526,7 @@ static void workers_behind_a_proxy_are_told_apart(void **state)
     assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 1);
     assert_int_equal(worker.figures.shares[STRATUM_STALE], 1);
     assert_int_equal(worker.connections, 1);
-    assert_string_equal(worker.device, "bitaxe");
+    assert_string_equal(worker.facts->device, "bitaxe");
     assert_true(find_worker(fixture, 1, "proxy", &worker));
     assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 1);
     miner_book_gone(fixture->book, 1, fixture->now);
