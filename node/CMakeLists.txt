@@ -25,6 +25,14 @@ shoal_library(shoal_node SOURCES node.c LINKS shoal_api)
 shoal_layer(cli shoal_node)
 shoal_program(shoal SOURCES main.c LINKS shoal_cli)
 
+# The description of the HTTP API. In a cross build, CMake runs the program by the emulator.
+add_executable(write_openapi write_openapi.c)
+target_link_libraries(write_openapi shoal_api)
+set_target_properties(write_openapi PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR})
+add_custom_command(OUTPUT ${CMAKE_BINARY_DIR}/openapi.json
+  COMMAND write_openapi ${CMAKE_BINARY_DIR}/openapi.json DEPENDS write_openapi VERBATIM)
+add_custom_target(openapi ALL DEPENDS ${CMAKE_BINARY_DIR}/openapi.json)
+
 # The compiler must unroll the loops of its field multiplication.
 set_source_files_properties(coin/curve.c PROPERTIES COMPILE_OPTIONS "-O3")
 # The date of the manual pages; SOURCE_DATE_EPOCH decides where it is set.

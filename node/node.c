@@ -10,6 +10,7 @@
 #include "node/api/notify/notify.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_events.h"
+#include "node/api/server/web_routes.h"
 #include "node/base/memory.h"
 #include "node/io/data_store.h"
 #include "node/mining/mining.h"
@@ -166,6 +167,7 @@ static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
     access_serve(node->access, core->loop);
     node->sources = report_sources_of(&node->mining, &node->upgrade);
     node->sources.access = node->access;
+    node->sources.routes = web_route_get;
     node->meter = meter_new(&node->sources, node->options.log_output);
     struct notify_options notify = {.loop = core->loop,
                                     .env = core->env,

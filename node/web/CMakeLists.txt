@@ -29,7 +29,7 @@ add_custom_command(
   VERBATIM)
 
 list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-list(APPEND files ${d3} ${CMAKE_SOURCE_DIR}/node/api/openapi.json)
+list(APPEND files ${d3})
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/web_files.c)
 add_custom_command(
   OUTPUT ${embedded}

@@ -4,7 +4,7 @@
 #include "node/coin/address.h"
 #include "node/api/metrics/meter.h"
 #include "node/api/notify/watch_workers.h"
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_table.h"
 #include "node/api/documents/report_notify.h"
 #include "tests/support/idle_node.h"
 #include "tests/bench/default_pool.h"

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include "node/api/accounts/audit.h"
 #include "node/api/accounts/password.h"
-#include "node/api/routing/parameter.h"
+#include "node/api/routing/route.h"
 #include "node/api/accounts/totp.h"
 #include "node/base/env.h"
 
@@ -185,7 +185,11 @@ bool access_token_create(struct access *access, struct access_change *change,
 // One's own token, or any as admin.
 bool access_token_revoke(struct access *access, struct access_change *change, const char *id);
 
-void access_write_accounts(const struct access *access, struct json_writer *writer);
-void access_write_tokens(const struct access *access, struct now now, struct json_writer *writer);
+// The row of the documents "accounts" and "tokens".
+struct access_list {
+    const struct access *access;
+    struct now now;
+};
+extern const struct schema access_accounts_schema, access_tokens_schema;
 
 #endif

@@ -117,45 +117,74 @@ static uint64_t sessions_count(const struct access *access, const char *name)
     return count;
 }
 
-void access_write_accounts(const struct access *access, struct json_writer *writer)
+struct account_row {
+    const char *name, *role;
+    bool has_totp;
+    int64_t created_at;
+    size_t sessions_count;
+};
+
+static const struct column account_columns[] = {
+    COLUMN("name", account_row, name, TEXT, "Name to sign in with."),
+    COLUMN("role", account_row, role, TEXT, "Each role includes the rights of those before it.",
+           .words = "viewer operator admin"),
+    COLUMN("has_totp", account_row, has_totp, BOOL, "True if signing in needs a one-time code."),
+    COLUMN("created_at", account_row, created_at, TIME, NULL),
+    COLUMN("sessions", account_row, sessions_count, COUNT, "Browser sessions that are signed in."),
+};
+static const struct schema account_schema = SCHEMA(account_row, account_columns);
+
+static void put_accounts(struct sink *sink, const void *parent)
 {
-    json_begin_array(writer, "accounts");
+    const struct access *access = ((const struct access_list *)parent)->access;
     for (size_t i = 0; i < access->book->accounts_count; i++) {
         const struct access_account *account = &access->book->accounts[i];
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "name", account->name);
-        json_write_text(writer, "role", api_role_text(account->role));
-        json_write_bool(writer, "has_totp", account->has_totp);
-        json_write_i64(writer, "created_at", account->created_at);
-        json_write_u64(writer, "sessions", sessions_count(access, account->name));
-        json_end_object(writer);
+        struct account_row row = {account->name, api_role_text(account->role), account->has_totp,
+                                  account->created_at, sessions_count(access, account->name)};
+        SINK_PUT(sink, &row);
     }
-    json_end_array(writer);
 }
 
-static void write_at(struct json_writer *writer, const char *name, int64_t at)
+static const struct column accounts_columns[] = {
+    LIST("accounts", put_accounts, account_schema, "All accounts."),
+};
+const struct schema access_accounts_schema =
+    SCHEMA(access_list, accounts_columns, .name = "Accounts");
+
+struct token_row {
+    struct access_token token;
+    const char *role;
+    bool is_expired;
+};
+
+static const struct column token_columns[] = {
+    COLUMN("id", token_row, token.id, TEXT, "The 16 hex digits after \"shoal_\"."),
+    COLUMN("label", token_row, token.label, TEXT, "What the token is for, as its owner wrote."),
+    COLUMN("role", token_row, role, TEXT, "Each role includes the rights of those before it.",
+           .words = "viewer operator admin"),
+    COLUMN("owner", token_row, token.owner, TEXT,
+           "Account that created it; \"local\" for the control socket."),
+    COLUMN("created_at", token_row, token.created_at, TIME, NULL),
+    COLUMN("expires_at", token_row, token.expires_at, TIME, "When it expires; null: never.",
+           .null = IF_ZERO),
+    COLUMN("is_expired", token_row, is_expired, BOOL, NULL),
+    COLUMN("used_at", token_row, token.used_at, TIME,
+           "When it was used last since the start of the node; null: not yet.", .null = IF_ZERO),
+};
+static const struct schema token_schema = SCHEMA(token_row, token_columns);
+
+static void put_tokens(struct sink *sink, const void *parent)
 {
-    if (at == 0)
-        json_write_null(writer, name);
-    else
-        json_write_i64(writer, name, at);
+    const struct access_list *list = parent;
+    for (size_t i = 0; i < list->access->book->tokens_count; i++) {
+        const struct access_token *token = &list->access->book->tokens[i];
+        struct token_row row = {*token, api_role_text(token->role),
+                                access_token_is_expired(token, list->now)};
+        SINK_PUT(sink, &row);
+    }
 }
 
-void access_write_tokens(const struct access *access, struct now now, struct json_writer *writer)
-{
-    json_begin_array(writer, "tokens");
-    for (size_t i = 0; i < access->book->tokens_count; i++) {
-        const struct access_token *token = &access->book->tokens[i];
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "id", token->id);
-        json_write_text(writer, "label", token->label);
-        json_write_text(writer, "role", api_role_text(token->role));
-        json_write_text(writer, "owner", token->owner);
-        json_write_i64(writer, "created_at", token->created_at);
-        write_at(writer, "expires_at", token->expires_at);
-        json_write_bool(writer, "is_expired", access_token_is_expired(token, now));
-        write_at(writer, "used_at", token->used_at);
-        json_end_object(writer);
-    }
-    json_end_array(writer);
-}
+static const struct column tokens_columns[] = {
+    LIST("tokens", put_tokens, token_schema, "All tokens, expired ones included."),
+};
+const struct schema access_tokens_schema = SCHEMA(access_list, tokens_columns, .name = "Tokens");

@@ -294,26 +294,56 @@ struct page {
     uint64_t next; // 0: no older entries
 };
 
-static void write_entry(struct json_value entry, uint64_t number, struct json_writer *writer)
-{
-    static const char *const names[] = {"who", "token", "from", "action", "what", "result"};
-    char text[AUDIT_LINE_SIZE_MAX];
+struct audit_row {
+    uint64_t number;
     int64_t at;
-    json_begin_object(writer, NULL);
-    json_write_u64(writer, "number", number);
-    if (json_to_i64(json_get(entry, "at"), &at))
-        json_write_i64(writer, "at", at);
-    else
-        json_write_null(writer, "at");
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        bool has = json_to_text(json_get(entry, names[i]), text, sizeof(text));
-        json_write_text(writer, names[i], has ? text : NULL);
-    }
-    json_end_object(writer);
+    bool has_at;
+    const char *who, *token, *from, *action, *what, *result;
+};
+
+static const struct column entry_columns[] = {
+    COLUMN("number", audit_row, number, COUNT,
+           "Number of the entry; it keeps counting over restarts."),
+    COLUMN("at", audit_row, at, TIME, "When it was written.", .null = UNLESS(audit_row, has_at)),
+    COLUMN("who", audit_row, who, TEXT,
+           "Name of the account; \"local\" for the control socket. Null: unknown.",
+           .null = IF_UNSET),
+    COLUMN("token", audit_row, token, TEXT, "Id of the token that was used; null: none.",
+           .null = IF_UNSET),
+    COLUMN("from", audit_row, from, TEXT, "IP address of the client; null: unknown.",
+           .null = IF_UNSET),
+    COLUMN("action", audit_row, action, TEXT, "Name of the action, such as peers/ban.",
+           .null = IF_UNSET),
+    COLUMN("what", audit_row, what, TEXT, "Parameters of the action, without secrets.",
+           .null = IF_UNSET),
+    COLUMN("result", audit_row, result, TEXT, "\"done\", or why the action was refused.",
+           .null = IF_UNSET),
+};
+static const struct schema entry_schema = SCHEMA(audit_row, entry_columns);
+
+static const char *read_text(struct json_value entry, const char *name,
+                             char out[AUDIT_LINE_SIZE_MAX])
+{
+    return json_to_text(json_get(entry, name), out, AUDIT_LINE_SIZE_MAX) ? out : NULL;
 }
 
-static void list_file(const char *path, uint64_t size_max, struct page *page,
-                      struct json_writer *writer)
+static void put_entry(struct json_value entry, uint64_t number, struct sink *sink)
+{
+    char texts[6][AUDIT_LINE_SIZE_MAX];
+    struct audit_row row = {
+        .number = number,
+        .who = read_text(entry, "who", texts[0]),
+        .token = read_text(entry, "token", texts[1]),
+        .from = read_text(entry, "from", texts[2]),
+        .action = read_text(entry, "action", texts[3]),
+        .what = read_text(entry, "what", texts[4]),
+        .result = read_text(entry, "result", texts[5]),
+    };
+    row.has_at = json_to_i64(json_get(entry, "at"), &row.at);
+    SINK_PUT(sink, &row);
+}
+
+static void list_file(const char *path, uint64_t size_max, struct page *page, struct sink *sink)
 {
     struct buffer text;
     struct lines lines = lines_open(path, size_max, &text);
@@ -325,7 +355,7 @@ static void list_file(const char *path, uint64_t size_max, struct page *page,
         if (json != NULL && number <= page->from && page->count == page->limit)
             page->next = number;
         else if (json != NULL && number <= page->from) {
-            write_entry(json_root(json), number, writer);
+            put_entry(json_root(json), number, sink);
             page->count++;
         }
         json_free(json);
@@ -333,18 +363,34 @@ static void list_file(const char *path, uint64_t size_max, struct page *page,
     buffer_clear(&text);
 }
 
-void audit_list(struct audit *audit, uint64_t from, uint64_t limit, struct json_writer *writer)
+struct audit_listing {
+    const struct audit *audit;
+    struct page *page; // the list sets its `next`
+};
+
+static void put_entries(struct sink *sink, const void *parent)
+{
+    const struct audit_listing *listing = parent;
+    const struct audit *audit = listing->audit;
+    uint64_t size_max = audit->size_max + AUDIT_LINE_SIZE_MAX;
+    list_file(audit->path, size_max, listing->page, sink);
+    if (listing->page->next == 0)
+        list_file(audit->old_path, size_max, listing->page, sink);
+}
+
+static const struct column next_columns[] = {COLUMN_NEXT(page, next)};
+static const struct schema next_schema = SCHEMA(page, next_columns);
+
+static const struct column audit_columns[] = {
+    LIST("entries", put_entries, entry_schema, "Entries of the audit log, the newest first."),
+    INLINE_AT(audit_listing, page, next_schema),
+};
+const struct schema audit_schema = SCHEMA(audit_listing, audit_columns, .name = "Audit");
+
+void audit_list(struct audit *audit, uint64_t from, uint64_t limit, struct sink *sink)
 {
     struct page page = {.from = from == 0 ? UINT64_MAX : from, .limit = limit};
-    uint64_t size_max = audit->size_max + AUDIT_LINE_SIZE_MAX;
+    struct audit_listing listing = {audit, &page};
     (void)await_notes(audit); // if the disk does not respond, the newest lines are missing
-    json_begin_array(writer, "entries");
-    list_file(audit->path, size_max, &page, writer);
-    if (page.next == 0)
-        list_file(audit->old_path, size_max, &page, writer);
-    json_end_array(writer);
-    if (page.next == 0)
-        json_write_null(writer, "next");
-    else
-        json_write_u64(writer, "next", page.next);
+    SINK_PUT(sink, &listing);
 }

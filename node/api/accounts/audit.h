@@ -9,7 +9,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/api/routing/parameter.h"
+#include "node/api/routing/route.h"
 #include "node/base/json.h"
 #include "node/base/time.h"
 #include "node/io/net/lane.h"
@@ -42,8 +42,9 @@ bool audit_write(struct audit *audit, const struct audit_entry *entry, struct no
 // written leaves a gap in the numbers.
 void audit_note(struct audit *audit, const struct audit_entry *entry, struct now now);
 
-// Writes the members "entries" (newest first, at most `limit`, with numbers up to `from`; 0 for
-// all) and "next". Skips damaged lines.
-void audit_list(struct audit *audit, uint64_t from, uint64_t limit, struct json_writer *writer);
+// Puts a page of entries: the newest first, at most `limit`, with numbers up to `from`; 0 for all.
+// Skips damaged lines.
+extern const struct schema audit_schema;
+void audit_list(struct audit *audit, uint64_t from, uint64_t limit, struct sink *sink);
 
 #endif

@@ -5,31 +5,35 @@
 #define SHOAL_NODE_API_ACTIONS_ACCESS_ACTION_H
 
 #include "node/api/accounts/access_task.h"
-#include "node/api/routing/parameter.h"
+#include "node/api/routing/route.h"
 
 struct access_call {
     struct access_task task; // set its caller
     const struct access_action *action;
-    struct api_value values[API_PARAMETERS_MAX]; // in the order of the action's members
+    struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
 };
 
 struct access_action {
-    const char *name; // over the control socket; the member "document" of the answer
-    enum http_method method;
-    const char *path;   // of the API; NULL: not in the API. Its parameters are the first members
-    enum api_role role; // the lowest role; access.h checks the rest
-    const struct api_member *members;
-    size_t members_count;
-    bool has_secret; // the answer contains a secret
-    // Plans the change and writes members of the answer. False with the change's problem. NULL for
+    struct api_route route; // its role is the lowest one; access.h checks the rest
+    // Plans the change and puts the row of the answer. False with the change's problem. NULL for
     // the list of the audit log, which is read on another thread.
-    bool (*run)(struct access_call *call, struct json_writer *answer);
-    // Instead of `run`: a change of what the first member names, which is also the answer.
+    bool (*run)(struct access_call *call, struct sink *answer);
+    // Instead of `run`: a change of what the first parameter names, which is also the answer.
     bool (*change)(struct access *access, struct access_change *change, const char *name);
 };
 
-// The i-th action; NULL past the end.
-const struct access_action *access_action_get(size_t i);
+api_route_list access_action_route;
+
+// Answers that repeat a parameter, a struct api_value, as "name" or as "id".
+extern const struct schema access_name_schema, access_id_schema;
+// clang-format off
+#define PARAMETER_ACCOUNT \
+    "name", API_NAME, .min = 1, .max = ACCESS_NAME_SIZE - 1, .meaning = "Name of the account.", \
+    .is_required = true
+#define PARAMETER_ROLE \
+    "role", API_WORD, .words = "viewer operator admin", .meaning = "Role to give.", \
+    .is_required = true
+// clang-format on
 
 // A call without values. Free it with access_task_free if it does not run.
 struct access_call *access_call_new(const struct access_action *action,

@@ -11,7 +11,7 @@
 #include "node/io/net/tcp.h"
 #include "node/api/actions/backup.h"
 #include "node/api/actions/operate.h"
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_table.h"
 
 #define LINE_SIZE_MAX   4096
 #define CONNECTIONS_MAX 256

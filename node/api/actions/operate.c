@@ -8,16 +8,16 @@
 #define LINE_TOKENS 64
 #define WHAT_SIZE   1024
 
-// The given members for the log: "address=192.0.2.1 seconds=3600".
+// The given parameters for the log: "address=192.0.2.1 seconds=3600".
 static void write_what(const struct operation *operation, char what[WHAT_SIZE])
 {
     struct buffer out;
     buffer_init_fixed(&out, what, WHAT_SIZE);
-    for (size_t i = 0; i < operation->action->members_count; i++) {
+    for (size_t i = 0; i < operation->action->route.parameters_count; i++) {
         bool is_shown = operation->values[i].is_given && !operation->action->has_secret;
         if (is_shown)
             write_format(&out, "%s%s=%s", out.size > 0 ? " " : "",
-                         operation->action->members[i].row.name, operation->values[i].text);
+                         operation->action->route.parameters[i].name, operation->values[i].text);
     }
     what[out.size < WHAT_SIZE ? out.size : WHAT_SIZE - 1] = '\0';
 }
@@ -26,7 +26,7 @@ static void log_result(const struct operation *operation, const char *what, cons
 {
     const struct api_identity *who = &operation->task.who;
     log_event(operation->operate->core->log, LOG_INFO, "operate", "operator action",
-              LOG_TEXT("action", operation->action->name), LOG_TEXT("who", who->name),
+              LOG_TEXT("action", operation->action->route.name), LOG_TEXT("who", who->name),
               LOG_TEXT("from", who->address), LOG_TEXT("what", what), LOG_TEXT("result", result));
 }
 
@@ -34,10 +34,9 @@ static void apply(struct operation *operation)
 {
     struct json_writer writer;
     json_writer_init(&writer, &operation->task.document);
-    json_begin_object(&writer, NULL);
-    json_write_text(&writer, "document", operation->action->name);
-    json_write_i64(&writer, "now", wall_seconds(net_loop_now(operation->operate->core->loop).wall));
-    operation->action->apply(operation, &writer);
+    struct sink sink = api_answer_begin(
+        &operation->action->route, net_loop_now(operation->operate->core->loop), &writer, NULL);
+    operation->action->apply(operation, &sink);
     json_end_object(&writer);
 }
 
@@ -52,9 +51,9 @@ static bool check(struct access_task *task)
     }
     write_what(operation, what);
     if (action->check == NULL || action->check(operation))
-        return access_change_plan(&task->change, NULL, action->name, what);
+        return access_change_plan(&task->change, NULL, action->route.name, what);
     snprintf(result, sizeof(result), "refused: %s", task->change.problem.detail);
-    struct audit_entry entry = {&task->who, action->name, what, result};
+    struct audit_entry entry = {&task->who, action->route.name, what, result};
     // Nothing was changed, so the answer does not wait for this line.
     audit_note(access_audit(operation->operate->access), &entry, task->change.now);
     log_result(operation, what, result);
@@ -100,8 +99,8 @@ static bool answer_operation(struct node_operate *operate, const char *name, str
     struct operation *operation = action == NULL ? NULL : operation_new(operate, action, &owner);
     if (operation == NULL)
         return false;
-    struct api_body body = {action->members, action->members_count, "command"};
-    (void)api_body_read(&body, line, operation->values, &operation->task.change.problem);
+    (void)api_route_read_line(&action->route, line, operation->values,
+                              &operation->task.change.problem);
     operation->task.caller = *caller;
     operation_run(operation);
     return true;

@@ -5,7 +5,7 @@
 #define SHOAL_NODE_API_ACTIONS_OPERATE_H
 
 #include "node/api/accounts/access_task.h"
-#include "node/api/routing/parameter.h"
+#include "node/api/routing/route.h"
 #include "node/io/certificate.h"
 #include "node/mining/mining.h"
 
@@ -42,35 +42,33 @@ struct node_operate {
 };
 
 struct operate_action {
-    const char *name;                 // over the control socket and in the audit log: "peers/ban"
-    const char *path;                 // of the API; paths must differ outside the braces
-    const struct api_member *members; // of the body
-    size_t members_count;
-    bool has_secret;    // the members are not written to logs
-    bool is_for_miners; // a ban of miners, not of peers
-    bool is_notice;     // changes nothing: viewers may send it, and no log has a line about it
+    struct api_route route; // its name is also that in the audit log
+    bool has_secret;        // the parameters are not written to logs
+    bool is_for_miners;     // a ban of miners, not of peers
+    bool is_notice;         // changes nothing, so no log has a line about it
     // Sets the files that the task reads, or a problem. NULL: it reads none.
     void (*prepare)(struct operation *operation);
     // Whether the action is possible now; false with the problem. NULL: always.
     bool (*check)(struct operation *operation);
-    // Executes the action and writes members of the answer.
-    void (*apply)(struct operation *operation, struct json_writer *answer);
+    // Executes the action and puts the row of the answer.
+    void (*apply)(struct operation *operation, struct sink *answer);
 };
 
 struct operation {
     struct access_task task; // set its caller
     struct node_operate *operate;
     const struct operate_action *action;
-    struct api_value values[API_PARAMETERS_MAX]; // in the order of the action's members
+    struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
 };
 
 // operate_reload.c: the action config/reload.
+extern const struct schema operate_reload_schema;
 void operate_reload_prepare(struct operation *operation);
 bool operate_reload_check(struct operation *operation);
-void operate_reload(struct operation *operation, struct json_writer *answer);
+void operate_reload(struct operation *operation, struct sink *answer);
 
-// The i-th action; NULL past the end.
-const struct operate_action *operate_get(size_t i);
+api_route_list operate_route;
+// NULL if there is no action of this name.
 const struct operate_action *operate_find(const char *name);
 
 // An operation without values. Free it with access_task_free if it does not run.

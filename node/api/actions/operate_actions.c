@@ -5,7 +5,9 @@
 #include "node/coin/address_typed.h"
 #include "node/mining/daemons.h"
 #include "node/api/notify/notify.h"
+#include "node/api/actions/access_action.h"
 #include "node/api/actions/operate.h"
+#include "node/api/documents/report_parts.h"
 #include "node/books/miners/miner_book.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm.h"
@@ -17,9 +19,7 @@
 #define BAN_MAX_S 31536000
 #define BAN_S     86400
 
-#define MEMBERS(array) .members = (array), .members_count = sizeof(array) / sizeof((array)[0])
-
-// Indexes of the members of each action.
+// Indexes of the parameters of each action.
 enum { BAN_ADDRESS, BAN_SECONDS, BAN_REASON };
 enum { RECEIVER_URL, RECEIVER_AUDIENCE };
 enum { WORKER_ADDRESS, WORKER_NAME };
@@ -52,7 +52,31 @@ static bool check_ban(struct operation *operation)
            (operation->action->is_for_miners || network_of(operation) != NULL);
 }
 
-static void ban(struct operation *operation, struct json_writer *answer)
+struct ban_row {
+    const char *address;
+    int64_t until;
+    size_t closed_count;
+};
+
+static const struct column ban_columns[] = {
+    COLUMN("address", ban_row, address, TEXT, NULL),
+    COLUMN("until", ban_row, until, TIME, "When the ban ends."),
+};
+static const struct schema ban_schema = SCHEMA(ban_row, ban_columns);
+
+static const struct column peers_ban_columns[] = {
+    INLINE_SELF(ban_row, ban_schema),
+    COLUMN("links_ended", ban_row, closed_count, COUNT, "Connections that were closed."),
+};
+static const struct schema peers_ban_schema = SCHEMA(ban_row, peers_ban_columns);
+
+static const struct column miners_ban_columns[] = {
+    INLINE_SELF(ban_row, ban_schema),
+    COLUMN("sessions_ended", ban_row, closed_count, COUNT, "Connections that were closed."),
+};
+static const struct schema miners_ban_schema = SCHEMA(ban_row, miners_ban_columns);
+
+static void ban(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     bool is_for_miners = operation->action->is_for_miners;
@@ -63,14 +87,10 @@ static void ban(struct operation *operation, struct json_writer *answer)
     read_address(operation, &address);
     bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
     store_flush(operate->core->store);
-    json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
-    json_write_i64(answer, "until", until_s);
-    if (is_for_miners)
-        json_write_u64(answer, "sessions_ended",
-                       stratum_ban(operate->mining->miners.stratum, &address, ms, now));
-    else
-        json_write_u64(answer, "links_ended",
-                       network_ban(network_of(operation), &address, ms, now));
+    struct ban_row row = {.address = operation->values[BAN_ADDRESS].text, .until = until_s};
+    row.closed_count = is_for_miners ? stratum_ban(operate->mining->miners.stratum, &address, ms, now)
+                                     : network_ban(network_of(operation), &address, ms, now);
+    SINK_PUT(answer, &row);
 }
 
 static bool check_unban(struct operation *operation)
@@ -93,7 +113,18 @@ static bool check_unban(struct operation *operation)
                            "address: %.63s is not banned.", operation->values[BAN_ADDRESS].text);
 }
 
-static void unban(struct operation *operation, struct json_writer *answer)
+struct unban_row {
+    const char *address;
+    bool was_banned;
+};
+
+static const struct column unban_columns[] = {
+    COLUMN("address", unban_row, address, TEXT, NULL),
+    COLUMN("was_banned", unban_row, was_banned, BOOL, NULL),
+};
+static const struct schema unban_schema = SCHEMA(unban_row, unban_columns);
+
+static void unban(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     bool is_for_miners = operation->action->is_for_miners;
@@ -101,11 +132,12 @@ static void unban(struct operation *operation, struct json_writer *answer)
     read_address(operation, &address);
     bans_forget(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
     store_flush(operate->core->store);
-    json_write_text(answer, "address", operation->values[BAN_ADDRESS].text);
-    json_write_bool(answer, "was_banned",
-                    is_for_miners ? stratum_unban(operate->mining->miners.stratum, &address,
-                                                  net_loop_now(operate->core->loop))
-                                  : peers_unban(network_peers(network_of(operation)), &address));
+    struct unban_row row = {operation->values[BAN_ADDRESS].text,
+                            is_for_miners
+                                ? stratum_unban(operate->mining->miners.stratum, &address,
+                                                net_loop_now(operate->core->loop))
+                                : peers_unban(network_peers(network_of(operation)), &address)};
+    SINK_PUT(answer, &row);
 }
 
 struct session_search {
@@ -131,14 +163,25 @@ static bool check_disconnect(struct operation *operation)
                            "them.");
 }
 
-static void disconnect_miner(struct operation *operation, struct json_writer *answer)
+struct disconnect_row {
+    uint64_t session;
+    bool was_connected;
+};
+
+static const struct column disconnect_columns[] = {
+    COLUMN("session", disconnect_row, session, COUNT, NULL),
+    COLUMN("was_connected", disconnect_row, was_connected, BOOL, NULL),
+};
+static const struct schema disconnect_schema = SCHEMA(disconnect_row, disconnect_columns);
+
+static void disconnect_miner(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     uint64_t session = operation->values[0].number;
-    json_write_u64(answer, "session", session);
-    json_write_bool(answer, "was_connected",
-                    stratum_disconnect(operate->mining->miners.stratum, session,
-                                       net_loop_now(operate->core->loop)));
+    struct disconnect_row row = {session,
+                                 stratum_disconnect(operate->mining->miners.stratum, session,
+                                                    net_loop_now(operate->core->loop))};
+    SINK_PUT(answer, &row);
 }
 
 static bool read_payout(struct operation *operation, struct script *payout)
@@ -200,18 +243,33 @@ static bool check_remove_worker(struct operation *operation)
                            found.name);
 }
 
-static void remove_worker(struct operation *operation, struct json_writer *answer)
+struct removed_row {
+    size_t count;
+};
+
+static const struct column removed_columns[] = {
+    COLUMN("workers_removed", removed_row, count, COUNT, "Number of removed workers.", .min = 1),
+};
+static const struct schema removed_schema = SCHEMA(removed_row, removed_columns);
+
+static void remove_worker(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     struct script payout;
     if (!read_payout(operation, &payout))
         return;
-    json_write_u64(answer, "workers_removed",
-                   miner_book_remove(operate->mining->books->miner_book, &payout,
-                                     worker_name(operation), net_loop_now(operate->core->loop)));
+    struct removed_row row = {miner_book_remove(operate->mining->books->miner_book, &payout,
+                                                worker_name(operation),
+                                                net_loop_now(operate->core->loop))};
+    SINK_PUT(answer, &row);
 }
 
-static void set_log_level(struct operation *operation, struct json_writer *answer)
+static const struct column level_columns[] = {
+    COLUMN("level", api_value, text, TEXT, NULL),
+};
+static const struct schema level_schema = SCHEMA(api_value, level_columns);
+
+static void set_log_level(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     const char *text = operation->values[0].text;
@@ -220,11 +278,13 @@ static void set_log_level(struct operation *operation, struct json_writer *answe
         log_set_level(operate->core->log, level);
         operate->config->log_level = level;
     }
-    json_write_text(answer, "level", text);
+    SINK_PUT(answer, &operation->values[0]);
 }
 
+static const struct schema empty_schema = {.columns_count = 0};
+
 // The hash does not tell the coin, so both daemons are asked.
-static void check_new_block(struct operation *operation, struct json_writer *answer)
+static void check_new_block(struct operation *operation, struct sink *answer)
 {
     const struct node_operate *operate = operation->operate;
     struct backend *const backends[] = {operate->mining->daemons.backend,
@@ -244,15 +304,31 @@ static bool check_drain(struct operation *operation)
                            "The node is already drained.");
 }
 
-static void drain(struct operation *operation, struct json_writer *answer)
+struct drain_row {
+    bool is_drained;
+    size_t miners_count;
+};
+
+static const struct column undrain_columns[] = {
+    COLUMN("is_drained", drain_row, is_drained, BOOL, NULL),
+};
+static const struct schema undrain_schema = SCHEMA(drain_row, undrain_columns);
+
+static const struct column drain_columns[] = {
+    INLINE_SELF(drain_row, undrain_schema),
+    COLUMN("miners_sent_away", drain_row, miners_count, COUNT, "Miners that were connected."),
+};
+static const struct schema drain_schema = SCHEMA(drain_row, drain_columns);
+
+static void drain(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     struct now now = net_loop_now(operate->core->loop);
     struct stratum_totals totals;
     stratum_totals(operate->mining->miners.stratum, now, &totals);
     work_drain(&operate->mining->work);
-    json_write_bool(answer, "is_drained", true);
-    json_write_u64(answer, "miners_sent_away", totals.sessions);
+    struct drain_row row = {true, totals.sessions};
+    SINK_PUT(answer, &row);
 }
 
 static bool check_undrain(struct operation *operation)
@@ -261,10 +337,11 @@ static bool check_undrain(struct operation *operation)
            api_problem_set(&operation->task.change.problem, 409, NULL, "The node is not drained.");
 }
 
-static void undrain(struct operation *operation, struct json_writer *answer)
+static void undrain(struct operation *operation, struct sink *answer)
 {
     work_undrain(&operation->operate->mining->work);
-    json_write_bool(answer, "is_drained", false);
+    struct drain_row row = {.is_drained = false};
+    SINK_PUT(answer, &row);
 }
 
 static bool check_upgrade(struct operation *operation)
@@ -274,10 +351,20 @@ static bool check_upgrade(struct operation *operation)
            api_problem_set(&operation->task.change.problem, 409, NULL, "%s", reason);
 }
 
-static void begin_upgrade(struct operation *operation, struct json_writer *answer)
+struct upgrade_answer {
+    struct report_upgrade upgrade;
+};
+
+static const struct column upgrade_columns[] = {
+    NESTED("upgrade", upgrade_answer, upgrade, report_upgrade_schema, NULL),
+};
+static const struct schema upgrade_schema = SCHEMA(upgrade_answer, upgrade_columns);
+
+static void begin_upgrade(struct operation *operation, struct sink *answer)
 {
     upgrade_begin(operation->operate->upgrade);
-    upgrade_report(operation->operate->upgrade, answer);
+    struct upgrade_answer row = {report_upgrade_row(operation->operate->upgrade)};
+    SINK_PUT(answer, &row);
 }
 
 // Receivers of notifications. Only operators reach them: a receiver makes the node send
@@ -309,13 +396,24 @@ static bool check_receiver(struct operation *operation)
     return is_valid || api_problem_set(&operation->task.change.problem, 400, "url", "%s", problem);
 }
 
-static void add_receiver(struct operation *operation, struct json_writer *answer)
+struct receiver_answer {
+    char id[NOTIFY_ID_SIZE];
+};
+
+static const struct column added_columns[] = {
+    COLUMN("id", receiver_answer, id, TEXT, NULL, .null = IF_ZERO),
+};
+static const struct schema added_schema = SCHEMA(receiver_answer, added_columns);
+
+static void add_receiver(struct operation *operation, struct sink *answer)
 {
-    char text[2 * API_TEXT_SIZE], id[NOTIFY_ID_SIZE] = "";
+    char text[2 * API_TEXT_SIZE];
+    struct receiver_answer row = {.id = ""};
     join(operation, text);
-    bool is_added = notify_add(operation->operate->notify, text, id);
+    if (!notify_add(operation->operate->notify, text, row.id))
+        row.id[0] = '\0';
     explicit_bzero(text, sizeof(text));
-    json_write_text(answer, "id", is_added ? id : NULL);
+    SINK_PUT(answer, &row);
 }
 
 static bool check_remove_receiver(struct operation *operation)
@@ -328,10 +426,10 @@ static bool check_remove_receiver(struct operation *operation)
                             operation->values[0].text));
 }
 
-static void remove_receiver(struct operation *operation, struct json_writer *answer)
+static void remove_receiver(struct operation *operation, struct sink *answer)
 {
     notify_remove(operation->operate->notify, operation->values[0].text);
-    json_write_text(answer, "id", operation->values[0].text);
+    SINK_PUT(answer, &operation->values[0]);
 }
 
 static bool check_test_receiver(struct operation *operation)
@@ -342,141 +440,253 @@ static bool check_test_receiver(struct operation *operation)
                             "id: there is no receiver \"%.16s\".", operation->values[0].text));
 }
 
-static void test_receiver(struct operation *operation, struct json_writer *answer)
+struct test_row {
+    const char *id;
+    int64_t answers;
+};
+
+static const struct column test_columns[] = {
+    COLUMN("id", test_row, id, TEXT, NULL),
+    COLUMN("answers", test_row, answers, INTEGER,
+           "Answers of the receiver so far; the next one is that to the test."),
+};
+static const struct schema test_schema = SCHEMA(test_row, test_columns);
+
+static void test_receiver(struct operation *operation, struct sink *answer)
 {
-    json_write_text(answer, "id", operation->values[0].text);
-    json_write_i64(answer, "answers",
-                   notify_test(operation->operate->notify, operation->values[0].text));
+    struct test_row row = {operation->values[0].text,
+                           notify_test(operation->operate->notify, operation->values[0].text)};
+    SINK_PUT(answer, &row);
 }
 
-static const struct api_member ban_members[] = {
-    [BAN_ADDRESS] = {{"address", API_NAME, 1, 63, 0, NULL,
-                      "IP address without port; an IPv6 address stands for its /64 network."},
-                     true},
-    [BAN_SECONDS] = {{"seconds", API_NUMBER, BAN_MIN_S, BAN_MAX_S, BAN_S, NULL,
-                      "Duration of the ban."},
-                     false},
-    [BAN_REASON] = {{"reason", API_NAME, 1, 128, 0, NULL, "Reason, for the audit log."}, false},
+static const struct api_parameter ban_parameters[] = {
+    [BAN_ADDRESS] = {"address", API_NAME, .min = 1, .max = 63,
+                     .meaning =
+                         "IP address without port; an IPv6 address stands for its /64 network.",
+                     .is_required = true},
+    [BAN_SECONDS] = {"seconds", API_NUMBER, .min = BAN_MIN_S, .max = BAN_MAX_S, .number = BAN_S,
+                     .meaning = "Duration of the ban."},
+    [BAN_REASON] = {"reason", API_NAME, .min = 1, .max = 128,
+                    .meaning = "Reason, for the audit log."},
 };
 
-static const struct api_member unban_members[] = {
-    {{"address", API_NAME, 1, 63, 0, NULL, "IP address that is banned."}, true},
+static const struct api_parameter unban_parameters[] = {
+    {"address", API_NAME, .min = 1, .max = 63, .meaning = "IP address that is banned.",
+     .is_required = true},
 };
 
-static const struct api_member disconnect_members[] = {
-    {{"session", API_NUMBER, 1, UINT64_MAX, 0, NULL,
-      "Number of the connection, as the document miners shows it."},
-     true},
+static const struct api_parameter disconnect_parameters[] = {
+    {"session", API_NUMBER, .min = 1, .max = UINT64_MAX,
+     .meaning = "Number of the connection, as the document miners shows it.", .is_required = true},
 };
 
-static const struct api_member worker_members[] = {
-    [WORKER_ADDRESS] = {{"address", API_NAME, 1, 90, 0, NULL, "Payout address of the worker."},
-                        true},
-    [WORKER_NAME] = {{"name", API_NAME, 1, 63, 0, NULL,
-                      "Name of the worker; without it, all absent workers of the address."},
-                     false},
+static const struct api_parameter worker_parameters[] = {
+    [WORKER_ADDRESS] = {"address", API_NAME, .min = 1, .max = 90,
+                        .meaning = "Payout address of the worker.", .is_required = true},
+    [WORKER_NAME] = {"name", API_NAME, .min = 1, .max = 63,
+                     .meaning =
+                         "Name of the worker; without it, all absent workers of the address."},
 };
 
-static const struct api_member level_members[] = {
-    {{"level", API_WORD, 0, 0, 0, "error warn info debug", "Lowest level that is logged."}, true},
+static const struct api_parameter level_parameters[] = {
+    {"level", API_WORD, .words = "error warn info debug", .meaning = "Lowest level that is logged.",
+     .is_required = true},
 };
 
-static const struct api_member receiver_members[] = {
-    [RECEIVER_URL] = {{"url", API_NAME, 1, API_TEXT_SIZE - 1, 0, NULL,
-                       "Receiver, as in the configuration key notify."},
-                      true},
-    [RECEIVER_AUDIENCE] = {{"audience", API_NAME, 1, 90, 0, NULL,
-                            "Payout address whose messages it gets, or owners. Default: all "
-                            "messages."},
-                           false},
+static const struct api_parameter receiver_parameters[] = {
+    [RECEIVER_URL] = {"url", API_NAME, .min = 1, .max = API_TEXT_SIZE - 1,
+                      .meaning = "Receiver, as in the configuration key notify.",
+                      .is_required = true},
+    [RECEIVER_AUDIENCE] = {"audience", API_NAME, .min = 1, .max = 90,
+                           .meaning =
+                               "Payout address whose messages it gets, or owners. Default: all "
+                               "messages."},
 };
 
-static const struct api_member receiver_id_members[] = {
-    {{"id", API_NAME, 16, 16, 0, NULL,
-      "Id of the receiver, as the document notifications shows it."},
-     true},
+static const struct api_parameter receiver_id_parameters[] = {
+    {"id", API_NAME, .min = 16, .max = 16,
+     .meaning = "Id of the receiver, as the document notifications shows it.", .is_required = true},
 };
 
-static const struct api_member new_block_members[] = {
-    {{"hash", API_HASH, 0, 0, 0, NULL, "Hash of the block, as the coin daemon shows it."}, true},
+static const struct api_parameter new_block_parameters[] = {
+    {"hash", API_HASH, .meaning = "Hash of the block, as the coin daemon shows it.",
+     .is_required = true},
 };
 
 static const struct operate_action actions[] = {
-    {.name = "config/reload",
-     .path = "config/reload",
+    {.route = {.name = "config/reload",
+               .method = HTTP_POST,
+               .path = "config/reload",
+               .role = API_OPERATOR,
+               .summary = "Reload the configuration.",
+               .doc = "A wrong configuration changes nothing and is answered with 409.",
+               .schema = &operate_reload_schema,
+               .problems = {409}},
      .prepare = operate_reload_prepare,
      .check = operate_reload_check,
      .apply = operate_reload},
-    {.name = "peers/ban",
-     .path = "peers/ban",
-     MEMBERS(ban_members),
+    {.route = {.name = "peers/ban",
+               .method = HTTP_POST,
+               .path = "peers/ban",
+               .role = API_OPERATOR,
+               .summary = "Ban nodes at an IP address and close their connections.",
+               .doc = "The ban survives restarts.",
+               API_PARAMETERS(ban_parameters),
+               .schema = &peers_ban_schema,
+               .problems = {409, 503}},
      .check = check_ban,
      .apply = ban},
-    {.name = "peers/unban",
-     .path = "peers/unban",
-     MEMBERS(unban_members),
+    {.route = {.name = "peers/unban",
+               .method = HTTP_POST,
+               .path = "peers/unban",
+               .role = API_OPERATOR,
+               .summary = "Lift all bans of nodes at an IP address.",
+               API_PARAMETERS(unban_parameters),
+               .schema = &unban_schema,
+               .problems = {404, 409, 503}},
      .check = check_unban,
      .apply = unban},
-    {.name = "miners/ban",
-     .path = "miners/ban",
-     MEMBERS(ban_members),
+    {.route = {.name = "miners/ban",
+               .method = HTTP_POST,
+               .path = "miners/ban",
+               .role = API_OPERATOR,
+               .summary = "Ban miners at an IP address and close their connections.",
+               .doc = "The ban survives restarts. It also applies to loopback addresses and "
+                      "trusted networks.",
+               API_PARAMETERS(ban_parameters),
+               .schema = &miners_ban_schema,
+               .problems = {409}},
      .is_for_miners = true,
      .check = check_ban,
      .apply = ban},
-    {.name = "miners/unban",
-     .path = "miners/unban",
-     MEMBERS(unban_members),
+    {.route = {.name = "miners/unban",
+               .method = HTTP_POST,
+               .path = "miners/unban",
+               .role = API_OPERATOR,
+               .summary = "Lift the ban of miners at an IP address, also one for misbehaviour.",
+               API_PARAMETERS(unban_parameters),
+               .schema = &unban_schema,
+               .problems = {404, 409}},
      .is_for_miners = true,
      .check = check_unban,
      .apply = unban},
-    {.name = "miners/disconnect",
-     .path = "miners/{session}/disconnect",
-     MEMBERS(disconnect_members),
+    {.route = {.name = "miners/disconnect",
+               .method = HTTP_POST,
+               .path = "miners/{session}/disconnect",
+               .role = API_OPERATOR,
+               .summary = "Close the connection of one miner; it may reconnect.",
+               API_PARAMETERS(disconnect_parameters),
+               .schema = &disconnect_schema,
+               .problems = {404, 409}},
      .check = check_disconnect,
      .apply = disconnect_miner},
-    {.name = "workers/remove",
-     .path = "workers/remove",
-     MEMBERS(worker_members),
+    {.route = {.name = "workers/remove",
+               .method = HTTP_POST,
+               .path = "workers/remove",
+               .role = API_OPERATOR,
+               .summary = "Remove absent workers from all lists.",
+               .doc = "A worker that returns is listed again.",
+               API_PARAMETERS(worker_parameters),
+               .schema = &removed_schema,
+               .problems = {404, 409}},
      .check = check_remove_worker,
      .apply = remove_worker},
-    {.name = "log-level", .path = "log-level", MEMBERS(level_members), .apply = set_log_level},
-    {.name = "notifications/add",
-     .path = "notifications/add",
-     MEMBERS(receiver_members),
+    {.route = {.name = "log-level",
+               .method = HTTP_POST,
+               .path = "log-level",
+               .role = API_OPERATOR,
+               .summary = "Change the log level until the next reload or restart.",
+               API_PARAMETERS(level_parameters),
+               .schema = &level_schema,
+               .problems = {409}},
+     .apply = set_log_level},
+    {.route = {.name = "notifications/add",
+               .method = HTTP_POST,
+               .path = "notifications/add",
+               .role = API_OPERATOR,
+               .summary = "Add a receiver of notifications.",
+               API_PARAMETERS(receiver_parameters),
+               .schema = &added_schema,
+               .problems = {409}},
      .has_secret = true,
      .check = check_receiver,
      .apply = add_receiver},
-    {.name = "notifications/remove",
-     .path = "notifications/{id}/remove",
-     MEMBERS(receiver_id_members),
+    {.route = {.name = "notifications/remove",
+               .method = HTTP_POST,
+               .path = "notifications/{id}/remove",
+               .role = API_OPERATOR,
+               .summary = "Remove a receiver that was added by this API or in the dashboard.",
+               API_PARAMETERS(receiver_id_parameters),
+               .schema = &access_id_schema,
+               .problems = {404, 409}},
      .check = check_remove_receiver,
      .apply = remove_receiver},
-    {.name = "notifications/test",
-     .path = "notifications/{id}/test",
-     MEMBERS(receiver_id_members),
+    {.route = {.name = "notifications/test",
+               .method = HTTP_POST,
+               .path = "notifications/{id}/test",
+               .role = API_OPERATOR,
+               .summary = "Send a test message to a receiver.",
+               .doc = "The document notifications shows its answer as soon as there is one.",
+               API_PARAMETERS(receiver_id_parameters),
+               .schema = &test_schema,
+               .problems = {404, 409}},
      .check = check_test_receiver,
      .apply = test_receiver},
-    {.name = "new-block",
-     .path = "new-block/{hash}",
-     MEMBERS(new_block_members),
+    {.route = {.name = "new-block",
+               .method = HTTP_POST,
+               .path = "new-block/{hash}",
+               .role = API_VIEWER,
+               .summary = "Report a new block of a coin daemon, for its option `blocknotify`.",
+               .doc =
+                   "The node asks its daemon for the newest block at once, unless it has work on "
+                   "this one already. Changes nothing, so the audit log has no line about it.",
+               API_PARAMETERS(new_block_parameters),
+               .schema = &empty_schema},
      .is_notice = true,
      .apply = check_new_block},
-    {.name = "drain", .path = "drain", .check = check_drain, .apply = drain},
-    {.name = "undrain", .path = "undrain", .check = check_undrain, .apply = undrain},
-    {.name = "upgrade", .path = "upgrade", .check = check_upgrade, .apply = begin_upgrade},
+    {.route = {.name = "drain",
+               .method = HTTP_POST,
+               .path = "drain",
+               .role = API_OPERATOR,
+               .summary = "Send all miners to their backup pool and accept no new ones.",
+               .doc = "The node stays in the pool. A restart ends this, too.",
+               .schema = &drain_schema,
+               .problems = {409}},
+     .check = check_drain,
+     .apply = drain},
+    {.route = {.name = "undrain",
+               .method = HTTP_POST,
+               .path = "undrain",
+               .role = API_OPERATOR,
+               .summary = "Accept miners again after `drain`.",
+               .schema = &undrain_schema,
+               .problems = {409}},
+     .check = check_undrain,
+     .apply = undrain},
+    {.route = {.name = "upgrade",
+               .method = HTTP_POST,
+               .path = "upgrade",
+               .role = API_OPERATOR,
+               .answer_doc = "The new process is starting.",
+               .summary = "Switch to the installed version without disconnecting miners.",
+               .doc = "The answer arrives at once. The member `upgrade` of the document `status` "
+                      "has the result.",
+               .schema = &upgrade_schema,
+               .problems = {409}},
+     .check = check_upgrade,
+     .apply = begin_upgrade},
 };
 
-const struct operate_action *operate_get(size_t i)
+const struct api_route *operate_route(size_t i)
 {
-    return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i] : NULL;
+    return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i].route : NULL;
 }
 
 const struct operate_action *operate_find(const char *name)
 {
-    const struct operate_action *action;
-    for (size_t i = 0; (action = operate_get(i)) != NULL; i++) {
-        if (strcmp(action->name, name) == 0)
-            return action;
+    for (size_t i = 0; i < sizeof(actions) / sizeof(actions[0]); i++) {
+        if (strcmp(actions[i].route.name, name) == 0)
+            return &actions[i];
     }
     return NULL;
 }

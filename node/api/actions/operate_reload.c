@@ -85,9 +85,9 @@ struct reload {
     struct node_operate *operate;
     const struct reload_files *files;
     struct config *before;
-    struct json_writer *answer;
     bool has_news[PARTS_COUNT];
     char problems[PARTS_COUNT][NODE_ERROR_SIZE]; // empty: applied
+    char certificate_problem[NODE_ERROR_SIZE];
 };
 
 // Applies the configuration to the parts of the node; false with a sentence.
@@ -141,20 +141,39 @@ static void change_part(struct reload *reload, enum config_reload part)
                   "Stratum ports closed, miners cannot connect", LOG_TEXT("reason", error));
 }
 
-static void write_key(const struct reload *reload, const char *key, bool needs_restart,
-                      const char *problem)
+struct changed_key {
+    const char *key, *name, *problem;
+    bool needs_restart;
+};
+
+static const struct column key_columns[] = {
+    COLUMN("key", changed_key, key, TEXT,
+           "Identifies the key; it stays the same if the key is renamed."),
+    COLUMN("name", changed_key, name, TEXT, "Name in the configuration file and flags."),
+    COLUMN("needs_restart", changed_key, needs_restart, BOOL,
+           "True if the change takes effect at the next start."),
+    COLUMN("problem", changed_key, problem, TEXT,
+           "Why the change was not applied; null: applied, or it needs a restart.",
+           .null = IF_ZERO),
+};
+static const struct schema key_schema = SCHEMA(changed_key, key_columns);
+
+static void put_key(struct sink *sink, const char *name, bool needs_restart, const char *problem)
 {
-    json_begin_object(reload->answer, NULL);
-    json_write_text(reload->answer, "key", config_row_key(config_row_find(key)));
-    json_write_text(reload->answer, "name", key);
-    json_write_bool(reload->answer, "needs_restart", needs_restart);
-    json_write_text(reload->answer, "problem", problem[0] == '\0' ? NULL : problem);
-    json_end_object(reload->answer);
+    struct changed_key row = {config_row_key(config_row_find(name)), name, problem, needs_restart};
+    SINK_PUT(sink, &row);
 }
 
+struct key_report {
+    const struct reload *reload;
+    struct sink *sink;
+};
+
+// Logs a changed key, and puts it into the answer.
 static void report_key(void *context, const char *key)
 {
-    struct reload *reload = context;
+    const struct key_report *report = context;
+    const struct reload *reload = report->reload;
     enum config_reload part = config_row_find(key)->reload;
     const char *problem = reload->problems[part];
     const char *event = part == CONFIG_RESTART ? "changed, needs a restart"
@@ -164,7 +183,7 @@ static void report_key(void *context, const char *key)
         return;
     log_event(reload->operate->core->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN,
               "config", event, LOG_TEXT("key", key), LOG_TEXT("reason", problem));
-    write_key(reload, key, part == CONFIG_RESTART, problem);
+    put_key(report->sink, key, part == CONFIG_RESTART, problem);
 }
 
 static void change(struct reload *reload)
@@ -176,11 +195,10 @@ static void change(struct reload *reload)
         if (reload->has_news[part])
             change_part(reload, (enum config_reload)part);
     }
-    config_compare(reload->before, &reload->files->fresh, report_key, reload);
 }
 
 // The files may have changed under the same names.
-static void renew_certificate(const struct reload *reload)
+static void renew_certificate(struct reload *reload)
 {
     struct node_operate *operate = reload->operate;
     char error[NODE_ERROR_SIZE];
@@ -190,23 +208,53 @@ static void renew_certificate(const struct reload *reload)
         return;
     log_event(operate->core->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
               LOG_TEXT("reason", error));
-    write_key(reload, "http-tls-cert", false, error);
+    snprintf(reload->certificate_problem, NODE_ERROR_SIZE, "%s", error);
 }
 
-void operate_reload(struct operation *operation, struct json_writer *answer)
+static void put_changed(struct sink *sink, const void *parent)
+{
+    const struct reload *reload = parent;
+    config_compare(reload->before, &reload->files->fresh, report_key,
+                   &(struct key_report){reload, sink});
+    if (reload->certificate_problem[0] != '\0')
+        put_key(sink, "http-tls-cert", false, reload->certificate_problem);
+}
+
+struct warning_row {
+    const char *text;
+};
+
+static const struct column warning_columns[] = {
+    COLUMN(NULL, warning_row, text, TEXT, NULL),
+};
+static const struct schema warning_schema =
+    SCHEMA(warning_row, warning_columns, .shape = SCHEMA_VALUE);
+
+static void put_warnings(struct sink *sink, const void *parent)
+{
+    const struct config *fresh = &((const struct reload *)parent)->files->fresh;
+    for (size_t i = 0; i < fresh->warnings.count; i++) {
+        struct warning_row row = {fresh->warnings.items[i]};
+        SINK_PUT(sink, &row);
+    }
+}
+
+static const struct column reload_columns[] = {
+    LIST("changed", put_changed, key_schema, "Keys whose value changed."),
+    LIST("warnings", put_warnings, warning_schema,
+         "Warnings about the configuration, as at the start."),
+};
+const struct schema operate_reload_schema = SCHEMA(reload, reload_columns);
+
+void operate_reload(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     const struct reload_files *files = operation->task.files;
-    struct reload reload = {.operate = operate, .files = files, .answer = answer};
+    struct reload reload = {.operate = operate, .files = files};
     reload.before = memory_new(1, sizeof(*reload.before));
-    json_begin_array(answer, "changed");
     change(&reload);
     renew_certificate(&reload);
-    json_end_array(answer);
-    json_begin_array(answer, "warnings");
-    for (size_t i = 0; i < files->fresh.warnings.count; i++)
-        json_write_text(answer, NULL, files->fresh.warnings.items[i]);
-    json_end_array(answer);
+    SINK_PUT(answer, &reload);
     free(reload.before);
     upgrade_outdate(operate->upgrade);
     log_plain(operate->core->log, LOG_INFO, "config", "configuration reloaded");

@@ -1,14 +1,14 @@
 // The documents of a running node: read-only JSON views of its engines. The control socket and the
 // HTTP API serve the same documents.
 //
-// A document is a row of the table in report_table.c: name, path, parameters, required role and the
-// function that writes it. Each is written in one call; long lists are divided into pages.
+// A document is a route with a schema and the function that fills it; report_table.h has the list.
+// Each is written in one call; long lists are divided into pages.
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_H
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/api/routing/parameter.h"
+#include "node/api/routing/route.h"
 #include "node/base/bytes.h"
 #include "node/base/coin.h"
 #include "node/base/sink.h"
@@ -46,10 +46,12 @@ struct report_sources {
     struct node_clock *clock;
     const struct stopwatch *stopwatch;
     const struct node_upgrade *upgrade;
+
+    api_route_list *routes; // of the HTTP API; NULL in tests without one
 };
 
 struct mining;
-// All but `access` and `notify`. Needs open books.
+// All but `access`, `notify` and `routes`. Needs open books.
 struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade);
 
 static inline const struct node_blocks *report_blocks_of(const struct report_sources *sources,
@@ -73,9 +75,6 @@ struct report_call {
     char detail[API_DETAIL_SIZE];                // a sentence, unless status is 200
 };
 
-// Writes the members after "document" and "now", or calls report_fail, which discards them.
-typedef void report_writer(const struct report_sources *sources, struct report_call *call,
-                           struct json_writer *writer);
 typedef void report_csv_writer(const struct report_sources *sources, struct report_call *call,
                                struct buffer *out);
 
@@ -86,28 +85,15 @@ struct report_document {
     // Puts the row of the route's schema, or calls report_fail. The sink's context is `sources`.
     // NULL if all columns have functions: the call itself is then the row.
     void (*put)(const struct report_sources *sources, struct report_call *call, struct sink *sink);
-    report_writer *write;
     report_csv_writer *write_csv; // instead of `put`, for a CSV file; HTTP API only
 };
 
-// The i-th document; NULL past the end.
-const struct report_document *report_get(size_t i);
-// The document of this name; NULL if there is none.
-const struct report_document *report_find(const char *name);
 // Prepares a call with default values. The caller then sets parameters with report_set, or writes
 // validated ones to `values`.
 void report_call_init(struct report_call *call, const struct report_document *document,
                       enum api_role role);
 // Sets a parameter from text. False if the name or the text is invalid; the call has then failed.
 bool report_set(struct report_call *call, const char *name, const char *text, size_t size);
-// Writes the document into the empty buffer `out`. On failure returns false with the reason in
-// call->status and call->detail, and leaves `out` empty.
-bool report_write(const struct report_sources *sources, struct report_call *call,
-                  struct buffer *out);
-// How long the document may be cached now. Documents about the payout window are cached longer the
-// longer the window is.
-int64_t report_life_ms(const struct report_sources *sources,
-                       const struct report_document *document);
 
 // For writers: the value of a parameter, which must be one of the document's.
 const struct api_value *report_value(const struct report_call *call, const char *name);
@@ -116,11 +102,5 @@ uint64_t report_number(const struct report_call *call, const char *name);
 // wrong and what would be valid. parameter may be NULL.
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
-
-// Answers a JSON request of the control socket, such as {"command":"blocks","from":7}: the name of
-// a document and its parameters, with the rights of an admin. Writes the document without a
-// newline, or {"error":"a sentence"}.
-void report_answer(const struct report_sources *sources, const void *request, size_t size,
-                   struct buffer *out);
 
 #endif

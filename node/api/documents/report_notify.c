@@ -332,20 +332,25 @@ struct notify_source report_notify_source(struct report_sources *sources)
     };
 }
 
-static void report_notifications(const struct report_sources *sources, struct report_call *call,
-                                 struct json_writer *writer)
+static void put_receivers(struct sink *sink, const void *parent)
 {
-    (void)call;
-    json_begin_array(writer, "receivers");
+    const struct report_sources *sources = sink->context;
+    (void)parent;
     if (sources->notify != NULL)
-        notify_write(sources->notify, writer);
-    json_end_array(writer);
+        notify_put_receivers(sources->notify, sink);
 }
+
+static const struct column notifications_columns[] = {
+    LIST("receivers", put_receivers, notify_receiver_schema, NULL),
+};
+static const struct schema notifications_schema =
+    SCHEMA(report_call, notifications_columns, .name = "Notifications");
 
 const struct report_document report_notifications_document = {
     .route = {.name = "notifications",
               .path = "notifications",
               .role = API_OPERATOR,
-              .summary = "Receivers of notifications, without their secrets."},
-    .write = report_notifications,
+              .summary = "Receivers of notifications, without their secrets.",
+              .schema = &notifications_schema},
+
 };

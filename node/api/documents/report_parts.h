@@ -32,8 +32,8 @@ extern const struct report_document report_status_document, report_miners_docume
     report_hashrate_document, report_template_document, report_credits_document,
     report_loose_document, report_daemons_document, report_links_document, report_link_document,
     report_peers_document, report_dht_document, report_chain_document, report_standings_document,
-    report_teams_document, report_team_document, report_milestones_document, report_config_document,
-    report_notifications_document;
+    report_teams_document, report_team_document, report_milestones_document, report_routes_document,
+    report_config_document, report_notifications_document;
 
 // Parameters of several documents.
 // clang-format off
@@ -52,11 +52,6 @@ extern const struct report_document report_status_document, report_miners_docume
     "format", API_WORD, .words = CSV_FORMS, \
     .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers."
 
-// The column "next" of a page.
-#define COLUMN_NEXT(row, member) \
-    COLUMN("next", row, member, INTEGER, \
-           "Value of `from` for the next page; null: this is the last one.", \
-           .null = IF_ZERO, .ref = "Next")
 // The column "team" of a text that is empty without one.
 #define COLUMN_TEAM(row, member) \
     COLUMN("team", row, member, TEXT, "Team that the miner named; null: none.", .null = IF_ZERO)
@@ -246,8 +241,6 @@ typedef void report_problem_seen(void *context, const struct report_problem *pro
 // notifications show these.
 void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
                          void *context);
-// Member "banner": the most important problem of the node, or null.
-void report_write_banner(const struct report_sources *sources, struct json_writer *writer);
 
 // report_upstream.c
 #define REPORT_HOST_SIZE 256
@@ -260,9 +253,6 @@ const char *report_block_place(const struct report_sources *sources,
                                const struct found_block *block);
 // True for a solo block in the coin's chain.
 bool report_is_paid(const struct report_sources *sources, const struct found_block *block);
-// Ids in hex: those of blocks in display order (reversed), those of links and pools in wire order.
-void report_write_block_id(struct json_writer *writer, const char *name, const struct hash256 *id);
-void report_write_id(struct json_writer *writer, const char *name, const struct hash256 *id);
 // Payees of the payout window that ends with this link, those with most work first. The caller
 // frees the items.
 struct report_payees {
@@ -305,8 +295,5 @@ bool report_script(const struct report_sources *sources, struct report_call *cal
 bool report_days(struct report_call *call, int64_t *first, int64_t *end);
 // The link whose window the next block pays (E in docs/protocol.md).
 struct hash256 report_epoch(const struct report_sources *sources, const struct mint *mint);
-// As decimal text, because JSON readers round numbers of this size.
-void report_write_u256(struct json_writer *writer, const char *name, const struct u256 *value);
-void report_write_sats(struct json_writer *writer, const char *name, uint64_t sats);
 
 #endif

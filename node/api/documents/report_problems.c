@@ -187,12 +187,3 @@ void report_put_banner(struct sink *sink, const void *parent)
     (void)parent;
     report_each_problem(sink->context, put_first, &(struct first_problem){.sink = sink});
 }
-
-void report_write_banner(const struct report_sources *sources, struct json_writer *writer)
-{
-    static const struct column columns[] = {
-        NESTED_BY("banner", report_put_banner, report_banner_schema, NULL, .null = IF_UNSET)};
-    static const struct schema schema = SCHEMA(report_sources, columns);
-    struct sink sink = sink_make(&sink_json, writer, &schema, sources);
-    SINK_PUT(&sink, sources);
-}

@@ -420,39 +420,66 @@ void notify_configure(struct notify *notify, const struct config *config)
     net_timer_start(notify->timer, now_of(notify).mono);
 }
 
-static void write_answer(const struct outbox_answer *answer, struct json_writer *writer)
+struct answer_row {
+    const char *result, *text;
+    struct wall_time at;
+};
+
+static const struct column answer_columns[] = {
+    COLUMN("result", answer_row, result, TEXT,
+           "refused: this message is dropped; failed: it is sent again later.",
+           .words = "delivered refused failed"),
+    COLUMN("text", answer_row, text, TEXT, NULL),
+    COLUMN("at", answer_row, at, TIME, NULL),
+};
+static const struct schema answer_schema = SCHEMA(answer_row, answer_columns);
+
+struct receiver_row {
+    char id[NOTIFY_ID_SIZE], name[RECEIVER_NAME_SIZE];
+    const char *kind, *audience;
+    bool is_configured, has_answer;
+    size_t waiting;
+    int64_t answers;
+    struct answer_row answer;
+};
+
+static const struct column receiver_columns[] = {
+    COLUMN("id", receiver_row, id, TEXT, NULL),
+    COLUMN("kind", receiver_row, kind, TEXT, NULL, .words = "webhook ntfy telegram discord mail"),
+    COLUMN("name", receiver_row, name, TEXT, "Without secrets, for people."),
+    COLUMN("audience", receiver_row, audience, TEXT,
+           "Payout address whose messages it gets; owners: an ntfy server with a topic for each "
+           "address; null: all messages.",
+           .null = IF_ZERO),
+    COLUMN("is_configured", receiver_row, is_configured, BOOL,
+           "Set in the configuration, and removed there."),
+    COLUMN("waiting", receiver_row, waiting, COUNT, "Messages that it has not accepted yet."),
+    COLUMN("answers", receiver_row, answers, COUNT,
+           "Answers since the node started, failures included."),
+    NESTED("answer", receiver_row, answer, answer_schema, "The last answer; null: none yet.",
+           .null = UNLESS(receiver_row, has_answer)),
+};
+const struct schema notify_receiver_schema = SCHEMA(receiver_row, receiver_columns);
+
+void notify_put_receivers(const struct notify *notify, struct sink *sink)
 {
     static const char *const results[] = {
         [OUTBOX_DELIVERED] = "delivered", [OUTBOX_REFUSED] = "refused", [OUTBOX_FAILED] = "failed"};
-    if (answer->at.ms == 0) {
-        json_write_null(writer, "answer");
-        return;
-    }
-    json_begin_object(writer, "answer");
-    json_write_text(writer, "result", results[answer->result]);
-    json_write_text(writer, "text", answer->text);
-    json_write_i64(writer, "at", wall_seconds(answer->at));
-    json_end_object(writer);
-}
-
-void notify_write(const struct notify *notify, struct json_writer *writer)
-{
     for (size_t i = 0; i < notify->to_count; i++) {
         const struct to *to = notify->to[i];
-        char id[NOTIFY_ID_SIZE], name[RECEIVER_NAME_SIZE];
-        const char *audience = to->receiver.audience;
-        write_id(to, id);
-        receiver_describe(&to->receiver, name);
-        json_begin_object(writer, NULL);
-        json_write_text(writer, "id", id);
-        json_write_text(writer, "kind", receiver_kind_text(to->receiver.kind));
-        json_write_text(writer, "name", name);
-        json_write_text(writer, "audience", audience[0] == '\0' ? NULL : audience);
-        json_write_bool(writer, "is_configured", to->is_configured);
-        json_write_u64(writer, "waiting", to->queue.waiting);
-        json_write_i64(writer, "answers", to->answers);
-        write_answer(&to->queue.answer, writer);
-        json_end_object(writer);
+        const struct outbox_answer *answer = &to->queue.answer;
+        struct receiver_row row = {
+            .kind = receiver_kind_text(to->receiver.kind),
+            .audience = to->receiver.audience,
+            .is_configured = to->is_configured,
+            .waiting = to->queue.waiting,
+            .answers = to->answers,
+            .has_answer = answer->at.ms != 0,
+            .answer = {results[answer->result], answer->text, answer->at},
+        };
+        write_id(to, row.id);
+        receiver_describe(&to->receiver, row.name);
+        SINK_PUT(sink, &row);
     }
 }
 

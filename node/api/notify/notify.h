@@ -12,7 +12,7 @@
 #ifndef SHOAL_NODE_API_NOTIFY_NOTIFY_H
 #define SHOAL_NODE_API_NOTIFY_NOTIFY_H
 
-#include "node/base/json.h"
+#include "node/base/sink.h"
 #include "node/books/event.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
@@ -54,8 +54,9 @@ int64_t notify_test(struct notify *notify, const char *id);
 // Sends a replaced chain or a deep fork to the operator's receivers.
 void notify_apply(struct notify *notify, const struct event *event);
 
-// Writes an object for each receiver, without secrets.
-void notify_write(const struct notify *notify, struct json_writer *writer);
+// Puts a row for each receiver, without secrets.
+extern const struct schema notify_receiver_schema;
+void notify_put_receivers(const struct notify *notify, struct sink *sink);
 // The page of ntfy with the messages of a payout address. False if the operator offers none.
 bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600]);
 

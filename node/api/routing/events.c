@@ -119,6 +119,47 @@ bool api_events_wanted(struct api_events *events, enum api_event_kind kind, stru
     return false;
 }
 
+struct event_head {
+    uint64_t number, skipped;
+    int64_t at_ms;
+    bool is_limited;
+};
+
+static const struct column head_columns[] = {
+    COLUMN("number", event_head, number, COUNT,
+           "Number of the event; they increase, also over restarts."),
+    COLUMN("at", event_head, at_ms, COUNT, "Milliseconds since 1970."),
+    COLUMN("skipped", event_head, skipped, COUNT,
+           "Events of this kind that were left out just before, because of too many.",
+           .omit = UNLESS(event_head, is_limited)),
+};
+const struct schema api_event_head_schema = SCHEMA(event_head, head_columns);
+
+const struct schema api_event_missed_schema = {
+    .name = "Event_missed",
+    .doc = "Some events after the number that the client gave are no longer available."};
+
+static void begin_event(struct json_writer *writer, const char *kind, const struct event_head *head)
+{
+    struct sink sink = sink_make(&sink_json, writer, &api_event_head_schema, NULL);
+    json_begin_object(writer, NULL);
+    json_write_text(writer, "event", kind);
+    SINK_PUT(&sink, head);
+}
+
+struct http_message *api_event_missed_new(uint64_t number, struct now now)
+{
+    char bytes[128];
+    struct buffer text;
+    struct json_writer writer;
+    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    json_writer_init(&writer, &text);
+    begin_event(&writer, API_EVENT_MISSED,
+                &(struct event_head){.number = number, .at_ms = now.wall.ms});
+    json_end_object(&writer);
+    return http_message_new(API_EVENT_MISSED, 0, text.data, text.size);
+}
+
 struct json_writer *api_event_begin(struct api_events *events, enum api_event_kind kind,
                                     struct now now)
 {
@@ -127,12 +168,9 @@ struct json_writer *api_event_begin(struct api_events *events, enum api_event_ki
     events->making = kind;
     buffer_reset(&events->text);
     json_writer_init(&events->writer, &events->text);
-    json_begin_object(&events->writer, NULL);
-    json_write_text(&events->writer, "event", kinds[kind].name);
-    json_write_u64(&events->writer, "number", events->next_number);
-    json_write_i64(&events->writer, "at", now.wall.ms);
-    if (kinds[kind].per_second > 0)
-        json_write_u64(&events->writer, "skipped", events->rates[kind].skipped);
+    struct event_head head = {events->next_number, events->rates[kind].skipped, now.wall.ms,
+                              kinds[kind].per_second > 0};
+    begin_event(&events->writer, kinds[kind].name, &head);
     events->rates[kind].skipped = 0;
     return &events->writer;
 }

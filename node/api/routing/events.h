@@ -8,11 +8,11 @@
 
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/json.h"
+#include "node/base/sink.h"
 #include "node/base/time.h"
 #include "node/io/http/http_server.h"
 
-// docs/api.md describes the members of each.
+// node/api/server/web_events.c has the schema of each.
 enum api_event_kind {
     API_EVENT_SHARE,      // a miner's share got its verdict
     API_EVENT_GRAIN,      // a valid share entered the share-chain
@@ -29,6 +29,14 @@ enum api_event_kind {
     API_EVENTS_COUNT
 };
 const char *api_event_text(enum api_event_kind kind); // "share", "miner_up"
+
+// The members after "event" that all kinds have.
+extern const struct schema api_event_head_schema;
+
+// The notice for a client that has missed events after `number` for good.
+#define API_EVENT_MISSED "missed"
+extern const struct schema api_event_missed_schema;
+struct http_message *api_event_missed_new(uint64_t number, struct now now);
 
 struct api_events;
 

@@ -3,10 +3,39 @@
 #ifndef SHOAL_NODE_API_ROUTING_PARAMETER_H
 #define SHOAL_NODE_API_ROUTING_PARAMETER_H
 
-#include "node/api/routing/route.h"
+#include "node/base/json.h"
+#include "node/io/http/http_reply.h"
 
-#define API_DETAIL_SIZE  320
-#define API_PROBLEM_SIZE 512
+#define API_PARAMETERS_MAX 10
+#define API_TEXT_SIZE      256
+#define API_NUMBER_MAX     (UINT64_C(1) << 53) // the largest that all JSON readers keep exactly
+#define API_DETAIL_SIZE    320
+#define API_PROBLEM_SIZE   512
+
+enum api_kind {
+    API_NUMBER, // an integer, min..max
+    API_HASH,   // 64 hex digits
+    API_WORD,   // a word from a list
+    API_NAME,   // text of 1..max bytes of UTF-8 without control characters
+};
+
+struct api_parameter {
+    const char *name;
+    enum api_kind kind;
+    uint64_t min, max;   // of a number, or of the size of a name
+    uint64_t number;     // the default value
+    const char *words;   // "hour day week", the first is the value where none is given
+    const char *meaning; // a sentence, for error messages and openapi.json
+    bool is_required;    // of a member of a JSON object
+    bool has_no_default; // leaving it out means something else than any value
+};
+
+// A validated value.
+struct api_value {
+    bool is_given;
+    uint64_t number;
+    char text[API_TEXT_SIZE]; // percent-decoded
+};
 
 // The row with this name; NULL if unknown.
 const struct api_parameter *api_parameter_find(const struct api_parameter *parameters, size_t count,
@@ -36,20 +65,15 @@ void api_problem_reply(const struct api_problem *problem, struct http_reply *rep
 // For the control socket: replaces the content of `out` by {"error": "a sentence"}.
 void api_problem_write(const char *sentence, struct buffer *out);
 
-// Reads the members of a JSON object as parameters: the body of an API request, or a line of the
-// control socket. Rejects unknown members.
-struct api_member {
-    struct api_parameter row;
-    bool is_required;
-};
-
-// Fills values[i] for row i, with defaults for missing members. command: a member to ignore, or
-// NULL. count: at most API_PARAMETERS_MAX. False (400) with the problem.
+// The parameters that a JSON object gives: the body of an API request, or a line of the control
+// socket.
 struct api_body {
-    const struct api_member *members;
+    const struct api_parameter *parameters;
     size_t count;
-    const char *command;
+    const char *command; // a member to ignore, or NULL
 };
+// Fills values[i] for parameter i, with defaults for missing members. False (400) with the problem,
+// also for an unknown member.
 bool api_body_read(const struct api_body *body, struct json_value object, struct api_value *values,
                    struct api_problem *problem);
 

@@ -4,17 +4,22 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include "node/api/routing/parameter.h"
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 
 #define BODY_TOKENS_MAX 128
 #define DETAIL_SIZE     384
 
+struct router_entry {
+    const struct api_route *route;
+    api_answer *answer;
+    void *context;
+};
+
 struct api_router {
     const char *prefix;
-    const struct api_route **routes;
-    size_t count;
+    struct router_entry *entries;
+    size_t count, capacity;
 };
 
 const char *api_role_text(enum api_role role)
@@ -44,6 +49,48 @@ bool api_role_from_text(const char *text, enum api_role *role)
     return false;
 }
 
+size_t api_route_path_count(const struct api_route *route)
+{
+    return route->path != NULL && strchr(route->path, '{') != NULL ? 1 : 0;
+}
+
+size_t api_route_url_count(const struct api_route *route)
+{
+    return route->method == HTTP_GET ? route->parameters_count : api_route_path_count(route);
+}
+
+bool api_route_has_body(const struct api_route *route)
+{
+    return route->parameters_count > api_route_url_count(route);
+}
+
+const char *api_route_method_text(const struct api_route *route)
+{
+    static const char *const names[HTTP_OTHER] = {
+        [HTTP_GET] = "get", [HTTP_POST] = "post", [HTTP_PUT] = "put", [HTTP_DELETE] = "delete"};
+    return names[route->method];
+}
+
+bool api_route_read_line(const struct api_route *route, struct json_value line,
+                         struct api_value *values, struct api_problem *problem)
+{
+    struct api_body body = {route->parameters, route->parameters_count, "command"};
+    return api_body_read(&body, line, values, problem);
+}
+
+static const struct column head_columns[] = {COLUMN("now", now, wall, TIME, NULL)};
+const struct schema api_answer_head_schema = SCHEMA(now, head_columns);
+
+struct sink api_answer_begin(const struct api_route *route, struct now now,
+                             struct json_writer *writer, const void *context)
+{
+    struct sink head = sink_make(&sink_json, writer, &api_answer_head_schema, NULL);
+    json_begin_object(writer, NULL);
+    json_write_text(writer, "document", route->name);
+    SINK_PUT(&head, &now);
+    return sink_make(&sink_json, writer, route->schema, context);
+}
+
 struct api_router *api_router_new(const char *prefix)
 {
     struct api_router *router = memory_new(1, sizeof(*router));
@@ -55,30 +102,20 @@ void api_router_free(struct api_router *router)
 {
     if (router == NULL)
         return;
-    free(router->routes);
+    free(router->entries);
     free(router);
 }
 
-static bool has_name(const struct api_route *route)
+void api_router_add(struct api_router *router, const struct api_route *route, api_answer *answer,
+                    void *context)
 {
-    return strchr(route->path, '{') != NULL;
-}
-
-void api_router_add(struct api_router *router, const struct api_route *routes, size_t count)
-{
-    router->routes =
-        memory_resize(router->routes, router->count + count, sizeof(const struct api_route *));
-    for (size_t i = 0; i < count; i++) {
-        assert(routes[i].answer != NULL && routes[i].parameters_count <= API_PARAMETERS_MAX);
-        assert(!has_name(&routes[i]) || routes[i].parameters_count > 0);
-        router->routes[router->count] = &routes[i];
-        router->count++;
-    }
-}
-
-const struct api_route *api_router_get(const struct api_router *router, size_t i)
-{
-    return i < router->count ? router->routes[i] : NULL;
+    if (route->path == NULL)
+        return;
+    assert(route->parameters_count <= API_PARAMETERS_MAX);
+    assert(route->parameters_count >= api_route_path_count(route));
+    router->entries =
+        memory_grow(router->entries, router->count, &router->capacity, sizeof(*router->entries));
+    router->entries[router->count++] = (struct router_entry){route, answer, context};
 }
 
 // Whether the path matches the pattern; copies the part for {name} to *name.
@@ -120,7 +157,7 @@ bool api_router_find(const struct api_router *router, struct api_call *call,
     bool allowed[HTTP_OTHER] = {false};
     bool is_exact = false, is_there = false;
     for (size_t i = 0; i < router->count && !is_exact; i++) {
-        const struct api_route *route = router->routes[i];
+        const struct api_route *route = router->entries[i].route;
         const char *name = "";
         size_t name_size = 0;
         if (!path_matches(route->path, path, &name, &name_size) || name_size >= sizeof(call->name))
@@ -130,9 +167,11 @@ bool api_router_find(const struct api_router *router, struct api_call *call,
         if (route->method != method)
             continue;
         call->route = route;
+        call->answer = router->entries[i].answer;
+        call->context = router->entries[i].context;
         memcpy(call->name, name, name_size);
         call->name[name_size] = '\0';
-        is_exact = !has_name(route);
+        is_exact = api_route_path_count(route) == 0;
     }
     if (call->route != NULL)
         return true;
@@ -208,7 +247,7 @@ static bool fail_unknown(const struct api_route *route, const char *name, struct
 {
     char detail[DETAIL_SIZE];
     int count = 0;
-    for (size_t i = 0; i < route->parameters_count && count >= 0; i++) {
+    for (size_t i = 0; i < api_route_url_count(route) && count >= 0; i++) {
         size_t at = (size_t)count;
         if (at >= sizeof(detail))
             break;
@@ -216,7 +255,7 @@ static bool fail_unknown(const struct api_route *route, const char *name, struct
                           i == 0 ? "Unknown parameter. Valid parameters: " : ", ",
                           route->parameters[i].name);
     }
-    if (route->parameters_count == 0)
+    if (api_route_url_count(route) == 0)
         snprintf(detail, sizeof(detail), "This path has no parameters.");
     return http_reply_fail(reply, 400, name, detail);
 }
@@ -225,7 +264,7 @@ static bool read_path(struct api_call *call, struct http_reply *reply)
 {
     char text[API_TEXT_SIZE];
     const struct api_parameter *parameter = call->route->parameters;
-    if (!has_name(call->route))
+    if (api_route_path_count(call->route) == 0)
         return true;
     if (!percent_decode(call->name, strlen(call->name), false, text))
         return fail_escapes(parameter, reply);
@@ -242,10 +281,10 @@ static bool read_pair(struct api_call *call, const char *pair, size_t size,
     char name[API_TEXT_SIZE], text[API_TEXT_SIZE];
     if (!percent_decode(pair, name_size, true, name))
         return fail_unknown(route, "?", reply);
-    size_t in_path = has_name(route) ? 1 : 0;
+    size_t in_path = api_route_path_count(route);
     const struct api_parameter *first = in_path > 0 ? &route->parameters[1] : route->parameters;
     const struct api_parameter *parameter =
-        api_parameter_find(first, route->parameters_count - in_path, name);
+        api_parameter_find(first, api_route_url_count(route) - in_path, name);
     if (parameter == NULL)
         return fail_unknown(route, name, reply);
     struct api_value *value = &call->values[parameter - route->parameters];
@@ -280,7 +319,7 @@ static bool is_json(const char *content_type)
 static bool read_body(struct api_call *call, struct http_reply *reply)
 {
     const struct http_request *request = call->request;
-    if (!call->route->has_body)
+    if (!api_route_has_body(call->route))
         return request->body_size == 0 ||
                http_reply_fail(reply, 400, NULL, "This request must not have a body.");
     // This also blocks forms of other sites: browsers let them send this type only with permission.
@@ -288,12 +327,20 @@ static bool read_body(struct api_call *call, struct http_reply *reply)
         return http_reply_fail(
             reply, 415, NULL,
             "The body must be a JSON object, sent with \"Content-Type: application/json\".");
-    call->document = json_parse(request->body, request->body_size, BODY_TOKENS_MAX);
-    if (call->document != NULL)
-        call->body = json_root(call->document);
-    return json_is_object(call->body) ||
-           http_reply_fail(reply, 400, NULL,
-                           "The body is not a valid JSON object, or has too many members.");
+    struct json *json = json_parse(request->body, request->body_size, BODY_TOKENS_MAX);
+    size_t first = api_route_url_count(call->route);
+    struct api_body body = {call->route->parameters + first, call->route->parameters_count - first,
+                            NULL};
+    struct api_problem problem;
+    bool is_read =
+        json != NULL && json_is_object(json_root(json))
+            ? api_body_read(&body, json_root(json), call->values + first, &problem)
+            : api_problem_set(&problem, 400, NULL,
+                              "The body is not a valid JSON object, or has too many members.");
+    json_free(json);
+    if (!is_read)
+        api_problem_reply(&problem, reply);
+    return is_read;
 }
 
 bool api_call_read(struct api_call *call, struct http_reply *reply)
@@ -306,7 +353,6 @@ bool api_call_read(struct api_call *call, struct http_reply *reply)
 
 void api_call_clear(struct api_call *call)
 {
-    json_free(call->document);
-    call->document = NULL;
-    call->body = (struct json_value){0};
+    if (call->route != NULL && api_route_has_body(call->route))
+        explicit_bzero(call->values, sizeof(call->values));
 }

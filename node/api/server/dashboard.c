@@ -34,8 +34,8 @@ static bool open_server(struct node_dashboard *dashboard, char error[NODE_ERROR_
     dashboard->server = web_server_new(dashboard, error);
     if (dashboard->server == NULL)
         return false;
-    dashboard->login = web_login_new(dashboard, dashboard->server);
-    dashboard->actions = web_actions_new(dashboard, dashboard->server);
+    dashboard->login = web_login_new(dashboard, web_server_router(dashboard->server));
+    web_actions_add(dashboard, web_server_router(dashboard->server));
     return true;
 }
 
@@ -55,10 +55,8 @@ static void close_server(struct node_dashboard *dashboard)
 {
     web_server_free(dashboard->server);
     web_login_free(dashboard->login);
-    web_actions_free(dashboard->actions);
     dashboard->server = NULL;
     dashboard->login = NULL;
-    dashboard->actions = NULL;
 }
 
 static void forget_renewal(struct node_dashboard *dashboard)

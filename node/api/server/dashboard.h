@@ -24,7 +24,6 @@ struct node_dashboard {
     // State, all NULL without http-listen
     struct web_server *server;
     struct web_login *login;
-    struct web_actions *actions;
     struct web_events *events;
     struct tls_identity *identity;     // of the server; NULL without TLS
     struct dashboard_renewal *renewal; // NULL unless a replacement is due

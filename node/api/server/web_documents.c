@@ -6,10 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/api/server/dashboard.h"
-#include "node/api/server/web_server.h"
-#include "node/api/documents/report_parts.h"
-#include "node/web/web.h"
+#include "node/api/documents/report_table.h"
 
 #define CACHE_MAX       64
 #define CACHE_BYTES_MAX (32u << 20)
@@ -25,18 +22,9 @@ struct cached_document {
 
 struct web_documents {
     const struct report_sources *sources;
-    struct api_route *routes; // for each, context is a struct web_document
-    struct web_document *documents;
-    size_t count;
     struct cached_document cache[CACHE_MAX];
     size_t cache_count;
     size_t cache_bytes;
-};
-
-// The context of a route.
-struct web_document {
-    struct web_documents *owner;
-    const struct report_document *document;
 };
 
 static void forget(struct web_documents *documents, size_t i)
@@ -110,9 +98,8 @@ static struct http_body *make(struct web_documents *documents, const struct api_
 
 static void answer_document(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct web_document *route = context;
-    struct web_documents *documents = route->owner;
-    const struct report_document *document = route->document;
+    struct web_documents *documents = context;
+    const struct report_document *document = (const struct report_document *)call->route;
     struct cached_document wanted = {
         .document = document,
         .is_private = document->has_private_part && call->identity.role > API_PUBLIC,
@@ -136,32 +123,13 @@ static void answer_document(void *context, const struct api_call *call, struct h
         reply->good_ms = found->good_until.ms - call->now.mono.ms;
 }
 
-struct web_documents *web_documents_new(const struct report_sources *sources)
+struct web_documents *web_documents_new(const struct report_sources *sources,
+                                        struct api_router *router)
 {
     struct web_documents *documents = memory_new(1, sizeof(*documents));
-    size_t count = 0;
-    while (report_get(count) != NULL)
-        count++;
     documents->sources = sources;
-    documents->routes = memory_new(count, sizeof(struct api_route));
-    documents->documents = memory_new(count, sizeof(struct web_document));
-    for (size_t i = 0; i < count; i++) {
-        const struct report_document *document = report_get(i);
-        if (document->route.path == NULL)
-            continue;
-        struct web_document *route = &documents->documents[documents->count];
-        *route = (struct web_document){documents, document};
-        documents->routes[documents->count] = (struct api_route){
-            .method = HTTP_GET,
-            .path = document->route.path,
-            .role = document->route.role,
-            .parameters = document->route.parameters,
-            .parameters_count = document->route.parameters_count,
-            .answer = answer_document,
-            .context = route,
-        };
-        documents->count++;
-    }
+    for (size_t i = 0; report_route(i) != NULL; i++)
+        api_router_add(router, report_route(i), answer_document, documents);
     return documents;
 }
 
@@ -171,34 +139,5 @@ void web_documents_free(struct web_documents *documents)
         return;
     while (documents->cache_count > 0)
         forget(documents, 0);
-    free(documents->routes);
-    free(documents->documents);
     free(documents);
-}
-
-const struct api_route *web_documents_routes(const struct web_documents *documents, size_t *count)
-{
-    *count = documents->count;
-    return documents->routes;
-}
-
-static void answer_openapi(void *context, const struct api_call *call, struct http_reply *reply)
-{
-    const struct web_file *file;
-    (void)context;
-    (void)call;
-    for (size_t i = 0; (file = web_file_get(i)) != NULL; i++) {
-        if (strcmp(file->path, API_PREFIX "openapi.json") == 0)
-            write_bytes(reply->text, file->data, file->size);
-    }
-}
-
-const struct api_route *web_openapi_route(void)
-{
-    static const struct api_route route = {
-        .method = HTTP_GET,
-        .path = "openapi.json",
-        .answer = answer_openapi,
-    };
-    return &route;
 }

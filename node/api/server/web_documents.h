@@ -8,11 +8,9 @@
 struct report_sources;
 
 struct web_documents;
-struct web_documents *web_documents_new(const struct report_sources *sources);
+// Adds the routes of all documents to the router.
+struct web_documents *web_documents_new(const struct report_sources *sources,
+                                        struct api_router *router);
 void web_documents_free(struct web_documents *documents);
-// A route for each document that has a path.
-const struct api_route *web_documents_routes(const struct web_documents *documents, size_t *count);
-// Serves node/api/openapi.json.
-const struct api_route *web_openapi_route(void);
 
 #endif

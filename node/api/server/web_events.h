@@ -15,8 +15,9 @@ struct web_events *web_events_new(struct node_dashboard *dashboard);
 void web_events_free(struct web_events *events);
 void web_events_serve(struct web_events *events, struct http_server *server);
 
-// The route of the streams.
-const struct api_route *web_events_route(const struct web_events *events);
+// The route of the streams, and its function, whose context is the events.
+extern const struct api_route web_events_route;
+api_answer web_events_answer;
 // Sends a new stream the events that its client missed. The stream is closed when its client loses
 // access.
 void web_events_stream_opened(struct web_events *events, uint64_t ticket);

@@ -1,16 +1,13 @@
 #include "node/api/server/web_login.h"
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_task.h"
-#include "node/api/routing/parameter.h"
+#include "node/api/actions/access_action.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_server.h"
 #include "node/base/memory.h"
 #include "node/io/net/lane.h"
-
-#define ROUTES_COUNT 5
 
 // Waiting and running. One at a time is hashed: each takes 50 to 100 ms and 64 MiB.
 #define PASSWORDS_MAX 4
@@ -18,7 +15,6 @@
 struct web_login {
     struct node_dashboard *dashboard;
     struct net_lane *passwords;
-    struct api_route routes[ROUTES_COUNT];
 };
 
 // A request that waits for its password job and then runs as a task.
@@ -27,32 +23,44 @@ struct waiting_login {
     struct node_dashboard *dashboard;
     bool is_secure;
     struct access_login attempt; // its job also serves the two other routes
-    char name[ACCESS_NAME_SIZE];
+    struct api_value name;       // of the account that is added or changed
     enum api_role role;
     struct access_session session;
-    const char *document; // the answer's; NULL: "session", with a cookie
+    const struct api_route *route;
 };
 
-static void begin(const char *document, struct now now, struct http_reply *reply,
-                  struct json_writer *writer)
-{
-    http_reply_keep_back(reply);
-    json_writer_init(writer, reply->text);
-    json_begin_object(writer, NULL);
-    json_write_text(writer, "document", document);
-    json_write_i64(writer, "now", wall_seconds(now.wall));
-}
-
-static void write_session(const struct api_identity *who, const char *csrf, struct now now,
-                          struct http_reply *reply)
+static void write_answer(const struct api_route *route, struct now now, const void *row,
+                         struct http_reply *reply)
 {
     struct json_writer writer;
-    begin("session", now, reply, &writer);
-    json_write_text(&writer, "role", api_role_text(who->role));
-    json_write_text(&writer, "name", who->name);
-    json_write_text(&writer, "token", who->token[0] != '\0' ? who->token : NULL);
-    json_write_text(&writer, "csrf", csrf);
+    http_reply_keep_back(reply);
+    json_writer_init(&writer, reply->text);
+    struct sink sink = api_answer_begin(route, now, &writer, NULL);
+    sink_put(&sink, row, route->schema->row_size);
     json_end_object(&writer);
+}
+
+struct session_row {
+    const char *role, *name, *token, *csrf;
+};
+
+static const struct column session_columns[] = {
+    COLUMN("role", session_row, role, TEXT, "Each role includes the rights of those before it.",
+           .words = "public viewer operator admin", .ref = "Role"),
+    COLUMN("name", session_row, name, TEXT,
+           "Name of the account; empty without a session or token."),
+    COLUMN("token", session_row, token, TEXT, "Id of the token that the request used; null: none.",
+           .null = IF_ZERO),
+    COLUMN("csrf", session_row, csrf, TEXT,
+           "Value for the header X-Shoal-Csrf; empty without a session."),
+};
+static const struct schema session_schema = SCHEMA(session_row, session_columns, .name = "Session");
+
+static void write_session(const struct api_route *route, const struct api_identity *who,
+                          const char *csrf, struct now now, struct http_reply *reply)
+{
+    struct session_row row = {api_role_text(who->role), who->name, who->token, csrf};
+    write_answer(route, now, &row, reply);
 }
 
 static void set_cookie(struct http_reply *reply, const char *id, int64_t age_s, bool is_secure)
@@ -66,16 +74,13 @@ static void fill_login(void *context, struct http_reply *reply)
 {
     const struct waiting_login *held = context;
     struct now now = net_loop_now(held->dashboard->loop);
-    struct json_writer writer;
     if (held->task.change.problem.status != 0) {
         api_problem_reply(&held->task.change.problem, reply);
-    } else if (held->document == NULL) {
+    } else if (held->route->schema == &session_schema) {
         set_cookie(reply, held->session.id, ACCESS_SESSION_MAX_S, held->is_secure);
-        write_session(&held->session.identity, held->session.csrf, now, reply);
+        write_session(held->route, &held->session.identity, held->session.csrf, now, reply);
     } else {
-        begin(held->document, now, reply, &writer);
-        json_write_text(&writer, "name", held->name);
-        json_end_object(&writer);
+        write_answer(held->route, now, &held->name, reply);
     }
 }
 
@@ -129,6 +134,7 @@ static struct waiting_login *held_new(const struct web_login *login, const struc
     struct waiting_login *held = access_task_new(sizeof(*held), &call->identity, call->now);
     held->task.caller = (struct access_caller){
         .answer = on_login_answer, .context = login->dashboard, .ticket = call->request->ticket};
+    held->route = call->route;
     held->dashboard = login->dashboard;
     held->is_secure = is_by_tls(call->request);
     return held;
@@ -158,24 +164,18 @@ static void hold(const struct web_login *login, struct waiting_login *held,
 static void answer_who(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct web_login *login = context;
-    write_session(&call->identity,
+    write_session(call->route, &call->identity,
                   access_session_csrf(login->dashboard->access, call->identity.session), call->now,
                   reply);
 }
 
-#define NAME_MEMBER                                                                                \
-    {                                                                                              \
-        {"name", API_NAME, 1, ACCESS_NAME_SIZE - 1, 0, NULL, "Name of the account."}, true         \
-    }
-#define PASSWORD_MEMBER(meaning)                                                                   \
-    {                                                                                              \
-        {"password", API_NAME, 1, PASSWORD_SIZE_MAX, 0, NULL, meaning}, true                       \
-    }
+#define PARAMETER_PASSWORD(text)                                                                   \
+    "password", API_NAME, .min = 1, .max = PASSWORD_SIZE_MAX, .meaning = (text), .is_required = true
 
-static const struct api_member enter_members[] = {
-    NAME_MEMBER,
-    PASSWORD_MEMBER("Password of the account."),
-    {{"code", API_NAME, 6, 6, 0, NULL, "One-time code, if the account uses them."}, false},
+static const struct api_parameter enter_parameters[] = {
+    {PARAMETER_ACCOUNT},
+    {PARAMETER_PASSWORD("Password of the account.")},
+    {"code", API_NAME, .min = 6, .max = 6, .meaning = "One-time code, if the account uses them."},
 };
 
 static bool check_enter(struct access_task *task)
@@ -195,23 +195,20 @@ static void begin_session(struct access_task *task)
 static void answer_enter(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct web_login *login = context;
-    struct api_value values[3];
+    const struct api_value *values = call->values;
     struct api_problem problem;
-    struct api_body body = {enter_members, 3, NULL};
     struct waiting_login *held = held_new(login, call);
     held->task.check = check_enter;
     held->task.saved = begin_session;
-    bool is_read = api_body_read(&body, call->body, values, &problem);
     struct access_attempt attempt = {values[0].text, values[1].text, values[2].text,
                                      call->identity.address};
-    if (is_read && access_login_begin(login->dashboard->access, &attempt, call->now, &held->attempt,
-                                      &problem)) {
+    if (access_login_begin(login->dashboard->access, &attempt, call->now, &held->attempt,
+                           &problem)) {
         held->task.who = access_login_identity(&held->attempt);
         hold(login, held, reply);
     } else {
         refuse(held, &problem, reply);
     }
-    sodium_memzero(values, sizeof(values));
 }
 
 static void answer_leave(void *context, const struct api_call *call, struct http_reply *reply)
@@ -220,16 +217,16 @@ static void answer_leave(void *context, const struct api_call *call, struct http
     struct access_change change = {.who = &call->identity, .now = call->now};
     struct api_identity nobody = {.role = API_PUBLIC};
     if (access_session_end(login->dashboard->access, &change))
-        write_session(&nobody, "", call->now, reply);
+        write_session(call->route, &nobody, "", call->now, reply);
     else
         api_problem_reply(&change.problem, reply);
     set_cookie(reply, "", 0, is_by_tls(call->request));
 }
 
-static const struct api_member add_members[] = {
-    NAME_MEMBER,
-    {{"role", API_WORD, 0, 0, 0, "viewer operator admin", "Role to give."}, true},
-    PASSWORD_MEMBER("Password, 10 to 128 bytes."),
+static const struct api_parameter add_parameters[] = {
+    {PARAMETER_ACCOUNT},
+    {PARAMETER_ROLE},
+    {PARAMETER_PASSWORD("Password, 10 to 128 bytes.")},
 };
 
 static bool check_add(struct access_task *task)
@@ -239,14 +236,15 @@ static bool check_add(struct access_task *task)
     if (hash[0] == '\0') // argon2id needs 64 MiB
         return api_problem_set(&task->change.problem, 503, NULL,
                                "Nothing was changed: out of memory.");
-    return access_account_add(held->dashboard->access, &task->change, held->name, held->role, hash);
+    return access_account_add(held->dashboard->access, &task->change, held->name.text, held->role,
+                              hash);
 }
 
 static bool begin_add(struct waiting_login *held, const struct api_value *values,
                       struct api_problem *problem)
 {
     const char *wrong = password_wrong(values[2].text);
-    snprintf(held->name, sizeof(held->name), "%.32s", values[0].text);
+    held->name = values[0];
     api_role_from_text(values[1].text, &held->role);
     snprintf(held->attempt.job.fresh, sizeof(held->attempt.job.fresh), "%.128s", values[2].text);
     return wrong == NULL || api_problem_set(problem, 400, "password",
@@ -255,88 +253,112 @@ static bool begin_add(struct waiting_login *held, const struct api_value *values
 
 static void answer_add(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    struct api_value values[3];
+    const struct api_value *values = call->values;
     struct api_problem problem;
-    struct api_body body = {add_members, 3, NULL};
     struct waiting_login *held = held_new(context, call);
     held->task.check = check_add;
-    held->document = "accounts/add";
-    if (api_body_read(&body, call->body, values, &problem) && begin_add(held, values, &problem))
+    if (begin_add(held, values, &problem))
         hold(context, held, reply);
     else
         refuse(held, &problem, reply);
-    sodium_memzero(values, sizeof(values));
 }
 
-static const struct api_parameter name_parameter = {
-    "name", API_NAME, 1, ACCESS_NAME_SIZE - 1, 0, NULL, "Name of the account."};
-static const struct api_member password_members[] = {
-    PASSWORD_MEMBER("New password, 10 to 128 bytes."),
-    {{"old", API_NAME, 1, PASSWORD_SIZE_MAX, 0, NULL,
-      "Current password; needed to change the own one."},
-     false},
+static const struct api_parameter password_parameters[] = {
+    {PARAMETER_ACCOUNT},
+    {PARAMETER_PASSWORD("New password, 10 to 128 bytes.")},
+    {"old", API_NAME, .min = 1, .max = PASSWORD_SIZE_MAX,
+     .meaning = "Current password; needed to change the own one."},
 };
 
 static bool check_password(struct access_task *task)
 {
     const struct waiting_login *held = (const struct waiting_login *)task;
-    return access_password_end(held->dashboard->access, &task->change, held->name,
+    return access_password_end(held->dashboard->access, &task->change, held->name.text,
                                &held->attempt.job);
 }
 
 static void answer_password(void *context, const struct api_call *call, struct http_reply *reply)
 {
     const struct web_login *login = context;
-    struct api_value values[2];
-    struct api_body body = {password_members, 2, NULL};
+    const struct api_value *values = call->values;
     struct waiting_login *held = held_new(login, call);
     struct access_change *change = &held->task.change;
     held->task.check = check_password;
-    held->document = "accounts/password";
-    snprintf(held->name, sizeof(held->name), "%.32s", call->values[0].text);
-    bool is_read = api_body_read(&body, call->body, values, &change->problem);
-    struct access_password_wish wish = {held->name, values[1].text, values[0].text};
-    if (is_read &&
-        access_password_begin(login->dashboard->access, change, &wish, &held->attempt.job))
+    held->name = values[0];
+    struct access_password_wish wish = {held->name.text, values[2].text, values[1].text};
+    if (access_password_begin(login->dashboard->access, change, &wish, &held->attempt.job))
         hold(login, held, reply);
     else
         refuse(held, &change->problem, reply);
-    sodium_memzero(values, sizeof(values));
 }
 
-struct web_login *web_login_new(struct node_dashboard *dashboard, struct web_server *web)
+static const struct login_route {
+    struct api_route route;
+    api_answer *answer;
+} routes[] = {
+    {.route = {.name = "session",
+               .path = "session",
+               .is_open = true,
+               .summary = "Account and role of the request.",
+               .schema = &session_schema},
+     .answer = answer_who},
+    {.route = {.name = "session",
+               .method = HTTP_POST,
+               .path = "session",
+               .is_open = true,
+               .id = "session_enter",
+               .summary = "Sign in and set the session cookie.",
+               .doc = "A 401 does not say which of name, password and code is wrong. After too "
+                      "many attempts the answer is 429 with Retry-After.",
+               API_PARAMETERS(enter_parameters),
+               .schema = &session_schema,
+               .problems = {401}},
+     .answer = answer_enter},
+    {.route = {.name = "session",
+               .method = HTTP_DELETE,
+               .path = "session",
+               .is_open = true,
+               .id = "session_leave",
+               .summary = "Sign out.",
+               .schema = &session_schema,
+               .problems = {401}},
+     .answer = answer_leave},
+    {.route = {.name = "accounts/add",
+               .method = HTTP_POST,
+               .path = "accounts",
+               .role = API_ADMIN,
+               .summary = "Add an account.",
+               .doc = "Names have 1 to 32 of the characters a-z 0-9 . _ - and begin with a letter "
+                      "or digit.",
+               API_PARAMETERS(add_parameters),
+               .schema = &access_name_schema,
+               .problems = {409}},
+     .answer = answer_add},
+    {.route = {.name = "accounts/password",
+               .method = HTTP_PUT,
+               .path = "accounts/{name}/password",
+               .role = API_VIEWER,
+               .summary = "Change a password: the own one, or any as admin.",
+               .doc = "All other sessions of the account end.",
+               API_PARAMETERS(password_parameters),
+               .schema = &access_name_schema,
+               .problems = {404}},
+     .answer = answer_password},
+};
+
+const struct api_route *web_login_route(size_t i)
 {
-    static const struct api_route routes[] = {
-        {.method = HTTP_GET, .path = "session", .answer = answer_who, .is_open = true},
-        {.method = HTTP_POST,
-         .path = "session",
-         .has_body = true,
-         .answer = answer_enter,
-         .is_open = true},
-        {.method = HTTP_DELETE, .path = "session", .answer = answer_leave, .is_open = true},
-        {.method = HTTP_POST,
-         .path = "accounts",
-         .role = API_ADMIN,
-         .has_body = true,
-         .answer = answer_add},
-        {.method = HTTP_PUT,
-         .path = "accounts/{name}/password",
-         .role = API_VIEWER,
-         .has_body = true,
-         .parameters = &name_parameter,
-         .parameters_count = 1,
-         .answer = answer_password},
-    };
+    return i < sizeof(routes) / sizeof(routes[0]) ? &routes[i].route : NULL;
+}
+
+struct web_login *web_login_new(struct node_dashboard *dashboard, struct api_router *router)
+{
     struct web_login *login = memory_new(1, sizeof(*login));
     login->dashboard = dashboard;
     login->passwords = net_lane_new(&(struct net_lane_options){
         .loop = dashboard->loop, .load_max = PASSWORDS_MAX, .is_low_priority = true});
-    _Static_assert(sizeof(routes) == sizeof(login->routes), "ROUTES_COUNT");
-    for (size_t i = 0; i < ROUTES_COUNT; i++) {
-        login->routes[i] = routes[i];
-        login->routes[i].context = login;
-    }
-    web_server_add(web, login->routes, ROUTES_COUNT);
+    for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++)
+        api_router_add(router, &routes[i].route, routes[i].answer, login);
     return login;
 }
 

@@ -4,12 +4,15 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_LOGIN_H
 #define SHOAL_NODE_API_SERVER_WEB_LOGIN_H
 
+#include "node/api/routing/route.h"
+
 struct node_dashboard;
 struct web_login;
-struct web_server;
 
-// Adds the routes to the server.
-struct web_login *web_login_new(struct node_dashboard *dashboard, struct web_server *web);
+api_route_list web_login_route;
+
+// Adds the routes to the router of the server.
+struct web_login *web_login_new(struct node_dashboard *dashboard, struct api_router *router);
 // Call it after freeing the server, which borrows the routes. NULL is allowed.
 void web_login_free(struct web_login *login);
 

@@ -150,45 +150,20 @@ static void answer_network(void *context, const struct api_call *call, struct ht
 }
 
 static const struct api_parameter client_parameters[] = {
-    {"address", API_NAME, 1, 160, 0, NULL, "Payout address on the chain of the pool."},
+    {"address", API_NAME, .min = 1, .max = 160,
+     .meaning = "Payout address on the chain of the pool."},
 };
 
-static const struct api_route forms[] = {
-    {.path = "client/{address}",
-     .parameters = client_parameters,
-     .parameters_count = 1,
-     .answer = answer_client},
-    {.path = "pool", .answer = answer_pool},
-    {.path = "network", .answer = answer_network},
-};
-#define ROUTES_COUNT (sizeof(forms) / sizeof(forms[0]))
+static const struct api_route client_route = {.path = "client/{address}",
+                                              API_PARAMETERS(client_parameters)};
+static const struct api_route pool_route = {.path = "pool"};
+static const struct api_route network_route = {.path = "network"};
 
-struct web_public_pool {
-    struct api_route routes[ROUTES_COUNT];
-    struct api_router *router;
-};
-
-struct web_public_pool *web_public_pool_new(struct report_sources *sources)
+struct api_router *web_public_pool_router_new(struct report_sources *sources)
 {
-    struct web_public_pool *pool = memory_new(1, sizeof(*pool));
-    for (size_t i = 0; i < ROUTES_COUNT; i++) {
-        pool->routes[i] = forms[i];
-        pool->routes[i].context = sources;
-    }
-    pool->router = api_router_new(WEB_PUBLIC_POOL_PREFIX);
-    api_router_add(pool->router, pool->routes, ROUTES_COUNT);
-    return pool;
-}
-
-void web_public_pool_free(struct web_public_pool *pool)
-{
-    if (pool == NULL)
-        return;
-    api_router_free(pool->router);
-    free(pool);
-}
-
-const struct api_router *web_public_pool_router(const struct web_public_pool *pool)
-{
-    return pool->router;
+    struct api_router *router = api_router_new(WEB_PUBLIC_POOL_PREFIX);
+    api_router_add(router, &client_route, answer_client, sources);
+    api_router_add(router, &pool_route, answer_pool, sources);
+    api_router_add(router, &network_route, answer_network, sources);
+    return router;
 }

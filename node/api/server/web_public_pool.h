@@ -10,10 +10,7 @@ struct report_sources;
 
 #define WEB_PUBLIC_POOL_PREFIX "/api/"
 
-struct web_public_pool;
-struct web_public_pool *web_public_pool_new(struct report_sources *sources);
-void web_public_pool_free(struct web_public_pool *pool); // NULL is allowed
-// Its routes, without the prefix.
-const struct api_router *web_public_pool_router(const struct web_public_pool *pool);
+// The sources are borrowed until the router is freed.
+struct api_router *web_public_pool_router_new(struct report_sources *sources);
 
 #endif

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/routing/openapi.h"
 #include "node/api/routing/rate.h"
 #include "node/base/memory.h"
 #include "node/api/server/dashboard.h"
@@ -9,6 +10,7 @@
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_files.h"
 #include "node/api/server/web_public_pool.h"
+#include "node/api/server/web_routes.h"
 #include "node/api/metrics/meter.h"
 #include "node/api/documents/report.h"
 #include "stratum/stratum.h"
@@ -23,9 +25,10 @@ struct web_server {
     struct web_documents *documents;
     struct web_events *events;
     struct web_files *files;
-    struct web_public_pool *public_pool;
+    struct api_router *public_pool;
     struct http_body *workers; // the last answer of /metrics/workers; NULL before the first
     struct mono_time workers_until;
+    struct http_body *openapi; // NULL before the first request
 };
 
 // Sets the defaults of an API reply. Browsers revalidate it each time and download it only if it
@@ -101,15 +104,26 @@ static void answer_api(struct web_server *web, const struct http_request *reques
                        struct http_reply *reply)
 {
     struct api_call call = {.request = request, .now = net_loop_now(web->dashboard->loop)};
-    const struct api_router *router = begins_with(request->path, API_PREFIX)
-                                          ? web->router
-                                          : web_public_pool_router(web->public_pool);
+    const struct api_router *router =
+        begins_with(request->path, API_PREFIX) ? web->router : web->public_pool;
     begin_api_reply(reply);
     snprintf(call.identity.address, sizeof(call.identity.address), "%s", request->address);
     if (api_router_find(router, &call, reply) && check_credentials(web, &call, reply) &&
         api_call_permitted(&call, role_min(web), reply) && api_call_read(&call, reply))
-        call.route->answer(call.route->context, &call, reply);
+        call.answer(call.context, &call, reply);
     api_call_clear(&call);
+}
+
+static void answer_openapi(void *context, const struct api_call *call, struct http_reply *reply)
+{
+    struct web_server *web = context;
+    (void)call;
+    if (web->openapi == NULL) {
+        openapi_write(web_route_get, reply->text);
+        web->openapi = http_body_new(reply->text->data, reply->text->size);
+        buffer_reset(reply->text);
+    }
+    reply->body = http_body_ref(web->openapi);
 }
 
 // Why miners are not served; NULL while they are.
@@ -294,18 +308,15 @@ static bool listen_at(struct web_server *web, char *error)
 struct web_server *web_server_new(struct node_dashboard *dashboard, char *error)
 {
     struct web_server *web = memory_new(1, sizeof(*web));
-    size_t count;
     web->dashboard = dashboard;
     web->router = api_router_new(API_PREFIX);
     web->rate = api_rate_new(dashboard->env);
     web->files = web_files_new();
-    web->public_pool = web_public_pool_new(dashboard->sources);
-    web->documents = web_documents_new(dashboard->sources);
+    web->public_pool = web_public_pool_router_new(dashboard->sources);
+    web->documents = web_documents_new(dashboard->sources, web->router);
     web->events = web_events_new(dashboard);
-    const struct api_route *routes = web_documents_routes(web->documents, &count);
-    api_router_add(web->router, routes, count);
-    api_router_add(web->router, web_events_route(web->events), 1);
-    api_router_add(web->router, web_openapi_route(), 1);
+    api_router_add(web->router, &web_events_route, web_events_answer, web->events);
+    api_router_add(web->router, &web_openapi_route, answer_openapi, web);
     if (!listen_at(web, error)) {
         web_server_free(web);
         return NULL;
@@ -331,17 +342,13 @@ void web_server_free(struct web_server *web)
     api_router_free(web->router);
     api_rate_free(web->rate);
     web_files_free(web->files);
-    web_public_pool_free(web->public_pool);
+    api_router_free(web->public_pool);
     http_body_unref(web->workers);
+    http_body_unref(web->openapi);
     free(web);
 }
 
-void web_server_add(struct web_server *web, const struct api_route *routes, size_t count)
+struct api_router *web_server_router(struct web_server *web)
 {
-    api_router_add(web->router, routes, count);
-}
-
-const struct api_route *web_server_route(const struct web_server *web, size_t i)
-{
-    return api_router_get(web->router, i);
+    return web->router;
 }

@@ -23,17 +23,13 @@ void web_server_free(struct web_server *web); // NULL is allowed
 // Uses another certificate for new connections of an HTTPS server.
 void web_server_renew(struct web_server *web, struct tls_identity *identity);
 
-// Adds routes, which the server borrows with their contexts until it is freed. Call it before the
-// loop runs.
-void web_server_add(struct web_server *web, const struct api_route *routes, size_t count);
+// For further routes. Add them before the loop runs.
+struct api_router *web_server_router(struct web_server *web);
 
 // Answers a request whose route has set is_held. ticket: call->request->ticket; nothing happens if
 // its client has disconnected, or if the server was replaced. Calls `fill` at once with an empty
 // reply.
 void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
                        void (*fill)(void *context, struct http_reply *reply), void *context);
-
-// The i-th route of the API; NULL past the end.
-const struct api_route *web_server_route(const struct web_server *web, size_t i);
 
 #endif

@@ -1,5 +1,5 @@
 // `shoal statement`: the work of each worker of an address, and its part of a sum.
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_table.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_table.h"
 #include "node/base/text/text.h"
 #include "node/base/text/units.h"
 

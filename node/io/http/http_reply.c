@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "node/base/json.h"
+#include "node/base/sink.h"
 #include "node/base/memory.h"
 
 #define TEXT_KEPT_MAX 65536 // memory that a text keeps for the next reply
@@ -119,6 +119,23 @@ const char *http_status_text(int status)
     return "Unknown";
 }
 
+struct problem_row {
+    const char *type, *title, *detail, *parameter;
+    int status;
+};
+
+static const struct column problem_columns[] = {
+    COLUMN("type", problem_row, type, TEXT,
+           "Always \"about:blank\": the status says which problem it is."),
+    COLUMN("title", problem_row, title, TEXT, "Name of the HTTP status."),
+    COLUMN("status", problem_row, status, INTEGER, "HTTP status."),
+    COLUMN("detail", problem_row, detail, TEXT, "The problem, with the value, and a valid one."),
+    COLUMN("parameter", problem_row, parameter, TEXT,
+           "Name of the wrong parameter; missing if there is none.", .omit = IF_UNSET),
+};
+const struct schema http_problem_schema = SCHEMA(problem_row, problem_columns, .name = "Problem",
+                                                 .doc = "Why a request failed (RFC 9457).");
+
 bool http_reply_fail(struct http_reply *reply, int status, const char *parameter,
                      const char *detail)
 {
@@ -129,12 +146,9 @@ bool http_reply_fail(struct http_reply *reply, int status, const char *parameter
     buffer_reset(reply->text);
     json_writer_init(&writer, reply->text);
     json_begin_object(&writer, NULL);
-    json_write_text(&writer, "type", "about:blank");
-    json_write_text(&writer, "title", http_status_text(status));
-    json_write_i64(&writer, "status", status);
-    json_write_text(&writer, "detail", detail);
-    if (parameter != NULL)
-        json_write_text(&writer, "parameter", parameter);
+    struct sink sink = sink_make(&sink_json, &writer, &http_problem_schema, NULL);
+    struct problem_row row = {"about:blank", http_status_text(status), detail, parameter, status};
+    SINK_PUT(&sink, &row);
     json_end_object(&writer);
     return false;
 }

@@ -55,6 +55,7 @@ void http_reply_init(struct http_reply *reply, struct buffer *text);
 // parameter; `detail` names the fault and the valid values. Always returns false.
 bool http_reply_fail(struct http_reply *reply, int status, const char *parameter,
                      const char *detail);
+extern const struct schema http_problem_schema;
 // For a reply that contains a secret: it is not cached and has no ETag.
 void http_reply_keep_back(struct http_reply *reply);
 // Turns reply->text into reply->body if there is no body yet.

@@ -334,18 +334,3 @@ void upgrade_begin(struct node_upgrade *upgrade)
     sharechain_keep_root(core->sharechain, true);
     begin_step(attempt, STEP_HOLD, LOAD_MS);
 }
-
-void upgrade_report(const struct node_upgrade *upgrade, struct json_writer *writer)
-{
-    static const char *const states[] = {[UPGRADE_NONE] = "none",
-                                         [UPGRADE_LOADING] = "loading",
-                                         [UPGRADE_FAILED] = "failed",
-                                         [UPGRADE_DONE] = "done"};
-    json_begin_object(writer, "upgrade");
-    json_write_text(writer, "state", states[upgrade->state]);
-    json_write_text(writer, "problem", upgrade->problem[0] == '\0' ? NULL : upgrade->problem);
-    json_write_text(writer, "before", upgrade->before[0] == '\0' ? NULL : upgrade->before);
-    json_write_i64(writer, "silence_ms", upgrade->silence_ms);
-    json_write_i64(writer, "process", getpid());
-    json_end_object(writer);
-}

@@ -16,7 +16,6 @@
 #ifndef SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 #define SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 
-#include "node/base/json.h"
 #include "node/base/limits.h"
 #include "node/base/time.h"
 
@@ -64,7 +63,5 @@ void upgrade_begin(struct node_upgrade *upgrade);
 void upgrade_outdate(struct node_upgrade *upgrade);
 // Ends an attempt: the node stops.
 void upgrade_close(struct node_upgrade *upgrade);
-// Writes the member `upgrade`.
-void upgrade_report(const struct node_upgrade *upgrade, struct json_writer *writer);
 
 #endif

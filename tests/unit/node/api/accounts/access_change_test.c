@@ -154,6 +154,17 @@ static void last_admin_is_removed_on_the_machine_only(void **state)
         access_account_remove(fixture->access, access_fixture_as(fixture, &fixture->local), "a")));
 }
 
+static void write_lists(const struct access_fixture *fixture, struct buffer *out)
+{
+    const struct access_list list = {fixture->access, fixture->now};
+    struct json_writer writer;
+    json_writer_init(&writer, out);
+    struct sink accounts = sink_make(&sink_json, &writer, &access_accounts_schema, NULL);
+    struct sink tokens = sink_make(&sink_json, &writer, &access_tokens_schema, NULL);
+    SINK_PUT(&accounts, &list);
+    SINK_PUT(&tokens, &list);
+}
+
 static void everything_is_read_back_after_a_restart(void **state)
 {
     struct access_fixture *fixture = *state;
@@ -162,7 +173,6 @@ static void everything_is_read_back_after_a_restart(void **state)
     uint8_t secret[TOTP_SECRET_SIZE];
     struct stat status;
     struct buffer before, after;
-    struct json_writer writer;
     access_fixture_add(fixture, "alice", API_ADMIN);
     access_fixture_add(fixture, "bob", API_VIEWER);
     assert_true(access_fixture_save(
@@ -182,13 +192,9 @@ static void everything_is_read_back_after_a_restart(void **state)
     assert_int_equal(status.st_mode & 0777, 0600);
     buffer_init(&before, 65536);
     buffer_init(&after, 65536);
-    json_writer_init(&writer, &before);
-    access_write_accounts(fixture->access, &writer);
-    access_write_tokens(fixture->access, fixture->now, &writer);
+    write_lists(fixture, &before);
     access_fixture_reopen(fixture);
-    json_writer_init(&writer, &after);
-    access_write_accounts(fixture->access, &writer);
-    access_write_tokens(fixture->access, fixture->now, &writer);
+    write_lists(fixture, &after);
     assert_int_equal(before.size, after.size);
     assert_memory_equal(before.data, after.data, before.size);
     write_u8(&after, '\0');

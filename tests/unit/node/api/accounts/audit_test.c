@@ -78,7 +78,8 @@ static const char *list(struct fixture *fixture, uint64_t from, uint64_t limit)
     buffer_reset(&fixture->text);
     json_writer_init(&writer, &fixture->text);
     json_begin_object(&writer, NULL);
-    audit_list(fixture->audit, from, limit, &writer);
+    struct sink sink = sink_make(&sink_json, &writer, &audit_schema, NULL);
+    audit_list(fixture->audit, from, limit, &sink);
     json_end_object(&writer);
     write_u8(&fixture->text, '\0');
     return (const char *)fixture->text.data;

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "tests/support/idle_node.h"
+#include "node/api/documents/report_table.h"
 
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {

@@ -2,6 +2,7 @@
 #ifndef SHOAL_TESTS_UNIT_NODE_API_DOCUMENTS_REPORT_ASK_H
 #define SHOAL_TESTS_UNIT_NODE_API_DOCUMENTS_REPORT_ASK_H
 
+#include "node/api/documents/report_table.h"
 #include "node/base/json.h"
 #include "node/base/u256.h"
 #include "node/api/documents/report.h"

@@ -1,5 +1,5 @@
 // What a node tells: documents are held against the share-chain that they are made from.
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_table.h"
 #include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>

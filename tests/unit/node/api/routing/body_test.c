@@ -7,10 +7,10 @@
 #include <string.h>
 #include <cmocka.h>
 
-static const struct api_member members[] = {
-    {{"address", API_NAME, 1, 20, 0, NULL, "Whom."}, true},
-    {{"seconds", API_NUMBER, 60, 3600, 600, NULL, "How long."}, false},
-    {{"level", API_WORD, 0, 0, 0, "low high", "How much."}, false},
+static const struct api_parameter members[] = {
+    {"address", API_NAME, .min = 1, .max = 20, .meaning = "Whom.", .is_required = true},
+    {"seconds", API_NUMBER, .min = 60, .max = 3600, .number = 600, .meaning = "How long."},
+    {"level", API_WORD, .words = "low high", .meaning = "How much."},
 };
 
 struct outcome {
@@ -72,7 +72,7 @@ static void number_may_come_as_text(void **state)
     assert_int_equal(outcome.values[1].number, 61);
 }
 
-static void wrong_members_are_refused_by_name(void **state)
+static void wrong_parameters_are_refused_by_name(void **state)
 {
     (void)state;
     assert_refused("{}", "address");
@@ -94,7 +94,7 @@ static void wrong_members_are_refused_by_name(void **state)
     assert_refused("{\"address\":\"a\",\"Address\":\"a\"}", NULL);
 }
 
-static void object_that_is_none_has_no_members(void **state)
+static void object_that_is_none_has_no_parameters(void **state)
 {
     (void)state;
     const struct api_body body = {members, 3, NULL}, empty = {NULL, 0, NULL};
@@ -111,8 +111,8 @@ int main(void)
         cmocka_unit_test(members_are_read_in_the_order_of_the_rows),
         cmocka_unit_test(what_is_not_given_has_its_default),
         cmocka_unit_test(number_may_come_as_text),
-        cmocka_unit_test(wrong_members_are_refused_by_name),
-        cmocka_unit_test(object_that_is_none_has_no_members),
+        cmocka_unit_test(wrong_parameters_are_refused_by_name),
+        cmocka_unit_test(object_that_is_none_has_no_parameters),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -9,11 +9,11 @@
 #include <cmocka.h>
 
 static const struct api_parameter table[] = {
-    {"limit", API_NUMBER, 1, 500, 50, NULL, "How many."},
-    {"id", API_HASH, 0, 0, 0, NULL, "Of a block."},
-    {"period", API_WORD, 0, 0, 0, "hour day week", "How long."},
-    {"label", API_NAME, 2, 10, 0, NULL, "For people."},
-    {"any", API_NUMBER, 0, UINT64_MAX, 7, NULL, "Any number."},
+    {"limit", API_NUMBER, .min = 1, .max = 500, .number = 50, .meaning = "How many."},
+    {"id", API_HASH, .meaning = "Of a block."},
+    {"period", API_WORD, .words = "hour day week", .meaning = "How long."},
+    {"label", API_NAME, .min = 2, .max = 10, .meaning = "For people."},
+    {"any", API_NUMBER, .max = UINT64_MAX, .number = 7, .meaning = "Any number."},
 };
 
 static const struct api_parameter *row(const char *name)
@@ -110,7 +110,8 @@ static void names_are_short_plain_text(void **state)
 static void text_of_one_length_is_said_to_be_so(void **state)
 {
     (void)state;
-    static const struct api_parameter id = {"id", API_NAME, 16, 16, 0, NULL, "Of a token."};
+    static const struct api_parameter id = {"id", API_NAME, .min = 16, .max = 16,
+                                            .meaning = "Of a token."};
     struct api_value value;
     char detail[API_DETAIL_SIZE] = "";
     assert_false(api_parameter_read(&id, "99", 2, &value, detail));

@@ -16,58 +16,41 @@ static void answer_nothing(void *context, const struct api_call *call, struct ht
 }
 
 static const struct api_parameter page_parameters[] = {
-    {"limit", API_NUMBER, 1, 500, 50, NULL, "How many."},
-    {"period", API_WORD, 0, 0, 0, "day week all", "How long."},
+    {"limit", API_NUMBER, .min = 1, .max = 500, .number = 50, .meaning = "How many."},
+    {"period", API_WORD, .words = "day week all", .meaning = "How long."},
 };
 static const struct api_parameter id_parameters[] = {
-    {"id", API_HASH, 0, 0, 0, NULL, "Which."},
-    {"depth", API_NUMBER, 0, 9, 3, NULL, "How deep."},
+    {"id", API_HASH, .meaning = "Which."},
+    {"depth", API_NUMBER, .max = 9, .number = 3, .meaning = "How deep."},
 };
 static const struct api_parameter name_parameters[] = {
-    {"name", API_NAME, 1, 11, 0, NULL, "Which."},
+    {"name", API_NAME, .min = 1, .max = 11, .meaning = "Which."},
+};
+static const struct api_parameter body_parameters[] = {
+    {"name", API_NAME, .min = 1, .max = 11, .meaning = "Which."},
+    {"a", API_NUMBER, .max = 9, .meaning = "Any."},
 };
 
 static const struct api_route routes[] = {
-    {.method = HTTP_GET,
-     .path = "links",
-     .parameters = page_parameters,
-     .parameters_count = 2,
-     .answer = answer_nothing},
-    {.method = HTTP_GET,
-     .path = "links/{id}",
-     .parameters = id_parameters,
-     .parameters_count = 2,
-     .answer = answer_nothing},
-    {.method = HTTP_GET, .path = "links/newest", .answer = answer_nothing},
+    {.method = HTTP_GET, .path = "links", .parameters = page_parameters, .parameters_count = 2},
+    {.method = HTTP_GET, .path = "links/{id}", .parameters = id_parameters, .parameters_count = 2},
+    {.method = HTTP_GET, .path = "links/newest"},
     {.method = HTTP_GET,
      .path = "teams/{name}",
      .parameters = name_parameters,
-     .parameters_count = 1,
-     .answer = answer_nothing},
-    {.method = HTTP_POST,
-     .path = "accounts",
-     .role = API_ADMIN,
-     .has_body = true,
-     .answer = answer_nothing},
-    {.method = HTTP_GET, .path = "accounts", .role = API_ADMIN, .answer = answer_nothing},
+     .parameters_count = 1},
+    {.method = HTTP_POST, .path = "accounts", .role = API_ADMIN, API_PARAMETERS(body_parameters)},
+    {.method = HTTP_GET, .path = "accounts", .role = API_ADMIN},
     {.method = HTTP_PUT,
      .path = "accounts/{name}/password",
      .role = API_VIEWER,
-     .has_body = true,
-     .parameters = name_parameters,
-     .parameters_count = 1,
-     .answer = answer_nothing},
+     API_PARAMETERS(body_parameters)},
     {.method = HTTP_DELETE,
      .path = "accounts/{name}",
      .role = API_ADMIN,
      .parameters = name_parameters,
-     .parameters_count = 1,
-     .answer = answer_nothing},
-    {.method = HTTP_POST,
-     .path = "session",
-     .has_body = true,
-     .is_open = true,
-     .answer = answer_nothing},
+     .parameters_count = 1},
+    {.method = HTTP_POST, .path = "session", API_PARAMETERS(body_parameters), .is_open = true},
 };
 
 struct fixture {
@@ -82,7 +65,8 @@ static void set_up(struct fixture *fixture)
 {
     memset(fixture, 0, sizeof(*fixture));
     fixture->router = api_router_new("");
-    api_router_add(fixture->router, routes, sizeof(routes) / sizeof(routes[0]));
+    for (size_t i = 0; i < sizeof(routes) / sizeof(routes[0]); i++)
+        api_router_add(fixture->router, &routes[i], answer_nothing, NULL);
     buffer_init(&fixture->body, sizeof(fixture->text) - 1);
     fixture->reply = (struct http_reply){.status = 200, .text = &fixture->body};
 }

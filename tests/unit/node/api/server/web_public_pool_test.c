@@ -20,7 +20,7 @@ struct answer {
 
 static void get(struct node_fixture *fixture, const char *path, struct answer *answer)
 {
-    struct web_public_pool *pool = web_public_pool_new(idle_node_sources(&fixture->node));
+    struct api_router *pool = web_public_pool_router_new(idle_node_sources(&fixture->node));
     char whole_path[160];
     struct http_request request = {.method = HTTP_GET, .path = whole_path, .query = ""};
     struct api_call call = {.request = &request, .now = net_loop_now(fixture->node.loop)};
@@ -28,11 +28,10 @@ static void get(struct node_fixture *fixture, const char *path, struct answer *a
     buffer_init(&answer->text, 1u << 20);
     answer->reply = (struct http_reply){.status = 200, .text = &answer->text};
     assert_non_null(pool);
-    if (api_router_find(web_public_pool_router(pool), &call, &answer->reply) &&
-        api_call_read(&call, &answer->reply))
-        call.route->answer(call.route->context, &call, &answer->reply);
+    if (api_router_find(pool, &call, &answer->reply) && api_call_read(&call, &answer->reply))
+        call.answer(call.context, &call, &answer->reply);
     api_call_clear(&call);
-    web_public_pool_free(pool);
+    api_router_free(pool);
     answer->json = json_parse((const char *)answer->text.data, answer->text.size, 1000);
     assert_non_null(answer->json);
     answer->root = json_root(answer->json);

@@ -1,0 +1,29 @@
+// The list of all documents, and the functions that write one for the HTTP API or the control
+// socket.
+#ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_TABLE_H
+#define SHOAL_NODE_API_DOCUMENTS_REPORT_TABLE_H
+
+#include "node/api/documents/report.h"
+
+// The i-th document; NULL past the end.
+const struct report_document *report_get(size_t i);
+// The document of this name; NULL if there is none.
+const struct report_document *report_find(const char *name);
+api_route_list report_route;
+
+// Writes the document into the empty buffer `out`. On failure returns false with the reason in
+// call->status and call->detail, and leaves `out` empty.
+bool report_write(const struct report_sources *sources, struct report_call *call,
+                  struct buffer *out);
+// How long the document may be cached now. Documents about the payout window are cached longer the
+// longer the window is.
+int64_t report_life_ms(const struct report_sources *sources,
+                       const struct report_document *document);
+
+// Answers a JSON request of the control socket, such as {"command":"blocks","from":7}: the name of
+// a document and its parameters, with the rights of an admin. Writes the document without a
+// newline, or {"error":"a sentence"}.
+void report_answer(const struct report_sources *sources, const void *request, size_t size,
+                   struct buffer *out);
+
+#endif

@@ -1,0 +1,33 @@
+#include "node/api/server/web_routes.h"
+
+#include "node/api/actions/access_action.h"
+#include "node/api/actions/operate.h"
+#include "node/api/documents/report_table.h"
+#include "node/api/server/web_events.h"
+#include "node/api/server/web_login.h"
+
+const struct api_route web_openapi_route = {
+    .name = "openapi",
+    .path = "openapi.json",
+    .summary = "This description.",
+    .answer_doc = "This description.",
+};
+
+static const struct api_route *single_route(size_t i)
+{
+    return i == 0 ? &web_events_route : i == 1 ? &web_openapi_route : NULL;
+}
+
+const struct api_route *web_route_get(size_t i)
+{
+    static api_route_list *const tables[] = {report_route, single_route, web_login_route,
+                                             access_action_route, operate_route};
+    for (size_t table = 0; table < sizeof(tables) / sizeof(tables[0]); table++) {
+        const struct api_route *route;
+        for (size_t row = 0; (route = tables[table](row)) != NULL; row++) {
+            if (route->path != NULL && i-- == 0)
+                return route;
+        }
+    }
+    return NULL;
+}
