@@ -1,5 +1,5 @@
 // Types that the dashboard's modules share, for the type checker of tests/lint/run. Those of the
-// API's documents are made from node/api/openapi.json, so that pages read only what it describes.
+// API's documents are made from build/openapi.json, so that pages read only what it describes.
 import type { components } from 'api';
 
 /** The documents of all pages by the names that the pages give them. */

@@ -1,4 +1,4 @@
-"""The reference of the HTTP API as Markdown, generated from node/api/openapi.json."""
+"""The reference of the HTTP API as Markdown, generated from build/openapi.json."""
 
 import json
 import pathlib
@@ -6,7 +6,7 @@ import textwrap
 from collections.abc import Iterator
 from typing import Any
 
-OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "node/api/openapi.json"
+OPENAPI = pathlib.Path(__file__).resolve().parents[2] / "build/openapi.json"
 COLUMNS = 120
 WORDS = {"string": "text", "boolean": "true or false"}
 # The page itself explains these.

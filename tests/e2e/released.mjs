@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Devchain } from './lib/daemons.mjs';
 import { httpAnswer } from './lib/http.mjs';
-import { TOP, freePort } from './lib/processes.mjs';
+import { BIN, TOP, freePort } from './lib/processes.mjs';
 import { copyOfData, lostMembers, lostNames, publicNames } from './lib/released.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
 import { check, checkReached, part, script } from './lib/checks.mjs';
 
 const RELEASES = join(TOP, 'tests/released');
-const OPENAPI = join(TOP, 'node/api/openapi.json');
+const OPENAPI = join(BIN, '../openapi.json');
 
 /** @param {string} path @returns {any} */
 function readJson(path) {

@@ -20,7 +20,7 @@ from tree import Tree
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CACHE = "build/lint"
 MODULES = "tests/lint/node_modules/.bin"
-API = "node/api/openapi.json"
+API = "build/openapi.json"
 SETTINGS = [
     "tests/lint/linters.py",
     "tests/lint/eslint.config.mjs",
@@ -28,7 +28,6 @@ SETTINGS = [
     "node/web/d3.d.ts",
     "node/web/tsconfig.json",
     "node/web/types.d.ts",
-    API,
 ]
 SHEBANG = re.compile(r"#!.*\b(sh|bash|python3)\n")
 LANGUAGES = {"js": "js", "mjs": "js", "sh": "sh", "bash": "sh", "python3": "py", "py": "py"}
@@ -143,7 +142,12 @@ def failures(name: str, repository: Tree) -> list[str]:
         if language_of(path, text) == linter.language
     ]
     read = [path for path in [*SETTINGS, *paths] if path in repository.texts]
-    mark = mark_of(name, [text for path in read for text in (path, repository.texts[path])])
+    texts = [text for path in read for text in (path, repository.texts[path])]
+    if name == "typescript":
+        if not (ROOT / API).exists():
+            return [f"{API} is missing: run `cmake --build build --target openapi`"]
+        texts.append((ROOT / API).read_text(encoding="utf-8"))
+    mark = mark_of(name, texts)
     if mark.exists():
         return []
     found = list(run(linter, paths))

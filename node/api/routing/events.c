@@ -137,7 +137,8 @@ const struct schema api_event_head_schema = SCHEMA(event_head, head_columns);
 
 const struct schema api_event_missed_schema = {
     .name = "Event_missed",
-    .doc = "Some events after the number that the client gave are no longer available."};
+    .doc = "Some events after the number that the client gave are no longer available. `number` is "
+           "that number."};
 
 static void begin_event(struct json_writer *writer, const char *kind, const struct event_head *head)
 {

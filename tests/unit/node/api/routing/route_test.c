@@ -330,7 +330,7 @@ static void bodies_are_json_objects_sent_as_such(void **state)
         int status = ask(&fixture, &request);
         if (status != cases[i].status)
             fail_msg("case %zu gives %d, not %d", i, status, cases[i].status);
-        assert_int_equal(json_is_object(fixture.call.body), status == 200);
+        assert_int_equal(fixture.call.values[1].is_given, i == 0);
     }
     struct http_request unwanted = {.method = HTTP_GET,
                                     .path = "links",
