@@ -88,8 +88,9 @@ static void ban(struct operation *operation, struct sink *answer)
     bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
     store_flush(operate->core->store);
     struct ban_row row = {.address = operation->values[BAN_ADDRESS].text, .until = until_s};
-    row.closed_count = is_for_miners ? stratum_ban(operate->mining->miners.stratum, &address, ms, now)
-                                     : network_ban(network_of(operation), &address, ms, now);
+    row.closed_count = is_for_miners
+                           ? stratum_ban(operate->mining->miners.stratum, &address, ms, now)
+                           : network_ban(network_of(operation), &address, ms, now);
     SINK_PUT(answer, &row);
 }
 
