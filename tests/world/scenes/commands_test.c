@@ -149,7 +149,8 @@ WORLD_TEST(refused_user_name_is_explained_to_the_miner_and_the_operator)
 WORLD_TEST(hostile_name_puts_no_control_character_into_a_table)
 {
     // A bidirectional override, a zero-width space, a control character and invalid UTF-8
-    static const char *const hostile[] = {"\xe2\x80\xae", "\xe2\x80\x8b", "\xc2\x9b", "\xff"};
+    static const char override[] = {'\xe2', '\x80', '\xae', '\0'};
+    static const char *const hostile[] = {override, "\xe2\x80\x8b", "\xc2\x9b", "\xff"};
     struct scene scene = scene_begin(world);
     sign_in(scene.node, world_text(world, "%s.%sgnorw%s%s31m%s", rig_address(scene.rig), hostile[0],
                                    hostile[1], hostile[2], hostile[3]));

@@ -4,8 +4,12 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 
-#define assert_metric(client, series, value)                                                       \
-    assert_int_equal((int64_t)client_metric(client, series), value)
+static void assert_metric(struct client *client, const char *series, int64_t wanted)
+{
+    double value = client_metric(client, series);
+    if (value != (double)wanted)
+        fail_msg("%s is %g instead of %lld", series, value, (long long)wanted);
+}
 
 // The sum of all series that begin with this text.
 static int64_t sum_of(struct client *client, const char *path, const char *begin)
