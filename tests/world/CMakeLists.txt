@@ -15,11 +15,11 @@ foreach(scene IN LISTS scenes)
   get_filename_component(name ${scene} NAME)
   string(REPLACE _test.c "" name ${name})
   add_test(NAME world_${name} COMMAND world_test ${name})
-  set_tests_properties(world_${name} PROPERTIES TIMEOUT 600 LABELS unit)
+  set_tests_properties(world_${name} PROPERTIES TIMEOUT 300 LABELS unit)
 endforeach()
 
 add_test(NAME world_repeats COMMAND sh -c [[
   run() { WORLD_LOG=1 "$0" world 'two_nodes*' 2>&1 >/dev/null; }
   first=$(run) && test "$first" = "$(run)" && test "$first" != "$(export WORLD_SEED=0; run)"
   ]] $<TARGET_FILE:world_test>)
-set_tests_properties(world_repeats PROPERTIES TIMEOUT 600 LABELS unit)
+set_tests_properties(world_repeats PROPERTIES TIMEOUT 300 LABELS unit)

@@ -74,6 +74,7 @@ static void report_failure(void)
 static void on_abort(int number)
 {
     (void)number;
+    alarm(10); // the report can block if the heap is damaged
     if (the_world != NULL)
         report_failure(); // NOLINT(bugprone-signal-handler): abort() is synchronous
 }
