@@ -50,8 +50,10 @@ static struct command_output run(struct shoal *shoal, const char *format, va_lis
     assert_in_range(vsnprintf(line, sizeof(line), format, arguments), 1, sizeof(line) - 1);
     while (rest != NULL && rest[0] != '<' && count < WORDS_MAX - 2)
         words[count++] = strsep(&rest, " ");
-    words[count++] = "--data";
-    words[count++] = shoal_data(shoal);
+    if (strcmp(words[0], "pool") != 0) { // which has no data directory
+        words[count++] = "--data";
+        words[count++] = shoal_data(shoal);
+    }
     const struct command *command = command_find(command_table, words[0]);
     assert_non_null(command);
 

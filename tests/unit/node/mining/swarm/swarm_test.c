@@ -1,5 +1,5 @@
 // A node without peers: configuration errors, when mining may start, stored data, and its seed
-// address. tests/e2e/cluster.mjs tests connected nodes.
+// address. tests/world/scenes/cluster_test.c tests connected nodes.
 #include "node/mining/swarm/swarm.h"
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,0 +1,285 @@
+// Peers that misbehave. Strangers get no answer, members are banned with a reason in the log, and
+// the honest nodes go on. tests/unit/dht has the many ways to attack the network alone.
+#include <stdlib.h>
+#include <string.h>
+#include "dht/gossip/peer_message.h"
+#include "dht/transport/transport.h"
+#include "node/base/memory.h"
+#include "node/io/net/tcp.h"
+#include "node/mining/swarm/identity_file.h"
+#include "tests/world/scenes/cluster.h"
+
+#define VICTIM         1
+#define SHARE_NONCE_AT 77 // after the version, at the end of the header
+#define PIECE_SIZE     65536
+
+struct intruder {
+    struct world *world;
+    struct net_loop *loop;
+    struct net_connection *connection; // NULL after its end
+    struct membership membership;
+    struct identity identity;
+    struct transport *transport; // NULL: it sends raw bytes
+    size_t bytes_received;
+    bool is_forger;
+    bool was_told_banned;
+};
+
+static void flush(struct intruder *intruder)
+{
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    while (transport_has_output(intruder->transport))
+        transport_pull(intruder->transport, &out, PIECE_SIZE, net_loop_now(intruder->loop));
+    if (intruder->connection != NULL)
+        net_connection_write(intruder->connection, out.data, out.size);
+    buffer_clear(&out);
+}
+
+static void say(struct intruder *intruder, const struct peer_message *message)
+{
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    peer_message_encode(message, &out);
+    transport_send(intruder->transport, TRANSPORT_LANE_URGENT, (uint8_t)message->type, out.data,
+                   out.size);
+    buffer_clear(&out);
+}
+
+// Returns each share with another nonce, and therefore without work.
+static void forge(struct intruder *intruder, const struct peer_message *heard)
+{
+    if (heard->type == PEER_HAVE)
+        say(intruder, &(struct peer_message){.type = PEER_WANT, .ids = heard->ids});
+    if (heard->type != PEER_SHARE && heard->type != PEER_LINK)
+        return;
+    uint8_t *share = memory_copy(heard->share.data, heard->share.size);
+    share[SHARE_NONCE_AT + 3] ^= 0x80;
+    say(intruder, &(struct peer_message){.type = PEER_SHARE, .share = {share, heard->share.size}});
+    free(share);
+}
+
+static void on_message(void *context, uint8_t type, const uint8_t *data, size_t size,
+                       struct now now)
+{
+    (void)now;
+    struct intruder *intruder = context;
+    struct peer_message heard;
+    if (!peer_message_decode(type, data, size, &heard))
+        return;
+    if (heard.type == PEER_BYE)
+        intruder->was_told_banned = heard.bye == PEER_BYE_BANNED;
+    else if (intruder->is_forger)
+        forge(intruder, &heard);
+}
+
+static void on_opened(void *context, const struct node_record *record, struct now now)
+{
+    (void)context;
+    (void)record;
+    (void)now;
+}
+
+static bool on_announced(void *context, const struct transport_announcement *announcement)
+{
+    (void)context;
+    (void)announcement;
+    return true;
+}
+
+static void on_transport_closed(void *context, enum transport_close reason, struct now now)
+{
+    (void)context;
+    (void)reason;
+    (void)now;
+}
+
+static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
+                        size_t size)
+{
+    (void)connection;
+    struct intruder *intruder = context;
+    intruder->bytes_received += size;
+    if (intruder->transport == NULL)
+        return;
+    transport_receive(intruder->transport, data, size, net_loop_now(intruder->loop));
+    flush(intruder);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)connection;
+    (void)reason;
+    ((struct intruder *)context)->connection = NULL;
+}
+
+static void intruder_free(void *context)
+{
+    struct intruder *intruder = context;
+    net_loop_free(intruder->loop);
+    if (intruder->transport != NULL)
+        transport_free(intruder->transport);
+    free(intruder);
+}
+
+// Connected, and has sent nothing yet.
+static struct intruder *intruder_new(struct shoal *victim, const char *host)
+{
+    static const struct net_connection_events events = {.received = on_received,
+                                                        .closed = on_closed};
+    const struct net_connect_options options = {
+        .host = host_ip(shoal_host(victim)), .port = SHOAL_PEER_PORT, .send_bytes_max = 1 << 24};
+    struct world *world = shoal_world(victim);
+    struct intruder *intruder = memory_new(1, sizeof(*intruder));
+    intruder->world = world;
+    intruder->loop = host_loop(world_host(world, host));
+    intruder->membership = (struct membership){.pool_id = shoal_pool(victim)->id,
+                                               .puzzle_bits = IDENTITY_PUZZLE_BITS_TEST};
+    intruder->connection = net_connect(intruder->loop, &options, &events, intruder);
+    world_at_end(world, intruder_free, intruder);
+    world_advance(world, 2 * WORLD_DELAY);
+    return intruder;
+}
+
+// Tries the handshake with a new identity and its membership, and says hello.
+static void greet(struct intruder *intruder, struct shoal *victim)
+{
+    static const struct transport_events events = {on_opened, on_message, on_announced,
+                                                   on_transport_closed};
+    const struct env *env = world_env(intruder->world);
+    struct now now = net_loop_now(intruder->loop);
+    char error[IDENTITY_FILE_ERROR_SIZE];
+    struct identity of_victim;
+    struct node_record record;
+    struct buffer encoded;
+    assert_int_equal(
+        identity_file_read(shoal_data(victim), IDENTITY_PUZZLE_BITS_TEST, &of_victim, error),
+        IDENTITY_FILE_READ);
+    identity_begin(&intruder->identity, env);
+    assert_true(identity_search(&intruder->identity, IDENTITY_PUZZLE_BITS_TEST, 1 << 20));
+    record_init(&record, &intruder->identity, &intruder->membership, 1, now.wall);
+    record_sign(&record, &intruder->identity);
+    buffer_init(&encoded, RECORD_SIZE_MAX);
+    record_encode(&record, &encoded);
+    const struct transport_config config = {.env = env,
+                                            .membership = &intruder->membership,
+                                            .identity = &intruder->identity,
+                                            .peer = &of_victim.transport_key,
+                                            .record = encoded.data,
+                                            .record_size = encoded.size,
+                                            .events = &events,
+                                            .context = intruder};
+    intruder->transport = transport_new(&config, now);
+    buffer_clear(&encoded);
+    say(intruder, &(struct peer_message){.type = PEER_HELLO, .version = PEER_VERSION});
+    flush(intruder);
+    world_advance(intruder->world, SECOND);
+}
+
+static struct intruder *member_new(struct cluster *cluster)
+{
+    struct intruder *intruder = intruder_new(cluster->nodes[VICTIM], "intruder");
+    greet(intruder, cluster->nodes[VICTIM]);
+    assert_int_equal(node_peers(cluster->nodes[VICTIM]), cluster->count);
+    return intruder;
+}
+
+static void assert_shares_reach_all(struct cluster *cluster)
+{
+    const char *link = rig_submit(cluster->rigs[0], SHARE_LINK);
+    world_advance(cluster->scene.world, SECOND);
+    for (size_t i = 0; i < cluster->count; i++)
+        assert_true(node_credits(cluster->nodes[i], link));
+}
+
+static void assert_banned(struct cluster *cluster, struct intruder *intruder, const char *reason)
+{
+    struct shoal *victim = cluster->nodes[VICTIM];
+    world_until(intruder->world, intruder->connection == NULL, 10 * SECOND);
+    assert_true(intruder->was_told_banned);
+    assert_int_equal(shoal_logged(victim, "peer banned"), 1);
+    assert_contains(strstr(shoal_log(victim), "peer banned"), reason);
+    assert_shares_reach_all(cluster);
+    cluster_await_mesh(cluster, 0);
+    assert_int_equal(shoal_logged(cluster->nodes[0], "peer banned"), 0);
+    assert_int_equal(shoal_logged(cluster->nodes[2], "peer banned"), 0);
+}
+
+WORLD_TEST(strangers_get_no_byte_and_the_log_counts_them)
+{
+    uint8_t garbage[PIECE_SIZE];
+    struct cluster cluster = cluster_begin(world, 3);
+    struct shoal *victim = cluster.nodes[VICTIM];
+    struct intruder *strangers[] = {intruder_new(victim, "loud"), intruder_new(victim, "slow"),
+                                    intruder_new(victim, "foreign")};
+    env_random_bytes(world_env(world), garbage, sizeof(garbage));
+    net_connection_write(strangers[0]->connection, garbage, sizeof(garbage));
+    net_connection_write(strangers[1]->connection, garbage, 1);
+    strangers[2]->membership.pool_id.bytes[0] ^= 1;
+    greet(strangers[2], victim);
+    assert_true(integer_at(shoal_ask(victim, "peers"), "half_open") > 0);
+    assert_shares_reach_all(&cluster);
+    world_advance(world, 2 * MINUTE);
+    for (size_t i = 0; i < 3; i++) {
+        assert_null(strangers[i]->connection);
+        assert_int_equal(strangers[i]->bytes_received, 0);
+    }
+    assert_int_equal(integer_at(shoal_ask(victim, "peers"), "half_open"), 0);
+    assert_contains(shoal_log(victim), "inbound connections refused");
+    cluster_await_agreement(&cluster, 0);
+}
+
+WORLD_TEST(private_pool_answers_only_a_handshake_with_its_secret)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "secret = %s",
+                    "abababababababababababababababababababababababababababababababab");
+    scene_start(&scene);
+    static const uint8_t secrets[] = {0, 0xcd, 0xab};
+    for (size_t i = 0; i < 3; i++) {
+        struct intruder *intruder = intruder_new(scene.node, "intruder");
+        intruder->membership.is_private = secrets[i] != 0;
+        memset(intruder->membership.secret, secrets[i], MEMBERSHIP_SECRET_SIZE);
+        greet(intruder, scene.node);
+        assert_int_equal(intruder->bytes_received > 0, secrets[i] == 0xab);
+    }
+}
+
+WORLD_TEST(member_that_floods_is_banned)
+{
+    struct cluster cluster = cluster_begin(world, 3);
+    struct intruder *intruder = member_new(&cluster);
+    for (int round = 0; round < 100 && intruder->connection != NULL; round++) {
+        for (int i = 0; i < 1000; i++)
+            say(intruder, &(struct peer_message){.type = i % 2 == 0 ? PEER_CHOKE : PEER_UNCHOKE});
+        flush(intruder);
+        world_advance(world, 100);
+    }
+    assert_banned(&cluster, intruder, "sent too many messages");
+}
+
+WORLD_TEST(member_that_announces_impossible_shares_is_banned)
+{
+    struct hash256 id;
+    struct cluster cluster = cluster_begin(world, 3);
+    struct intruder *intruder = member_new(&cluster);
+    memset(id.bytes, 0xff, sizeof(id.bytes));
+    for (; id.bytes[0] > 0 && intruder->connection != NULL; id.bytes[0]--) {
+        say(intruder, &(struct peer_message){.type = PEER_HAVE, .ids = {id.bytes, sizeof(id)}});
+        flush(intruder);
+        world_advance(world, 100);
+    }
+    assert_banned(&cluster, intruder, "announced an id that cannot be a share");
+}
+
+WORLD_TEST(member_that_forges_shares_is_banned)
+{
+    struct cluster cluster = cluster_begin(world, 3);
+    struct intruder *intruder = member_new(&cluster);
+    intruder->is_forger = true;
+    for (int i = 0; i < 20 && intruder->connection != NULL; i++) {
+        rig_submit(cluster.rigs[0], SHARE_GRAIN);
+        world_advance(world, SECOND);
+    }
+    assert_banned(&cluster, intruder, "sent an invalid share");
+}
