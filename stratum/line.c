@@ -1,10 +1,8 @@
 #include "stratum/line.h"
 
-#include <math.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
-#include "node/base/plain_text.h"
+#include "node/base/json_scan.h"
 
 struct line_scan {
     const char *at;
@@ -273,20 +271,14 @@ bool line_text_is(const struct line_value *value, const char *text)
 
 bool line_to_double(const struct line_value *value, double *out)
 {
-    char copy[LINE_NUMBER_MAX + 1];
-    if ((value->kind != LINE_NUMBER && value->kind != LINE_TEXT) || value->size == 0 ||
-        value->size > LINE_NUMBER_MAX)
+    if ((value->kind != LINE_NUMBER && value->kind != LINE_TEXT) || value->size > LINE_NUMBER_MAX)
         return false;
     // strtod also accepts hexadecimal, "inf" and "nan", which are not numbers here.
     for (size_t i = 0; i < value->size; i++) {
         if (!is_number_character(value->text[i]))
             return false;
     }
-    memcpy(copy, value->text, value->size);
-    copy[value->size] = '\0';
-    char *end;
-    *out = strtod(copy, &end);
-    return *end == '\0' && isfinite(*out);
+    return json_scan_double(value->text, value->size, out);
 }
 
 bool line_to_hex_u32(const struct line_value *value, uint32_t *out)
@@ -309,53 +301,6 @@ bool line_to_hex(const struct line_value *value, uint8_t *out, size_t size)
     return value->kind == LINE_TEXT && hex_decode(value->text, value->size, out, size);
 }
 
-// Reads the four digits after "\u"; -1 if they are not valid.
-static int32_t read_code_unit(const char *text, size_t size)
-{
-    int32_t unit = 0;
-    if (size < 6 || text[0] != '\\' || text[1] != 'u')
-        return -1;
-    for (size_t i = 2; i < 6; i++) {
-        int digit = hex_digit(text[i]);
-        if (digit < 0)
-            return -1;
-        unit = unit << 4 | digit;
-    }
-    return unit;
-}
-
-// Characters above U+FFFF consist of two units. An unpaired one is left as it is.
-static size_t resolve_unicode(const char *text, size_t size, char out[UTF8_SIZE_MAX], size_t *used)
-{
-    int32_t high = read_code_unit(text, size);
-    *used = high < 0 ? 2 : 6;
-    if (high <= 0)
-        return utf8_write('?', out);
-    int32_t low = (high & 0xfc00) == 0xd800 ? read_code_unit(text + 6, size - 6) : -1;
-    if (low < 0 || (low & 0xfc00) != 0xdc00)
-        return utf8_write((uint32_t)high, out);
-    *used = 12;
-    return utf8_write((uint32_t)(0x10000 + ((high & 0x3ff) << 10) + (low & 0x3ff)), out);
-}
-
-// Decodes one byte or escape at the start of the text. Stores its length in *used and returns the
-// length of the result.
-static size_t resolve_next(const char *text, size_t size, char out[UTF8_SIZE_MAX], size_t *used)
-{
-    static const char names[] = "ntrbf";
-    static const char meanings[] = "\n\t\r\b\f";
-    *used = 1;
-    out[0] = text[0];
-    if (text[0] != '\\')
-        return 1;
-    if (text[1] == 'u')
-        return resolve_unicode(text, size, out, used);
-    const char *found = strchr(names, text[1]);
-    *used = 2;
-    out[0] = found != NULL ? meanings[found - names] : text[1];
-    return 1;
-}
-
 bool line_to_text(const struct line_value *value, char *out, size_t capacity, size_t *size)
 {
     size_t written = 0;
@@ -365,14 +310,13 @@ bool line_to_text(const struct line_value *value, char *out, size_t capacity, si
         written = value->size < capacity ? value->size : capacity - 1;
         memcpy(out, value->text, written);
     } else {
-        size_t used;
-        for (size_t i = 0; i < value->size; i += used) {
-            char piece[UTF8_SIZE_MAX];
-            size_t piece_size = resolve_next(value->text + i, value->size - i, piece, &used);
-            if (written + piece_size >= capacity)
+        for (size_t at = 0; at < value->size;) {
+            struct json_piece piece = json_scan_piece(value->text + at, value->size - at);
+            if (written + piece.size >= capacity)
                 break;
-            memcpy(out + written, piece, piece_size);
-            written += piece_size;
+            memcpy(out + written, piece.bytes, piece.size);
+            written += piece.size;
+            at += piece.used;
         }
     }
     out[written] = '\0';

@@ -1,4 +1,4 @@
-// Parses external JSON (by jsmn, with a limit on tokens and depth) and writes JSON into a buffer.
+// Parses external JSON (strictly, with a limit on tokens and depth) and writes JSON into a buffer.
 // The parser borrows its text. Stratum lines have a parser of their own (stratum/line).
 #ifndef SHOAL_NODE_BASE_JSON_H
 #define SHOAL_NODE_BASE_JSON_H
@@ -13,7 +13,7 @@ struct json; // a parsed document
 // A value in a document. `document` is NULL for an absent value, which every accessor accepts.
 struct json_value {
     const struct json *document;
-    int token;
+    uint32_t token;
 };
 
 // NULL if the text is not valid JSON, has more than tokens_max tokens, or is nested deeper than 32

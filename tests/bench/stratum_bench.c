@@ -315,7 +315,7 @@ static void run_contests(struct bench *bench, struct world *world)
          .most_ns = SUBMIT_NS},
         {.what = "parse a submit line",
          .ours = {"ours", BATCH, parse_ours},
-         .baseline = {"jsmn document", BATCH, parse_general},
+         .baseline = {"json_parse", BATCH, parse_general},
          .most_ns = PARSE_NS,
          .least_speed = 1},
     };

@@ -47,7 +47,6 @@ LIBRARIES = {
     "microhttpd.h": ["node/io/http/http_"],
     "gnutls/": ["node/io/http/http_accept", "node/io/net/tls"],
     "lmdb.h": ["sharechain/store_lmdb"],
-    "jsmn.h": ["node/base/json"],
     "msgpack": ["dht/"],
     "secp256k1": ["node/coin/"],
     "sodium.h": ["node/", "dht/", "stratum/v2_", "testnet/"],
