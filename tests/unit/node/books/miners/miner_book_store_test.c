@@ -1,0 +1,132 @@
+// Records of the book of miners that other versions have written.
+#include "tests/unit/node/books/miners/miner_book_fixture.h"
+
+#define OLD_WORKERS 3000u
+
+// The lengths of a tally's arrays.
+struct shape {
+    uint8_t spans, verdicts;
+};
+static const struct shape released = {.spans = 4, .verdicts = 11};
+
+static void write_old_tally(struct buffer *out, struct shape shape, uint64_t accepted)
+{
+    write_u64(out, BEGIN_S * 1000 - 5000); // the first share
+    write_u64(out, BEGIN_S * 1000);        // the last one
+    for (int i = 0; i < shape.spans; i++)
+        write_double(out, 1e6);
+    for (int i = 0; i < shape.verdicts; i++)
+        write_u64(out, accepted + (uint64_t)i);
+    write_double(out, 1e6); // accepted work
+    write_double(out, 7);   // best difficulty
+    write_u64(out, BEGIN_S * 1000);
+    write_u64(out, BEGIN_S * 1000);
+}
+
+static void write_old_worker(struct buffer *out, uint32_t number)
+{
+    char name[16];
+    snprintf(name, sizeof(name), "w%u", number);
+    const char *const texts[] = {name, "bitaxe", "reef"};
+    for (size_t i = 0; i < 3; i++) {
+        write_u8(out, (uint8_t)strlen(texts[i]));
+        write_text(out, texts[i]);
+    }
+    write_u64(out, BEGIN_S * 1000); // when it was last seen
+    write_old_tally(out, released, number);
+}
+
+// As the first version of the book wrote it: an address with its workers in one record.
+static void put_old_record(struct fixture *fixture)
+{
+    struct script payout = maker_script(1);
+    uint8_t key[1 + SCRIPT_SIZE_MAX] = {0};
+    struct buffer out;
+    memcpy(key + 1, payout.bytes, payout.size);
+    buffer_init(&out, 4 << 20);
+    write_u8(&out, 1);
+    write_u8(&out, released.spans);
+    write_u8(&out, released.verdicts);
+    write_u64(&out, BEGIN_S * 1000);
+    write_old_tally(&out, released, 77);
+    for (size_t i = 0; i < 2; i++) { // histories
+        write_u64(&out, 0);
+        for (size_t j = 0; j < (i == MINER_DAY ? 144 : 168); j++) {
+            write_double(&out, 0);
+            write_u64(&out, 0);
+        }
+    }
+    write_u32(&out, OLD_WORKERS);
+    for (uint32_t i = 0; i < OLD_WORKERS; i++)
+        write_old_worker(&out, i);
+    for (uint32_t i = 0; i < 2 * OLD_WORKERS; i++) // speeds, then the work of their last shares
+        write_double(&out, 1 + i);
+    assert_false(out.failed);
+    store_put(fixture->store, STORE_WORKERS, key, 1 + (size_t)payout.size, out.data, out.size);
+    buffer_clear(&out);
+}
+
+static void old_record_of_a_large_farm_opens_whole(void **state)
+{
+    struct fixture *fixture = *state;
+    struct worker_view worker;
+    fixture->workers_max = 2 * OLD_WORKERS;
+    put_old_record(fixture);
+    for (int i = 0; i < 2; i++) { // the second time from the records of today
+        restart(fixture, 0);
+        assert_int_equal(get_miner(fixture, 1).workers_count, OLD_WORKERS);
+        assert_int_equal(get_miner(fixture, 1).figures.shares[STRATUM_ACCEPTED], 77);
+        assert_true(find_worker(fixture, 1, "w2999", &worker));
+        assert_int_equal(worker.figures.shares[STRATUM_ACCEPTED], 2999);
+        assert_string_equal(worker.facts->device, "bitaxe");
+        assert_string_equal(worker.facts->team.name, "reef");
+    }
+    connect_as(fixture, 1, 1, "w2999");
+    assert_near(miner_book_speed(fixture->book, 1), 3000);
+}
+
+static void put_figures(struct fixture *fixture, char name, struct shape shape)
+{
+    struct script payout = maker_script(1);
+    uint8_t key[3 + SCRIPT_SIZE_MAX] = {2, payout.size};
+    struct buffer out;
+    memcpy(key + 2, payout.bytes, payout.size);
+    key[2 + payout.size] = (uint8_t)name;
+    buffer_init(&out, 4096);
+    write_bytes(&out, (uint8_t[]){1, shape.spans, shape.verdicts}, 3);
+    write_text(&out, "\006bitaxe\004reef");
+    write_u64(&out, BEGIN_S * 1000); // when it was last seen
+    write_old_tally(&out, shape, 50);
+    write_double(&out, 3000); // speed
+    write_double(&out, 1e5);  // work of its last share
+    store_put(fixture->store, STORE_WORKERS, key, 3 + (size_t)payout.size, out.data, out.size);
+    buffer_clear(&out);
+}
+
+static void worker_saved_with_other_verdicts_and_spans_is_kept(void **state)
+{
+    struct fixture *fixture = *state;
+    static const struct shape shapes[] = {{RATE_SPANS - 1, STRATUM_VERDICTS_COUNT - 1},
+                                          {RATE_SPANS + 1, STRATUM_VERDICTS_COUNT + 2}};
+    for (size_t i = 0; i < 2; i++) {
+        const char name[] = {(char)('a' + i), '\0'};
+        struct worker_view worker;
+        put_figures(fixture, name[0], shapes[i]);
+        restart(fixture, 0);
+        assert_true(find_worker(fixture, 1, name, &worker));
+        for (size_t j = 0; j < STRATUM_VERDICTS_COUNT; j++)
+            assert_int_equal(worker.figures.shares[j], j < shapes[i].verdicts ? 50 + j : 0);
+        assert_near(worker.figures.best_difficulty, 7);
+        connect_as(fixture, 1, 1, name);
+        assert_near(miner_book_speed(fixture->book, 1), 3000);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        BOOK_TEST(old_record_of_a_large_farm_opens_whole),
+        BOOK_TEST(worker_saved_with_other_verdicts_and_spans_is_kept),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
