@@ -4,6 +4,7 @@
 //
 // E2E_RECORD=FOLDER writes the names of this build to FOLDER/names.json: done once for a release.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Devchain } from './lib/daemons.mjs';
@@ -11,28 +12,59 @@ import { httpAnswer } from './lib/http.mjs';
 import { BIN, TOP, freePort } from './lib/processes.mjs';
 import { copyOfData, lostMembers, lostNames, publicNames } from './lib/released.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
-import { check, checkReached, part, script } from './lib/checks.mjs';
+import { check, checkReached, part, script, waitFor } from './lib/checks.mjs';
 
 const RELEASES = join(TOP, 'tests/released');
 const OPENAPI = join(BIN, '../openapi.json');
+// The daemons that have written the folders data/coin and data/aux of each release.
+/** @type {Record<string, {coin: string[], aux?: string[]}>} */
+const DAEMONS = {
+    '7ad9790': { coin: ['--hashrate', '3M', '--spacing', '5'] },
+    '7abf79fc': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
+};
+// The stored receivers of notifications have this port of the loopback address.
+const RECEIVERS_PORT = 42999;
 
 /** @param {string} path @returns {any} */
 function readJson(path) {
     return JSON.parse(readFileSync(path, 'utf8'));
 }
 
+/** @returns {Promise<import('node:http').Server>} a receiver that accepts every notification */
+function openReceiver() {
+    return waitFor(`port ${RECEIVERS_PORT} to be free`, 60, () => new Promise((resolve) => {
+        const server = createServer((request, answer) =>
+            request.resume().on('end', () => answer.end()));
+        server.on('error', () => resolve(null));
+        server.listen(RECEIVERS_PORT, '127.0.0.1', () => resolve(server));
+    }));
+}
+
 /** @param {string} release @returns {Promise<Node>} a node on a copy of that release's data */
 async function startOn(release) {
     const copy = copyOfData(release);
-    const daemon = await Devchain.make(`released-${release}-coin`,
-        ['--hashrate', '3M', '--spacing', '5', '--data', join(copy, 'coin')]);
-    await daemon.start();
-    const options = { ...daemon.flags, data: join(copy, 'node'),
-                      'http-listen': `127.0.0.1:${await freePort()}` };
-    const node = await Node.make(`released-${release}`, { path: join(copy, 'pool') }, [daemon.url],
+    const daemons = Object.entries(DAEMONS[release]);
+    const [coin, aux] = await Promise.all(daemons.map(async ([name, flags]) => {
+        const daemon = await Devchain.make(`released-${release}-${name}`,
+                                           [...flags, '--data', join(copy, name)]);
+        await daemon.start();
+        return daemon;
+    }));
+    const options = { ...coin.flags, ...(aux === undefined ? {} : { 'aux-daemon': aux.url }),
+                      data: join(copy, 'node'), 'http-listen': `127.0.0.1:${await freePort()}` };
+    const node = await Node.make(`released-${release}`, { path: join(copy, 'pool') }, [coin.url],
                                  options);
     await node.start();
     return node;
+}
+
+/** @param {string} what @param {any[]} expected @param {any[]} blocks */
+function judgeBlocks(what, expected, blocks) {
+    const wrong = expected.filter((block) => {
+        const kept = blocks.find(({ id }) => id === block.id);
+        return Object.entries(block).some(([key, value]) => !isDeepStrictEqual(kept?.[key], value));
+    });
+    check(`${expected.length} ${what} are known`, wrong.length === 0, JSON.stringify(wrong));
 }
 
 /** @param {Node} node @param {any} expected what the release itself told of its data */
@@ -41,25 +73,25 @@ async function judgeData(node, expected) {
     check('the pool id is the same', credits.pool.pool_id === expected.pool_id);
     check(`${expected.links.length} links have their credits`,
           isDeepStrictEqual(credits.links.slice(0, expected.links.length), expected.links));
-    const { blocks } = await node.report('blocks');
-    const wrong = expected.blocks.filter((block) => {
-        const kept = blocks.find(({ id }) => id === block.id);
-        return Object.entries(block).some(([key, value]) => !isDeepStrictEqual(kept?.[key], value));
-    });
-    check(`${expected.blocks.length} found blocks are known`, wrong.length === 0,
-          JSON.stringify(wrong));
+    const { blocks, aux } = await node.report('blocks');
+    judgeBlocks('found blocks', expected.blocks, blocks);
+    if (expected.aux_blocks !== undefined)
+        judgeBlocks('auxiliary blocks', expected.aux_blocks, aux.blocks);
     for (const [command, word] of [['account', 'olga'], ['token', 'grafana']]) {
         const { out } = await shoal(command, 'list', '--data', node.data);
         check(`the ${command} is kept`, out.includes(word), out);
     }
     const { stratum } = await node.report('status');
-    check('the node gets a key for Stratum V2', /^9[1-9A-Za-z]{50}$/.test(stratum.authority_key));
+    if (expected.authority_key === undefined)
+        check('the node gets a key for Stratum V2', /^9\w{50}$/.test(stratum.authority_key));
+    else
+        check('the key for Stratum V2 is kept', stratum.authority_key === expected.authority_key);
     const audit = await shoal('audit', '--data', node.data);
     check('the audit log is kept', audit.out.includes('192.0.2.7'), audit.out);
 }
 
 /**
- * Payments are listed by address, which the release did not store.
+ * Payments are listed by address, which 7ad9790 did not store.
  * @param {Node} node
  */
 async function judgePayments(node) {
@@ -97,6 +129,8 @@ async function judgeRelease(release) {
 }
 
 await script('released', async () => {
+    const receiver = await openReceiver();
     for (const release of readdirSync(RELEASES))
         await part(`the release ${release}`, () => judgeRelease(release));
+    receiver.close();
 });

@@ -1,4 +1,6 @@
 // Records of the book of miners that other versions have written.
+#include <unistd.h>
+#include "node/books/miners/miner_book_parts.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define OLD_WORKERS 3000u
@@ -122,11 +124,100 @@ static void worker_saved_with_other_verdicts_and_spans_is_kept(void **state)
     }
 }
 
+#define RELEASED_STORE SHOAL_SOURCE_DIR "/tests/released/7abf79fc/data/node/chain/store.mdb"
+#define RELEASED_AT_S  INT64_C(1798237331)
+
+static void copy_file(const char *from, const char *to)
+{
+    char bytes[4096];
+    FILE *in = fopen(from, "rb"), *out = fopen(to, "wb");
+    assert_true(in != NULL && out != NULL);
+    for (size_t size; (size = fread(bytes, 1, sizeof(bytes), in)) > 0;)
+        assert_int_equal(fwrite(bytes, 1, size, out), size);
+    fclose(in);
+    assert_int_equal(fclose(out), 0);
+}
+
+static void ignore_wake(void *context)
+{
+    (void)context;
+}
+
+static bool copy_record(void *store, const void *key, size_t key_size, const void *value,
+                        size_t value_size)
+{
+    store_put(store, STORE_WORKERS, key, key_size, value, value_size);
+    return true;
+}
+
+// Returns the records of workers that the release has written, in a store in memory.
+static struct store *released_records(void)
+{
+    char folder[] = "/tmp/shoal-test-XXXXXX", file[64], lock[64], error[256];
+    assert_non_null(mkdtemp(folder));
+    snprintf(file, sizeof(file), "%s/store.mdb", folder);
+    snprintf(lock, sizeof(lock), "%s/store.lock", folder);
+    copy_file(RELEASED_STORE, file);
+    struct store_lmdb_options options = {.path = folder, .wake = ignore_wake};
+    struct store *disk = store_lmdb_open(&options, error, sizeof(error));
+    struct store *records = store_memory_new();
+    assert_non_null(disk);
+    assert_true(store_each(disk, STORE_WORKERS, NULL, 0, copy_record, records));
+    store_close(disk);
+    assert_true(unlink(file) == 0 && unlink(lock) == 0 && rmdir(folder) == 0);
+    return records;
+}
+
+// A later version may append values.
+static bool assert_saved_again(void *store, const void *key, size_t key_size, const void *value,
+                               size_t value_size)
+{
+    struct buffer again;
+    buffer_init(&again, 1 << 20);
+    assert_true(store_get(store, STORE_WORKERS, key, key_size, &again));
+    assert_true(again.size >= value_size);
+    // The head of figures has the lengths of their arrays, which may grow and move what follows.
+    if (RATE_SPANS == released.spans && STRATUM_VERDICTS_COUNT == released.verdicts)
+        assert_memory_equal(again.data, value, value_size);
+    buffer_clear(&again);
+    return true;
+}
+
+static void records_of_a_release_are_read_and_written_alike(void **state)
+{
+    struct fixture *fixture = *state;
+    struct now now = {{5000}, {RELEASED_AT_S * 1000}};
+    struct store *records = released_records();
+    struct miner_book_options options = {
+        .env = &fixture->env, .store = records, .addresses_max = 9, .workers_max = 9};
+    struct miner_book *book = miner_book_new(&options, now);
+    assert_int_equal(book->groups_count, 4);
+    assert_int_equal(book->workers.count, 5);
+    const struct worker *hall = book->workers.items[1];
+    assert_string_equal(hall->name, "hall-1");
+    assert_int_equal(hall->tally.shares[STRATUM_ACCEPTED], 55);
+    assert_near(hall->tally.best_difficulty, 0.04314045423022837);
+    assert_int_equal(wall_seconds(hall->tally.best_at), 1798237068);
+    assert_int_equal(wall_seconds(hall->tally.share_at), 1798237093);
+    assert_int_equal(wall_seconds(hall->seen_at), 1798237094);
+    book->options.store = fixture->store;
+    for (size_t i = 0; i < book->groups_count; i++)
+        miner_book_keep_group(book, book->groups[i], now);
+    for (size_t i = 0; i < book->workers.count; i++) {
+        miner_book_keep_worker(book, book->workers.items[i], now);
+        miner_book_keep_history(book, book->workers.items[i], now);
+    }
+    store_each(records, STORE_WORKERS, NULL, 0, assert_saved_again, fixture->store);
+    miner_book_free(book, now);
+    store_close(records);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         BOOK_TEST(old_record_of_a_large_farm_opens_whole),
         BOOK_TEST(worker_saved_with_other_verdicts_and_spans_is_kept),
+        BOOK_TEST(records_of_a_release_are_read_and_written_alike),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
