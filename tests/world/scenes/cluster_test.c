@@ -1,8 +1,6 @@
 // Nodes find each other, mine one share-chain, catch up, and pay the miners of all.
+#include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
-
-#define SECRET       "5ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2e75ec2"
-#define OTHER_SECRET "07e207e207e207e207e207e207e207e207e207e207e207e207e207e207e207e2"
 
 // A grain and a link behind this node.
 static void mine_behind(struct cluster *cluster, size_t i)
@@ -102,11 +100,13 @@ static struct shoal *join_with(const struct scene *scene, const char *name, cons
 WORLD_TEST(private_pool_admits_only_nodes_with_its_secret)
 {
     struct scene scene = scene_prepare(world);
-    shoal_configure(scene.node, "secret = " SECRET);
+    const char *secret = shoal_run(scene.node, "pool secret");
+    shoal_configure(scene.node, "secret = %s", secret);
     shoal_start(scene.node);
-    struct shoal *member = join_with(&scene, "member", SECRET);
-    struct shoal *outsiders[] = {join_with(&scene, "stranger", ""),
-                                 join_with(&scene, "guesser", OTHER_SECRET)};
+    struct shoal *member = join_with(&scene, "member", secret);
+    struct shoal *outsiders[] = {
+        join_with(&scene, "stranger", ""),
+        join_with(&scene, "guesser", shoal_run(scene.node, "pool secret"))};
     world_advance(world, 2 * MINUTE);
     assert_int_equal(node_peers(member), 1);
     assert_int_equal(count_at(shoal_ask(scene.node, "peers"), "peers"), 1);
