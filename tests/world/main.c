@@ -45,10 +45,21 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
     return remove(path);
 }
 
+// on_abort calls the next two; abort() raises its signal synchronously.
+// NOLINTBEGIN(bugprone-signal-handler)
 static void remove_folder(void)
 {
     nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
 }
+
+static void report_failure(void)
+{
+    shoal_print_all(LOG_TAIL_LINES);
+    fprintf(stderr, "failed after %.3f s of the world with WORLD_SEED=%llu\n",
+            (double)the_world->elapsed_ms / SECOND, (unsigned long long)seed);
+    remove_folder();
+}
+// NOLINTEND(bugprone-signal-handler)
 
 static void run_in_world(void **state)
 {
@@ -62,21 +73,13 @@ static void run_in_world(void **state)
     remove_folder();
 }
 
-static void report_failure(void)
-{
-    shoal_print_all(LOG_TAIL_LINES);
-    fprintf(stderr, "failed after %.3f s of the world with WORLD_SEED=%llu\n",
-            (double)the_world->elapsed_ms / SECOND, (unsigned long long)seed);
-    remove_folder();
-}
-
 // For a failed assert() of the product; cmocka catches the other signals.
 static void on_abort(int number)
 {
     (void)number;
     alarm(10); // the report can block if the heap is damaged
     if (the_world != NULL)
-        report_failure(); // NOLINT(bugprone-signal-handler): abort() is synchronous
+        report_failure();
 }
 
 // The variables of the user must not configure a node, nor lead it to a service manager.

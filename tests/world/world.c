@@ -107,13 +107,12 @@ void world_advance(struct world *world, int64_t ms)
     }
 }
 
-void world_keep_waiting(struct world *world, int64_t since, int64_t limit_ms, const char *what,
-                        const char *file, int line)
+void world_keep_waiting(struct world *world, const struct world_wait *wait)
 {
-    int64_t waited_ms = world->elapsed_ms - since, left_ms = limit_ms - waited_ms;
+    int64_t waited_ms = world->elapsed_ms - wait->since_ms, left_ms = wait->limit_ms - waited_ms;
     if (left_ms <= 0) {
-        print_error("not within %lld ms: %s\n", (long long)limit_ms, what);
-        _fail(file, line);
+        print_error("not within %lld ms: %s\n", (long long)wait->limit_ms, wait->what);
+        _fail(wait->file, wait->line);
     }
     int64_t step_ms = WAIT_STEP_MIN_MS + waited_ms / WAIT_STEPS;
     world_advance(world, step_ms < left_ms ? step_ms : left_ms);

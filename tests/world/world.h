@@ -44,10 +44,16 @@ void world_advance(struct world *world, int64_t ms);
 // expression may itself advance the time. It is evaluated often at first, then every twentieth of
 // the time waited.
 #define world_until(world, expression, limit_ms)                                                   \
-    for (int64_t since_ = world_elapsed(world); !(expression);)                                    \
-    world_keep_waiting(world, since_, limit_ms, #expression, __FILE__, __LINE__)
-void world_keep_waiting(struct world *world, int64_t since, int64_t limit_ms, const char *what,
-                        const char *file, int line);
+    for (const struct world_wait wait_ = {world_elapsed(world), limit_ms, #expression, __FILE__,   \
+                                          __LINE__};                                               \
+         !(expression);)                                                                           \
+    world_keep_waiting(world, &wait_)
+struct world_wait {
+    int64_t since_ms, limit_ms;
+    const char *what, *file;
+    int line;
+};
+void world_keep_waiting(struct world *world, const struct world_wait *wait);
 // Milliseconds since the world began.
 int64_t world_elapsed(const struct world *world);
 
