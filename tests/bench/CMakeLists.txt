@@ -55,5 +55,5 @@ add_dependencies(v2_node_bench shoal devchain miner)
 include(network_bench.cmake)
 shoal_bench(sim_bench
   SOURCES sim_bench.c ../sim/datagrams.c ../sim/events.c ../sim/geography.c ../sim/pipe.c
-    ../sim/random.c ../sim/world.c
+    ../sim/random.c ../sim/sim.c
   LINKS shoal_dht crypto_model m)

@@ -12,7 +12,7 @@
 #include "dht/kademlia/datagram.h"
 #include "tests/bench/bench.h"
 #include "tests/sim/crypto_model.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim.h"
 
 #define HOSTS         10000
 #define IN_FLIGHT     3 // datagrams for each host
@@ -28,19 +28,19 @@ struct talker {
 };
 
 struct scene {
-    struct world *world;
-    struct world *talking;
+    struct sim *sim;
+    struct sim *talking;
     struct talker *talkers;
     struct events queue;
     struct random random;
 };
 
-static const struct world_options options = {.seed = 1, .uplink_bits = 1000000000};
+static const struct sim_options options = {.seed = 1, .uplink_bits = 1000000000};
 static const struct host_options host_options = {0};
 
 static const struct endpoint *somebody(struct host *host)
 {
-    return &host->world->hosts[random_below(&host->random, HOSTS)]->endpoint;
+    return &host->sim->hosts[random_below(&host->random, HOSTS)]->endpoint;
 }
 
 static struct mono_time next_deadline(const void *context)
@@ -58,19 +58,19 @@ static void pass_on(void *context, const struct endpoint *from, const uint8_t *d
     host_send(host, somebody(host), data, size);
 }
 
-static struct world *make_world(void)
+static struct sim *make_sim(void)
 {
     static const struct engine engine = {.datagram = pass_on, .next_deadline = next_deadline};
-    struct world *world = world_new(&options);
+    struct sim *sim = sim_new(&options);
     uint8_t data[DATAGRAM_SIZE];
-    random_bytes(&world->random, data, sizeof data);
+    random_bytes(&sim->random, data, sizeof data);
     for (size_t i = 0; i < HOSTS; i++) {
-        struct host *host = world_add_host(world, &host_options);
+        struct host *host = sim_add_host(sim, &host_options);
         host_start(host, &engine, host);
     }
     for (size_t i = 0; i < HOSTS * IN_FLIGHT; i++)
-        host_send(world->hosts[i % HOSTS], somebody(world->hosts[i % HOSTS]), data, sizeof data);
-    return world;
+        host_send(sim->hosts[i % HOSTS], somebody(sim->hosts[i % HOSTS]), data, sizeof data);
+    return sim;
 }
 
 static const struct pair_key key = {{1}}; // of all pairs: finding theirs is no part of this
@@ -132,14 +132,14 @@ static void listen(void *context, const struct endpoint *from, const uint8_t *da
         abort();
 }
 
-static struct talker *make_talkers(struct world *world)
+static struct talker *make_talkers(struct sim *sim)
 {
     static const struct engine engine = {.datagram = listen, .next_deadline = next_deadline};
     struct talker *talkers = calloc(HOSTS, sizeof talkers[0]);
     if (talkers == NULL)
         abort();
     for (size_t i = 0; i < HOSTS; i++) {
-        talkers[i].host = world_add_host(world, &host_options);
+        talkers[i].host = sim_add_host(sim, &host_options);
         host_start(talkers[i].host, &engine, &talkers[i]);
     }
     for (size_t i = 0; i < HOSTS; i++) {
@@ -151,22 +151,22 @@ static struct talker *make_talkers(struct world *world)
     return talkers;
 }
 
-static bool run_world(struct world *world)
+static bool run_sim(struct sim *sim)
 {
-    uint64_t end = world->handled + EVENTS;
-    while (world->handled < end)
-        world_run_until(world, world->now_us + 100);
+    uint64_t end = sim->handled + EVENTS;
+    while (sim->handled < end)
+        sim_run_until(sim, sim->now_us + 100);
     return true;
 }
 
 static bool run_passing(void *context)
 {
-    return run_world(((struct scene *)context)->world);
+    return run_sim(((struct scene *)context)->sim);
 }
 
 static bool run_talking(void *context)
 {
-    return run_world(((struct scene *)context)->talking);
+    return run_sim(((struct scene *)context)->talking);
 }
 
 static bool run_queue(void *context)
@@ -184,8 +184,8 @@ static void begin(struct scene *scene)
 {
     crypto_model_use(true);
     random_init(&scene->random, 1, 0);
-    scene->world = make_world();
-    scene->talking = world_new(&options);
+    scene->sim = make_sim();
+    scene->talking = sim_new(&options);
     scene->talkers = make_talkers(scene->talking);
     for (size_t i = 0; i < HOSTS * IN_FLIGHT; i++)
         events_push(&scene->queue, (struct event){.at_us = (int64_t)i});
@@ -213,8 +213,8 @@ int main(int argc, char **argv)
     begin(&scene);
     for (size_t i = 0; i < sizeof contests / sizeof contests[0]; i++)
         bench_contest_run(&bench, &contests[i], &scene);
-    world_free(scene.world);
-    world_free(scene.talking);
+    sim_free(scene.sim);
+    sim_free(scene.talking);
     free(scene.talkers);
     events_clear(&scene.queue);
     return bench_finish(&bench);

@@ -4,7 +4,7 @@ shoal_program(sim
     events.c full_node.c geography.c histogram.c mesh.c miner.c pipe.c random.c report.c
     scenario.c scenario_attack.c scenario_catch_up.c scenario_chain.c scenario_churn.c
     scenario_dht.c scenario_gossip.c scenario_hashrate.c scenario_rival.c scenario_serve.c
-    scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c world.c
+    scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c sim.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS shoal_mining shoal_dht share_maker crypto_model m)
 # Proof of work has a stand-in (work_model.h), and memory is counted (tests/support/heap.h).

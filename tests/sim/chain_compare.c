@@ -112,10 +112,10 @@ double chain_converge_ms(struct full_net *net, struct full_node *with, size_t wa
                          int64_t most_ms)
 {
     struct agreement agreement = {net, with, wanted};
-    struct world *world = net->swarm.world;
-    int64_t start_us = world->now_us;
-    bool is_done = world_run_while(world, most_ms, is_disagreeing, &agreement);
-    return is_done ? (double)(world->now_us - start_us) / 1000 : (double)most_ms * 10;
+    struct sim *sim = net->swarm.sim;
+    int64_t start_us = sim->now_us;
+    bool is_done = sim_run_while(sim, most_ms, is_disagreeing, &agreement);
+    return is_done ? (double)(sim->now_us - start_us) / 1000 : (double)most_ms * 10;
 }
 
 size_t chain_count_states(const struct full_net *net, const struct full_node *with)

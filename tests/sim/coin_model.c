@@ -29,7 +29,7 @@ const uint8_t *coin_model_header(const struct coin_model *coin, size_t count)
 
 static uint32_t seconds_now(const struct coin_model *coin)
 {
-    return (uint32_t)(WORLD_START_SECS + coin->world->now_us / 1000000);
+    return (uint32_t)(SIM_START_SECS + coin->sim->now_us / 1000000);
 }
 
 // The next header, without its nonce.
@@ -52,21 +52,21 @@ static struct header next_header(const struct coin_model *coin, struct u256 *tar
 static void find_block(void *context)
 {
     struct coin_model *coin = context;
-    if (coin->due_us == coin->world->now_us)
+    if (coin->due_us == coin->sim->now_us)
         coin_model_add_block(coin);
 }
 
 void coin_model_set_hashrate(struct coin_model *coin, double hashrate)
 {
-    struct world *world = coin->world;
+    struct sim *sim = coin->sim;
     struct u256 target;
     coin->hashrate = hashrate;
     coin->due_us = -1;
     if (hashrate <= 0)
         return;
     next_header(coin, &target);
-    coin->due_us = world->now_us + coin_model_wait_us(&world->random, hashrate, &target);
-    world_at(world, coin->due_us, find_block, coin);
+    coin->due_us = sim->now_us + coin_model_wait_us(&sim->random, hashrate, &target);
+    sim_at(sim, coin->due_us, find_block, coin);
 }
 
 void coin_model_add_block(struct coin_model *coin)
@@ -87,10 +87,9 @@ void coin_model_add_block(struct coin_model *coin)
     coin->block_found(coin->context);
 }
 
-void coin_model_init(struct coin_model *coin, struct world *world, double hashrate,
-                     uint32_t spacing_s)
+void coin_model_init(struct coin_model *coin, struct sim *sim, double hashrate, uint32_t spacing_s)
 {
-    *coin = (struct coin_model){.world = world, .params = *chain_params_by_code(CHAIN_BITCOIN)};
+    *coin = (struct coin_model){.sim = sim, .params = *chain_params_by_code(CHAIN_BITCOIN)};
     coin->params.spacing = spacing_s;
     coin->period_time = seconds_now(coin);
     struct header anchor = {

@@ -6,13 +6,13 @@
 
 #include "node/coin/chain_params.h"
 #include "node/coin/header.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim.h"
 
 #define COIN_PERIOD        2016
 #define COIN_ANCHOR_HEIGHT (416 * COIN_PERIOD) // 1,344 blocks before a halving
 
 struct coin_model {
-    struct world *world;
+    struct sim *sim;
     struct chain_params params;
     double hashrate; // per second; 0: blocks come only from coin_model_add_block
     uint8_t anchor[HEADER_SIZE];
@@ -26,8 +26,7 @@ struct coin_model {
 };
 
 // Makes an anchor whose target fits this hashrate and spacing. The caller sets block_found.
-void coin_model_init(struct coin_model *coin, struct world *world, double hashrate,
-                     uint32_t spacing_s);
+void coin_model_init(struct coin_model *coin, struct sim *sim, double hashrate, uint32_t spacing_s);
 void coin_model_clear(struct coin_model *coin);
 void coin_model_set_hashrate(struct coin_model *coin, double hashrate);
 void coin_model_add_block(struct coin_model *coin);

@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "tests/sim/world_state.h"
+#include "tests/sim/sim_state.h"
 
 #define HEADERS_SIZE    28     // of IP and UDP
 #define QUEUE_US        100000 // datagrams that would wait longer are dropped
@@ -33,17 +33,17 @@ static struct nat_entry *entry_of(const struct host *host, const struct endpoint
 
 static void note_sent(struct host *host, const struct endpoint *to)
 {
-    host->nat_sent_us = host->world->now_us;
+    host->nat_sent_us = host->sim->now_us;
     if (host->nat_entries == NULL)
         host->nat_entries = calloc(NAT_ENTRIES, sizeof host->nat_entries[0]);
     if (host->nat_entries == NULL)
         abort();
-    *entry_of(host, to) = (struct nat_entry){*to, host->world->now_us};
+    *entry_of(host, to) = (struct nat_entry){*to, host->sim->now_us};
 }
 
 static bool lets_in(const struct host *host, const struct endpoint *from, uint16_t port)
 {
-    int64_t oldest_us = host->world->now_us - NAT_LIFETIME_US;
+    int64_t oldest_us = host->sim->now_us - NAT_LIFETIME_US;
     if (host->nat == NAT_NONE)
         return port == host->endpoint.port;
     if (host->nat_entries == NULL)
@@ -61,19 +61,19 @@ static void launch(struct host *host, struct packet *packet, int64_t at_us, uint
     struct event event = {
         .at_us = at_us, .what = packet, .host = packet->to, .kind = EVENT_DATAGRAM};
     // Only with a NAT can a port belong to another host.
-    if (host->world->hosts[packet->to]->nat != NAT_NONE &&
-        !lets_in(host->world->hosts[packet->to], &packet->from, port)) {
-        host->world->dropped_nat++;
+    if (host->sim->hosts[packet->to]->nat != NAT_NONE &&
+        !lets_in(host->sim->hosts[packet->to], &packet->from, port)) {
+        host->sim->dropped_nat++;
         free(packet);
         return;
     }
-    events_push(&host->world->events, event);
+    events_push(&host->sim->events, event);
 }
 
 void host_send(struct host *host, const struct endpoint *to, const uint8_t *data, size_t size)
 {
-    struct world *world = host->world;
-    struct host *target = world_find(world, to);
+    struct sim *sim = host->sim;
+    struct host *target = sim_find(sim, to);
     struct endpoint from = host->endpoint;
     assert(host->is_up);
     host->datagrams_sent++;
@@ -84,18 +84,18 @@ void host_send(struct host *host, const struct endpoint *to, const uint8_t *data
         from.port = port_for(host, to);
     int64_t sent_us = uplink_send(host, size + HEADERS_SIZE, QUEUE_US);
     if (sent_us == INT64_MAX) {
-        world->dropped_queue++;
+        sim->dropped_queue++;
         return;
     }
-    if (target == NULL || random_chance(&world->random, world->options.loss_permille)) {
-        world->dropped_loss++;
+    if (target == NULL || random_chance(&sim->random, sim->options.loss_permille)) {
+        sim->dropped_loss++;
         return;
     }
-    unsigned copies = 1 + random_chance(&world->random, world->options.duplicate_permille);
+    unsigned copies = 1 + random_chance(&sim->random, sim->options.duplicate_permille);
     while (copies-- > 0) {
-        int64_t at_us = sent_us + path_us(world, host, target);
-        if (random_chance(&world->random, world->options.reorder_permille))
-            at_us += (int64_t)random_below(&world->random, REORDER_US);
+        int64_t at_us = sent_us + path_us(sim, host, target);
+        if (random_chance(&sim->random, sim->options.reorder_permille))
+            at_us += (int64_t)random_below(&sim->random, REORDER_US);
         struct packet *packet = malloc(sizeof *packet + size);
         if (packet == NULL)
             abort();
@@ -108,16 +108,16 @@ void host_send(struct host *host, const struct endpoint *to, const uint8_t *data
     }
 }
 
-void datagram_arrives(struct world *world, const struct event *event)
+void datagram_arrives(struct sim *sim, const struct event *event)
 {
     struct packet *packet = event->what;
-    struct host *host = world->hosts[event->host];
-    bool is_cut = world->hosts[packet->from_host]->partition != host->partition;
+    struct host *host = sim->hosts[event->host];
+    bool is_cut = sim->hosts[packet->from_host]->partition != host->partition;
     if (host->is_up && !is_cut && host->engine->datagram != NULL) {
-        world_trace(world, event, packet->data, packet->size);
+        sim_trace(sim, event, packet->data, packet->size);
         host->bytes_received += packet->size + HEADERS_SIZE;
         host->engine->datagram(host->context, &packet->from, packet->data, packet->size,
-                               world_now(host));
+                               sim_now(host));
         host_wake(host);
     }
     free(packet);

@@ -16,12 +16,12 @@ static void *or_abort(void *memory)
     return memory;
 }
 
-void dht_net_init(struct dht_net *net, struct world *world)
+void dht_net_init(struct dht_net *net, struct sim *sim)
 {
     memset(net, 0, sizeof *net);
-    net->world = world;
+    net->sim = sim;
     net->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
-    net->membership.pool_id = random_hash(&world->random);
+    net->membership.pool_id = random_hash(&sim->random);
 }
 
 void dht_net_clear(struct dht_net *net)
@@ -43,7 +43,7 @@ struct dht_node *dht_net_add(struct dht_net *net, const struct host_options *opt
         net->nodes = or_abort(realloc(net->nodes, net->capacity * sizeof net->nodes[0]));
     }
     node->net = net;
-    node->host = world_add_host(net->world, options);
+    node->host = sim_add_host(net->sim, options);
     node->joined_us = -1;
     identity_begin(&node->identity, &node->host->env);
     if (!identity_search(&node->identity, net->membership.puzzle_bits, IDENTITY_TRIES))
@@ -66,7 +66,7 @@ static void note_joined(void *context, struct now now)
     if (node->joined_us >= 0)
         return;
     dht_stats(node->dht, &stats);
-    node->joined_us = node->net->world->now_us;
+    node->joined_us = node->net->sim->now_us;
     node->join_sent = stats.requests_sent;
     node->net->joined++;
 }
@@ -80,7 +80,7 @@ static void note_searched(void *context, const struct dht_found *found, struct n
         return;
     *outcome = (struct dht_outcome){.is_done = true,
                                     .search = found->search,
-                                    .ended_us = node->net->world->now_us,
+                                    .ended_us = node->net->sim->now_us,
                                     .contacts_count = found->contacts_count,
                                     .records_count = found->records_count,
                                     .kept = found->kept,
@@ -143,7 +143,7 @@ static struct mono_time next_deadline(const void *context)
 static void fetch(const void *context)
 {
     const struct dht_node *node = context;
-    world_fetch(node->dht, FETCHED_SIZE);
+    sim_fetch(node->dht, FETCHED_SIZE);
 }
 
 static const struct engine engine = {
@@ -163,7 +163,7 @@ void dht_node_start(struct dht_node *node, const struct buffer *saved)
                                 .events = &events,
                                 .context = node,
                                 .has_ipv4 = true};
-    struct now now = world_now(node->host);
+    struct now now = sim_now(node->host);
     node->dht = or_abort(dht_new(&node->host->env, &config, now));
     if (node->host->nat == NAT_NONE)
         dht_set_endpoint(node->dht, &node->host->endpoint, now);
@@ -175,7 +175,7 @@ void dht_node_start(struct dht_node *node, const struct buffer *saved)
     if (saved != NULL && !dht_load(node->dht, saved->data, saved->size))
         abort();
     dht_start(node->dht, now);
-    node->started_us = net->world->now_us;
+    node->started_us = net->sim->now_us;
     node->joined_us = -1;
     host_start(node->host, &engine, node);
 }
@@ -213,19 +213,19 @@ static bool is_filling(void *context)
 void dht_net_fill(struct dht_net *net, size_t count, unsigned per_second)
 {
     const struct host_options options = {0};
-    int64_t at_us = net->world->now_us;
+    int64_t at_us = net->sim->now_us;
     while (net->count < count) {
-        world_run_until(net->world, at_us);
+        sim_run_until(net->sim, at_us);
         struct dht_node *node = dht_net_add(net, &options);
         bool is_liar = node->host->index >= DHT_NET_SEEDS &&
-                       random_chance(&net->world->random, net->liars_permille);
+                       random_chance(&net->sim->random, net->liars_permille);
         dht_node_start(node, NULL);
         if (is_liar)
             dht_node_lie(node);
         at_us += 1000000 / per_second;
     }
-    world_run_while(net->world, 120000, is_filling, net);
-    world_run_ms(net->world, SETTLE_MS);
+    sim_run_while(net->sim, 120000, is_filling, net);
+    sim_run_ms(net->sim, SETTLE_MS);
 }
 
 void dht_net_kill(struct dht_net *net, unsigned permille)
@@ -243,7 +243,7 @@ void dht_net_kill(struct dht_net *net, unsigned permille)
 struct dht_node *dht_net_pick(struct dht_net *net)
 {
     for (;;) {
-        struct dht_node *node = net->nodes[random_below(&net->world->random, net->count)];
+        struct dht_node *node = net->nodes[random_below(&net->sim->random, net->count)];
         if (node->dht != NULL)
             return node;
     }

@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/kademlia/dht.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim.h"
 
 #define DHT_NET_SEEDS 4
 
@@ -43,7 +43,7 @@ struct dht_node {
 };
 
 struct dht_net {
-    struct world *world;
+    struct sim *sim;
     struct membership membership;
     struct dht_node **nodes;
     size_t count;
@@ -54,7 +54,7 @@ struct dht_net {
     size_t joined;
 };
 
-void dht_net_init(struct dht_net *net, struct world *world);
+void dht_net_init(struct dht_net *net, struct sim *sim);
 void dht_net_clear(struct dht_net *net);
 
 // Adds a node with an identity of its own; it is not started.

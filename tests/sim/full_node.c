@@ -36,10 +36,10 @@ static void follow_daemon(void *context)
 static void spread_block(void *context)
 {
     struct full_net *net = context;
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     for (size_t i = 0; i < net->count; i++) {
-        int64_t wait_us = net->is_skipping ? 0 : (int64_t)random_below(&world->random, DAEMON_US);
-        world_at(world, world->now_us + wait_us, follow_daemon, net->nodes[i]);
+        int64_t wait_us = net->is_skipping ? 0 : (int64_t)random_below(&sim->random, DAEMON_US);
+        sim_at(sim, sim->now_us + wait_us, follow_daemon, net->nodes[i]);
     }
 }
 
@@ -74,7 +74,7 @@ static void make_pool(struct pool *pool, const struct coin_model *coin,
     }
     memcpy(pool->name, "sim", sizeof "sim");
     pool->easiest_bits = coin_model_bits(FULL_HASHRATE / EASIEST_PART * pool->link_spacing);
-    pool->genesis_time = WORLD_START_SECS + options->genesis_after_s;
+    pool->genesis_time = SIM_START_SECS + options->genesis_after_s;
     pool->anchor_height = COIN_ANCHOR_HEIGHT;
     memcpy(pool->anchor_header, coin->anchor, HEADER_SIZE);
     if (!pool_finish(pool, &error))
@@ -84,17 +84,16 @@ static void make_pool(struct pool *pool, const struct coin_model *coin,
 struct full_net *full_net_new(const struct scenario_run *run, const struct full_options *options)
 {
     struct full_net *net = or_abort(calloc(1, sizeof *net));
-    struct world *world = scenario_world(run);
+    struct sim *sim = scenario_sim(run);
     struct full_options set = options == NULL ? (struct full_options){0} : *options;
     if (set.block_spacing_s == 0)
         set.block_spacing_s = chain_params_by_code(CHAIN_BITCOIN)->spacing;
-    coin_model_init(&net->coin, world,
-                    set.coin_hashrate > 0 ? set.coin_hashrate : FULL_COIN_HASHRATE,
+    coin_model_init(&net->coin, sim, set.coin_hashrate > 0 ? set.coin_hashrate : FULL_COIN_HASHRATE,
                     set.block_spacing_s);
     net->coin.block_found = spread_block;
     net->coin.context = net;
     make_pool(&net->pool, &net->coin, &set);
-    swarm_init(&net->swarm, world, &net->pool.id);
+    swarm_init(&net->swarm, sim, &net->pool.id);
     net->swarm.tick = tick_port;
     net->swarm.next_deadline = port_deadline;
     net->made = or_abort(calloc(FULL_MADE_MAX, sizeof net->made[0]));
@@ -126,7 +125,7 @@ void full_net_free(struct full_net *net, const struct scenario_run *run)
     // The engines go first: they use the chains, and the chains use the hosts.
     for (size_t i = 0; i < net->count; i++)
         full_node_stop(net->nodes[i]);
-    scenario_world_done(run, net->swarm.world);
+    scenario_sim_done(run, net->swarm.sim);
     swarm_clear(&net->swarm);
     for (size_t i = 0; i < net->count; i++) {
         store_close(net->nodes[i]->store);
@@ -215,10 +214,10 @@ void full_net_fill(struct full_net *net, size_t count)
 {
     while (net->count < count) {
         // Clocks of miners are off by some seconds.
-        int64_t error_ms = (int64_t)random_below(&net->swarm.world->random, 4000) - 2000;
+        int64_t error_ms = (int64_t)random_below(&net->swarm.sim->random, 4000) - 2000;
         const struct host_options options = {.clock_error_ms = error_ms};
         full_node_start(full_net_add(net, &options));
-        world_run_ms(net->swarm.world, STARTS_MS);
+        sim_run_ms(net->swarm.sim, STARTS_MS);
     }
 }
 
@@ -230,7 +229,7 @@ void full_node_tidy(struct full_node *node)
 
 static void skip(struct full_net *net, int64_t ms, size_t blocks)
 {
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     bool *was_up = or_abort(calloc(net->count + 1, sizeof *was_up));
     size_t count = net->coin.count + blocks;
     // Shares that are under way arrive first: later ones are built on them.
@@ -241,9 +240,9 @@ static void skip(struct full_net *net, int64_t ms, size_t blocks)
             swarm_node_stop(net->nodes[i]->swarm_node, HOST_CRASHES);
     }
     net->is_skipping = true;
-    world_run_ms(world, ms);
+    sim_run_ms(sim, ms);
     while (net->coin.count < count)
-        world_run_until(world, net->coin.due_us);
+        sim_run_until(sim, net->coin.due_us);
     net->is_skipping = false;
     for (size_t i = 0; i < net->count; i++) {
         full_node_tidy(net->nodes[i]);

@@ -52,7 +52,7 @@ struct full_node {
     void *twist_data;
 };
 
-// A share mined in this world.
+// A share mined in this simulation.
 struct made {
     struct hash256 id;
     unsigned side; // partition of its miner
@@ -113,7 +113,7 @@ bool full_node_is_synced(const struct full_node *node);
 struct network_stats full_node_stats(const struct full_node *node);
 // Bytes in the store, without the coin's headers.
 size_t full_node_stored(const struct full_node *node);
-// Bans of honest nodes by honest ones, since the world began.
+// Bans of honest nodes by honest ones, since the simulation began.
 size_t full_net_honest_banned(const struct full_net *net);
 
 #endif

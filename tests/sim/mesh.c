@@ -23,7 +23,7 @@ static void share_became_valid(void *context, size_t share, bool is_own)
     const struct host *host = node->swarm_node->host;
     if (share >= mesh->first_measured && !is_own && !node->swarm_node->is_hostile) {
         histogram_add(&mesh->times,
-                      (uint64_t)(host->world->now_us - mesh->pool.shares[share].made_us));
+                      (uint64_t)(host->sim->now_us - mesh->pool.shares[share].made_us));
         mesh->arrivals++;
     }
     // A black hole accepts shares and never relays them.
@@ -36,10 +36,10 @@ static void share_became_valid(void *context, size_t share, bool is_own)
 struct mesh *mesh_new(const struct scenario_run *run)
 {
     struct mesh *mesh = or_abort(calloc(1, sizeof *mesh));
-    struct world *world = scenario_world(run);
-    struct hash256 pool_id = random_hash(&world->random);
+    struct sim *sim = scenario_sim(run);
+    struct hash256 pool_id = random_hash(&sim->random);
     toy_pool_init(&mesh->pool, &pool_id);
-    swarm_init(&mesh->swarm, world, &pool_id);
+    swarm_init(&mesh->swarm, sim, &pool_id);
     histogram_init(&mesh->times);
     mesh->first_measured = TOY_SHARES_MAX;
     return mesh;
@@ -47,7 +47,7 @@ struct mesh *mesh_new(const struct scenario_run *run)
 
 void mesh_free(struct mesh *mesh, const struct scenario_run *run)
 {
-    scenario_world_done(run, mesh->swarm.world);
+    scenario_sim_done(run, mesh->swarm.sim);
     swarm_clear(&mesh->swarm);
     for (size_t i = 0; i < mesh->count; i++)
         free(mesh->nodes[i]);
@@ -75,13 +75,13 @@ struct mesh_node *mesh_add(struct mesh *mesh, const struct host_options *options
 
 static void add_and_start(struct mesh *mesh)
 {
-    struct world *world = mesh->swarm.world;
+    struct sim *sim = mesh->swarm.sim;
     struct host_options options = {0};
     bool is_seed = mesh->count < SWARM_SEEDS;
-    if (!is_seed && random_chance(&world->random, mesh->nat_permille))
-        options.nat = (enum nat)(1 + random_below(&world->random, 3));
+    if (!is_seed && random_chance(&sim->random, mesh->nat_permille))
+        options.nat = (enum nat)(1 + random_below(&sim->random, 3));
     struct mesh_node *node = mesh_add(mesh, &options);
-    node->chain.is_hole = !is_seed && random_chance(&world->random, mesh->holes_permille);
+    node->chain.is_hole = !is_seed && random_chance(&sim->random, mesh->holes_permille);
     node->swarm_node->is_hostile = node->chain.is_hole;
     node->swarm_node->is_learning = !is_seed && mesh->nat_permille > 0;
     swarm_node_start(node->swarm_node);
@@ -89,30 +89,30 @@ static void add_and_start(struct mesh *mesh)
 
 void mesh_fill(struct mesh *mesh, size_t count)
 {
-    struct world *world = mesh->swarm.world;
+    struct sim *sim = mesh->swarm.sim;
     while (mesh->count < count) {
         add_and_start(mesh);
-        world_run_until(world, world->now_us + 1000000 / STARTS_PER_SEC);
+        sim_run_until(sim, sim->now_us + 1000000 / STARTS_PER_SEC);
         if (mesh->count % (LIVE_MS / 1000 * STARTS_PER_SEC) == 0)
             mesh_mine(mesh, 1);
     }
     for (unsigned i = 0; i < SETTLE_MS / LIVE_MS; i++) {
         mesh_mine(mesh, 1);
-        world_run_ms(world, LIVE_MS - SPACING_MS);
+        sim_run_ms(sim, LIVE_MS - SPACING_MS);
     }
 }
 
 void mesh_mine(struct mesh *mesh, size_t count)
 {
-    struct world *world = mesh->swarm.world;
+    struct sim *sim = mesh->swarm.sim;
     for (size_t i = 0; i < count; i++) {
         struct swarm_node *node = swarm_pick(&mesh->swarm);
         struct mesh_node *maker = node->owner;
-        size_t share = toy_pool_make(&mesh->pool, &world->random, world->now_us);
+        size_t share = toy_pool_make(&mesh->pool, &sim->random, sim->now_us);
         toy_chain_add_own(&maker->chain, share);
         host_wake(node->host);
         mesh->expected += swarm_count(&mesh->swarm, 0) - 1;
-        world_run_ms(world, SPACING_MS);
+        sim_run_ms(sim, SPACING_MS);
     }
 }
 
@@ -140,7 +140,7 @@ void mesh_measure(struct mesh *mesh, struct copies *copies)
     mesh->expected = 0;
     mesh->first_measured = mesh->pool.count;
     mesh_mine(mesh, MESH_SHARES);
-    world_run_ms(mesh->swarm.world, ARRIVE_MS);
+    sim_run_ms(mesh->swarm.sim, ARRIVE_MS);
     mesh->first_measured = TOY_SHARES_MAX;
     *copies = count_copies(mesh);
     copies->received -= before.received;
@@ -152,7 +152,7 @@ void mesh_measure(struct mesh *mesh, struct copies *copies)
 void mesh_warm_up_and_measure(struct mesh *mesh, struct copies *copies)
 {
     mesh_mine(mesh, WARM_SHARES);
-    world_run_ms(mesh->swarm.world, ARRIVE_MS);
+    sim_run_ms(mesh->swarm.sim, ARRIVE_MS);
     mesh_measure(mesh, copies);
 }
 

@@ -17,12 +17,12 @@
 static struct maker_spec spec_of(struct full_node *node)
 {
     struct host *host = node->swarm_node->host;
-    uint32_t script = (uint32_t)random_below(&host->world->random, FULL_SCRIPTS);
+    uint32_t script = (uint32_t)random_below(&host->sim->random, FULL_SCRIPTS);
     return (struct maker_spec){
         .prev = header_chain_best(sharechain_headers(node->chain))->id,
-        .now = world_now(host).wall,
+        .now = sim_now(host).wall,
         .script = maker_script(node->miner.script_first + script),
-        .salt = random_u64(&host->world->random),
+        .salt = random_u64(&host->sim->random),
         .branch_count = BRANCH_COUNT,
     };
 }
@@ -112,32 +112,32 @@ static void work(void *context);
 
 static void schedule(struct full_node *node, int64_t wait_us)
 {
-    struct world *world = node->net->swarm.world;
-    node->miner.due_us = world->now_us + wait_us;
-    world_at(world, node->miner.due_us, work, node);
+    struct sim *sim = node->net->swarm.sim;
+    node->miner.due_us = sim->now_us + wait_us;
+    sim_at(sim, node->miner.due_us, work, node);
 }
 
 static void new_job(struct full_node *node)
 {
     mint_release(node->miner.job);
     node->miner.job = miner_mint(node);
-    node->miner.job_us = node->net->swarm.world->now_us;
+    node->miner.job_us = node->net->swarm.sim->now_us;
 }
 
 static void find_by_chance(struct full_node *node)
 {
-    struct world *world = node->net->swarm.world;
+    struct sim *sim = node->net->swarm.sim;
     struct u256 target;
     if (!node->net->is_skipping && !full_node_is_synced(node))
         return;
-    if (world->now_us - node->miner.job_us > JOB_US)
+    if (sim->now_us - node->miner.job_us > JOB_US)
         new_job(node);
     if (node->miner.job == NULL)
         return;
     struct mint *mint = mint_hold(node->miner.job);
     mint_grain_target(mint, shift_of(node, mint), &target);
     double chance = u256_to_double(&mint->link_target) / u256_to_double(&target);
-    find(node, mint, random_unit(&world->random) < chance ? MAKER_LINK : MAKER_GRAIN);
+    find(node, mint, random_unit(&sim->random) < chance ? MAKER_LINK : MAKER_GRAIN);
     mint_release(mint);
 }
 
@@ -149,14 +149,14 @@ static int64_t draw_us(struct full_node *node, const struct mint *mint)
     double hashrate =
         fmin(node->miner.hashrate, SPEED_MAX * link_hashes / node->pool->link_spacing);
     mint_grain_target(mint, shift_of(node, mint), &target);
-    return coin_model_wait_us(&node->net->swarm.world->random, hashrate, &target);
+    return coin_model_wait_us(&node->net->swarm.sim->random, hashrate, &target);
 }
 
 static void work(void *context)
 {
     struct full_node *node = context;
     struct miner *miner = &node->miner;
-    if (miner->due_us != node->net->swarm.world->now_us)
+    if (miner->due_us != node->net->swarm.sim->now_us)
         return;
     miner->due_us = -1;
     if (node->chain == NULL || miner->hashrate <= 0)
@@ -173,7 +173,7 @@ void miner_renew(struct full_node *node)
 {
     mint_release(node->miner.job);
     node->miner.job = NULL;
-    if (node->miner.hashrate > 0 && node->miner.due_us != node->net->swarm.world->now_us + 1)
+    if (node->miner.hashrate > 0 && node->miner.due_us != node->net->swarm.sim->now_us + 1)
         schedule(node, 1);
 }
 
@@ -199,9 +199,9 @@ void miners_spread(struct full_net *net, double hashrate)
 
 void miners_warm_up(struct full_net *net)
 {
-    world_run_ms(net->swarm.world, CONNECT_MS);
+    sim_run_ms(net->swarm.sim, CONNECT_MS);
     miners_spread(net, FULL_HASHRATE);
-    world_run_ms(net->swarm.world, WARM_UP_MS);
+    sim_run_ms(net->swarm.sim, WARM_UP_MS);
 }
 
 void miners_pause(struct full_net *net, int64_t ms)
@@ -214,7 +214,7 @@ void miners_pause(struct full_net *net, int64_t ms)
         hashrates[i] = net->nodes[i]->miner.hashrate;
         miner_set_hashrate(net->nodes[i], 0);
     }
-    world_run_ms(net->swarm.world, ms);
+    sim_run_ms(net->swarm.sim, ms);
     for (size_t i = 0; i < count; i++)
         miner_set_hashrate(net->nodes[i], hashrates[i]);
     free(hashrates);

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "tests/sim/world_state.h"
+#include "tests/sim/sim_state.h"
 
 #define SEGMENT         1448
 #define SEGMENT_HEADERS 52 // of IP and TCP
@@ -101,11 +101,11 @@ static void push(struct pipe *pipe, enum event_kind kind, unsigned side, int64_t
 {
     const struct host *host = pipe->hosts[side];
     pipe->references++;
-    events_push(&host->world->events, (struct event){.at_us = at_us,
-                                                     .what = pipe,
-                                                     .host = host->index,
-                                                     .kind = (uint8_t)kind,
-                                                     .side = (uint8_t)side});
+    events_push(&host->sim->events, (struct event){.at_us = at_us,
+                                                   .what = pipe,
+                                                   .host = host->index,
+                                                   .kind = (uint8_t)kind,
+                                                   .side = (uint8_t)side});
 }
 
 static struct host_stream *find(const struct host *host, uint32_t number)
@@ -158,15 +158,15 @@ static void send_chunk(struct pipe *pipe, unsigned side, struct chunk *chunk)
 {
     struct way *way = &pipe->ways[side];
     struct host *from = pipe->hosts[side];
-    struct world *world = from->world;
+    struct sim *sim = from->sim;
     size_t segments = (chunk->size + SEGMENT - 1) / SEGMENT;
     size_t size = chunk->size + segments * SEGMENT_HEADERS;
     int64_t sent_us = uplink_send(from, size, INT64_MAX);
-    int64_t path = path_us(world, from, pipe->hosts[!side]);
+    int64_t path = path_us(sim, from, pipe->hosts[!side]);
     int64_t at_us = sent_us + path;
     way->window += chunk->size;
     for (size_t i = 0; i < segments; i++) {
-        if (!random_chance(&world->random, world->options.loss_permille))
+        if (!random_chance(&sim->random, sim->options.loss_permille))
             continue;
         at_us += 2 * path > RESEND_LEAST_US ? 2 * path : RESEND_LEAST_US;
         way->window /= 2;
@@ -178,7 +178,7 @@ static void send_chunk(struct pipe *pipe, unsigned side, struct chunk *chunk)
     unsigned last = (way->acks_first + way->acks_count++) % ACKS_MAX;
     way->acks[last] = (struct ack){way->arrival_us + path, chunk->size};
     way->in_flight += chunk->size;
-    way->sent_us = world->now_us;
+    way->sent_us = sim->now_us;
     from->bytes_sent += size;
     queue_add(&way->travelling, chunk);
     push(pipe, EVENT_CHUNK, !side, way->arrival_us);
@@ -187,19 +187,19 @@ static void send_chunk(struct pipe *pipe, unsigned side, struct chunk *chunk)
 static void end_way(struct pipe *pipe, unsigned side)
 {
     struct way *way = &pipe->ways[side];
-    const struct world *world = pipe->hosts[side]->world;
+    const struct sim *sim = pipe->hosts[side]->sim;
     if (way->has_ended)
         return;
     way->has_ended = true;
     int64_t at_us =
-        world->now_us + geography_delay_us(&pipe->hosts[0]->place, &pipe->hosts[1]->place);
+        sim->now_us + geography_delay_us(&pipe->hosts[0]->place, &pipe->hosts[1]->place);
     push(pipe, EVENT_FIN, !side, at_us > way->arrival_us ? at_us : way->arrival_us);
 }
 
 static void pump(struct pipe *pipe, unsigned side)
 {
     struct way *way = &pipe->ways[side];
-    int64_t now_us = pipe->hosts[side]->world->now_us;
+    int64_t now_us = pipe->hosts[side]->sim->now_us;
     drop_acks(way, now_us);
     if (way->in_flight == 0 && now_us - way->sent_us > IDLE_US)
         way->window = WINDOW_MIN;
@@ -241,8 +241,8 @@ size_t host_write(struct host *host, uint32_t stream, const uint8_t *data, size_
 
 void host_connect(struct host *host, uint32_t stream, const struct endpoint *to)
 {
-    struct world *world = host->world;
-    struct host *target = world_find(world, to);
+    struct sim *sim = host->sim;
+    struct host *target = sim_find(sim, to);
     struct pipe *pipe = calloc(1, sizeof *pipe);
     if (pipe == NULL)
         abort();
@@ -257,9 +257,9 @@ void host_connect(struct host *host, uint32_t stream, const struct endpoint *to)
     open_end(pipe, 0, stream);
     bool is_reachable = target != NULL && target->nat == NAT_NONE && target != host;
     if (is_reachable)
-        push(pipe, EVENT_SYN, 1, world->now_us + path_us(world, host, target));
+        push(pipe, EVENT_SYN, 1, sim->now_us + path_us(sim, host, target));
     else
-        push(pipe, EVENT_FIN, 0, world->now_us + WORLD_SYN_WAIT_US);
+        push(pipe, EVENT_FIN, 0, sim->now_us + SIM_SYN_WAIT_US);
 }
 
 void host_close(struct host *host, uint32_t stream, bool is_graceful)
@@ -301,15 +301,15 @@ static void arrive_syn(struct pipe *pipe)
 {
     struct host *host = pipe->hosts[1];
     struct host *from = pipe->hosts[0];
-    struct world *world = host->world;
+    struct sim *sim = host->sim;
     if (!host->is_up || host->partition != from->partition || host->engine->accepted == NULL) {
-        push(pipe, EVENT_FIN, 0, world->now_us + WORLD_SYN_WAIT_US);
+        push(pipe, EVENT_FIN, 0, sim->now_us + SIM_SYN_WAIT_US);
         return;
     }
     // The caller appears with a random port of its system.
     struct endpoint seen = {from->endpoint.address, (uint16_t)(32768 + pipe->streams[0] % 28000)};
-    uint32_t number = host->engine->accepted(host->context, &seen, world_now(host));
-    int64_t back_us = world->now_us + path_us(world, host, from);
+    uint32_t number = host->engine->accepted(host->context, &seen, sim_now(host));
+    int64_t back_us = sim->now_us + path_us(sim, host, from);
     pipe->is_up = number != 0;
     if (number != 0)
         open_end(pipe, 1, number);
@@ -324,7 +324,7 @@ static void arrive_connected(struct pipe *pipe)
         end_way(pipe, 0); // closed in the meantime
         return;
     }
-    host->engine->connected(host->context, pipe->streams[0], world_now(host));
+    host->engine->connected(host->context, pipe->streams[0], sim_now(host));
     host_wake(host);
 }
 
@@ -335,10 +335,10 @@ static void arrive_chunk(struct pipe *pipe, const struct event *event)
     struct chunk *chunk = queue_take(&way->travelling);
     assert(chunk != NULL);
     if (pipe->is_open[event->side]) {
-        world_trace(host->world, event, chunk->data, chunk->size);
+        sim_trace(host->sim, event, chunk->data, chunk->size);
         host->bytes_received += chunk->size;
         host->engine->received(host->context, pipe->streams[event->side], chunk->data, chunk->size,
-                               world_now(host));
+                               sim_now(host));
         host_wake(host);
     } else if (host->is_up) {
         end_way(pipe, event->side); // the receiver is gone: reset
@@ -356,7 +356,7 @@ static void arrive_window(struct pipe *pipe, unsigned side)
         return;
     way->was_full = false;
     if (host->engine->drained != NULL)
-        host->engine->drained(host->context, pipe->streams[side], world_now(host));
+        host->engine->drained(host->context, pipe->streams[side], sim_now(host));
     host_wake(host);
 }
 
@@ -367,17 +367,17 @@ static void arrive_fin(struct pipe *pipe, unsigned side)
         return;
     uint32_t number = pipe->streams[side];
     close_end(pipe, side);
-    host->engine->closed(host->context, number, world_now(host));
+    host->engine->closed(host->context, number, sim_now(host));
     host_wake(host);
 }
 
-void pipe_event(struct world *world, const struct event *event)
+void pipe_event(struct sim *sim, const struct event *event)
 {
     struct pipe *pipe = event->what;
     enum event_kind kind = (enum event_kind)event->kind;
     bool is_cut = pipe->hosts[0]->partition != pipe->hosts[1]->partition;
     if (is_cut && (kind == EVENT_CHUNK || (kind == EVENT_FIN && pipe->is_up))) {
-        push(pipe, kind, event->side, world->now_us + CUT_RETRY_US);
+        push(pipe, kind, event->side, sim->now_us + CUT_RETRY_US);
         release(pipe);
         return;
     }

@@ -44,24 +44,24 @@ const struct scenario scenarios[] = {
 };
 const size_t scenarios_count = sizeof scenarios / sizeof scenarios[0];
 
-struct world *scenario_world(const struct scenario_run *run)
+struct sim *scenario_sim(const struct scenario_run *run)
 {
-    struct world_options options = {.seed = run->seed,
-                                    .loss_permille = 2,
-                                    .reorder_permille = 5,
-                                    .duplicate_permille = 1,
-                                    .has_log = run->has_log,
-                                    .trace = run->trace_file};
-    return world_new(&options);
+    struct sim_options options = {.seed = run->seed,
+                                  .loss_permille = 2,
+                                  .reorder_permille = 5,
+                                  .duplicate_permille = 1,
+                                  .has_log = run->has_log,
+                                  .trace = run->trace_file};
+    return sim_new(&options);
 }
 
-void scenario_world_done(const struct scenario_run *run, struct world *world)
+void scenario_sim_done(const struct scenario_run *run, struct sim *sim)
 {
     struct report *report = run->report;
-    report->trace = (report->trace * 31) ^ world->trace;
-    report->events += world->handled;
-    report->virtual_seconds += (double)world->now_us / 1e6;
-    world_free(world);
+    report->trace = (report->trace * 31) ^ sim->trace;
+    report->events += sim->handled;
+    report->virtual_seconds += (double)sim->now_us / 1e6;
+    sim_free(sim);
 }
 
 static struct report run_inside(const struct scenario_run *run,

@@ -1,5 +1,5 @@
-// The scenarios. Each builds a world from a seed, lets events happen and measures. They run in the
-// order of this list.
+// The scenarios. Each builds a simulation from a seed, lets events happen and measures. They run in
+// the order of this list.
 #ifndef SHOAL_TESTS_SIM_SCENARIO_H
 #define SHOAL_TESTS_SIM_SCENARIO_H
 
@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include <stdio.h>
 #include "tests/sim/report.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim.h"
 
 struct scenario_run {
     size_t nodes;
@@ -29,11 +29,11 @@ struct scenario {
 extern const struct scenario scenarios[];
 extern const size_t scenarios_count;
 
-// Creates a world with the seed and trace of this run, and the usual faults of a network: per
+// Creates a simulation with the seed and trace of this run, and the usual faults of a network: per
 // thousand datagrams, 2 are lost, 5 late and 1 duplicated.
-struct world *scenario_world(const struct scenario_run *run);
-// Adds the counters of the world to the report and frees it.
-void scenario_world_done(const struct scenario_run *run, struct world *world);
+struct sim *scenario_sim(const struct scenario_run *run);
+// Adds the counters of the simulation to the report and frees it.
+void scenario_sim_done(const struct scenario_run *run, struct sim *sim);
 
 void scenario_look_up(const struct scenario_run *run);
 void scenario_join(const struct scenario_run *run);

@@ -27,7 +27,7 @@ static void flood(void *context)
     bytes[0] = 1;
     sha256d_80(bytes + 1, &share.id);
     network_share_became_valid(node->swarm_node->network, &share);
-    host_at(host, host->world->now_us + FLOOD_SPACING_US, flood, node);
+    host_at(host, host->sim->now_us + FLOOD_SPACING_US, flood, node);
 }
 
 static size_t count_banned(const struct mesh *mesh)
@@ -50,7 +50,7 @@ void scenario_flood(const struct scenario_run *run)
     // The last nodes become hostile, all at the same time.
     for (size_t i = mesh->count - flooders; i < mesh->count; i++) {
         mesh->nodes[i]->swarm_node->is_hostile = true;
-        host_at(mesh->nodes[i]->swarm_node->host, mesh->swarm.world->now_us, flood, mesh->nodes[i]);
+        host_at(mesh->nodes[i]->swarm_node->host, mesh->swarm.sim->now_us, flood, mesh->nodes[i]);
     }
     mesh_measure(mesh, &copies);
     report_at_least(report, "coverage of honest nodes", mesh_coverage(mesh), percent, 99.99);
@@ -66,7 +66,7 @@ void scenario_flood(const struct scenario_run *run)
         for (size_t k = 0; k + flooders < mesh->count; k++) {
             struct network *network = mesh->nodes[k]->swarm_node->network;
             honest_banned += peers_is_banned(network_peers(network), address,
-                                             world_now(mesh->nodes[k]->swarm_node->host));
+                                             sim_now(mesh->nodes[k]->swarm_node->host));
         }
     }
     report_at_most(report, "honest nodes banned by honest ones", (double)honest_banned, number, 0);
@@ -75,10 +75,10 @@ void scenario_flood(const struct scenario_run *run)
 
 static bool is_operator(const struct mesh *mesh, const struct endpoint *endpoint)
 {
-    const struct host *host = world_find(mesh->swarm.world, endpoint);
+    const struct host *host = sim_find(mesh->swarm.sim, endpoint);
     // Callers appear with another port.
-    struct endpoint usual = {endpoint->address, WORLD_PORT};
-    host = host == NULL ? world_find(mesh->swarm.world, &usual) : host;
+    struct endpoint usual = {endpoint->address, SIM_PORT};
+    host = host == NULL ? sim_find(mesh->swarm.sim, &usual) : host;
     return host != NULL && mesh->nodes[host->index]->swarm_node->is_hostile;
 }
 
@@ -117,7 +117,7 @@ static struct siege look_at(const struct mesh *mesh, const struct mesh_node *vic
 // The operator's nodes use the victim as their only seed, and relay nothing.
 static void besiege(struct mesh *mesh, const struct mesh_node *victim)
 {
-    struct world *world = mesh->swarm.world;
+    struct sim *sim = mesh->swarm.sim;
     for (unsigned i = 0; i < OPERATOR_NODES; i++) {
         uint8_t bytes[4] = {150, (uint8_t)(i % OPERATOR_WIDE),
                             (uint8_t)(i / OPERATOR_WIDE % OPERATOR_NEAR),
@@ -128,7 +128,7 @@ static void besiege(struct mesh *mesh, const struct mesh_node *victim)
         node->swarm_node->is_hostile = true;
         node->swarm_node->seed = victim->swarm_node;
         swarm_node_start(node->swarm_node);
-        world_run_ms(world, 100);
+        sim_run_ms(sim, 100);
     }
 }
 
@@ -156,14 +156,14 @@ void scenario_eclipse(const struct scenario_run *run)
     mesh_fill(mesh, run->nodes);
     struct mesh_node *victim = mesh->nodes[run->nodes / 2];
     besiege(mesh, victim);
-    world_run_ms(mesh->swarm.world, SIEGE_MS);
+    sim_run_ms(mesh->swarm.sim, SIEGE_MS);
     struct siege siege = look_at(mesh, victim);
     report_siege(&siege, "ten minutes", report);
     // The operator waits for the victim to restart, as in the eclipse attacks published in 2018.
     swarm_node_stop(victim->swarm_node, HOST_CRASHES);
-    world_run_ms(mesh->swarm.world, 60000);
+    sim_run_ms(mesh->swarm.sim, 60000);
     swarm_node_start(victim->swarm_node);
-    world_run_ms(mesh->swarm.world, SIEGE_MS / 2);
+    sim_run_ms(mesh->swarm.sim, SIEGE_MS / 2);
     siege = look_at(mesh, victim);
     report_siege(&siege, "after a restart", report);
     mesh_measure(mesh, &copies);

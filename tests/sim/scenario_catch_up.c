@@ -37,7 +37,7 @@ static uint64_t count_found(const struct full_net *net)
 static struct catching begin(struct full_node *node)
 {
     full_node_start(node);
-    return (struct catching){node, node->net->swarm.world->now_us, count_found(node->net), false};
+    return (struct catching){node, node->net->swarm.sim->now_us, count_found(node->net), false};
 }
 
 static bool is_behind(void *context)
@@ -64,8 +64,8 @@ static double finish(struct catching *catching, struct outcome *outcome)
 {
     struct full_node *node = catching->node;
     struct full_net *net = node->net;
-    world_run_while(net->swarm.world, SYNC_MS, is_behind, catching);
-    double took_s = (double)(net->swarm.world->now_us - catching->start_us) / 1e6;
+    sim_run_while(net->swarm.sim, SYNC_MS, is_behind, catching);
+    double took_s = (double)(net->swarm.sim->now_us - catching->start_us) / 1e6;
     miners_pause(net, 10000);
     uint64_t sent = full_node_stats(node).gossip.shares_sent;
     uint64_t found = count_found(net) - catching->found;
@@ -105,11 +105,11 @@ static bool is_before_middle(void *context)
 static bool delay_proof(struct full_node *node)
 {
     struct full_net *net = node->net;
-    struct world *world = net->swarm.world;
-    bool is_reached = world_run_while(world, SYNC_MS, is_before_middle, node);
+    struct sim *sim = net->swarm.sim;
+    bool is_reached = sim_run_while(sim, SYNC_MS, is_before_middle, node);
     for (size_t i = 0; i < net->count; i++) {
         if (net->nodes[i] != node)
-            net->nodes[i]->swarm_node->host->uplink_us = world->now_us + 1000 * LATE_MS;
+            net->nodes[i]->swarm_node->host->uplink_us = sim->now_us + 1000 * LATE_MS;
     }
     return is_reached;
 }
@@ -130,7 +130,7 @@ static double forge(struct full_node *node)
         miner_solve(mint, i % 2 == 0 ? MAKER_LINK : MAKER_GRAIN, &share, &made);
         const struct share_arrival arrival = {
             .source = FORGER + i, .bytes = made.bytes, .size = made.size};
-        node->table.add_share(node->table.context, &arrival, world_now(host));
+        node->table.add_share(node->table.context, &arrival, sim_now(host));
         made_share_clear(&made);
     }
     mint_release(mint);
@@ -202,7 +202,7 @@ static void make_history(struct full_net *net, const struct scenario_run *run)
     full_node_stop(net->nodes[1]);
     uint32_t height = sharechain_tip_height(net->nodes[0]->chain);
     while (sharechain_tip_height(net->nodes[0]->chain) < height + MISSED_LINKS)
-        world_run_ms(net->swarm.world, 1000);
+        sim_run_ms(net->swarm.sim, 1000);
 }
 
 static void catch_up(const struct scenario_run *run, struct full_options options)

@@ -27,11 +27,11 @@ void scenario_partition(const struct scenario_run *run)
     struct full_net *net = full_net_new(run, NULL);
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
-    world_run_ms(net->swarm.world, 300000);
+    sim_run_ms(net->swarm.sim, 300000);
     size_t first = net->made_count;
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->swarm_node->host->partition = i % 5 < 2;
-    world_run_ms(net->swarm.world, PARTITION_MS);
+    sim_run_ms(net->swarm.sim, PARTITION_MS);
     size_t last = net->made_count;
     size_t third = net->count / 3;
     size_t split = net->count - chain_count_agreeing(net, net->nodes[2]);
@@ -39,10 +39,10 @@ void scenario_partition(const struct scenario_run *run)
         net->nodes[i]->swarm_node->host->partition = 0;
     end_tie(net);
     double healed_ms = chain_converge_ms(net, net->nodes[0], net->count, CONVERGE_MS);
-    world_run_ms(net->swarm.world, 600000);
+    sim_run_ms(net->swarm.sim, 600000);
     double settled_ms = chain_converge_ms(net, net->nodes[0], net->count, CONVERGE_MS);
     miners_spread(net, 0);
-    world_run_ms(net->swarm.world, 2000); // wait for the last share to arrive
+    sim_run_ms(net->swarm.sim, 2000); // wait for the last share to arrive
     net->made_count = last;
     report_at_least(report, "nodes with another tip at the end of the partition", (double)split,
                     each, (double)third);
@@ -58,7 +58,7 @@ void scenario_partition(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-// All objects made in a world, as bytes.
+// All objects made in a simulation, as bytes.
 struct delivery {
     struct buffer share;
     struct buffer body; // empty: none
@@ -87,7 +87,7 @@ static void deliver(struct full_node *node, const struct delivery *delivery, uin
                                     .body_size = delivery->body.size,
                                     .is_sync = true};
     if (delivery->share.size > 0)
-        node->table.add_share(node->table.context, &arrival, world_now(node->swarm_node->host));
+        node->table.add_share(node->table.context, &arrival, sim_now(node->swarm_node->host));
 }
 
 enum order { ORDER_FORWARD, ORDER_BACKWARD, ORDER_SHUFFLED };
@@ -118,7 +118,7 @@ static struct full_node *feed(struct full_net *net, const struct delivery *deliv
     for (size_t i = 0; i < count; i++)
         places[i] = order == ORDER_BACKWARD ? count - 1 - i : i;
     if (order == ORDER_SHUFFLED)
-        shuffle(places, count, &net->swarm.world->random);
+        shuffle(places, count, &net->swarm.sim->random);
     for (size_t i = 0; i < count; i++) {
         if (places[i] < headers_count)
             sharechain_add_header(node->chain, net->coin.headers[places[i]]);
@@ -135,9 +135,9 @@ void scenario_orders(const struct scenario_run *run)
     struct full_net *net = full_net_new(run, NULL);
     full_net_fill(net, run->nodes);
     miners_warm_up(net);
-    world_run_ms(net->swarm.world, 3600000);
+    sim_run_ms(net->swarm.sim, 3600000);
     miners_spread(net, 0);
-    world_run_ms(net->swarm.world, 30000);
+    sim_run_ms(net->swarm.sim, 30000);
     struct delivery *deliveries = collect(net);
     static const enum order orders[] = {ORDER_FORWARD,  ORDER_BACKWARD, ORDER_SHUFFLED,
                                         ORDER_SHUFFLED, ORDER_SHUFFLED, ORDER_SHUFFLED};

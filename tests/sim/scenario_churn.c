@@ -28,7 +28,7 @@ static void turn(void *context)
 {
     struct coming *coming = context;
     struct dht_node *node = coming->node;
-    struct world *world = node->net->world;
+    struct sim *sim = node->net->sim;
     bool was_up = node->dht != NULL;
     if (was_up) {
         buffer_reset(&coming->saved);
@@ -38,7 +38,7 @@ static void turn(void *context)
         dht_node_start(node, &coming->saved);
     }
     int64_t length_us = chance_us(&node->host->random, was_up ? PAUSE_US : SESSION_US);
-    world_at(world, world->now_us + length_us, turn, coming);
+    sim_at(sim, sim->now_us + length_us, turn, coming);
 }
 
 static bool is_searching(void *context)
@@ -59,7 +59,7 @@ static double dead_places(const struct dht_net *net)
             continue;
         while (dht_next_contact(net->nodes[i]->dht, &cursor, &contact)) {
             places++;
-            dead += !world_find(net->world, &contact.endpoint)->is_up;
+            dead += !sim_find(net->sim, &contact.endpoint)->is_up;
         }
     }
     return 100.0 * (double)dead / (double)places;
@@ -67,20 +67,20 @@ static double dead_places(const struct dht_net *net)
 
 static void look_up(struct dht_net *net, struct report *report)
 {
-    struct world *world = net->world;
+    struct sim *sim = net->sim;
     struct histogram times;
     size_t right = 0;
     size_t done = 0;
     histogram_init(&times);
     for (unsigned i = 0; i < LOOK_UPS; i++) {
         struct dht_node *node = dht_net_pick(net);
-        struct hash256 key = random_hash(&world->random);
+        struct hash256 key = random_hash(&sim->random);
         if (node->joined_us < 0)
             continue;
         node->outcome.is_done = false;
-        dht_find(node->dht, DHT_SEARCH_NODES, &key, DHT_PATHS_ROUTINE, world_now(node->host));
+        dht_find(node->dht, DHT_SEARCH_NODES, &key, DHT_PATHS_ROUTINE, sim_now(node->host));
         host_wake(node->host);
-        world_run_while(world, 20000, is_searching, node);
+        sim_run_while(sim, 20000, is_searching, node);
         if (node->dht == NULL)
             continue;
         const struct dht_node *nearest = dht_net_nearest(net, &key);
@@ -100,18 +100,18 @@ static void look_up(struct dht_net *net, struct report *report)
 void scenario_churn(const struct scenario_run *run)
 {
     struct dht_net net;
-    struct world *world = scenario_world(run);
+    struct sim *sim = scenario_sim(run);
     struct coming *comings = calloc(run->nodes, sizeof *comings);
     if (comings == NULL)
         abort();
-    dht_net_init(&net, world);
+    dht_net_init(&net, sim);
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
     for (size_t i = DHT_NET_SEEDS; i < net.count; i++) {
         comings[i].node = net.nodes[i];
         buffer_init(&comings[i].saved, DHT_SAVED_SIZE_MAX);
-        world_at(world, world->now_us + chance_us(&world->random, SESSION_US), turn, &comings[i]);
+        sim_at(sim, sim->now_us + chance_us(&sim->random, SESSION_US), turn, &comings[i]);
     }
-    world_run_ms(world, CHURN_MS);
+    sim_run_ms(sim, CHURN_MS);
     size_t up = 0;
     for (size_t i = 0; i < net.count; i++)
         up += net.nodes[i]->dht != NULL;
@@ -121,7 +121,7 @@ void scenario_churn(const struct scenario_run *run)
     report_at_most(run->report, "places of tables with nodes that are down", dead_places(&net),
                    percent, 5);
     look_up(&net, run->report);
-    scenario_world_done(run, world);
+    scenario_sim_done(run, sim);
     dht_net_clear(&net);
     for (size_t i = DHT_NET_SEEDS; i < run->nodes; i++)
         buffer_clear(&comings[i].saved);

@@ -34,8 +34,8 @@ static void start_look_up(void *context)
 {
     struct asked *asked = context;
     struct dht_node *node = asked->node;
-    struct now now = world_now(node->host);
-    asked->started_us = node->net->world->now_us;
+    struct now now = sim_now(node->host);
+    asked->started_us = node->net->sim->now_us;
     node->outcome.is_done = false;
     asked->search = dht_find(node->dht, DHT_SEARCH_NODES, &asked->key, DHT_PATHS_ROUTINE, now);
     host_wake(node->host);
@@ -83,12 +83,12 @@ static void report_look_ups(const struct scenario_run *run, const struct asked *
 void scenario_look_up(const struct scenario_run *run)
 {
     struct dht_net net;
-    struct world *world = scenario_world(run);
+    struct sim *sim = scenario_sim(run);
     size_t count = LOOK_UPS < run->nodes / 2 ? LOOK_UPS : run->nodes / 2;
     struct asked *asked = calloc(count, sizeof *asked);
     if (asked == NULL)
         abort();
-    dht_net_init(&net, world);
+    dht_net_init(&net, sim);
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
     report_at_least(run->report, "nodes that joined",
                     100.0 * (double)net.joined / (double)net.count, percent, 99.9);
@@ -98,13 +98,13 @@ void scenario_look_up(const struct scenario_run *run)
             asked[i].node = dht_net_pick(&net);
         while (asked[i].node->is_asked);
         asked[i].node->is_asked = true;
-        asked[i].key = random_hash(&world->random);
-        world_at(world, world->now_us + (int64_t)i * LOOK_UP_US, start_look_up, &asked[i]);
+        asked[i].key = random_hash(&sim->random);
+        sim_at(sim, sim->now_us + (int64_t)i * LOOK_UP_US, start_look_up, &asked[i]);
     }
-    world_run_ms(world, (int64_t)count * LOOK_UP_US / 1000 + 10000);
+    sim_run_ms(sim, (int64_t)count * LOOK_UP_US / 1000 + 10000);
     report_look_ups(run, asked, count);
     free(asked);
-    scenario_world_done(run, world);
+    scenario_sim_done(run, sim);
     dht_net_clear(&net);
 }
 
@@ -149,14 +149,14 @@ void scenario_join(const struct scenario_run *run)
 {
     const struct host_options options = {0};
     struct dht_net net;
-    struct world *world = scenario_world(run);
-    dht_net_init(&net, world);
+    struct sim *sim = scenario_sim(run);
+    dht_net_init(&net, sim);
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
     dht_net_kill(&net, DEAD_PERMILLE);
     size_t first = net.count;
     for (size_t i = 0; i < NEW_NODES; i++)
         dht_node_start(dht_net_add(&net, &options), NULL);
-    world_run_ms(world, 5000);
+    sim_run_ms(sim, 5000);
     report_joins(run, &net, first);
     // Restarts from the saved state.
     struct histogram again;
@@ -172,13 +172,13 @@ void scenario_join(const struct scenario_run *run)
     }
     for (size_t i = first; i < net.count; i++) {
         struct dht_node *node = net.nodes[i];
-        world_run_while(world, 30000, is_joining, node);
+        sim_run_while(sim, 30000, is_joining, node);
         int64_t us = node->joined_us < 0 ? 60000000 : node->joined_us - node->started_us;
         histogram_add(&again, (uint64_t)us);
     }
     double p50 = (double)histogram_percentile(&again, 50) / 1000;
     report_value(run->report, "join from disk, p50", p50, ms);
-    scenario_world_done(run, world);
+    scenario_sim_done(run, sim);
     dht_net_clear(&net);
 }
 
@@ -186,29 +186,29 @@ void scenario_record_get(const struct scenario_run *run)
 {
     struct dht_net net;
     struct histogram times;
-    struct world *world = scenario_world(run);
+    struct sim *sim = scenario_sim(run);
     size_t found = 0;
     size_t tries = RECORDS < run->nodes ? RECORDS : run->nodes;
     double queries = 0;
     histogram_init(&times);
-    dht_net_init(&net, world);
+    dht_net_init(&net, sim);
     net.liars_permille = LIARS_PERMILLE;
     dht_net_fill(&net, run->nodes, JOINS_PER_SEC);
     // Records live for two hours and are published soon after a node has joined.
-    world_run_ms(world, 10000);
+    sim_run_ms(sim, 10000);
     for (size_t i = 0; i < tries; i++) {
         struct dht_node *node = dht_net_pick(&net);
         const struct dht_node *wanted = dht_net_pick(&net);
-        int64_t start_us = world->now_us;
+        int64_t start_us = sim->now_us;
         node->outcome.is_done = false;
         dht_find(node->dht, DHT_SEARCH_RECORDS, &wanted->identity.id.hash, DHT_PATHS_CAREFUL,
-                 world_now(node->host));
+                 sim_now(node->host));
         host_wake(node->host);
-        world_run_while(world, 20000, is_searching, node);
+        sim_run_while(sim, 20000, is_searching, node);
         const struct dht_outcome *outcome = &node->outcome;
         found += outcome->is_done && outcome->records_count > 0 &&
                  outcome->record.pow_nonce == wanted->identity.pow_nonce;
-        histogram_add(&times, (uint64_t)(world->now_us - start_us));
+        histogram_add(&times, (uint64_t)(sim->now_us - start_us));
         queries += (double)outcome->queries;
     }
     double p50 = (double)histogram_percentile(&times, 50) / 1000;
@@ -219,6 +219,6 @@ void scenario_record_get(const struct scenario_run *run)
     report_value(run->report, "record get, p95", p95, ms);
     report_at_most(run->report, "messages of a record get, mean", queries / (double)tries, each,
                    95);
-    scenario_world_done(run, world);
+    scenario_sim_done(run, sim);
     dht_net_clear(&net);
 }

@@ -78,7 +78,7 @@ void scenario_nat(const struct scenario_run *run)
     struct mesh *mesh = mesh_new(run);
     mesh->nat_permille = NAT_PERMILLE;
     mesh_fill(mesh, run->nodes);
-    world_run_ms(mesh->swarm.world, LEARN_MS);
+    sim_run_ms(mesh->swarm.sim, LEARN_MS);
     report_reachable(mesh, report);
     report_at_least(report, "nodes with 8 peers or more", mesh_connected(mesh, 8), percent, 95);
     mesh_warm_up_and_measure(mesh, &copies);
@@ -90,15 +90,15 @@ void scenario_nat(const struct scenario_run *run)
 
 static void find_block(struct mesh *mesh, const struct mesh_node *finder)
 {
-    struct world *world = mesh->swarm.world;
+    struct sim *sim = mesh->swarm.sim;
     struct host *host = finder->swarm_node->host;
     uint8_t *block = calloc(1, BLOCK_SIZE);
-    size_t share = toy_pool_make(&mesh->pool, &world->random, world->now_us);
+    size_t share = toy_pool_make(&mesh->pool, &sim->random, sim->now_us);
     struct new_share told = toy_gossip_share(&mesh->pool, share, true);
     if (block == NULL)
         abort();
     const struct chain_block found = {COIN_OWN, block, BLOCK_SIZE};
-    network_block_found(finder->swarm_node->network, &told, &found, world_now(host));
+    network_block_found(finder->swarm_node->network, &told, &found, sim_now(host));
     host_wake(host);
     free(block);
 }
@@ -113,7 +113,7 @@ void scenario_block(const struct scenario_run *run)
     mesh_fill(mesh, run->nodes);
     mesh_warm_up_and_measure(mesh, &copies);
     double quiet_ms = mesh_time_ms(mesh, 99);
-    int64_t found_us = mesh->swarm.world->now_us;
+    int64_t found_us = mesh->swarm.sim->now_us;
     find_block(mesh, mesh->nodes[mesh->count - 1]);
     mesh_measure(mesh, &copies);
     for (size_t i = 0; i < mesh->count; i++) {

@@ -37,7 +37,7 @@ void scenario_genesis(const struct scenario_run *run)
     struct link_view first;
     full_net_skip_blocks(net, ANCHOR_BLOCKS);
     full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, 10000);
+    sim_run_ms(net->swarm.sim, 10000);
     size_t miners = 0;
     // All find link 1 at the same moment.
     for (size_t i = 0; i < net->count; i++)
@@ -49,9 +49,9 @@ void scenario_genesis(const struct scenario_run *run)
                  sharechain_link_at(net->nodes[0]->chain, 1, &first) && first.is_detached);
     size_t from = net->made_count;
     miners_spread(net, FULL_HASHRATE);
-    world_run_ms(net->swarm.world, 10 * MINUTE_MS);
+    sim_run_ms(net->swarm.sim, 10 * MINUTE_MS);
     size_t to = net->made_count;
-    world_run_ms(net->swarm.world, 10 * MINUTE_MS);
+    sim_run_ms(net->swarm.sim, 10 * MINUTE_MS);
     net->made_count = to;
     report_at_least(report, "work of the next ten minutes that is credited",
                     chain_credited(net, from, 0), percent, 99);
@@ -102,16 +102,16 @@ static bool is_slow(struct full_node *node, struct easing *easing)
 // The mean number of hours until links recover after a large miner has left.
 static double visit(struct full_net *net, double times, struct easing *easing)
 {
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     int64_t slow_us = 0;
     for (unsigned i = 0; i < VISITS; i++) {
         miner_set_hashrate(net->nodes[1], times * FULL_HASHRATE);
         full_net_skip(net, VISIT_MS);
         miners_spread(net, FULL_HASHRATE);
-        int64_t left_us = world->now_us;
-        while (is_slow(net->nodes[0], easing) && world->now_us < left_us + 1000 * RECOVER_MS)
-            world_run_ms(world, 10000);
-        slow_us += world->now_us - left_us;
+        int64_t left_us = sim->now_us;
+        while (is_slow(net->nodes[0], easing) && sim->now_us < left_us + 1000 * RECOVER_MS)
+            sim_run_ms(sim, 10000);
+        slow_us += sim->now_us - left_us;
     }
     return (double)slow_us / VISITS / 1000 / HOUR_MS;
 }
@@ -161,24 +161,24 @@ static void sleep_and_wake(struct full_net *net)
 {
     miners_spread(net, 0);
     full_net_skip_blocks(net, PAUSE_BLOCKS);
-    world_run_ms(net->swarm.world, MINUTE_MS);
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
 }
 
 // New miners wake the pool, while blocks come exactly every ten minutes.
 static void report_payouts(struct full_net *net, struct report *report)
 {
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     size_t old_blocks = 0;
     coin_model_set_hashrate(&net->coin, 0);
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->miner.script_first = NEW_SCRIPTS;
     miners_spread(net, FULL_HASHRATE);
     for (unsigned i = 0; i < PAYS_OLD; i++) {
-        world_run_ms(world, 10 * MINUTE_MS);
+        sim_run_ms(sim, 10 * MINUTE_MS);
         old_blocks += paid_to_old(net->nodes[0]) >= 100;
         coin_model_add_block(&net->coin);
     }
-    world_run_ms(world, 10000);
+    sim_run_ms(sim, 10000);
     report_at_least(report, "blocks after the pause that pay the old window", (double)old_blocks,
                     each, PAYS_OLD);
     // The first link credits the last grains from before the pause.
@@ -200,13 +200,13 @@ void scenario_pause(const struct scenario_run *run)
                    chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
     sleep_and_wake(net);
     full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, MINUTE_MS);
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
     miners_spread(net, FULL_HASHRATE);
-    world_run_ms(net->swarm.world, 10000);
+    sim_run_ms(net->swarm.sim, 10000);
     report_at_most(report, "after another pause, with a new node: one chain after",
                    chain_converge_ms(net, net->nodes[0], net->count, 2 * HOUR_MS) / MINUTE_MS,
                    minutes, 15);
-    world_run_ms(net->swarm.world, 10 * MINUTE_MS);
+    sim_run_ms(net->swarm.sim, 10 * MINUTE_MS);
     size_t mining = 0;
     for (size_t i = 0; i < net->count; i++)
         mining += full_node_is_synced(net->nodes[i]) && miner_find(net->nodes[i], MAKER_LINK);

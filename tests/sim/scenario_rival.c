@@ -108,7 +108,7 @@ static struct full_node *mine_privately(struct full_net *net, size_t honest)
     struct full_node *rival = add_to(net, 1, PRIVATE_TIMES * FULL_HASHRATE);
     full_node_open(rival);
     full_net_skip(net, PRIVATE_BLOCKS * 10 * MINUTE_MS);
-    world_run_ms(net->swarm.world, MINUTE_MS);
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
     return rival;
 }
 
@@ -144,7 +144,7 @@ static struct full_net *part(const struct scenario_run *run, double hashrate_par
         miner_set_hashrate(net->nodes[i], FULL_HASHRATE / 2 * (i % 2 == 0 ? 1 : hashrate_part));
     }
     full_net_skip_blocks(net, FULL_PRUNED_BLOCKS);
-    world_run_ms(net->swarm.world, MINUTE_MS);
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
     return net;
 }
 
@@ -157,7 +157,7 @@ static void reunite(struct full_net *net, struct report *report, size_t changing
     report_at_most(report, "one chain after", converge_minutes(net, net->nodes[0], net->count),
                    minutes, 30);
     struct link_view link = settled_link(net->nodes[0]);
-    world_run_ms(net->swarm.world, 20 * MINUTE_MS);
+    sim_run_ms(net->swarm.sim, 20 * MINUTE_MS);
     report_at_least(report, "nodes on that chain 20 minutes later",
                     (double)count_following(net, &link), each, (double)net->count);
     report_at_least(report, "nodes that notify the operator", (double)count_notified(net), each,
@@ -226,7 +226,7 @@ static struct stops watch(struct full_net *net, int64_t for_ms)
     struct stops stops = {0, 0};
     double stopped_ms[HONEST] = {0};
     for (int64_t at_ms = 0; at_ms < for_ms; at_ms += 1000) {
-        world_run_ms(net->swarm.world, 1000);
+        sim_run_ms(net->swarm.sim, 1000);
         for (size_t i = 0; i < HONEST; i++) {
             if (full_node_is_synced(net->nodes[i]))
                 continue;
@@ -255,7 +255,7 @@ void scenario_withheld(const struct scenario_run *run)
     }
     full_net_skip(net, PRIVATE_BLOCKS * 10 * MINUTE_MS);
     miners_spread(net, FULL_HASHRATE);
-    world_run_ms(net->swarm.world, MINUTE_MS);
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
     struct link_view link = settled_link(net->nodes[0]);
     heal(net);
     full_node_start(net->nodes[HONEST]);
@@ -307,7 +307,7 @@ void scenario_foreign_pool(const struct scenario_run *run)
     heal(net);
     full_node_start(rival);
     full_net_fill(net, run->nodes);
-    world_run_ms(net->swarm.world, 30 * MINUTE_MS);
+    sim_run_ms(net->swarm.sim, 30 * MINUTE_MS);
     uint64_t bans = 0;
     for (size_t i = 0; i < net->count; i++)
         bans += net->nodes[i] == rival ? 0 : net->nodes[i]->swarm_node->banned;
@@ -363,7 +363,7 @@ static void find_and_send(struct full_node *finder, struct full_node *sender, en
     share.size = bytes.size;
     network_share_became_valid(sender->swarm_node->network, &share);
     host_wake(sender->swarm_node->host);
-    world_run_ms(net->swarm.world, 2000);
+    sim_run_ms(net->swarm.sim, 2000);
     buffer_clear(&bytes);
     buffer_clear(&body);
 }
@@ -391,7 +391,7 @@ void scenario_old_anchors(const struct scenario_run *run)
 {
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     full_net_fill(net, HONEST + 2);
     struct full_node *sender = net->nodes[HONEST];
     struct full_node *accomplice = net->nodes[HONEST + 1];
@@ -402,7 +402,7 @@ void scenario_old_anchors(const struct scenario_run *run)
     swarm_node_stop(accomplice->swarm_node, HOST_CRASHES);
     coin_model_set_hashrate(&net->coin, 0);
     miners_spread(net, 0);
-    world_run_ms(world, 5000);
+    sim_run_ms(sim, 5000);
     size_t first = net->made_count;
     find_and_send(accomplice, sender, MAKER_GRAIN);
     report_at_least(report, "nodes that keep an ordinary grain of the sender",
@@ -410,18 +410,18 @@ void scenario_old_anchors(const struct scenario_run *run)
     miners_spread(net, FULL_HASHRATE);
     // The old anchor stays within the horizon.
     for (unsigned i = 0; i < STALE_BLOCKS; i++) {
-        world_run_ms(world, 5 * MINUTE_MS);
+        sim_run_ms(sim, 5 * MINUTE_MS);
         coin_model_add_block(&net->coin);
     }
     miners_spread(net, 0);
-    world_run_ms(world, 10000);
+    sim_run_ms(sim, 10000);
     struct link_view tip = tip_of(net->nodes[0]);
     uint64_t relayed = count_relayed(net);
     first = net->made_count;
     // A detached grain and a detached link, then grains and links on that link.
     for (unsigned i = 0; i < 2 * STALE_LINKS; i++)
         find_and_send(accomplice, sender, i % 2 == 0 ? MAKER_GRAIN : MAKER_LINK);
-    world_run_ms(world, 10 * MINUTE_MS);
+    sim_run_ms(sim, 10 * MINUTE_MS);
     report_at_most(report, "copies of its shares on an old anchor that are kept",
                    (double)count_kept(net, first), each, 0);
     report_at_most(report, "shares that are relayed", (double)(count_relayed(net) - relayed), each,

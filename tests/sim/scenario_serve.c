@@ -34,15 +34,15 @@ static bool is_spreading(void *context)
 // Makes shares at the settled nodes, one after the other, each after all of them have the last one.
 static void time_share(struct full_net *net, size_t settled, struct histogram *times)
 {
-    struct world *world = net->swarm.world;
-    struct full_node *miner = net->nodes[random_below(&world->random, settled)];
+    struct sim *sim = net->swarm.sim;
+    struct full_node *miner = net->nodes[random_below(&sim->random, settled)];
     if (miner_find(miner, MAKER_GRAIN)) {
         struct spreading spreading = {net, settled, net->made[net->made_count - 1].id};
-        int64_t start_us = world->now_us;
-        world_run_while(world, 60000, is_spreading, &spreading);
-        histogram_add(times, (uint64_t)(world->now_us - start_us) / 1000);
+        int64_t start_us = sim->now_us;
+        sim_run_while(sim, 60000, is_spreading, &spreading);
+        histogram_add(times, (uint64_t)(sim->now_us - start_us) / 1000);
     }
-    world_run_ms(world, PAUSE_MS);
+    sim_run_ms(sim, PAUSE_MS);
 }
 
 static size_t count_synced(const struct full_net *net, size_t first)
@@ -74,7 +74,7 @@ void scenario_serve(const struct scenario_run *run)
     const struct host_options options = {0};
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, NULL);
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     struct histogram quiet;
     struct histogram busy;
     histogram_init(&quiet);
@@ -83,19 +83,19 @@ void scenario_serve(const struct scenario_run *run)
     miners_warm_up(net);
     full_net_skip(net, GROW_MS);
     miners_spread(net, 0);
-    world_run_ms(world, 30000);
-    world->options.uplink_bits = UPLINK_BITS;
-    int64_t start_us = world->now_us;
-    while (world->now_us < start_us + 1000 * QUIET_MS)
+    sim_run_ms(sim, 30000);
+    sim->options.uplink_bits = UPLINK_BITS;
+    int64_t start_us = sim->now_us;
+    while (sim->now_us < start_us + 1000 * QUIET_MS)
         time_share(net, run->nodes, &quiet);
-    start_us = world->now_us;
+    start_us = sim->now_us;
     for (unsigned i = 0; i < JOINING; i++)
         full_node_start(full_net_add(net, &options));
-    while (count_synced(net, run->nodes) < JOINING && world->now_us < start_us + 1000 * SYNC_MS)
+    while (count_synced(net, run->nodes) < JOINING && sim->now_us < start_us + 1000 * SYNC_MS)
         time_share(net, run->nodes, &busy);
     report_value(report, "fetched by joining nodes", fetched_megabytes(net, run->nodes), megabytes);
-    report_at_most(report, "until all of them were synced",
-                   (double)(world->now_us - start_us) / 1000, ms, 30000);
+    report_at_most(report, "until all of them were synced", (double)(sim->now_us - start_us) / 1000,
+                   ms, 30000);
     report_value(report, "share to all others before, p50", percentile(&quiet, 50), ms);
     report_value(report, "share to all others before, p90", percentile(&quiet, 90), ms);
     report_at_most(report, "share to all others meanwhile, p50", percentile(&busy, 50), ms,

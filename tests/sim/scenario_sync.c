@@ -94,7 +94,7 @@ static void add_liars(struct full_net *net, size_t count)
         node->twist = twists[i % 3];
         node->swarm_node->is_hostile = true;
         full_node_start(node);
-        world_run_ms(net->swarm.world, 500);
+        sim_run_ms(net->swarm.sim, 500);
     }
 }
 
@@ -106,9 +106,9 @@ void scenario_lying_sync(const struct scenario_run *run)
     size_t liars = run->nodes * 2 / 5;
     full_net_fill(net, run->nodes - liars);
     miners_warm_up(net);
-    world_run_ms(net->swarm.world, GROW_MS);
+    sim_run_ms(net->swarm.sim, GROW_MS);
     add_liars(net, liars);
-    world_run_ms(net->swarm.world, 120000);
+    sim_run_ms(net->swarm.sim, 120000);
     double slowest_ms = 0;
     for (unsigned i = 0; i < NEW_NODES; i++) {
         struct full_node *node = full_net_add(net, &options);
@@ -161,12 +161,12 @@ static size_t sync_memory(const struct full_net *net)
 // possible.
 static void mine_low_work(struct full_net *net, struct full_node *const *attackers)
 {
-    struct world *world = net->swarm.world;
+    struct sim *sim = net->swarm.sim;
     for (unsigned i = 0; i < LOW_LINKS; i++) {
         miner_find(attackers[0], MAKER_LINK);
-        world_run_ms(net->swarm.world, 1000 * (int64_t)net->pool.link_spacing);
+        sim_run_ms(net->swarm.sim, 1000 * (int64_t)net->pool.link_spacing);
     }
-    world_run_ms(world, 60000);
+    sim_run_ms(sim, 60000);
 }
 
 void scenario_low_work(const struct scenario_run *run)
@@ -192,10 +192,10 @@ void scenario_low_work(const struct scenario_run *run)
     size_t first = net->made_count;
     for (unsigned i = 0; i < LOW_NODES; i++)
         attackers[i]->swarm_node->host->partition = 0;
-    world_run_ms(net->swarm.world, ATTACK_MS);
+    sim_run_ms(net->swarm.sim, ATTACK_MS);
     double agree_ms = chain_converge_ms(net, net->nodes[0], run->nodes, 60000);
     size_t last = net->made_count;
-    world_run_ms(net->swarm.world, 300000);
+    sim_run_ms(net->swarm.sim, 300000);
     net->made_count = last;
     struct fetched after = count_fetched(net);
     double nodes = (double)run->nodes;

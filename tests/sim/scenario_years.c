@@ -34,11 +34,11 @@ static bool is_behind(void *context)
 static double join(struct full_node *node)
 {
     struct full_net *net = node->net;
-    struct world *world = net->swarm.world;
-    int64_t start_us = world->now_us;
+    struct sim *sim = net->swarm.sim;
+    int64_t start_us = sim->now_us;
     full_node_start(node);
-    bool is_synced = world_run_while(world, SYNC_MS, is_behind, node);
-    double took_s = (double)(world->now_us - start_us) / 1e6;
+    bool is_synced = sim_run_while(sim, SYNC_MS, is_behind, node);
+    double took_s = (double)(sim->now_us - start_us) / 1e6;
     miners_pause(net, 5000);
     bool mints =
         is_synced && chain_has_same_window(net->nodes[0], node) && miner_find(node, MAKER_LINK);
@@ -119,7 +119,7 @@ struct sizes {
 static struct sizes measure(const struct full_net *net, int64_t heap_before)
 {
     struct sizes sizes = {0, 0, 0};
-    size_t simulator = net->coin.capacity * HEADER_SIZE + events_memory(&net->swarm.world->events);
+    size_t simulator = net->coin.capacity * HEADER_SIZE + events_memory(&net->swarm.sim->events);
     sizes.memory = (double)(heap()->bytes - heap_before) - (double)simulator;
     sizes.memory -= (double)net->count * headers_memory(net);
     for (size_t i = 0; i < net->count; i++) {
@@ -147,20 +147,20 @@ static void be_away(struct full_node *node, int64_t ms, double *slowest_s)
 static void live_a_year(struct full_net *net, unsigned year, int64_t year_ms,
                         struct returns *returns)
 {
-    struct world *world = net->swarm.world;
-    int64_t end_us = world->now_us + 1000 * year_ms;
+    struct sim *sim = net->swarm.sim;
+    int64_t end_us = sim->now_us + 1000 * year_ms;
     coin_model_set_hashrate(&net->coin, net->coin.hashrate * (year % 3 == 2 ? 0.5 : 2));
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->miner.script_first = year * FULL_SCRIPTS;
     miners_spread(net, FULL_HASHRATE * (1 + year % 3));
-    world_run_ms(world, 2 * HOUR_MS);
+    sim_run_ms(sim, 2 * HOUR_MS);
     be_away(net->nodes[1], 45 * MINUTE_MS, &returns->minutes_s);
     be_away(net->nodes[1], 21 * DAY_MS, &returns->weeks_s);
     if (year % 4 == 3)
         be_away(net->nodes[1], year_ms, &returns->year_s);
     else
-        full_net_skip(net, (end_us - world->now_us) / 1000);
-    world_run_ms(world, MINUTE_MS);
+        full_net_skip(net, (end_us - sim->now_us) / 1000);
+    sim_run_ms(sim, MINUTE_MS);
 }
 
 static size_t count_retargets(const struct coin_model *coin)

@@ -15,10 +15,10 @@ static void *or_abort(void *memory)
     return memory;
 }
 
-void swarm_init(struct swarm *swarm, struct world *world, const struct hash256 *pool_id)
+void swarm_init(struct swarm *swarm, struct sim *sim, const struct hash256 *pool_id)
 {
     memset(swarm, 0, sizeof *swarm);
-    swarm->world = world;
+    swarm->sim = sim;
     swarm->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST;
     swarm->membership.pool_id = *pool_id;
 }
@@ -43,7 +43,7 @@ struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *opt
         swarm->nodes = or_abort(realloc(swarm->nodes, swarm->capacity * sizeof swarm->nodes[0]));
     }
     node->swarm = swarm;
-    node->host = world_add_host(swarm->world, options);
+    node->host = sim_add_host(swarm->sim, options);
     node->met_us = -1;
     node->is_first = node->host->index == 0;
     buffer_init(&node->saved, SAVED_MAX);
@@ -93,7 +93,7 @@ static void note_opened(void *context, uint32_t peer, struct now now)
     (void)now;
     node->peers++;
     if (node->met_us < 0)
-        node->met_us = node->swarm->world->now_us;
+        node->met_us = node->swarm->sim->now_us;
 }
 
 static void note_closed(void *context, uint32_t peer, const char *reason, struct now now)
@@ -161,7 +161,7 @@ static void note_block(void *context, const struct hash256 *id, const struct cha
     struct swarm_node *node = context;
     (void)id;
     (void)block;
-    node->block_us = node->swarm->world->now_us;
+    node->block_us = node->swarm->sim->now_us;
 }
 
 static void take_datagram(void *context, const struct endpoint *from, const uint8_t *data,
@@ -261,7 +261,7 @@ void swarm_node_start(struct swarm_node *node)
                                     .seeds = seeds,
                                     .saved = node->saved.size == 0 ? NULL : node->saved.data,
                                     .saved_size = node->saved.size,
-                                    .port = WORLD_PORT,
+                                    .port = SIM_PORT,
                                     .has_ipv4 = true,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_found = node->is_first,
@@ -275,10 +275,10 @@ void swarm_node_start(struct swarm_node *node)
     }
     if (node->host->nat == NAT_NONE && !node->is_learning)
         config.public_ipv4 = node->host->endpoint;
-    node->started_us = swarm->world->now_us;
+    node->started_us = swarm->sim->now_us;
     node->met_us = -1;
     node->peers = 0;
-    node->network = or_abort(network_new(&node->host->env, &config, world_now(node->host)));
+    node->network = or_abort(network_new(&node->host->env, &config, sim_now(node->host)));
     host_start(node->host, &engine, node);
 }
 
@@ -293,7 +293,7 @@ void swarm_node_stop(struct swarm_node *node, enum host_stop how)
 struct swarm_node *swarm_pick(struct swarm *swarm)
 {
     for (;;) {
-        struct swarm_node *node = swarm->nodes[random_below(&swarm->world->random, swarm->count)];
+        struct swarm_node *node = swarm->nodes[random_below(&swarm->sim->random, swarm->count)];
         if (node->network != NULL && !node->is_hostile)
             return node;
     }

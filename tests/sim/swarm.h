@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/network.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim.h"
 
 #define SWARM_SEEDS 4
 
@@ -35,7 +35,7 @@ struct swarm_node {
 };
 
 struct swarm {
-    struct world *world;
+    struct sim *sim;
     struct membership membership;
     struct swarm_node **nodes;
     size_t count;
@@ -45,7 +45,7 @@ struct swarm {
     struct mono_time (*next_deadline)(const struct swarm_node *node);
 };
 
-void swarm_init(struct swarm *swarm, struct world *world, const struct hash256 *pool_id);
+void swarm_init(struct swarm *swarm, struct sim *sim, const struct hash256 *pool_id);
 void swarm_clear(struct swarm *swarm);
 
 // Adds a node without a chain; it is not started.

@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include "dht/gossip/chain.h"
 #include "dht/gossip/gossip.h"
-#include "tests/sim/world.h"
+#include "tests/sim/sim.h"
 
 #define TOY_SHARE_SIZE 636 // with the merkle branch of a full block
 #define TOY_SHARES_MAX 1024

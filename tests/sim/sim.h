@@ -1,10 +1,10 @@
 // A simulated network with a virtual clock, for engines without I/O: regions, up-links with queues,
 // lost, late and duplicated datagrams, ordered streams, NAT, partitions, crashes and wrong clocks.
 //
-// A run depends on its seed only; a trace hash covers every delivery. The world does not interpret
-// the bytes.
-#ifndef SHOAL_TESTS_SIM_WORLD_H
-#define SHOAL_TESTS_SIM_WORLD_H
+// A run depends on its seed only; a trace hash covers every delivery. The simulation does not
+// interpret the bytes.
+#ifndef SHOAL_TESTS_SIM_SIM_H
+#define SHOAL_TESTS_SIM_SIM_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -17,12 +17,12 @@
 #include "tests/sim/geography.h"
 #include "tests/sim/random.h"
 
-#define WORLD_PORT        8400
-#define WORLD_START_SECS  1700000000
-#define WORLD_MONO_MS     1000 // monotonic clock at the start
-#define WORLD_SYN_WAIT_US 6000000
+#define SIM_PORT        8400
+#define SIM_START_SECS  1700000000
+#define SIM_MONO_MS     1000 // monotonic clock at the start
+#define SIM_SYN_WAIT_US 6000000
 
-struct world;
+struct sim;
 struct host;
 struct pipe;
 
@@ -31,7 +31,7 @@ struct pipe;
 // peer another port. Only NAT_NONE accepts streams.
 enum nat { NAT_NONE, NAT_FULL_CONE, NAT_PORT_RESTRICTED, NAT_SYMMETRIC };
 
-// Interface between the world and an engine. Functions that are never needed may be NULL. The
+// Interface between the simulation and an engine. Functions that are never needed may be NULL. The
 // engine assigns the numbers of streams.
 struct engine {
     void (*datagram)(void *context, const struct endpoint *from, const uint8_t *data, size_t size,
@@ -49,7 +49,7 @@ struct engine {
 };
 
 // Prefetches memory into the cache.
-static inline void world_fetch(const void *memory, size_t size)
+static inline void sim_fetch(const void *memory, size_t size)
 {
     for (size_t at = 0; at < size; at += 64)
         __builtin_prefetch((const char *)memory + at);
@@ -68,7 +68,7 @@ struct nat_entry {
 };
 
 struct host {
-    struct world *world;
+    struct sim *sim;
     uint32_t index;
     struct endpoint endpoint; // as seen by others
     struct place place;
@@ -94,7 +94,7 @@ struct host {
     uint64_t bytes_received;
 };
 
-struct world_options {
+struct sim_options {
     uint64_t seed;
     unsigned loss_permille; // for datagrams and for the segments of streams
     unsigned reorder_permille;
@@ -104,8 +104,8 @@ struct world_options {
     FILE *trace;         // one line per delivery, or NULL
 };
 
-struct world {
-    struct world_options options;
+struct sim {
+    struct sim_options options;
     struct random random;
     struct events events;
     int64_t now_us;
@@ -123,36 +123,35 @@ struct world {
     uint64_t dropped_nat;
 };
 
-struct world *world_new(const struct world_options *options);
-void world_free(struct world *world);
+struct sim *sim_new(const struct sim_options *options);
+void sim_free(struct sim *sim);
 
 struct host_options {
     enum nat nat;
     struct ip address; // no family: an address in a /16 of its own
-    uint16_t port;     // 0: WORLD_PORT
+    uint16_t port;     // 0: SIM_PORT
     int64_t clock_error_ms;
 };
-struct host *world_add_host(struct world *world, const struct host_options *options);
+struct host *sim_add_host(struct sim *sim, const struct host_options *options);
 // The host at this endpoint, or NULL.
-struct host *world_find(const struct world *world, const struct endpoint *endpoint);
+struct host *sim_find(const struct sim *sim, const struct endpoint *endpoint);
 
-struct now world_now(const struct host *host);
+struct now sim_now(const struct host *host);
 // Handles all events up to this time.
-void world_run_until(struct world *world, int64_t at_us);
-void world_run_ms(struct world *world, int64_t ms);
+void sim_run_until(struct sim *sim, int64_t at_us);
+void sim_run_ms(struct sim *sim, int64_t ms);
 // The same until the condition, checked every 10 ms, no longer holds. True if this happened in
 // time.
-bool world_run_while(struct world *world, int64_t ms, bool (*is_waiting)(void *context),
-                     void *context);
+bool sim_run_while(struct sim *sim, int64_t ms, bool (*is_waiting)(void *context), void *context);
 // Calls `run` once at this time. For a host: only if it has not been stopped or restarted by then.
-void world_at(struct world *world, int64_t at_us, void (*run)(void *context), void *context);
+void sim_at(struct sim *sim, int64_t at_us, void (*run)(void *context), void *context);
 void host_at(struct host *host, int64_t at_us, void (*run)(void *context), void *context);
 
 // Starts an engine on the host; context is borrowed until host_stop.
 void host_start(struct host *host, const struct engine *engine, void *context);
 enum host_stop { HOST_CRASHES, HOST_VANISHES }; // streams of its peers end, or stay unanswered
 void host_stop(struct host *host, enum host_stop how);
-// Call after using the engine from outside the world: reads its next deadline.
+// Call after using the engine from outside the simulation: reads its next deadline.
 void host_wake(struct host *host);
 // Keeps the processor busy for this time. Returns when it will be done.
 int64_t host_work(struct host *host, int64_t us);
