@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
+#include "node/base/sorted.h"
 
 static const struct script *own_side(const struct report_beside *beside,
                                      const struct aux_pair *pair)
@@ -79,23 +80,29 @@ void report_beside_clear(struct report_beside *beside)
     free(beside->pairs);
 }
 
+struct aux_pair_key {
+    const struct report_beside *beside;
+    const struct script *script;
+};
+
+static bool is_before(const void *pair, const void *wanted)
+{
+    const struct aux_pair_key *key = wanted;
+    return script_compare(own_side(key->beside, pair), key->script) < 0;
+}
+
 // The first pair of the script; *count: the number of its pairs.
 static const struct aux_pair *find_pairs(const struct report_beside *beside,
                                          const struct script *script, size_t *count)
 {
-    size_t low = 0, high = beside->count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (script_compare(own_side(beside, &beside->pairs[middle]), script) < 0)
-            low = middle + 1;
-        else
-            high = middle;
-    }
+    const struct aux_pair_key key = {beside, script};
+    size_t first =
+        sorted_index(&key, beside->pairs, beside->count, sizeof(*beside->pairs), is_before);
     *count = 0;
-    while (low + *count < beside->count &&
-           script_equal(own_side(beside, &beside->pairs[low + *count]), script))
+    while (first + *count < beside->count &&
+           script_equal(own_side(beside, &beside->pairs[first + *count]), script))
         (*count)++;
-    return *count == 0 ? NULL : &beside->pairs[low];
+    return *count == 0 ? NULL : &beside->pairs[first];
 }
 
 static double work_of(const struct aux_pair *pairs, size_t count)

@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "node/base/ring.h"
 
 #define LIMIT_WINDOW_MS 1000
 
@@ -35,7 +36,8 @@ struct api_events {
     api_event_sink *sent;
     void *context;
     struct kept_event *history; // a ring
-    size_t first, count, history_max;
+    struct ring ring;
+    size_t history_max;
     size_t bytes, bytes_max;
     uint64_t next_number;
     struct event_rate rates[API_EVENTS_COUNT];
@@ -67,23 +69,21 @@ struct api_events *api_events_new(size_t history_max, size_t bytes_max, api_even
 
 static struct kept_event *kept(const struct api_events *events, size_t i)
 {
-    return &events->history[(events->first + i) % events->history_max];
+    return &events->history[ring_at(&events->ring, i, events->history_max)];
 }
 
 static void forget_oldest(struct api_events *events)
 {
-    struct kept_event *oldest = kept(events, 0);
+    struct kept_event *oldest = &events->history[ring_pop(&events->ring, events->history_max)];
     events->bytes -= http_message_size(oldest->message);
     http_message_unref(oldest->message);
-    events->first = (events->first + 1) % events->history_max;
-    events->count--;
 }
 
 void api_events_free(struct api_events *events)
 {
     if (events == NULL)
         return;
-    while (events->count > 0)
+    while (events->ring.count > 0)
         forget_oldest(events);
     free(events->history);
     buffer_clear(&events->text);
@@ -93,8 +93,8 @@ void api_events_free(struct api_events *events)
 bool api_events_replay(const struct api_events *events, uint64_t number, api_event_sink *sent,
                        void *context)
 {
-    uint64_t oldest = events->next_number - events->count;
-    for (size_t i = 0; i < events->count; i++) {
+    uint64_t oldest = events->next_number - events->ring.count;
+    for (size_t i = 0; i < events->ring.count; i++) {
         const struct kept_event *event = kept(events, i);
         if (http_message_number(event->message) > number)
             sent(context, event->kind, event->message);
@@ -190,11 +190,11 @@ void api_event_end(struct api_events *events)
     if (message == NULL)
         return;
     size_t size = http_message_size(message);
-    while (events->count > 0 &&
-           (events->count == events->history_max || events->bytes + size > events->bytes_max))
+    while (events->ring.count > 0 &&
+           (events->ring.count == events->history_max || events->bytes + size > events->bytes_max))
         forget_oldest(events);
-    *kept(events, events->count) = (struct kept_event){events->making, http_message_ref(message)};
-    events->count++;
+    events->history[ring_push(&events->ring, events->history_max)] =
+        (struct kept_event){events->making, http_message_ref(message)};
     events->bytes += size;
     events->sent(events->context, events->making, message);
     http_message_unref(message);

@@ -4,22 +4,22 @@
 #include <string.h>
 #include "node/api/routing/customer.h"
 #include "node/base/memory.h"
+#include "node/base/token_bucket.h"
 
-#define SETS         1024
-#define PLACES       4 // per set
-#define MS_PER_TOKEN (1000 / API_RATE_PER_SECOND)
-#define BURST_MS     ((int64_t)API_RATE_BURST * MS_PER_TOKEN)
+#define SETS 1024
+#define WAYS 4 // entries of a set
 
-// A token bucket, stored as the time when it will be full again; each request moves this time
-// forward.
-struct rate_place {
+static const struct token_limit allowed = {
+    .count = API_RATE_PER_SECOND, .per_ms = 1000, .burst = API_RATE_BURST};
+
+struct rate_entry {
     uint64_t address; // keyed hash of the address; 0: free
-    int64_t full_at_ms;
+    struct token_bucket bucket;
 };
 
 struct api_rate {
     uint8_t key[crypto_shorthash_KEYBYTES]; // secret, so that an attacker cannot cause collisions
-    struct rate_place places[SETS][PLACES];
+    struct rate_entry entries[SETS][WAYS];
 };
 
 struct api_rate *api_rate_new(const struct env *env)
@@ -34,18 +34,20 @@ void api_rate_free(struct api_rate *rate)
     free(rate);
 }
 
-static struct rate_place *find_place(struct api_rate *rate, uint64_t address)
+// A new address replaces the entry with the fullest bucket.
+static struct rate_entry *get_entry(struct api_rate *rate, uint64_t address, struct mono_time now)
 {
-    struct rate_place *set = rate->places[(address >> 32) % SETS];
-    struct rate_place *oldest = set;
-    for (size_t i = 0; i < PLACES; i++) {
+    struct rate_entry *set = rate->entries[(address >> 32) % SETS];
+    struct rate_entry *fullest = set;
+    for (size_t i = 0; i < WAYS; i++) {
         if (set[i].address == address)
             return &set[i];
-        if (set[i].full_at_ms < oldest->full_at_ms)
-            oldest = &set[i];
+        if (token_bucket_left(&set[i].bucket, &allowed, now) >
+            token_bucket_left(&fullest->bucket, &allowed, now))
+            fullest = &set[i];
     }
-    *oldest = (struct rate_place){.address = address, .full_at_ms = INT64_MIN};
-    return oldest;
+    *fullest = (struct rate_entry){.address = address};
+    return fullest;
 }
 
 bool api_rate_take(struct api_rate *rate, const char *address, struct mono_time now)
@@ -54,11 +56,5 @@ bool api_rate_take(struct api_rate *rate, const char *address, struct mono_time 
     uint8_t key[CUSTOMER_KEY_SIZE];
     customer_key(rate->key, address, key);
     memcpy(&number, key, sizeof(number));
-    struct rate_place *place = find_place(rate, number | 1);
-    if (place->full_at_ms < now.ms)
-        place->full_at_ms = now.ms;
-    if (place->full_at_ms + MS_PER_TOKEN - now.ms > BURST_MS)
-        return false;
-    place->full_at_ms += MS_PER_TOKEN;
-    return true;
+    return token_bucket_take(&get_entry(rate, number | 1, now)->bucket, &allowed, 1, now);
 }

@@ -86,8 +86,9 @@ void sample_open(struct sample *sample)
 
 void sample_close(struct sample *sample)
 {
-    assert_true(store_close(sample->store));
-    sample->store = NULL;
+    bool is_settled = store_close(sample->store);
+    sample->store = NULL; // also if the test fails here: its tear-down closes what is left
+    assert_true(is_settled);
 }
 
 struct store_notice sample_await_notice(struct sample *sample, enum store_notice_kind kind)
