@@ -92,7 +92,7 @@ struct network_config {
     bool is_crowded;     // see dht.h
     bool is_entry_point; // advertise this node as an entry point
     bool serves_miners;  // advertise that this node gives work to miners of others
-    bool is_found;       // --first-node: first node of a new pool, synced without peers
+    bool is_first_node;  // --first-node: first node of a new pool, synced without peers
     bool was_synced;     // a moment ago, by another process
     size_t inbound_max;  // 0: default of peers.h; same for the next one
     size_t outbound_max;

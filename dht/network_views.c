@@ -6,7 +6,8 @@
 // behind, its chain grows by proven work. Losing all peers does not end mining; `alone` reports it.
 bool network_is_synced(const struct network *network)
 {
-    return (network->config.is_found || network->was_synced) && !sync_is_far_behind(network->sync);
+    return (network->config.is_first_node || network->was_synced) &&
+           !sync_is_far_behind(network->sync);
 }
 
 static void view_stream(const struct network *network, const struct stream *stream,

@@ -69,7 +69,7 @@ struct config {
     char pool[CONFIG_TEXT_SIZE];        // the pool file
     char data[CONFIG_TEXT_SIZE];        // the data directory
     struct config_list seed;            // "host:port/key"
-    bool found;                         // first node of its pool (--first-node)
+    bool is_first_node;                 // first node of its pool (--first-node)
     char secret[65];                    // 64 hex digits, or ""
     bool setup; // serve a page for the first start while pool or daemon are missing
     char setup_code[65];

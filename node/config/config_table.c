@@ -62,7 +62,7 @@ static const struct config_row rows[] = {
      .range = "HOST:PORT/KEY, as \"shoal dht\" prints it on a running node",
      .help = "Bootstrap node to join the pool through. Repeat for several; one reachable node is "
              "enough. \"shoal dht\" on a running node prints its own line"},
-    {"first-node", "", CONFIG_SWITCH, FIELD(found), "0", NO_RANGE, .value_name = "0|1",
+    {"first-node", "", CONFIG_SWITCH, FIELD(is_first_node), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1", .old_name = "found",
      .help = "First node of a new pool: mine without peers. Replace it with a seed when the pool "
              "has more nodes"},

@@ -53,7 +53,7 @@ static void block_fields(struct codec *codec, struct found_block *block)
     block->is_solo = (flags & FLAG_SOLO) != 0;
     codec_bool(codec, "has_fate", &block->has_fate);
     block->fate = codec_enum(codec, "fate", block->fate, BLOCK_UNREACHABLE + 1);
-    block->place = codec_enum(codec, "place", block->place, BLOCK_PLACE_MATURE + 1);
+    block->state = codec_enum(codec, "state", block->state, BLOCK_MATURE + 1);
     codec_i64(codec, "confirmations", &block->confirmations);
     codec_text(codec, "reason", block->reason, sizeof(block->reason));
     if (block->coin == COIN_AUX)
@@ -236,7 +236,7 @@ void blocks_resume(struct node_blocks *blocks)
     struct backend *backend = blocks->daemons->backend;
     for (size_t i = 0; backend != NULL && i < blocks->count; i++) {
         struct found_block *block = &blocks->items[i];
-        if (block->place != BLOCK_PLACE_MATURE)
+        if (block->state != BLOCK_MATURE)
             backend_watch_block(backend, &block->id);
         if (block->is_kept && !blocks_is_taken(block))
             block_offer_again(blocks, block, "no daemon has accepted it yet");
@@ -300,33 +300,33 @@ static void record_solo_payment(const struct node_blocks *blocks, const struct f
                                             .time = (uint32_t)block->found_at,
                                             .outputs = &output,
                                             .outputs_count = 1},
-                     block->place != BLOCK_PLACE_ORPHANED);
+                     block->state != BLOCK_ORPHANED);
 }
 
-void blocks_moved(void *context, const struct hash256 *hash, enum block_place place,
+void blocks_moved(void *context, const struct hash256 *hash, enum block_state state,
                   int64_t confirmations)
 {
     struct node_blocks *blocks = context;
     if (blocks->aux_paid != NULL)
-        aux_paid_moved(blocks->aux_paid, hash, place, confirmations);
+        aux_paid_moved(blocks->aux_paid, hash, state, confirmations);
     struct found_block *block = blocks_find(blocks, hash);
     // A refused block was not orphaned by another one: its reason stays.
-    if (block == NULL || (place == BLOCK_PLACE_ORPHANED && blocks_is_refused(block)))
+    if (block == NULL || (state == BLOCK_ORPHANED && blocks_is_refused(block)))
         return;
-    if (place == BLOCK_PLACE_ORPHANED && block->place != BLOCK_PLACE_ORPHANED)
+    if (state == BLOCK_ORPHANED && block->state != BLOCK_ORPHANED)
         log_event(blocks->core->log, LOG_WARN, "blocks", "found block is not on the best chain",
                   LOG_I64("height", block->height), LOG_TEXT("user", block->user));
     // The answer to submitblock was lost in a restart, or the daemon has the block from another
     // source.
-    if (place != BLOCK_PLACE_ORPHANED && !blocks_is_taken(block)) {
+    if (state != BLOCK_ORPHANED && !blocks_is_taken(block)) {
         block->has_fate = true;
         block->fate = BLOCK_KNOWN;
         block->reason[0] = '\0';
     }
-    if (place == BLOCK_PLACE_MATURE)
+    if (state == BLOCK_MATURE)
         block_drop_bytes(blocks, block);
-    bool is_news = block->place != place;
-    block->place = place;
+    bool is_news = block->state != state;
+    block->state = state;
     block->confirmations = confirmations;
     record_solo_payment(blocks, block);
     block_save(blocks, block);
@@ -339,8 +339,8 @@ void blocks_place_aux(const struct node_blocks *blocks)
     for (size_t i = 0; i < blocks->count; i++) {
         const struct found_block *block = &blocks->items[i];
         const struct aux_paid_block *paid = aux_paid_find(blocks->aux_paid, &block->id);
-        if (paid != NULL && !paid->has_place && block->confirmations != 0)
-            aux_paid_moved(blocks->aux_paid, &block->id, block->place, block->confirmations);
+        if (paid != NULL && !paid->has_state && block->confirmations != 0)
+            aux_paid_moved(blocks->aux_paid, &block->id, block->state, block->confirmations);
     }
 }
 

@@ -26,7 +26,7 @@ struct found_block {
     bool is_solo;  // by choice: it pays only this miner, and is no share
     bool has_fate; // a daemon has reported a final result
     enum block_fate fate;
-    enum block_place place;
+    enum block_state state;
     int64_t confirmations;
     char reason[128];
     uint64_t found_ns; // of net_clock_ns; 0: found before this start
@@ -71,12 +71,12 @@ struct found_block *blocks_find(const struct node_blocks *blocks, const struct h
 size_t blocks_count(const struct node_blocks *blocks, bool is_solo);
 // The script that receives all coins of a solo block.
 const struct script *blocks_solo_script(const struct found_block *block);
-// Passes the places of auxiliary blocks found here on to aux_paid. The daemon reports a place once,
+// Passes the states of auxiliary blocks found here on to aux_paid. The daemon reports a state once,
 // usually before a link credits the block's share.
 void blocks_place_aux(const struct node_blocks *blocks);
 // Events of the daemons; the context is the list. Peers' blocks are in no list.
 void blocks_result(void *context, const struct block_report *report);
-void blocks_moved(void *context, const struct hash256 *hash, enum block_place place,
+void blocks_moved(void *context, const struct hash256 *hash, enum block_state state,
                   int64_t confirmations);
 void blocks_missing(void *context, const struct hash256 *hash);
 

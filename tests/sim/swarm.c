@@ -264,7 +264,7 @@ void swarm_node_start(struct swarm_node *node)
                                     .port = SIM_PORT,
                                     .has_ipv4 = true,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
-                                    .is_found = node->is_first,
+                                    .is_first_node = node->is_first,
                                     .gossip_seen_max = SEEN_MAX,
                                     .records_max = RECORDS_MAX};
     for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count; i++) {

@@ -82,7 +82,7 @@ static const struct column dht_columns[] = {
            "True once other nodes have answered and the node knows its neighbours."),
     COLUMN("is_private", dht_page, network.view.is_private, BOOL,
            "True for a private pool, which needs a secret."),
-    COLUMN("is_found", dht_page, network.view.is_found, BOOL,
+    COLUMN("is_found", dht_page, network.view.is_first_node, BOOL,
            "True if the node is configured as the first one of a new pool."),
     COLUMN("seeds", dht_page, seeds, COUNT, "Configured seeds."),
     COLUMN("nodes_ipv4", dht_page, network.stats.dht.nodes_ipv4, COUNT,

@@ -57,15 +57,15 @@ static int64_t found_confirmations(const struct report_sources *sources,
 
 static const char *state_text(const struct found_block *block, int64_t confirmations)
 {
-    if (block->place == BLOCK_PLACE_MATURE)
+    if (block->state == BLOCK_MATURE)
         return "mature";
     if (confirmations > 0)
         return "in_chain";
     // 0 can also mean that no daemon has answered yet.
-    return block->place == BLOCK_PLACE_ORPHANED ? "orphaned" : NULL;
+    return block->state == BLOCK_ORPHANED ? "orphaned" : NULL;
 }
 
-const char *report_block_place(const struct report_sources *sources,
+const char *report_block_state(const struct report_sources *sources,
                                const struct found_block *block)
 {
     return state_text(block, found_confirmations(sources, block));
@@ -73,11 +73,11 @@ const char *report_block_place(const struct report_sources *sources,
 
 bool report_is_paid(const struct report_sources *sources, const struct found_block *block)
 {
-    const char *state = report_block_place(sources, block);
+    const char *state = report_block_state(sources, block);
     return block->is_solo && state != NULL && strcmp(state, "orphaned") != 0;
 }
 
-const char *report_paid_place(const struct report_sources *sources, const struct paid_block *paid,
+const char *report_paid_state(const struct report_sources *sources, const struct paid_block *paid,
                               int64_t *confirmations)
 {
     const struct found_block *found = blocks_find(sources->blocks, &paid->id);
@@ -124,17 +124,16 @@ struct report_maturity report_paid_maturity(const struct report_sources *sources
                                             const struct paid_block *block)
 {
     int64_t confirmations;
-    const char *state = report_paid_place(sources, block, &confirmations);
+    const char *state = report_paid_state(sources, block, &confirmations);
     return report_maturity(sources, COIN_OWN, state, confirmations);
 }
 
 struct report_maturity report_aux_maturity(const struct report_sources *sources,
                                            const struct aux_paid_block *block)
 {
-    static const char *const states[] = {[BLOCK_PLACE_IN_CHAIN] = "in_chain",
-                                         [BLOCK_PLACE_ORPHANED] = "orphaned",
-                                         [BLOCK_PLACE_MATURE] = "mature"};
-    bool is_known = block->has_place && !aux_paid_is_unseen(block);
-    return report_maturity(sources, COIN_AUX, is_known ? states[block->place] : NULL,
+    static const char *const states[] = {
+        [BLOCK_IN_CHAIN] = "in_chain", [BLOCK_ORPHANED] = "orphaned", [BLOCK_MATURE] = "mature"};
+    bool is_known = block->has_state && !aux_paid_is_unseen(block);
+    return report_maturity(sources, COIN_AUX, is_known ? states[block->state] : NULL,
                            report_aux_confirmations(sources, block->height, block->confirmations));
 }

@@ -8,8 +8,8 @@
 
 // Confirmations after which a payment is reported; hardly any block is replaced then.
 #define PAYMENT_DEPTH 6
-// The daemon has this number of blocks to report the place of one.
-#define PLACE_BLOCKS 30
+// The daemon has this number of blocks to report the state of one.
+#define STATE_BLOCKS 30
 // A block of this age without an answer from a daemon does not hold back the next ones.
 #define UNDECIDED_S 3600
 #define MARGIN_MS   3600000
@@ -191,7 +191,7 @@ static int64_t each_own_payment(const struct report_sources *sources, int64_t ab
     for (size_t i = begin; i < payout_book_count(sources->payout_book); i++) {
         const struct paid_block *block = payout_book_get(sources->payout_book, i);
         int64_t confirmations;
-        (void)report_paid_place(sources, block, &confirmations);
+        (void)report_paid_state(sources, block, &confirmations);
         if (block->height <= deep && confirmations > 0)
             see_outputs(sources, block, seen, visitor);
     }
@@ -231,7 +231,7 @@ static void see_aux_outputs(const struct report_sources *sources,
     }
 }
 
-// The auxiliary daemon reports the place of each block, and its template the height of the chain.
+// The auxiliary daemon reports the state of each block, and its template the height of the chain.
 static int64_t each_aux_payment(const struct report_sources *sources, int64_t above,
                                 notify_payment_seen *seen, void *visitor)
 {
@@ -241,11 +241,11 @@ static int64_t each_aux_payment(const struct report_sources *sources, int64_t ab
     int64_t deep = next->height - PAYMENT_DEPTH;
     for (size_t i = 0; i < sources->aux_paid->count; i++) {
         const struct aux_paid_block *block = &sources->aux_paid->blocks[i];
-        bool is_awaited = !block->has_place && block->height > deep - PLACE_BLOCKS;
+        bool is_awaited = !block->has_state && block->height > deep - STATE_BLOCKS;
         if (is_awaited && block->height > above && block->height <= deep)
             return block->height - 1;
-        if (block->height > above && block->height <= deep && block->has_place &&
-            block->place != BLOCK_PLACE_ORPHANED)
+        if (block->height > above && block->height <= deep && block->has_state &&
+            block->state != BLOCK_ORPHANED)
             see_aux_outputs(sources, block, seen, visitor);
     }
     return deep;

@@ -249,7 +249,7 @@ bool report_upstream_host(const struct report_sources *sources, char host[REPORT
 // What miners do while they are not served, as a sentence.
 const char *report_pause_effect(const struct report_sources *sources);
 // "in_chain", "mature" or "orphaned"; NULL while unknown.
-const char *report_block_place(const struct report_sources *sources,
+const char *report_block_state(const struct report_sources *sources,
                                const struct found_block *block);
 // True for a solo block in the coin's chain.
 bool report_is_paid(const struct report_sources *sources, const struct found_block *block);
@@ -283,7 +283,7 @@ void report_put_beside(struct sink *sink, const struct report_beside *beside,
 const struct chain_params *report_chain_params(const struct report_sources *sources,
                                                enum coin coin);
 // The state of a block of the pool: "in_chain", "mature" or "orphaned"; NULL while unknown.
-const char *report_paid_place(const struct report_sources *sources, const struct paid_block *paid,
+const char *report_paid_state(const struct report_sources *sources, const struct paid_block *paid,
                               int64_t *confirmations);
 // The team in the node_tag of a stored share; its name is empty if there is none.
 struct team report_share_team(const struct report_sources *sources, const struct hash256 *id);

@@ -123,7 +123,7 @@ static void write_daemons(const struct backend_view *view, struct metrics_text *
                     view->daemons[i].state == DAEMON_READY ? 1 : 0);
 }
 
-// Found blocks of one coin by fate, and accepted ones by place.
+// Found blocks of one coin by fate, and accepted ones by state.
 static void write_blocks(const struct node_blocks *blocks, const char *const metrics[2][2],
                          struct metrics_text *text)
 {
@@ -133,21 +133,20 @@ static void write_blocks(const struct node_blocks *blocks, const char *const met
         [BLOCK_INCONCLUSIVE] = "inconclusive", [BLOCK_STALE] = "stale",
         [BLOCK_REJECTED] = "rejected",         [BLOCK_UNREACHABLE] = "unreachable",
         [BLOCK_UNREACHABLE + 1] = "open"};
-    static const char *const places[] = {[BLOCK_PLACE_IN_CHAIN] = "in_chain",
-                                         [BLOCK_PLACE_ORPHANED] = "orphaned",
-                                         [BLOCK_PLACE_MATURE] = "mature"};
-    unsigned by_fate[BLOCK_UNREACHABLE + 2] = {0}, by_place[BLOCK_PLACE_MATURE + 1] = {0};
+    static const char *const states[] = {
+        [BLOCK_IN_CHAIN] = "in_chain", [BLOCK_ORPHANED] = "orphaned", [BLOCK_MATURE] = "mature"};
+    unsigned by_fate[BLOCK_UNREACHABLE + 2] = {0}, by_state[BLOCK_MATURE + 1] = {0};
     for (size_t i = 0; i < blocks->count; i++) {
         const struct found_block *block = &blocks->items[i];
         by_fate[block->has_fate ? (unsigned)block->fate : BLOCK_UNREACHABLE + 1]++;
-        by_place[block->place] += blocks_is_taken(block) ? 1 : 0;
+        by_state[block->state] += blocks_is_taken(block) ? 1 : 0;
     }
     metrics_begin(text, metrics[0][0], metrics[0][1], "fate");
     for (unsigned i = 0; i <= BLOCK_UNREACHABLE + 1; i++)
         metrics_add(text, fates[i], by_fate[i]);
     metrics_begin(text, metrics[1][0], metrics[1][1], "place");
-    for (unsigned i = 0; i <= BLOCK_PLACE_MATURE; i++)
-        metrics_add(text, places[i], by_place[i]);
+    for (unsigned i = 0; i <= BLOCK_MATURE; i++)
+        metrics_add(text, states[i], by_state[i]);
 }
 
 static void write_work(const struct meter *meter, struct metrics_text *text)

@@ -93,8 +93,8 @@ static void write_blocks(struct json_writer *writer, const struct report_sources
     json_begin_array(writer, "blocksFound");
     for (size_t i = 0; i < payout_book_count(sources->payout_book); i++) {
         const struct paid_block *block = payout_book_get(sources->payout_book, i);
-        const char *place = report_paid_place(sources, block, &confirmations);
-        if (place != NULL && strcmp(place, "orphaned") == 0)
+        const char *state = report_paid_state(sources, block, &confirmations);
+        if (state != NULL && strcmp(state, "orphaned") == 0)
             continue;
         char address[ADDRESS_SIZE_MAX];
         bool has_address = address_encode(sources->pool->chain, &block->payout_script, address);

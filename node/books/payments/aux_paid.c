@@ -92,8 +92,8 @@ void aux_paid_record(struct aux_paid *paid, struct store *store)
 {
     for (size_t i = 0; i < paid->count; i++) {
         struct aux_paid_block *block = &paid->blocks[i];
-        bool is_in_chain = block->has_place && block->place != BLOCK_PLACE_ORPHANED;
-        if (!block->has_place || (block->is_checked && block->is_recorded == is_in_chain))
+        bool is_in_chain = block->has_state && block->state != BLOCK_ORPHANED;
+        if (!block->has_state || (block->is_checked && block->is_recorded == is_in_chain))
             continue;
         payments_set(store,
                      &(struct paying_block){.coin = COIN_AUX,
@@ -113,30 +113,30 @@ void aux_paid_watch(const struct aux_paid *paid, struct backend *backend)
     size_t first = paid->count > WATCHED_MAX ? paid->count - WATCHED_MAX : 0;
     for (size_t i = first; i < paid->count && backend != NULL; i++) {
         const struct aux_paid_block *block = &paid->blocks[i];
-        if (!block->has_place || block->place == BLOCK_PLACE_IN_CHAIN)
+        if (!block->has_state || block->state == BLOCK_IN_CHAIN)
             backend_watch_block(backend, &block->id);
     }
 }
 
-void aux_paid_moved(struct aux_paid *paid, const struct hash256 *id, enum block_place place,
+void aux_paid_moved(struct aux_paid *paid, const struct hash256 *id, enum block_state state,
                     int64_t confirmations)
 {
     struct aux_paid_block *block = find(paid, id);
     if (block == NULL)
         return;
-    block->has_place = true;
-    block->place = place;
+    block->has_state = true;
+    block->state = state;
     block->confirmations = confirmations;
 }
 
 void aux_paid_missing(struct aux_paid *paid, const struct hash256 *id)
 {
     struct aux_paid_block *block = find(paid, id);
-    if (block != NULL && !block->has_place)
+    if (block != NULL && !block->has_state)
         block->is_missing = true;
 }
 
 bool aux_paid_is_unseen(const struct aux_paid_block *block)
 {
-    return block->is_missing && block->has_place && block->place == BLOCK_PLACE_ORPHANED;
+    return block->is_missing && block->has_state && block->state == BLOCK_ORPHANED;
 }

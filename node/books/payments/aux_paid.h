@@ -1,5 +1,5 @@
 // The newest blocks of the auxiliary chain that the pool's shares prove, found by any node, with
-// their payouts. The node's own auxiliary daemon reports their place in the chain. A block that it
+// their payouts. The node's own auxiliary daemon reports their state in the chain. A block that it
 // never received pays no miner, although its share earned credit.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_AUX_PAID_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_AUX_PAID_H
@@ -18,9 +18,9 @@ struct aux_paid_block {
     bool is_link;                // its share is one
     struct coinbase_output *outputs;
     size_t outputs_count;
-    bool has_place; // the daemon has answered
-    enum block_place place;
-    int64_t confirmations;        // when the place changed
+    bool has_state; // the daemon has answered
+    enum block_state state;
+    int64_t confirmations;        // when the state changed
     bool is_missing;              // the daemon does not know it
     bool is_checked, is_recorded; // by aux_paid_record
 };
@@ -39,10 +39,10 @@ const struct aux_paid_block *aux_paid_find(const struct aux_paid *paid, const st
 // Saves the payments of the blocks in the daemon's chain for good (payments.h), and removes those
 // of orphaned ones. Call it at each new block.
 void aux_paid_record(struct aux_paid *paid, struct store *store);
-// Asks the daemon for the newest blocks that can still change their place.
+// Asks the daemon for the newest blocks that can still change their state.
 void aux_paid_watch(const struct aux_paid *paid, struct backend *backend);
 // Answers of the daemon; those about other blocks are ignored.
-void aux_paid_moved(struct aux_paid *paid, const struct hash256 *id, enum block_place place,
+void aux_paid_moved(struct aux_paid *paid, const struct hash256 *id, enum block_state state,
                     int64_t confirmations);
 void aux_paid_missing(struct aux_paid *paid, const struct hash256 *id);
 // True if the daemon never received the block.

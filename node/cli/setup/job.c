@@ -125,7 +125,7 @@ static void write_merged(struct json_writer *writer)
 // Whether the configuration says how the node joins its pool.
 static bool has_peers(const struct config *config)
 {
-    return config->found || config->seed.count > 0;
+    return config->is_first_node || config->seed.count > 0;
 }
 
 static bool run_find(struct setup_job *job)

@@ -75,7 +75,7 @@ struct block_report {
     bool is_final_for_all; // no daemon is left without a result
 };
 
-enum block_place { BLOCK_PLACE_IN_CHAIN, BLOCK_PLACE_ORPHANED, BLOCK_PLACE_MATURE };
+enum block_state { BLOCK_IN_CHAIN, BLOCK_ORPHANED, BLOCK_MATURE };
 
 enum headers_result {
     HEADERS_DONE,      // every header up to the requested tip was delivered or known
@@ -108,7 +108,7 @@ struct backend_events {
     // Called once for each daemon and submitted block.
     void (*block_result)(void *context, const struct block_report *report);
     // A watched block entered or left the best chain, or is mature and no longer watched.
-    void (*block_moved)(void *context, const struct hash256 *hash, enum block_place place,
+    void (*block_moved)(void *context, const struct hash256 *hash, enum block_state state,
                         int64_t confirmations);
     // The daemon in use lacks a watched block that a daemon had accepted, or that could not be
     // delivered within submit_for_ms. Causes: the daemon crashed and lost its last blocks, or the

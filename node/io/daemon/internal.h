@@ -134,8 +134,8 @@ struct headers_state {
 struct watched_block {
     struct hash256 hash;
     int64_t height; // -1 until known
-    bool has_place;
-    enum block_place place;
+    bool has_state;
+    enum block_state state;
     unsigned unknown_count; // answers in a row that the daemon does not have it
 };
 

@@ -45,16 +45,16 @@ static void write_call(void *context, size_t i, struct json_writer *writer)
     rpc_end_call(writer);
 }
 
-static void set_place(struct backend *backend, struct watched_block *block, enum block_place place)
+static void set_state(struct backend *backend, struct watched_block *block, enum block_state state)
 {
     int64_t confirmations =
-        place == BLOCK_PLACE_ORPHANED ? -1 : backend->watch.tip_height - block->height + 1;
-    if (block->has_place && block->place == place)
+        state == BLOCK_ORPHANED ? -1 : backend->watch.tip_height - block->height + 1;
+    if (block->has_state && block->state == state)
         return;
-    block->has_place = true;
-    block->place = place;
+    block->has_state = true;
+    block->state = state;
     struct hash256 hash = block->hash;
-    backend->events.block_moved(backend->events.blocks_context, &hash, place, confirmations);
+    backend->events.block_moved(backend->events.blocks_context, &hash, state, confirmations);
 }
 
 static void report_missing(struct backend *backend, const struct watched_block *block)
@@ -68,13 +68,13 @@ static void receive_hash(struct backend *backend, struct watched_block *block,
 {
     char text[65] = "";
     struct hash256 hash;
-    bool was_in_chain = block->has_place && block->place == BLOCK_PLACE_IN_CHAIN;
+    bool was_in_chain = block->has_state && block->state == BLOCK_IN_CHAIN;
     if (block->height > backend->watch.tip_height) {
         // The daemon's chain ends below a block that was in it, so the daemon has lost its last
         // blocks. The current template may be older than the block; in that case the next template
         // triggers another check.
         if (was_in_chain) {
-            set_place(backend, block, BLOCK_PLACE_ORPHANED);
+            set_state(backend, block, BLOCK_ORPHANED);
             report_missing(backend, block);
         }
         return;
@@ -84,10 +84,10 @@ static void receive_hash(struct backend *backend, struct watched_block *block,
         return; // the daemon's chain no longer reaches this height
     bool is_in_chain = hash_equal(&hash, &block->hash);
     bool is_mature = backend->watch.tip_height - block->height + 1 >= backend->config.maturity;
-    set_place(backend, block,
-              !is_in_chain ? BLOCK_PLACE_ORPHANED
-              : is_mature  ? BLOCK_PLACE_MATURE
-                           : BLOCK_PLACE_IN_CHAIN);
+    set_state(backend, block,
+              !is_in_chain ? BLOCK_ORPHANED
+              : is_mature  ? BLOCK_MATURE
+                           : BLOCK_IN_CHAIN);
     if (was_in_chain && !is_in_chain)
         report_missing(backend, block);
 }
@@ -104,7 +104,7 @@ static void receive_height(struct backend *backend, struct watched_block *block,
         return;
     }
     if (++block->unknown_count >= UNKNOWN_MAX)
-        set_place(backend, block, BLOCK_PLACE_ORPHANED);
+        set_state(backend, block, BLOCK_ORPHANED);
     if (block->unknown_count <= UNKNOWN_MAX)
         report_missing(backend, block);
 }
@@ -122,9 +122,9 @@ static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply
 
 static bool is_settled(const struct backend *backend, const struct watched_block *block)
 {
-    if (!block->has_place || block->place == BLOCK_PLACE_IN_CHAIN)
+    if (!block->has_state || block->state == BLOCK_IN_CHAIN)
         return false;
-    return block->place == BLOCK_PLACE_MATURE || block->unknown_count >= UNKNOWN_FORGET ||
+    return block->state == BLOCK_MATURE || block->unknown_count >= UNKNOWN_FORGET ||
            (block->height >= 0 &&
             backend->watch.tip_height - block->height >= backend->config.maturity);
 }

@@ -188,7 +188,7 @@ static void log_begin(struct swarm *swarm)
                   LOG_TEXT("seed", text));
     log_event(swarm->core->log, LOG_INFO, "network", "connecting to the pool",
               LOG_U64("seeds", swarm->resolved_count),
-              LOG_BOOL("found", swarm->core->config->found),
+              LOG_BOOL("found", swarm->core->config->is_first_node),
               LOG_BOOL("private", swarm->membership.is_private));
 }
 
@@ -211,7 +211,7 @@ static void begin(struct swarm *swarm)
                       swarm->membership.is_private,
         .is_entry_point = config->peer_entry,
         .serves_miners = config->stratum_public,
-        .is_found = config->found,
+        .is_first_node = config->is_first_node,
         .was_synced = swarm_is_continued(swarm),
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,
@@ -250,7 +250,8 @@ void swarm_begin_if_ready(struct swarm *swarm)
     if (swarm->network != NULL || swarm->is_stopping || !swarm->has_identity ||
         swarm->seeds_pending > 0)
         return;
-    bool has_way = swarm->resolved_count > 0 || swarm->has_saved || swarm->core->config->found;
+    bool has_way =
+        swarm->resolved_count > 0 || swarm->has_saved || swarm->core->config->is_first_node;
     if (has_way)
         begin(swarm);
     else
@@ -356,7 +357,7 @@ static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     struct buffer saved;
     swarm->has_saved = load_saved(swarm, &saved);
     buffer_clear(&saved);
-    if (swarm->has_saved || swarm->seeds_count > 0 || swarm->core->config->found)
+    if (swarm->has_saved || swarm->seeds_count > 0 || swarm->core->config->is_first_node)
         return true;
     snprintf(error, NODE_ERROR_SIZE,
              "seed: missing; give --seed HOST:PORT/KEY (run \"shoal dht\" on a node of the pool to "
@@ -472,7 +473,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         .identity = &swarm->identity,
         .port = swarm->port,
         .is_private = swarm->membership.is_private,
-        .is_found = swarm->core->config->found,
+        .is_first_node = swarm->core->config->is_first_node,
         .has_had_peers = swarm->has_had_peers,
         .is_alone = swarm->is_alone,
         .is_first = swarm_is_first(swarm),

@@ -103,7 +103,7 @@ struct swarm_view {
     const struct identity *identity; // the id is zero until its proof of work is found
     const struct chain_port *port;
     bool is_private;
-    bool is_found;
+    bool is_first_node;
     bool has_had_peers;     // since the start
     bool is_alone;          // for NETWORK_ALONE_MS
     bool is_first;          // the only node of a new pool

@@ -99,7 +99,7 @@ bool swarm_is_first(const struct swarm *swarm)
     struct network_stats stats = {.book = 0};
     if (swarm->network != NULL)
         network_stats(swarm->network, &stats);
-    return swarm->core->config->found && swarm->seeds_count == 0 && !swarm->has_had_peers &&
+    return swarm->core->config->is_first_node && swarm->seeds_count == 0 && !swarm->has_had_peers &&
            stats.book == 0;
 }
 
@@ -108,8 +108,8 @@ bool swarm_is_first(const struct swarm *swarm)
 static bool awaits_known_peers(const struct swarm *swarm, const struct network_stats *stats)
 {
     struct mono_time until = mono_after(swarm->begun, KNOWN_PEERS_MS);
-    return swarm->core->config->found && swarm->knew_peers && stats->sync.phase != SYNC_DONE &&
-           !mono_is_due(until, net_loop_now(swarm->core->loop));
+    return swarm->core->config->is_first_node && swarm->knew_peers &&
+           stats->sync.phase != SYNC_DONE && !mono_is_due(until, net_loop_now(swarm->core->loop));
 }
 
 struct swarm_problem swarm_problem(const struct swarm *swarm)

@@ -214,31 +214,30 @@ static struct pool_connection *open_connection(struct upstreams *upstreams, size
                                                const struct pool_feed *names)
 {
     const struct upstreams_options *whole = &upstreams->options;
-    struct pool_url place = upstreams->pools[pool].url;
+    struct pool_url url = upstreams->pools[pool].url;
     struct pool_connection *connection = memory_new(1, sizeof(*connection));
     // For the own pool, this is another node each time.
-    bool has_place =
-        !place.is_own_pool || (whole->find_node != NULL &&
-                               whole->find_node(whole->find_context, place.host, &place.port));
+    bool has_url = !url.is_own_pool || (whole->find_node != NULL &&
+                                        whole->find_node(whole->find_context, url.host, &url.port));
     upstreams->connections_count++;
     const struct pool_client_options options = {
         .loop = whole->loop,
         .log = whole->env->log,
-        .pool = &place,
-        .user = place.is_own_pool ? names->own_user : names->user,
-        .password = place.is_own_pool ? names->password : "x",
+        .pool = &url,
+        .user = url.is_own_pool ? names->own_user : names->user,
+        .password = url.is_own_pool ? names->password : "x",
         .number = upstreams->connections_count,
         .version_mask = whole->config->stratum_version_mask};
     *connection = (struct pool_connection){.upstreams = upstreams, .pool = pool};
-    connection->client = has_place ? pool_client_open(&options, &client_events, connection) : NULL;
+    connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;
     if (connection->client != NULL) {
         upstreams->connecting++;
         return connection;
     }
     free(connection);
     log_failure(upstreams, &upstreams->pools[pool], UPSTREAM_UNREACHABLE,
-                has_place ? "the system lacks resources for a connection"
-                          : "no known node of the pool serves miners of others");
+                has_url ? "the system lacks resources for a connection"
+                        : "no known node of the pool serves miners of others");
     if (upstreams->pools[pool].connections == 0)
         choice_failed(&upstreams->choice, pool, now_of(upstreams));
     return NULL;

@@ -394,7 +394,7 @@ static void who_is_synced(void **state)
     world->is_crowded = true;
     struct net_node *found = net_add(world);
     struct net_node *other = net_add(world);
-    found->config.is_found = true;
+    found->config.is_first_node = true;
     net_start(found);
     net_run(world, 1000);
     assert_true(network_is_synced(found->network));

@@ -215,10 +215,10 @@ static void switch_needs_no_value_as_a_flag(void **state)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, "--first-node", REQUIRED, "--peer-entry"));
-    assert_true(fixture->config.found);
+    assert_true(fixture->config.is_first_node);
     assert_true(fixture->config.peer_entry);
     assert_true(READ(fixture, REQUIRED, "--first-node", "0", "--upnp=0"));
-    assert_false(fixture->config.found);
+    assert_false(fixture->config.is_first_node);
     assert_false(fixture->config.upnp);
     assert_false(READ(fixture, REQUIRED, "--first-node", "please"));
     assert_says(fixture, "first-node: \"please\" (flag --first-node) must be 0 or 1");

@@ -66,7 +66,7 @@ static void setup_file_in_the_data_directory_gives_way_to_all_others(void **stat
     write_file(fixture, "pool = from-setup\ndaemon = http://a, http://b\nfirst-node = 1\n");
     assert_true(READ(fixture, "--data", data, "--daemon", "http://c"));
     assert_string_equal(fixture->config.pool, "from-setup");
-    assert_true(fixture->config.found);
+    assert_true(fixture->config.is_first_node);
     assert_int_equal(fixture->config.daemon.urls.count, 1);
     assert_string_equal(fixture->config.daemon.urls.items[0], "http://c");
     struct buffer text;
@@ -489,17 +489,17 @@ static void old_name_works_in_every_layer(void **state)
 {
     struct fixture *fixture = *state;
     assert_true(READ(fixture, REQUIRED, "--found"));
-    assert_true(fixture->config.found);
+    assert_true(fixture->config.is_first_node);
     assert_int_equal(fixture->config.warnings.count, 0);
     setenv("SHOAL_FOUND", "1", 1);
     bool is_read = READ(fixture, REQUIRED);
     unsetenv("SHOAL_FOUND");
     assert_true(is_read);
-    assert_true(fixture->config.found);
+    assert_true(fixture->config.is_first_node);
     assert_int_equal(fixture->config.warnings.count, 0);
     write_file(fixture, "pool = p\ndaemon = http://a\nfound = 1\n");
     assert_true(READ(fixture, "--config", fixture->path));
-    assert_true(fixture->config.found);
+    assert_true(fixture->config.is_first_node);
     assert_int_equal(fixture->config.warnings.count, 0);
     assert_false(READ(fixture, REQUIRED, "--found", "--first-node"));
     assert_says(fixture, "first-node: set twice");

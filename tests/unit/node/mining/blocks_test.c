@@ -50,9 +50,9 @@ static void taken_block_is_kept_until_it_is_mature(void **state)
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, false);
     judge(fixture, block, BLOCK_REJECTED, true); // a daemon on a fork
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_IN_CHAIN, 1);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_IN_CHAIN, 1);
     assert_true(block->is_kept);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_MATURE, 100);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_MATURE, 100);
     assert_false(block->is_kept);
 }
 
@@ -88,7 +88,7 @@ static void bytes_of_an_old_orphan_go_with_a_later_find(void **state)
     struct node_fixture *fixture = *state;
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, true);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_ORPHANED, -1);
     struct found_block later = *block;
     later.height += 100;
     blocks_add(&fixture->node.mining.blocks, &later);
@@ -104,8 +104,8 @@ static void refused_block_is_not_told_as_an_orphan(void **state)
     struct node_fixture *fixture = *state;
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_REJECTED, true);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
-    assert_int_not_equal(block->place, BLOCK_PLACE_ORPHANED);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_ORPHANED, -1);
+    assert_int_not_equal(block->state, BLOCK_ORPHANED);
     assert_int_equal(block->fate, BLOCK_REJECTED);
 }
 
@@ -115,7 +115,7 @@ static void block_that_others_delivered_is_known(void **state)
     struct node_fixture *fixture = *state;
     struct found_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_UNREACHABLE, false);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_PLACE_IN_CHAIN, 3);
+    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_IN_CHAIN, 3);
     assert_int_equal(block->fate, BLOCK_KNOWN);
 }
 

@@ -250,8 +250,8 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
     struct script finder = missing->payout_script;
     blocks_missing(&node->mining.aux_blocks,
                    &missing->id); // three times, then it counts as orphaned
-    blocks_moved(&node->mining.aux_blocks, &missing->id, BLOCK_PLACE_ORPHANED, -1);
-    blocks_moved(&node->mining.aux_blocks, &seen->id, BLOCK_PLACE_IN_CHAIN, 12);
+    blocks_moved(&node->mining.aux_blocks, &missing->id, BLOCK_ORPHANED, -1);
+    blocks_moved(&node->mining.aux_blocks, &seen->id, BLOCK_IN_CHAIN, 12);
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value unseen = json_get(json_get(answer.root, "aux"), "unseen");
     assert_int_equal(json_size(unseen), 1);
@@ -269,7 +269,7 @@ static void payouts_of_auxiliary_blocks_are_listed_with_their_state(void **state
     follow(node->books.aux_book);
     const struct aux_paid_block *newest =
         &node->books.aux_paid.blocks[node->books.aux_paid.count - 1];
-    blocks_moved(&node->mining.aux_blocks, &newest->id, BLOCK_PLACE_IN_CHAIN, 12);
+    blocks_moved(&node->mining.aux_blocks, &newest->id, BLOCK_IN_CHAIN, 12);
     ask_address(fixture, 1, &answer);
     struct json_value paid = json_first(json_get(json_get(answer.root, "aux"), "paid"));
     struct u256 amount = get_u256(paid, "amount_sats");

@@ -266,12 +266,12 @@ static void payments_of_the_auxiliary_chain_follow_its_daemon(void **state)
     struct aux_paid paid = {.blocks = &block, .count = 1};
     aux_paid_record(&paid, fixture->node.store);
     assert_int_equal(count_aux_payments(fixture), 0); // the daemon has not answered
-    aux_paid_moved(&paid, &block.id, BLOCK_PLACE_IN_CHAIN, 1);
+    aux_paid_moved(&paid, &block.id, BLOCK_IN_CHAIN, 1);
     aux_paid_record(&paid, fixture->node.store);
     assert_int_equal(count_aux_payments(fixture), 1);
     // The block is orphaned while the node restarts.
-    block.has_place = block.is_checked = block.is_recorded = false;
-    aux_paid_moved(&paid, &block.id, BLOCK_PLACE_ORPHANED, -1);
+    block.has_state = block.is_checked = block.is_recorded = false;
+    aux_paid_moved(&paid, &block.id, BLOCK_ORPHANED, -1);
     aux_paid_record(&paid, fixture->node.store);
     assert_int_equal(count_aux_payments(fixture), 0);
 }

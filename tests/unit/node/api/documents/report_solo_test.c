@@ -60,7 +60,7 @@ static struct found_block *find_solo_block(struct node_fixture *fixture)
                                       .has_fate = true,
                                       .fate = BLOCK_ACCEPTED};
     struct found_block *added = blocks_add(&node->mining.blocks, &block);
-    blocks_moved(&node->mining.blocks, &added->id, BLOCK_PLACE_IN_CHAIN, 1);
+    blocks_moved(&node->mining.blocks, &added->id, BLOCK_IN_CHAIN, 1);
     return added;
 }
 
@@ -102,7 +102,7 @@ static void solo_block_is_a_payment_of_its_miner(void **state)
     assert_int_equal(json_size(json_get(answer.root, "outputs")), 1);
     answer_clear(&answer);
 
-    blocks_moved(&node->mining.blocks, &block->id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&node->mining.blocks, &block->id, BLOCK_ORPHANED, -1);
     ask_address(fixture, "payments", &answer);
     assert_int_equal(json_size(json_get(answer.root, "payments")), 0);
     answer_clear(&answer);

@@ -371,7 +371,7 @@ static void block_beside_the_best_chain_has_no_confirmations(void **state)
         header_id(header, &on_top);
         fork = header_chain_find(sharechain_headers(node->sharechain), &on_top);
     }
-    blocks_moved(&node->mining.blocks, &id, BLOCK_PLACE_ORPHANED, -1);
+    blocks_moved(&node->mining.blocks, &id, BLOCK_ORPHANED, -1);
     struct answer answer;
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value block = json_first(json_get(answer.root, "blocks"));
@@ -415,9 +415,9 @@ static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **s
     report.is_final_for_all = true;
     blocks_result(&node->mining.blocks, &report);
     assert_int_equal(kept_bytes(node, 1, 'b'), 0);
-    blocks_moved(&node->mining.blocks, &second, BLOCK_PLACE_IN_CHAIN, 1); // the answer was lost
+    blocks_moved(&node->mining.blocks, &second, BLOCK_IN_CHAIN, 1); // the answer was lost
     assert_int_equal(kept_bytes(node, 2, 'b'), sizeof(bytes));
-    blocks_moved(&node->mining.blocks, &second, BLOCK_PLACE_MATURE, 100);
+    blocks_moved(&node->mining.blocks, &second, BLOCK_MATURE, 100);
     assert_int_equal(kept_bytes(node, 2, 'b'), 0);
     assert_int_equal(node->mining.blocks.items[1].fate, BLOCK_KNOWN);
     node->mining.blocks.count = 0;
@@ -439,7 +439,7 @@ static void ledger_is_read_back_from_the_store(void **state)
     blocks_result(&node->mining.blocks, &report); // the better answer of another daemon
     report.fate = BLOCK_STALE;
     blocks_result(&node->mining.blocks, &report); // a worse one changes nothing
-    blocks_moved(&node->mining.blocks, &id, BLOCK_PLACE_IN_CHAIN, 1);
+    blocks_moved(&node->mining.blocks, &id, BLOCK_IN_CHAIN, 1);
     struct found_block before = node->mining.blocks.items[0];
     node->mining.blocks.count = 0;
     assert_true(blocks_load(&node->mining.blocks));

@@ -145,8 +145,8 @@ static void blocks_are_counted_by_fate_and_place(void **state)
             .hash = node->mining.blocks.items[i].id, .fate = given[i], .reason = ""};
         blocks_result(&node->mining.blocks, &report);
     }
-    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[1].id, BLOCK_PLACE_ORPHANED, 0);
-    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[3].id, BLOCK_PLACE_ORPHANED,
+    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[1].id, BLOCK_ORPHANED, 0);
+    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[3].id, BLOCK_ORPHANED,
                  0); // lost at once
     assert_value(test, "shoal_blocks_found_total", 5);
     assert_value(test, "shoal_blocks{fate=\"accepted\"}", 1);

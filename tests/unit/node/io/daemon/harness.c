@@ -110,13 +110,13 @@ static void on_result(void *context, const struct block_report *report)
     world->reports[world->reports_count++] = *report;
 }
 
-static void on_moved(void *context, const struct hash256 *hash, enum block_place place,
+static void on_moved(void *context, const struct hash256 *hash, enum block_state state,
                      int64_t confirmations)
 {
     struct world *world = context;
     assert_true(world->moved_count < WORLD_REPORTS_MAX);
     world->moved[world->moved_count++] =
-        (struct moved_block){.hash = *hash, .place = place, .confirmations = confirmations};
+        (struct moved_block){.hash = *hash, .state = state, .confirmations = confirmations};
 }
 
 static void on_missing(void *context, const struct hash256 *hash)

@@ -13,7 +13,7 @@
 
 struct moved_block {
     struct hash256 hash;
-    enum block_place place;
+    enum block_state state;
     int64_t confirmations;
 };
 

@@ -32,7 +32,7 @@ static void accepted_block_is_watched_until_it_is_mature(void **state)
     world_run_until(&world, has_work);
     struct hash256 id = world_submit(&world);
     world_run_until(&world, has_moved);
-    assert_int_equal(world.moved[0].place, BLOCK_PLACE_IN_CHAIN);
+    assert_int_equal(world.moved[0].state, BLOCK_IN_CHAIN);
     assert_int_equal(world.moved[0].confirmations, 1);
     assert_true(hash_equal(&world.moved[0].hash, &id));
     fake_daemon_mine(world.daemons[0], 98, 1);
@@ -40,7 +40,7 @@ static void accepted_block_is_watched_until_it_is_mature(void **state)
     assert_int_equal(world.moved_count, 1);
     fake_daemon_mine(world.daemons[0], 1, 1);
     world_run_until(&world, has_moved_twice);
-    assert_int_equal(world.moved[1].place, BLOCK_PLACE_MATURE);
+    assert_int_equal(world.moved[1].state, BLOCK_MATURE);
     assert_int_equal(world.moved[1].confirmations, 100);
     world_run_for(&world, 60);
     size_t calls = fake_daemon_calls(world.daemons[0], "getblockhash");
@@ -66,7 +66,7 @@ static void coins_of_an_auxiliary_chain_mature_later(void **state)
     assert_int_equal(world.moved_count, 1);
     fake_daemon_mine(world.daemons[0], 1, 1);
     world_run_until(&world, has_moved_twice);
-    assert_int_equal(world.moved[1].place, BLOCK_PLACE_MATURE);
+    assert_int_equal(world.moved[1].state, BLOCK_MATURE);
     assert_int_equal(world.moved[1].confirmations, 240);
     world_clear(&world);
 }
@@ -81,14 +81,14 @@ static void orphaned_block_is_told_and_told_when_it_returns(void **state)
     struct hash256 id = fake_daemon_id(world.daemons[0], 10);
     backend_watch_block(world.backend, &id); // as after a restart
     world_run_until(&world, has_moved);
-    assert_int_equal(world.moved[0].place, BLOCK_PLACE_IN_CHAIN);
+    assert_int_equal(world.moved[0].state, BLOCK_IN_CHAIN);
     fake_daemon_reorganise(world.daemons[0], 1, 2, 2);
     world_run_until(&world, has_moved_twice);
-    assert_int_equal(world.moved[1].place, BLOCK_PLACE_ORPHANED);
+    assert_int_equal(world.moved[1].state, BLOCK_ORPHANED);
     assert_int_equal(world.moved[1].confirmations, -1);
     fake_daemon_reorganise(world.daemons[0], 2, 4, 1); // the old branch becomes the best chain
     world_run_until(&world, has_moved_three_times);
-    assert_int_equal(world.moved[2].place, BLOCK_PLACE_IN_CHAIN);
+    assert_int_equal(world.moved[2].state, BLOCK_IN_CHAIN);
     assert_int_equal(world.moved[2].confirmations, 4);
     assert_true(hash_equal(&world.moved[2].hash, &id));
     world_clear(&world);
@@ -112,7 +112,7 @@ static void block_that_a_killed_daemon_has_lost_is_told(void **state)
     struct hash256 id = world_make_block(&world, block);
     backend_submit_block(world.backend, &id, block, sizeof(block));
     world_run_until(&world, has_moved);
-    assert_int_equal(world.moved[0].place, BLOCK_PLACE_IN_CHAIN);
+    assert_int_equal(world.moved[0].state, BLOCK_IN_CHAIN);
     assert_int_equal(world.missing_count, 0);
 
     world_kill(&world, 0);
@@ -120,10 +120,10 @@ static void block_that_a_killed_daemon_has_lost_is_told(void **state)
     fake_daemon_settings(world.daemons[0])->submit_extends = true;
     world_run_until(&world, is_missing);
     assert_true(hash_equal(&world.missing, &id));
-    assert_int_equal(world.moved[1].place, BLOCK_PLACE_ORPHANED);
+    assert_int_equal(world.moved[1].state, BLOCK_ORPHANED);
     backend_submit_block(world.backend, &id, block, sizeof(block));
     world_run_until(&world, has_moved_three_times);
-    assert_int_equal(world.moved[2].place, BLOCK_PLACE_IN_CHAIN);
+    assert_int_equal(world.moved[2].state, BLOCK_IN_CHAIN);
     assert_int_equal(world.missing_count, 1);
     world_clear(&world);
 }
@@ -191,7 +191,7 @@ static void block_that_no_daemon_knows_counts_as_orphaned(void **state)
     fake_daemon_mine(world.daemons[0], 1, 1);
     world_run_until(&world, has_moved);
     assert_int_equal(fake_daemon_calls(world.daemons[0], "getblockheader"), 3);
-    assert_int_equal(world.moved[0].place, BLOCK_PLACE_ORPHANED);
+    assert_int_equal(world.moved[0].state, BLOCK_ORPHANED);
     assert_int_equal(world.missing_count, 3); // reported at each new tip
     world_clear(&world);
 }
@@ -217,7 +217,7 @@ static void many_watched_blocks_are_asked_for_together(void **state)
         world_run_until(&world, has_work);
         world_run_until(&world, has_moved_50);
         for (size_t i = 0; i < 50; i++)
-            assert_int_equal(world.moved[i].place, BLOCK_PLACE_IN_CHAIN);
+            assert_int_equal(world.moved[i].state, BLOCK_IN_CHAIN);
         world_clear(&world);
     }
 }

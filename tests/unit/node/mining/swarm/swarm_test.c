@@ -121,7 +121,7 @@ static void node_that_knows_nobody_is_told_what_to_give(void **state)
 static void first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity(void **state)
 {
     struct test *test = *state;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     struct swarm *swarm = open_swarm(test);
     assert_non_null(strstr(swarm_refuses_work(swarm), "identity"));
     run_until_begun(test);
@@ -162,7 +162,7 @@ static void tick_later(struct test *test, int64_t ms)
 static void first_node_of_a_new_pool_misses_nobody(void **state)
 {
     struct test *test = *state;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     struct swarm *swarm = open_swarm(test);
     run_until_begun(test);
     tick_later(test, NETWORK_ALONE_MS);
@@ -176,7 +176,7 @@ static void first_node_of_a_new_pool_misses_nobody(void **state)
 static void first_node_misses_the_others_once_it_has_a_seed(void **state)
 {
     struct test *test = *state;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     add_text(&test->fixture.config.seed, "127.0.0.1:9/" KEY);
     struct swarm *swarm = open_swarm(test);
     run_until_begun(test);
@@ -212,7 +212,7 @@ static void identity_and_mark_are_the_same_after_a_restart(void **state)
     struct swarm_view view;
     struct node_id id;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     open_swarm(test);
     run_until_begun(test);
     swarm_view(node->mining.swarm, &view);
@@ -241,7 +241,7 @@ static void damaged_identity_is_no_start(void **state)
     fputs("nonsense", file);
     fclose(file);
     chmod(path, 0600);
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     assert_false(try_open(test));
     assert_non_null(strstr(test->error, path));
 }
@@ -256,7 +256,7 @@ static void seed_line_names_the_best_address_that_is_known(void **state)
     struct net_udp *probe = net_udp_open(test->fixture.node.loop, "127.0.0.2:0", NULL, NULL, error);
     unsigned port = net_udp_port(probe);
     net_udp_close(probe);
-    config->found = true;
+    config->is_first_node = true;
     snprintf(listen, sizeof(listen), "127.0.0.2:%u", port);
     add_text(&config->peer_listen, listen);
     swarm_seed_text(open_swarm(test), text);
@@ -277,7 +277,7 @@ static void seed_line_names_the_best_address_that_is_known(void **state)
 static void public_address_needs_a_port(void **state)
 {
     struct test *test = *state;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     add_text(&test->fixture.config.peer_public, "203.0.113.5");
     assert_false(try_open(test));
     assert_non_null(strstr(test->error, "peer-public: \"203.0.113.5\" has no port"));
@@ -310,7 +310,7 @@ static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **stat
     const struct ip over = ip_v4((const uint8_t[4]){192, 0, 2, 2});
     int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
     size_t count = 0;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     bans_keep(node->store, BANS_NODES, &banned, now_s + 3600);
     bans_keep(node->store, BANS_NODES, &over, now_s - 1);
     open_swarm(test);
@@ -331,7 +331,7 @@ static void neighbours_in_ipv6_are_banned_and_forgotten_one_by_one(void **state)
     const struct ip first = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 1});
     const struct ip second = ip_v6((const uint8_t[16]){0x20, 1, 0x0d, 0xb8, 0, 0, 0, 2});
     int64_t until_s = wall_seconds(net_loop_now(node->loop).wall) + 3600;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     bans_keep(node->store, BANS_NODES, &first, until_s);
     bans_keep(node->store, BANS_NODES, &second, until_s);
     bans_forget(node->store, BANS_NODES, &second);
@@ -421,7 +421,7 @@ static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    test->fixture.config.found = true;
+    test->fixture.config.is_first_node = true;
     node_fixture_grow(&test->fixture, 80, 7);
     node_fixture_mint(&test->fixture);
     assert_true(job_is_of_team(test)); // without peers, no proof is needed
