@@ -16,8 +16,8 @@ struct series {
     const struct report_sources *sources;
     struct now now;
     const struct column_metric *metric;
-    const struct column *column; // NULL for the shares
-    char address[ADDRESS_SIZE_MAX];
+    const struct schema *schema; // of a worker, with only the metric's column; NULL for the shares
+    char prefix[ADDRESS_SIZE_MAX + 128]; // of the lines of one address, up to the worker's name
     const char *worker;
     struct buffer *out;
 };
@@ -40,30 +40,21 @@ static void write_number(struct buffer *out, double value)
     write_text(out, isnan(value) ? "NaN" : at);
 }
 
-// label_value: of the metric's own label, if it has one.
+// label_value: of the metric's own label, if it has one; a plain word.
 static void write_line(const struct series *series, const char *label_value, double value)
 {
     struct buffer *out = series->out;
-    write_text(out, series->metric->name);
-    write_text(out, "{address=\"");
-    write_text(out, series->address);
-    write_text(out, "\",worker=\"");
+    write_text(out, series->prefix);
     metrics_write_label(out, series->worker);
     if (series->metric->label != NULL) {
         write_text(out, "\",");
         write_text(out, series->metric->label);
         write_text(out, "=\"");
-        metrics_write_label(out, label_value);
+        write_text(out, label_value);
     }
     write_text(out, "\"} ");
     write_number(out, value);
     write_text(out, "\n");
-}
-
-static bool takes(const void *out, const struct column *column)
-{
-    const struct series *series = out;
-    return column == series->column || column->name == NULL;
 }
 
 // Unlike the node's own metrics, a text has a series only for its current value.
@@ -88,43 +79,65 @@ static void write_shares(const struct series *series, const uint64_t shares[])
 
 static void write_worker(void *context, const struct worker_view *worker)
 {
-    static const struct sink_format format = {.cell = write_cell, .takes = takes};
+    static const struct sink_format format = {.cell = write_cell};
     struct series *series = context;
     series->worker = worker->name;
-    if (series->column == NULL) {
+    if (series->schema == NULL) {
         write_shares(series, worker->figures.shares);
         return;
     }
     struct report_worker row = report_worker_row(NULL, worker);
-    struct sink sink = sink_make(&format, series, &report_worker_schema, series->sources);
+    struct sink sink = sink_make(&format, series, series->schema, series->sources);
     SINK_PUT(&sink, &row);
 }
 
 static void write_miner(void *context, const struct miner_view *miner)
 {
     struct series *series = context;
-    if (address_encode(series->sources->pool->chain, &miner->payout, series->address))
-        miner_book_each_worker(series->sources->miner_book, &miner->payout, series->now,
-                               write_worker, series);
+    char address[ADDRESS_SIZE_MAX];
+    if (!address_encode(series->sources->pool->chain, &miner->payout, address))
+        return;
+    snprintf(series->prefix, sizeof(series->prefix), "%s{address=\"%s\",worker=\"",
+             series->metric->name, address);
+    miner_book_each_worker(series->sources->miner_book, &miner->payout, series->now, write_worker,
+                           series);
 }
 
 static void write_metric(struct series *series, const struct column_metric *metric,
-                         const struct column *column)
+                         const struct schema *schema)
 {
     series->metric = metric;
-    series->column = column;
+    series->schema = schema;
     metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
                   metric->label);
     miner_book_each(series->sources->miner_book, series->now, write_miner, series);
 }
 
+// Writes the metrics of the columns of `schema`. Each pass uses a copy of the worker's schema that
+// has only the way to one column, so it reads nothing else. That copy begins at `top`; `narrow` is
+// its part for `schema`.
+static void write_columns(struct series *series, const struct schema *schema, struct schema *narrow,
+                          const struct schema *top)
+{
+    for (size_t i = 0; i < schema->columns_count; i++) {
+        struct column column = schema->columns[i];
+        struct schema inner;
+        *narrow =
+            (struct schema){.row_size = schema->row_size, .columns = &column, .columns_count = 1};
+        if (column.metric != NULL) {
+            write_metric(series, column.metric, top);
+        } else if (column.name == NULL) {
+            column.schema = &inner;
+            write_columns(series, schema->columns[i].schema, &inner, top);
+        }
+    }
+    narrow->columns = NULL;
+}
+
 void meter_write_workers(const struct report_sources *sources, struct buffer *out)
 {
-    const struct schema_members members = schema_members(&report_worker_schema);
     struct series series = {.sources = sources, .now = net_loop_now(sources->loop), .out = out};
-    for (size_t i = 0; i < members.count; i++) {
-        if (members.columns[i]->metric != NULL)
-            write_metric(&series, members.columns[i]->metric, members.columns[i]);
-    }
+    struct schema narrow;
+    write_columns(&series, &report_worker_schema, &narrow, &narrow);
     write_metric(&series, &shares_metric, NULL);
 }

@@ -1,5 +1,6 @@
 #include "node/base/text/csv.h"
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
@@ -44,11 +45,11 @@ static void add_text(struct csv *csv, const char *text)
     begin_cell(csv);
     write_text(csv->out, is_quoted ? "\"" : "");
     write_text(csv->out, is_converted(text) ? "'" : "");
-    for (const char *c = text; *c != '\0'; c++) {
-        if (*c == '"')
-            write_u8(csv->out, '"');
-        write_u8(csv->out, (uint8_t)*c);
+    for (const char *quote; (quote = strchr(text, '"')) != NULL; text = quote + 1) {
+        write_bytes(csv->out, text, (size_t)(quote - text));
+        write_text(csv->out, "\"\"");
     }
+    write_text(csv->out, text);
     write_text(csv->out, is_quoted ? "\"" : "");
 }
 
@@ -56,8 +57,12 @@ static void add_text(struct csv *csv, const char *text)
 static void add_number(struct csv *csv, const char *number)
 {
     begin_cell(csv);
-    for (const char *c = number; *c != '\0'; c++)
-        write_u8(csv->out, *c == '.' && csv->form == CSV_DECIMAL_COMMA ? ',' : (uint8_t)*c);
+    const char *point = csv->form == CSV_DECIMAL_COMMA ? strchr(number, '.') : NULL;
+    if (point != NULL) {
+        write_bytes(csv->out, number, (size_t)(point - number));
+        write_u8(csv->out, ',');
+    }
+    write_text(csv->out, point == NULL ? number : point + 1);
 }
 
 static void end_row(struct csv *csv)
@@ -88,6 +93,8 @@ static void add_cell(void *out, const char *name, const struct column *column,
         snprintf(text, sizeof(text), "%.4f", 100 * cell_number(cell));
     else if (column->unit == UNIT_AMOUNT)
         snprintf(text, sizeof(text), "%.2f", cell_number(cell));
+    else if (cell->is == CELL_SIGNED)
+        snprintf(text, sizeof(text), "%" PRId64, cell->i64);
     else if (cell->is == CELL_DOUBLE && column->unit == UNIT_NONE)
         snprintf(text, sizeof(text), "%.9g", cell->number);
     else
