@@ -125,12 +125,14 @@ struct account_row {
 };
 
 static const struct column account_columns[] = {
-    COLUMN("name", account_row, name, TEXT, "Name to sign in with."),
+    COLUMN("name", account_row, name, TEXT, "Name to sign in with.", .head = "name"),
     COLUMN("role", account_row, role, TEXT, "Each role includes the rights of those before it.",
-           .words = "viewer operator admin"),
-    COLUMN("has_totp", account_row, has_totp, BOOL, "True if signing in needs a one-time code."),
-    COLUMN("created_at", account_row, created_at, TIME, NULL),
-    COLUMN("sessions", account_row, sessions_count, COUNT, "Browser sessions that are signed in."),
+           .words = "viewer operator admin", .head = "role"),
+    COLUMN("has_totp", account_row, has_totp, BOOL, "True if signing in needs a one-time code.",
+           .head = "two-factor"),
+    COLUMN("created_at", account_row, created_at, TIME, NULL, .head = "created"),
+    COLUMN("sessions", account_row, sessions_count, COUNT, "Browser sessions that are signed in.",
+           .head = "sessions"),
 };
 static const struct schema account_schema = SCHEMA(account_row, account_columns);
 
@@ -158,18 +160,20 @@ struct token_row {
 };
 
 static const struct column token_columns[] = {
-    COLUMN("id", token_row, token.id, TEXT, "The 16 hex digits after \"shoal_\"."),
-    COLUMN("label", token_row, token.label, TEXT, "What the token is for, as its owner wrote."),
+    COLUMN("id", token_row, token.id, TEXT, "The 16 hex digits after \"shoal_\".", .head = "id"),
+    COLUMN("label", token_row, token.label, TEXT, "What the token is for, as its owner wrote.",
+           .head = "label"),
     COLUMN("role", token_row, role, TEXT, "Each role includes the rights of those before it.",
-           .words = "viewer operator admin"),
+           .words = "viewer operator admin", .head = "role"),
     COLUMN("owner", token_row, token.owner, TEXT,
-           "Account that created it; \"local\" for the control socket."),
+           "Account that created it; \"local\" for the control socket.", .head = "created by"),
     COLUMN("created_at", token_row, token.created_at, TIME, NULL),
     COLUMN("expires_at", token_row, token.expires_at, TIME, "When it expires; null: never.",
-           .null = IF_ZERO),
+           .null = IF_ZERO, .head = "expires"),
     COLUMN("is_expired", token_row, is_expired, BOOL, NULL),
     COLUMN("used_at", token_row, token.used_at, TIME,
-           "When it was used last since the start of the node; null: not yet.", .null = IF_ZERO),
+           "When it was used last since the start of the node; null: not yet.", .null = IF_ZERO,
+           .head = "last used"),
 };
 static const struct schema token_schema = SCHEMA(token_row, token_columns);
 

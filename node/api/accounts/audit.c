@@ -303,21 +303,22 @@ struct audit_row {
 
 static const struct column entry_columns[] = {
     COLUMN("number", audit_row, number, COUNT,
-           "Number of the entry; it keeps counting over restarts."),
-    COLUMN("at", audit_row, at, TIME, "When it was written.", .null = UNLESS(audit_row, has_at)),
+           "Number of the entry; it keeps counting over restarts.", .head = "number"),
+    COLUMN("at", audit_row, at, TIME, "When it was written.", .null = UNLESS(audit_row, has_at),
+           .head = "time"),
     COLUMN("who", audit_row, who, TEXT,
            "Name of the account; \"local\" for the control socket. Null: unknown.",
-           .null = IF_UNSET),
+           .null = IF_UNSET, .head = "user"),
     COLUMN("token", audit_row, token, TEXT, "Id of the token that was used; null: none.",
            .null = IF_UNSET),
     COLUMN("from", audit_row, from, TEXT, "IP address of the client; null: unknown.",
-           .null = IF_UNSET),
+           .null = IF_UNSET, .head = "from"),
     COLUMN("action", audit_row, action, TEXT, "Name of the action, such as peers/ban.",
-           .null = IF_UNSET),
+           .null = IF_UNSET, .head = "action"),
     COLUMN("what", audit_row, what, TEXT, "Parameters of the action, without secrets.",
-           .null = IF_UNSET),
+           .null = IF_UNSET, .head = "details"),
     COLUMN("result", audit_row, result, TEXT, "\"done\", or why the action was refused.",
-           .null = IF_UNSET),
+           .null = IF_UNSET, .head = "result"),
 };
 static const struct schema entry_schema = SCHEMA(audit_row, entry_columns);
 

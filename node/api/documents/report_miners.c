@@ -28,7 +28,7 @@ static const struct column session_columns[] = {
            "Fall-back pool that it works for now; null: this node.", .null = IF_UNSET,
            .head = "works for"),
     INLINE_AT(session_row, view.payout, report_payee_schema, .omit = IF_UNSET,
-              .doc = "Payout address; missing until the miner is authorized."),
+              .doc = "Payout address; missing, like `script`, until the miner is authorized."),
     INLINE(session_row, aux_payout, report_aux_address_schema),
     COLUMN("device", session_row, view.kind, TEXT,
            "Kind of device by its user agent, such as bitaxe, or unknown.", .head = "device"),

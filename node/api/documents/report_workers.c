@@ -22,7 +22,7 @@ static const struct schema facts_schema = SCHEMA(worker_facts, facts_columns);
 
 static const struct column worker_columns[] = {
     INLINE_AT(report_worker, payout, report_payee_schema, .omit = IF_UNSET,
-              .doc = "Payout address; only in the document workers."),
+              .doc = "Payout address; it and `script` are only in the document workers."),
     COLUMN("name", report_worker, view.name, TEXT,
            "Worker name, the user name after the address; empty: none.", .head = "worker"),
     INLINE_AT(report_worker, view.facts, facts_schema),

@@ -1,6 +1,5 @@
 // `shoal account`, `shoal token` and `shoal audit`: dashboard accounts, API tokens and the audit
 // log. Uses the running node, or its files if none runs.
-#include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,13 +40,6 @@ static void text_of(struct json_value object, const char *name, char *out, size_
 {
     if (!json_to_text(json_get(object, name), out, size))
         snprintf(out, size, "-");
-}
-
-static int64_t time_of(struct json_value object, const char *name)
-{
-    int64_t at = 0;
-    json_to_i64(json_get(object, name), &at);
-    return at;
 }
 
 // Reads a new password and hashes it. False after an error, which has been reported.
@@ -98,22 +90,7 @@ static int account_list(const struct command_line *line, struct access_client *c
     struct json *json = get_answer(client);
     if (json == NULL)
         return EXIT_FAILED;
-    struct text_table *table = text_table_new("name|role|two-factor|>sessions|created");
-    struct json_value accounts = json_get(json_root(json), "accounts");
-    int64_t now = time_of(json_root(json), "now");
-    for (struct json_value v = json_first(accounts); json_exists(v); v = json_next(v)) {
-        char name[NAME_SIZE], role[NAME_SIZE], made[UNITS_TEXT_SIZE];
-        bool has_totp = false;
-        json_to_bool(json_get(v, "has_totp"), &has_totp);
-        text_of(v, "name", name, sizeof(name));
-        text_of(v, "role", role, sizeof(role));
-        units_ago(now, time_of(v, "created_at"), made);
-        text_table_add(table, name);
-        text_table_add(table, role);
-        text_table_add(table, has_totp ? "yes" : "no");
-        text_table_add_format(table, "%" PRId64, time_of(v, "sessions"));
-        text_table_add(table, made);
-    }
+    struct text_table *table = show_accounts_table(json_root(json));
     json_free(json);
     return command_print_table(table,
                                "no accounts; create one with: shoal account add NAME --role admin");
@@ -232,28 +209,7 @@ static int token_list(const struct command_line *line, struct access_client *cli
     struct json *json = get_answer(client);
     if (json == NULL)
         return EXIT_FAILED;
-    struct text_table *table = text_table_new("id|label|role|created by|expires|last used");
-    struct json_value tokens = json_get(json_root(json), "tokens");
-    static const char *const names[] = {"id", "label", "role", "owner"};
-    int64_t now = time_of(json_root(json), "now");
-    for (struct json_value v = json_first(tokens); json_exists(v); v = json_next(v)) {
-        char text[LINE_SIZE], until[UNITS_TEXT_SIZE], used[UNITS_TEXT_SIZE];
-        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-            text_of(v, names[i], text, sizeof(text));
-            text_table_add(table, text);
-        }
-        bool is_expired = false;
-        json_to_bool(json_get(v, "is_expired"), &is_expired);
-        if (is_expired)
-            snprintf(until, UNITS_TEXT_SIZE, "expired");
-        else if (!json_is_present(json_get(v, "expires_at")))
-            snprintf(until, UNITS_TEXT_SIZE, "never");
-        else
-            units_ago(now, time_of(v, "expires_at"), until);
-        units_ago(now, time_of(v, "used_at"), used);
-        text_table_add(table, until);
-        text_table_add(table, used);
-    }
+    struct text_table *table = show_tokens_table(json_root(json));
     json_free(json);
     return command_print_table(
         table, "no tokens; create one with: shoal token create --role ROLE --label TEXT");
@@ -279,20 +235,7 @@ static int audit_show(const struct command_line *line, struct access_client *cli
     struct json *json = get_answer(client);
     if (json == NULL)
         return EXIT_FAILED;
-    struct text_table *table = text_table_new(">number|time|user|from|action|details|result");
-    struct json_value entries = json_get(json_root(json), "entries");
-    static const char *const names[] = {"who", "from", "action", "what", "result"};
-    int64_t now = time_of(json_root(json), "now");
-    for (struct json_value v = json_first(entries); json_exists(v); v = json_next(v)) {
-        char text[LINE_SIZE * 4], when[UNITS_TEXT_SIZE];
-        units_ago(now, time_of(v, "at"), when);
-        text_table_add_format(table, "%" PRId64, time_of(v, "number"));
-        text_table_add(table, when);
-        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-            text_of(v, names[i], text, sizeof(text));
-            text_table_add(table, text);
-        }
-    }
+    struct text_table *table = show_audit_table(json_root(json));
     json_free(json);
     return command_print_table(table, "the audit log is empty");
 }

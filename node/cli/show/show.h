@@ -33,5 +33,9 @@ struct text_table *show_blocks_table(struct json_value document, bool is_aux, co
 struct text_table *show_peers_table(struct json_value document);
 // The payouts of a block.
 struct text_table *show_outputs_table(struct json_value block, const char *coin);
+// The answers of the actions "accounts", "tokens" and "audit".
+struct text_table *show_accounts_table(struct json_value answer);
+struct text_table *show_tokens_table(struct json_value answer);
+struct text_table *show_audit_table(struct json_value answer);
 
 #endif

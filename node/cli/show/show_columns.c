@@ -9,7 +9,7 @@
 #include "node/cli/show/show_parts.h"
 
 #define HEAD_SIZE 48 // with its prefixes
-#define TEXT_SIZE 2048
+#define TEXT_SIZE 4096
 
 static bool is_number(const struct column *column)
 {
@@ -87,7 +87,7 @@ static void choose(struct show_list *list, const struct column *column,
     write_format(headings, "%s%.*s%s%s", list->cells_count == 0 ? "" : "|", (int)strcspn(fit, "<"),
                  fit, is_number(column) && strchr(fit, '<') == NULL ? ">" : "", head);
     list->cells[list->cells_count].column = column;
-    list->cells[list->cells_count++].add = cell->add;
+    list->cells[list->cells_count++].layout = *cell;
 }
 
 static bool is_in_layout(const struct show_cell *layout, const char *member)
@@ -132,13 +132,15 @@ void show_list_add(struct show_list *list, struct json_value row, const struct s
 {
     for (size_t i = 0; i < list->cells_count; i++) {
         const struct column *column = list->cells[i].column;
+        const struct show_cell *layout = &list->cells[i].layout;
         char text[TEXT_SIZE];
-        if (list->cells[i].add != NULL) {
-            list->cells[i].add(list->table, row, rows);
+        if (layout->add != NULL) {
+            layout->add(list->table, row, rows);
             continue;
         }
         struct cell cell = format_member(column, row, rows->now, text);
-        text_table_add(list->table, text);
+        text_table_add(list->table,
+                       cell.is == CELL_NULL && layout->if_null != NULL ? layout->if_null : text);
         if (is_number(column))
             text_table_set_key(list->table, fmax(cell_number(&cell), 0)); // 0 for null
     }

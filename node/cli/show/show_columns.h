@@ -24,6 +24,7 @@ struct show_cell {
     // Prefixes of text_table.h. Numbers stand at the right unless it ends with '<'.
     const char *fit;
     const char *head;                         // for a column without one, as other tables share it
+    const char *if_null;                      // instead of an empty text
     show_cell_add *add;                       // NULL: the member in its unit
     bool (*is_shown)(struct json_value list); // NULL: always
 };
@@ -33,7 +34,7 @@ struct show_list {
     struct text_table *table; // the caller frees it
     struct {
         const struct column *column;
-        show_cell_add *add;
+        struct show_cell layout;
     } cells[TEXT_TABLE_COLUMNS_MAX];
     size_t cells_count;
 };

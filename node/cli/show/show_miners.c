@@ -46,22 +46,6 @@ static void add_rejected(struct text_table *table, struct json_value row,
     show_add_number(table, all - show_get_number(shares, "accepted"));
 }
 
-static void add_aux_address(struct text_table *table, struct json_value row,
-                            const struct show_rows *rows)
-{
-    (void)rows;
-    bool is_null = json_is_null(json_get(row, "aux_address"));
-    text_table_add(table, is_null ? "none" : show_get_text(row, "aux_address").value);
-}
-
-static void add_upstream(struct text_table *table, struct json_value row,
-                         const struct show_rows *rows)
-{
-    (void)rows;
-    bool is_null = json_is_null(json_get(row, "upstream"));
-    text_table_add(table, is_null ? "this node" : show_get_text(row, "upstream").value);
-}
-
 static bool has_aux(struct json_value miners)
 {
     return json_exists(json_get(json_first(miners), "aux_address"));
@@ -88,9 +72,9 @@ static const struct show_cell miners_layout[] = {
     {.member = "blocks", .fit = "~"},
     {.member = "share_at"},
     {.member = "session", .fit = "~"},
-    {.member = "aux_address", .fit = "~=", .add = add_aux_address, .is_shown = has_aux},
+    {.member = "aux_address", .fit = "~=", .if_null = "none", .is_shown = has_aux},
     {.member = "solo_percent", .fit = "<", .add = show_add_mode, .is_shown = show_has_solo},
-    {.member = "upstream", .add = add_upstream, .is_shown = has_away},
+    {.member = "upstream", .if_null = "this node", .is_shown = has_away},
     {.member = NULL},
 };
 
