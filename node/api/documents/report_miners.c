@@ -4,82 +4,82 @@
 #include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
 
-struct session_row {
+struct connection_row {
     struct stratum_session_view view;
     const char *peer, *upstream;
     struct script aux_payout; // empty without one
 };
 
 static const struct column session_columns[] = {
-    COLUMN("session", session_row, view.session, COUNT, "Number of the connection.",
+    COLUMN("session", connection_row, view.session, COUNT, "Number of the connection.",
            .head = "session"),
-    COLUMN("peer", session_row, peer, TEXT,
+    COLUMN("peer", connection_row, peer, TEXT,
            "IP address and port; null for requests without a role.", .null = IF_UNSET,
            .head = "from"),
-    COLUMN("user", session_row, view.user, TEXT,
+    COLUMN("user", connection_row, view.user, TEXT,
            "User name, usually ADDRESS.WORKER; empty until authorized.", .head = "user"),
-    COLUMN("worker", session_row, view.worker, TEXT,
+    COLUMN("worker", connection_row, view.worker, TEXT,
            "Worker name, the user name after the address; empty: none."),
-    COLUMN_TEAM(session_row, view.team),
-    COLUMN("solo_percent", session_row, view.solo_percent, COUNT,
+    COLUMN_TEAM(connection_row, view.team),
+    COLUMN("solo_percent", connection_row, view.solo_percent, COUNT,
            "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
            .head = "mode"),
-    COLUMN("upstream", session_row, upstream, TEXT,
+    COLUMN("upstream", connection_row, upstream, TEXT,
            "Fall-back pool that it works for now; null: this node.", .null = IF_UNSET,
            .head = "works for"),
-    INLINE_AT(session_row, view.payout, report_payee_schema, .omit = IF_UNSET,
+    INLINE_AT(connection_row, view.payout, report_payee_schema, .omit = IF_UNSET,
               .doc = "Payout address; missing, like `script`, until the miner is authorized."),
-    INLINE(session_row, aux_payout, report_aux_address_schema),
-    COLUMN("device", session_row, view.kind, TEXT,
+    INLINE(connection_row, aux_payout, report_aux_address_schema),
+    COLUMN("device", connection_row, view.kind, TEXT,
            "Kind of device by its user agent, such as bitaxe, or unknown.", .head = "device"),
-    COLUMN("user_agent", session_row, view.user_agent, TEXT,
+    COLUMN("user_agent", connection_row, view.user_agent, TEXT,
            "Software that the miner reports; empty if it reports none."),
-    COLUMN("protocol", session_row, view.protocol, TEXT, "`Stratum V1` or `Stratum V2`.",
+    COLUMN("protocol", connection_row, view.protocol, TEXT, "`Stratum V1` or `Stratum V2`.",
            .words = "Stratum V1|Stratum V2"),
-    COLUMN("is_subscribed", session_row, view.is_subscribed, BOOL,
+    COLUMN("is_subscribed", connection_row, view.is_subscribed, BOOL,
            "True once the miner has sent mining.subscribe."),
-    COLUMN("is_authorized", session_row, view.is_authorized, BOOL,
+    COLUMN("is_authorized", connection_row, view.is_authorized, BOOL,
            "True once the user name is accepted."),
-    COLUMN("is_device_overridden", session_row, view.is_device_overridden, BOOL,
+    COLUMN("is_device_overridden", connection_row, view.is_device_overridden, BOOL,
            "True if the operator admits the device despite its small coinbase limit."),
-    COLUMN("is_resumed", session_row, view.is_resumed, BOOL,
+    COLUMN("is_resumed", connection_row, view.is_resumed, BOOL,
            "True if the connection continues an earlier session of the miner."),
-    COLUMN("users", session_row, view.users_count, COUNT,
+    COLUMN("users", connection_row, view.users_count, COUNT,
            "User names authorized on this connection; a proxy may use several."),
-    COLUMN("coinbase_max", session_row, view.coinbase_max, COUNT,
+    COLUMN("coinbase_max", connection_row, view.coinbase_max, COUNT,
            "Largest coinbase for the device, in bytes; 0: unknown or unlimited."),
-    COLUMN("version_mask", session_row, view.version_mask, COUNT,
+    COLUMN("version_mask", connection_row, view.version_mask, COUNT,
            "Version bits that the miner may change (BIP 320); 0: none negotiated."),
-    COLUMN("difficulty", session_row, view.difficulty, NUMBER,
+    COLUMN("difficulty", connection_row, view.difficulty, NUMBER,
            "Share difficulty that the miner was given last; 0: none yet.", .unit = UNIT_LARGE,
            .head = "difficulty"),
-    COLUMN("difficulty_min", session_row, view.difficulty_min, NUMBER,
+    COLUMN("difficulty_min", connection_row, view.difficulty_min, NUMBER,
            "Minimum by miner, device or operator; grains may force a lower difficulty.",
            .unit = UNIT_LARGE),
-    COLUMN("hashrate_1m", session_row, view.hashrate_1m, ESTIMATE,
+    COLUMN("hashrate_1m", connection_row, view.hashrate_1m, ESTIMATE,
            "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE, .head = "1 min"),
-    COLUMN("hashrate_10m", session_row, view.hashrate_10m, ESTIMATE,
+    COLUMN("hashrate_10m", connection_row, view.hashrate_10m, ESTIMATE,
            "Hashes per second, averaged over ten minutes.", .unit = UNIT_HASHRATE,
            .head = "10 min"),
-    COLUMN("hashrate_1h", session_row, view.hashrate_1h, ESTIMATE,
+    COLUMN("hashrate_1h", connection_row, view.hashrate_1h, ESTIMATE,
            "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE),
-    COLUMN("hashrate_estimate", session_row, view.hashrate_estimate, ESTIMATE,
+    COLUMN("hashrate_estimate", connection_row, view.hashrate_estimate, ESTIMATE,
            "Hashes per second from which the difficulty is chosen.", .unit = UNIT_HASHRATE),
-    NESTED("shares", session_row, view.shares, report_shares_schema,
+    NESTED("shares", connection_row, view.shares, report_shares_schema,
            "Submitted shares by verdict."),
-    COLUMN("grains", session_row, view.grains, COUNT,
+    COLUMN("grains", connection_row, view.grains, COUNT,
            "Accepted shares that entered the share-chain."),
-    COLUMN("blocks", session_row, view.blocks, COUNT, "Accepted shares that are coin blocks.",
+    COLUMN("blocks", connection_row, view.blocks, COUNT, "Accepted shares that are coin blocks.",
            .head = "blocks"),
-    COLUMN("work_accepted", session_row, view.work_accepted, ESTIMATE,
+    COLUMN("work_accepted", connection_row, view.work_accepted, ESTIMATE,
            "Work of all accepted shares, in hashes."),
-    COLUMN("connected_at", session_row, view.connected_at, TIME, NULL),
-    COLUMN("share_at", session_row, view.share_at, TIME,
+    COLUMN("connected_at", connection_row, view.connected_at, TIME, NULL),
+    COLUMN("share_at", connection_row, view.share_at, TIME,
            "When the last accepted share came; 0: none yet.", .head = "last share"),
-    COLUMN("bytes_queued", session_row, view.bytes_queued, COUNT,
+    COLUMN("bytes_queued", connection_row, view.bytes_queued, COUNT,
            "Bytes that the miner has not taken yet."),
 };
-static const struct schema session_schema = SCHEMA(session_row, session_columns);
+static const struct schema session_schema = SCHEMA(connection_row, session_columns);
 
 struct session_list {
     struct stratum_session_view *items;
@@ -123,8 +123,8 @@ static void put_sessions(struct sink *sink, const void *parent)
     const struct miners_page *page = parent;
     for (size_t i = page->page.begin; i < page->page.end; i++) {
         const struct stratum_session_view *session = &page->list.items[i];
-        struct session_row row = {.view = *session,
-                                  .peer = page->is_private ? session->address : NULL};
+        struct connection_row row = {.view = *session,
+                                     .peer = page->is_private ? session->address : NULL};
         struct upstreams_feed_view feed;
         if (feeds_find(sources->feeds, session->session, &feed))
             row.upstream = feed.url;

@@ -99,22 +99,22 @@ static void put_each_peer(struct sink *sink, const void *parent)
     }
 }
 
-struct ban_row {
+struct banned_row {
     char address[IP_TEXT_SIZE];
     struct wall_time until;
 };
 
 static const struct column ban_columns[] = {
-    COLUMN("address", ban_row, address, TEXT,
+    COLUMN("address", banned_row, address, TEXT,
            "IP address without port; an IPv6 address stands for its /64 network.",
            .head = "banned"),
-    COLUMN("until", ban_row, until, TIME, NULL, .head = "until"),
+    COLUMN("until", banned_row, until, TIME, NULL, .head = "until"),
 };
-static const struct schema ban_schema = SCHEMA(ban_row, ban_columns);
+static const struct schema ban_schema = SCHEMA(banned_row, ban_columns);
 
 void report_put_ban(struct sink *sink, const struct ip *address, struct wall_time until)
 {
-    struct ban_row row = {.until = until};
+    struct banned_row row = {.until = until};
     ip_to_text(address, row.address);
     SINK_PUT(sink, &row);
 }

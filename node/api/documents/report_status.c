@@ -3,24 +3,6 @@
 #include "node/api/documents/report_parts.h"
 #include "node/mining/upgrade/upgrade.h"
 
-// Links over which the pool's hashrate is measured.
-#define RATE_LINKS 60
-
-double report_pool_hashrate(const struct report_sources *sources, const struct link_view *tip)
-{
-    // The links after this one took the time since it. The duration of link 1 is unknown, because
-    // link 0 has the time of the pool file.
-    uint32_t first = tip->height > RATE_LINKS ? tip->height - RATE_LINKS : 1;
-    struct link_view link;
-    double work = 0;
-    for (uint32_t height = tip->height; height > first; height--) {
-        if (sharechain_link_at(sources->sharechain, height, &link))
-            work += u256_to_double(&link.credits);
-    }
-    bool has_first = sharechain_link_at(sources->sharechain, first, &link);
-    return has_first && tip->time > link.time ? work / (tip->time - link.time) : 0;
-}
-
 struct pool_row {
     const char *name;
     struct hash256 id;
