@@ -63,14 +63,44 @@ static size_t write_character(struct buffer *out, const char *at, size_t left)
     return size;
 }
 
+// Whether all eight bytes are printable ASCII, and neither a quote nor a backslash. Each term has a
+// high bit set if one byte is of its kind.
+static bool is_plain_word(const char *text)
+{
+    const uint64_t ones = UINT64_MAX / 0xff;
+    uint64_t word;
+    memcpy(&word, text, sizeof(word));
+    uint64_t high = word | (word + ones), low = word - ones * ' ';
+    uint64_t quote = (word ^ ones * '"') - ones, backslash = (word ^ ones * '\\') - ones;
+    return ((high | low | quote | backslash) & ones * 0x80) == 0;
+}
+
+// The number of bytes at the beginning that need no escape.
+static size_t plain_size(const char *text, size_t size)
+{
+    size_t i = 0;
+    while (size - i >= sizeof(uint64_t) && is_plain_word(text + i))
+        i += sizeof(uint64_t);
+    while (i < size && text[i] >= 0x20 && text[i] < 0x7f && text[i] != '"' && text[i] != '\\')
+        i++;
+    return i;
+}
+
 static void write_quoted(struct buffer *out, const char *text, size_t size)
 {
+    if (plain_size(text, size) == size && buffer_reserve(out, size + 2)) { // the usual case
+        uint8_t *at = out->data + out->size;
+        at[0] = at[size + 1] = '"';
+        if (size > 0)
+            memcpy(at + 1, text, size);
+        out->size += size + 2;
+        return;
+    }
     write_u8(out, '"');
     for (size_t i = 0; i < size;) {
-        size_t first = i;
-        while (i < size && text[i] >= 0x20 && text[i] < 0x7f && text[i] != '"' && text[i] != '\\')
-            i++;
-        write_bytes(out, text + first, i - first); // usually the whole text
+        size_t plain = plain_size(text + i, size - i);
+        write_bytes(out, text + i, plain);
+        i += plain;
         if (i < size)
             i += write_character(out, text + i, size - i);
     }

@@ -133,9 +133,9 @@ static void put_value(const struct sink *sink, const char *name, const struct co
 {
     char text[CELL_TEXT_SIZE];
     struct cell cell = read_cell(column, row + column->offset, text);
-    if (is_met(&column->omit, column, &cell))
+    if (column->omit.test != WHEN_NEVER && is_met(&column->omit, column, &cell))
         return;
-    if (is_met(&column->null, column, &cell))
+    if (column->null.test != WHEN_NEVER && is_met(&column->null, column, &cell))
         cell.is = CELL_NULL;
     sink->format->cell(sink->out, name, column, &cell);
 }

@@ -224,15 +224,10 @@ static char to_lower(char c)
 // One step of the BCH code of BIP 173.
 static uint32_t polymod_step(uint32_t state, uint8_t value)
 {
-    static const uint32_t generator[5] = {0x3b6a57b2, 0x26508e6d, 0x1ea119fa, 0x3d4233dd,
-                                          0x2a1462b3};
+    // Without branches, which the processor could not predict: documents encode many addresses.
     uint32_t top = state >> 25;
-    state = (state & 0x1ffffff) << 5 ^ value;
-    for (unsigned i = 0; i < 5; i++) {
-        if (top >> i & 1)
-            state ^= generator[i];
-    }
-    return state;
+    return (state & 0x1ffffff) << 5 ^ value ^ (top & 1) * 0x3b6a57b2 ^ (top >> 1 & 1) * 0x26508e6d ^
+           (top >> 2 & 1) * 0x1ea119fa ^ (top >> 3 & 1) * 0x3d4233dd ^ (top >> 4 & 1) * 0x2a1462b3;
 }
 
 // Adds the prefix to the checksum: the high bits of its characters, a zero, then their low bits.

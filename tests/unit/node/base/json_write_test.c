@@ -99,6 +99,29 @@ static void text_is_escaped_where_json_terminals_or_utf8_need_it(void **state)
     }
 }
 
+// Long texts are examined eight bytes at a time.
+static void each_byte_is_written_alike_at_each_position(void **state)
+{
+    struct json_writer writer;
+    struct buffer alone, among;
+    (void)state;
+    for (unsigned byte = 0; byte < 256; byte++) {
+        begin(&writer, &alone);
+        json_write_text_sized(&writer, NULL, &(char){(char)byte}, 1);
+        for (size_t at = 0; at < 16; at++) {
+            char text[16];
+            memset(text, 'a', sizeof(text));
+            text[at] = (char)byte;
+            begin(&writer, &among);
+            json_write_text_sized(&writer, NULL, text, sizeof(text));
+            assert_int_equal(among.size, alone.size + sizeof(text) - 1);
+            assert_memory_equal(among.data + 1 + at, alone.data + 1, alone.size - 2);
+            buffer_clear(&among);
+        }
+        buffer_clear(&alone);
+    }
+}
+
 static void sized_text_may_hold_zeros_and_ends_at_its_size(void **state)
 {
     (void)state;
@@ -210,6 +233,7 @@ int main(void)
         cmocka_unit_test(commas_stand_between_values_and_nowhere_else),
         cmocka_unit_test(outermost_values_need_no_container),
         cmocka_unit_test(text_is_escaped_where_json_terminals_or_utf8_need_it),
+        cmocka_unit_test(each_byte_is_written_alike_at_each_position),
         cmocka_unit_test(sized_text_may_hold_zeros_and_ends_at_its_size),
         cmocka_unit_test(doubles_are_short_and_give_the_same_number_again),
         cmocka_unit_test(long_hex_is_written_whole),
