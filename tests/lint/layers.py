@@ -12,7 +12,7 @@ INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^>"]+)[>"]', re.MULTIL
 # From the bottom. Each may use itself and those before it. The engines know nothing of each other.
 ENGINES = ["dht", "sharechain", "stratum"]
 LAYERS = ["node/base", "node/coin", "node/config", "node/io", "node/books", "node/mining",
-          "node/api", "node/node", "node/cli", "node/main"]
+          "node/api", "node/node", "node/cli", "node/main", "node/write_openapi"]
 # What the other folders may use besides themselves. tests/ may use all.
 BELOW_ENGINES = ["node/base", "node/coin"]
 KNOWN: dict[str, list[str]] = {

@@ -61,12 +61,6 @@ struct operation {
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
 };
 
-// operate_reload.c: the action config/reload.
-extern const struct schema operate_reload_schema;
-void operate_reload_prepare(struct operation *operation);
-bool operate_reload_check(struct operation *operation);
-void operate_reload(struct operation *operation, struct sink *answer);
-
 api_route_list operate_route;
 // NULL if there is no action of this name.
 const struct operate_action *operate_find(const char *name);

@@ -8,7 +8,7 @@
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
 #include "node/api/notify/notify.h"
-#include "node/api/actions/operate.h"
+#include "node/api/actions/operate_actions.h"
 #include "node/mining/upgrade/upgrade.h"
 
 struct reload_files {
@@ -60,7 +60,7 @@ static void free_files(void *data)
     free(files);
 }
 
-void operate_reload_prepare(struct operation *operation)
+static void prepare(struct operation *operation)
 {
     const struct node_operate *operate = operation->operate;
     struct reload_files *files = memory_new(1, sizeof(*files));
@@ -72,7 +72,7 @@ void operate_reload_prepare(struct operation *operation)
     operation->task.free_files = free_files;
 }
 
-bool operate_reload_check(struct operation *operation)
+static bool check(struct operation *operation)
 {
     const struct reload_files *files = operation->task.files;
     operation->task.change.problem = files->problem;
@@ -244,9 +244,9 @@ static const struct column reload_columns[] = {
     LIST("warnings", put_warnings, warning_schema,
          "Warnings about the configuration, as at the start."),
 };
-const struct schema operate_reload_schema = SCHEMA(reload, reload_columns);
+static const struct schema reload_schema = SCHEMA(reload, reload_columns);
 
-void operate_reload(struct operation *operation, struct sink *answer)
+static void apply(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     const struct reload_files *files = operation->task.files;
@@ -259,3 +259,17 @@ void operate_reload(struct operation *operation, struct sink *answer)
     upgrade_outdate(operate->upgrade);
     log_plain(operate->core->log, LOG_INFO, "config", "configuration reloaded");
 }
+
+const struct operate_action operate_config_reload = {
+    .route = {.name = "config/reload",
+              .method = HTTP_POST,
+              .path = "config/reload",
+              .role = API_OPERATOR,
+              .summary = "Reload the configuration.",
+              .doc = "A wrong configuration changes nothing and is answered with 409.",
+              .schema = &reload_schema,
+              .problems = {409}},
+    .prepare = prepare,
+    .check = check,
+    .apply = apply,
+};

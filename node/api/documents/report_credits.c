@@ -56,14 +56,14 @@ static const struct column share_columns[] = {
 static const struct schema share_schema = SCHEMA(credit_row, share_columns, .shape = SCHEMA_TUPLE);
 
 // Puts shares and credits into a sink, and counts them.
-struct credit_list {
+struct counting_sink {
     struct sink *sink;
     size_t *count;
 };
 
 static void put_credit(void *context, const struct script *script, const struct u256 *weight)
 {
-    const struct credit_list *list = context;
+    const struct counting_sink *list = context;
     struct credit_row row = {.script = {script->bytes, script->size}, .weight = *weight};
     SINK_PUT(list->sink, &row);
     (*list->count)++;
@@ -71,7 +71,7 @@ static void put_credit(void *context, const struct script *script, const struct 
 
 static void put_share(void *context, const struct share_view *share)
 {
-    const struct credit_list *list = context;
+    const struct counting_sink *list = context;
     struct credit_row row = {
         share->id, {share->payout_script.bytes, share->payout_script.size}, share->weight};
     SINK_PUT(list->sink, &row);
@@ -89,7 +89,7 @@ static void put_included(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     const struct credited_link *link = parent;
-    struct credit_list list = {sink, link->credits_count};
+    struct counting_sink list = {sink, link->credits_count};
     sharechain_each_included(sources->sharechain, &link->view.id, put_share, &list);
 }
 
@@ -97,7 +97,7 @@ static void put_link_credits(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     const struct credited_link *link = parent;
-    struct credit_list list = {sink, link->credits_count};
+    struct counting_sink list = {sink, link->credits_count};
     sharechain_link_credits(sources->sharechain, &link->view.id, COIN_OWN, put_credit, &list);
 }
 
@@ -197,7 +197,7 @@ const struct report_document report_credits_document = {
 
 static void put_loose_share(void *context, const struct share_view *share)
 {
-    const struct credit_list *list = context;
+    const struct counting_sink *list = context;
     if (*list->count < LOOSE_SHOWN_MAX)
         put_share(context, share);
 }
@@ -208,7 +208,7 @@ static void put_loose_shares(struct sink *sink, const void *parent)
     size_t count = 0;
     (void)parent;
     sharechain_each_loose(sources->sharechain, put_loose_share,
-                          &(struct credit_list){sink, &count});
+                          &(struct counting_sink){sink, &count});
 }
 
 struct loose_row {

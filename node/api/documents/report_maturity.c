@@ -65,15 +65,9 @@ static const char *state_text(const struct found_block *block, int64_t confirmat
     return block->state == BLOCK_ORPHANED ? "orphaned" : NULL;
 }
 
-const char *report_block_state(const struct report_sources *sources,
-                               const struct found_block *block)
-{
-    return state_text(block, found_confirmations(sources, block));
-}
-
 bool report_is_paid(const struct report_sources *sources, const struct found_block *block)
 {
-    const char *state = report_block_state(sources, block);
+    const char *state = state_text(block, found_confirmations(sources, block));
     return block->is_solo && state != NULL && strcmp(state, "orphaned") != 0;
 }
 

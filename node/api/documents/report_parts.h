@@ -1,5 +1,6 @@
-// Internal to node/api/documents: one function for each document and the helpers that they share.
-// The functions write members of an object that the caller has begun.
+// What the files of the documents share: parameters, columns and schemas that several of them use,
+// and the functions that fill these. Live events and the answers of actions use some of them too.
+// A function `report_put_*` takes the sources from the context of its sink.
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_PARTS_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_PARTS_H
 
@@ -71,7 +72,7 @@ extern const struct report_document report_status_document, report_miners_docume
            .null = IF_UNSET, .words = "in_chain mature orphaned", .ref = "Place")
 // clang-format on
 
-// The same column where only the function of the list finds out its value.
+// The column "next" where only the function of the list finds out its value.
 struct report_next {
     uint64_t from; // 0: this is the last page
 };
@@ -248,9 +249,6 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
 bool report_upstream_host(const struct report_sources *sources, char host[REPORT_HOST_SIZE]);
 // What miners do while they are not served, as a sentence.
 const char *report_pause_effect(const struct report_sources *sources);
-// "in_chain", "mature" or "orphaned"; NULL while unknown.
-const char *report_block_state(const struct report_sources *sources,
-                               const struct found_block *block);
 // True for a solo block in the coin's chain.
 bool report_is_paid(const struct report_sources *sources, const struct found_block *block);
 // Payees of the payout window that ends with this link, those with most work first. The caller

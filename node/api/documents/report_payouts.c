@@ -1,26 +1,9 @@
 // The document "payouts": what the next block pays, and the credits that later blocks pay.
 #include <stdlib.h>
-#include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
 
 // The largest payees are listed; the others are summed up.
 #define PAYEES_SHOWN_MAX 2000
-
-static void add_payee(void *context, const struct script *script, const struct u256 *weight)
-{
-    struct report_payees *payees = context;
-    payees->items =
-        memory_grow(payees->items, payees->count, &payees->capacity, sizeof(*payees->items));
-    payees->items[payees->count++] = (struct payout_weight){*script, *weight};
-}
-
-// Most work first, then by script: the order in which payouts are computed.
-static int compare_payees(const void *a, const void *b)
-{
-    const struct payout_weight *left = a, *right = b;
-    int order = u256_compare(&right->weight, &left->weight);
-    return order != 0 ? order : script_compare(&left->script, &right->script);
-}
 
 // The coinbase of the next block of one coin.
 struct next_block {
@@ -31,15 +14,6 @@ struct next_block {
     const struct payout_plan *plan; // NULL if the share is detached
     const char *explanation;
 };
-
-void report_payees_read(const struct report_sources *sources, const struct hash256 *epoch,
-                        enum coin coin, struct report_payees *payees)
-{
-    *payees = (struct report_payees){0};
-    sharechain_window_weights(sources->sharechain, epoch, coin, add_payee, payees);
-    if (payees->count > 0)
-        qsort(payees->items, payees->count, sizeof(payees->items[0]), compare_payees);
-}
 
 struct window_payee {
     struct report_payee payee;
@@ -203,19 +177,6 @@ void report_put_share_outputs(struct sink *sink, enum coin coin, const struct ha
     size_t count;
     if (sharechain_share_outputs(sources->sharechain, id, coin, outputs, &count))
         report_put_outputs(sink, coin, outputs, count);
-}
-
-// The last link with height(tip) <= height(prev) - 6 (docs/protocol.md, section 8).
-struct hash256 report_epoch(const struct report_sources *sources, const struct mint *mint)
-{
-    struct link_view link;
-    bool is_found = sharechain_link(sources->sharechain, &mint->info.anchor, &link);
-    while (is_found && link.height > 0 &&
-           link.tip_height > mint->height - 1 - REPORT_EPOCH_BLOCKS) {
-        struct hash256 anchor = link.anchor;
-        is_found = sharechain_link(sources->sharechain, &anchor, &link);
-    }
-    return is_found ? link.id : sources->pool->id;
 }
 
 static void put_next_outputs(struct sink *sink, const void *parent)

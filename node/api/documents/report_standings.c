@@ -189,7 +189,7 @@ struct ranking {
     struct period_row period;
     double all_work;
     struct standings_entry *entries;
-    size_t count, next;
+    size_t count;
     struct report_page page;
 };
 
@@ -220,7 +220,6 @@ static void put_ranking(struct sink *sink, const struct report_call *call, struc
     const struct report_sources *sources = sink->context;
     ranking->entries = standings_rank(sources->standings, &ranking->query, &ranking->count);
     ranking->page = report_page(call, ranking->count);
-    ranking->next = ranking->page.end < ranking->count ? ranking->page.end : 0;
     SINK_PUT(sink, ranking);
     free(ranking->entries);
 }
@@ -234,7 +233,7 @@ static const struct column standings_columns[] = {
     INLINE(ranking, period, period_schema),
     COLUMN("count", ranking, count, COUNT, COUNT_DOC),
     LIST("standings", put_ranks, address_schema, "The best first."),
-    COLUMN_NEXT(ranking, next),
+    COLUMN_NEXT(ranking, page.next),
 };
 static const struct schema standings_schema =
     SCHEMA(ranking, standings_columns, .name = "Standings");
@@ -278,7 +277,7 @@ static const struct column teams_columns[] = {
     INLINE(ranking, period, period_schema),
     COLUMN("count", ranking, count, COUNT, COUNT_DOC),
     LIST("teams", put_ranks, team_row_schema, "By credited work, the largest first."),
-    COLUMN_NEXT(ranking, next),
+    COLUMN_NEXT(ranking, page.next),
 };
 static const struct schema teams_schema = SCHEMA(ranking, teams_columns, .name = "Teams");
 
@@ -309,7 +308,7 @@ static const struct column team_columns[] = {
     COLUMN("count", ranking, count, COUNT, COUNT_DOC),
     LIST("members", put_ranks, address_schema,
          "Members by their work for the team, the largest first."),
-    COLUMN_NEXT(ranking, next),
+    COLUMN_NEXT(ranking, page.next),
 };
 static const struct schema team_schema = SCHEMA(ranking, team_columns, .name = "Team");
 

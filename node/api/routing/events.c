@@ -6,12 +6,12 @@
 
 #define LIMIT_WINDOW_MS 1000
 
-struct event_kind {
+struct event_rule {
     const char *name;
     unsigned per_second; // 0: no limit
 };
 
-static const struct event_kind kinds[API_EVENTS_COUNT] = {
+static const struct event_rule kinds[API_EVENTS_COUNT] = {
     [API_EVENT_SHARE] = {"share", 10},        [API_EVENT_GRAIN] = {"grain", 20},
     [API_EVENT_LINK] = {"link", 20},          [API_EVENT_BLOCK] = {"block", 0},
     [API_EVENT_AUX_BLOCK] = {"aux_block", 0}, [API_EVENT_JOB] = {"job", 0},

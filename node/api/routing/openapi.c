@@ -7,6 +7,13 @@
 #include "node/api/routing/json_schema.h"
 #include "node/base/memory.h"
 
+const struct api_route openapi_route = {
+    .name = "openapi",
+    .path = "openapi.json",
+    .summary = "This description.",
+    .answer_doc = "This description.",
+};
+
 static void write_about(struct json_writer *writer)
 {
     json_write_text(writer, "openapi", "3.1.0");

@@ -8,6 +8,9 @@
 
 #define OPENAPI_SIZE_MAX (4u << 20)
 
+// The route that serves the description.
+extern const struct api_route openapi_route;
+
 void openapi_write(api_route_list *routes, struct buffer *out);
 
 #endif

@@ -40,26 +40,27 @@ static void write_answer(const struct api_route *route, struct now now, const vo
     json_end_object(&writer);
 }
 
-struct session_row {
+struct session_answer {
     const char *role, *name, *token, *csrf;
 };
 
 static const struct column session_columns[] = {
-    COLUMN("role", session_row, role, TEXT, "Each role includes the rights of those before it.",
+    COLUMN("role", session_answer, role, TEXT, "Each role includes the rights of those before it.",
            .words = "public viewer operator admin", .ref = "Role"),
-    COLUMN("name", session_row, name, TEXT,
+    COLUMN("name", session_answer, name, TEXT,
            "Name of the account; empty without a session or token."),
-    COLUMN("token", session_row, token, TEXT, "Id of the token that the request used; null: none.",
-           .null = IF_ZERO),
-    COLUMN("csrf", session_row, csrf, TEXT,
+    COLUMN("token", session_answer, token, TEXT,
+           "Id of the token that the request used; null: none.", .null = IF_ZERO),
+    COLUMN("csrf", session_answer, csrf, TEXT,
            "Value for the header X-Shoal-Csrf; empty without a session."),
 };
-static const struct schema session_schema = SCHEMA(session_row, session_columns, .name = "Session");
+static const struct schema session_schema =
+    SCHEMA(session_answer, session_columns, .name = "Session");
 
 static void write_session(const struct api_route *route, const struct api_identity *who,
                           const char *csrf, struct now now, struct http_reply *reply)
 {
-    struct session_row row = {api_role_text(who->role), who->name, who->token, csrf};
+    struct session_answer row = {api_role_text(who->role), who->name, who->token, csrf};
     write_answer(route, now, &row, reply);
 }
 

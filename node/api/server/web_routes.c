@@ -3,19 +3,13 @@
 #include "node/api/actions/access_action.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report_table.h"
+#include "node/api/routing/openapi.h"
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_login.h"
 
-const struct api_route web_openapi_route = {
-    .name = "openapi",
-    .path = "openapi.json",
-    .summary = "This description.",
-    .answer_doc = "This description.",
-};
-
 static const struct api_route *single_route(size_t i)
 {
-    return i == 0 ? &web_events_route : i == 1 ? &web_openapi_route : NULL;
+    return i == 0 ? &web_events_route : i == 1 ? &openapi_route : NULL;
 }
 
 const struct api_route *web_route_get(size_t i)

@@ -5,8 +5,6 @@
 
 #include "node/api/routing/route.h"
 
-extern const struct api_route web_openapi_route;
-
 api_route_list web_route_get;
 
 #endif

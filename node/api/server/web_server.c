@@ -10,7 +10,6 @@
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_files.h"
 #include "node/api/server/web_public_pool.h"
-#include "node/api/server/web_routes.h"
 #include "node/api/metrics/meter.h"
 #include "node/api/documents/report.h"
 #include "stratum/stratum.h"
@@ -119,7 +118,7 @@ static void answer_openapi(void *context, const struct api_call *call, struct ht
     struct web_server *web = context;
     (void)call;
     if (web->openapi == NULL) {
-        openapi_write(web_route_get, reply->text);
+        openapi_write(web->dashboard->sources->routes, reply->text);
         web->openapi = http_body_new(reply->text->data, reply->text->size);
         buffer_reset(reply->text);
     }
@@ -316,7 +315,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, char *error)
     web->documents = web_documents_new(dashboard->sources, web->router);
     web->events = web_events_new(dashboard);
     api_router_add(web->router, &web_events_route, web_events_answer, web->events);
-    api_router_add(web->router, &web_openapi_route, answer_openapi, web);
+    api_router_add(web->router, &openapi_route, answer_openapi, web);
     if (!listen_at(web, error)) {
         web_server_free(web);
         return NULL;

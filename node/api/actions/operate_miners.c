@@ -1,0 +1,170 @@
+// The actions that disconnect a miner and remove absent workers.
+#include <string.h>
+#include "node/api/actions/operate_actions.h"
+#include "node/books/miners/miner_book.h"
+#include "node/coin/address_typed.h"
+
+static const struct api_parameter disconnect_parameters[] = {
+    {"session", API_NUMBER, .min = 1, .max = UINT64_MAX,
+     .meaning = "Number of the connection, as the document miners shows it.", .is_required = true},
+};
+
+struct session_search {
+    uint64_t session;
+    bool is_found;
+};
+
+static void find_session(void *context, const struct stratum_session_view *session)
+{
+    struct session_search *search = context;
+    search->is_found = search->is_found || session->session == search->session;
+}
+
+static bool check_disconnect(struct operation *operation)
+{
+    struct node_operate *operate = operation->operate;
+    struct session_search search = {.session = operation->values[0].number};
+    stratum_each_session(operate->mining->miners.stratum, net_loop_now(operate->core->loop),
+                         find_session, &search);
+    return search.is_found ||
+           api_problem_set(&operation->task.change.problem, 404, "session",
+                           "session: no connected miner has this number; \"shoal miners\" shows "
+                           "them.");
+}
+
+struct disconnect_row {
+    uint64_t session;
+    bool was_connected;
+};
+
+static const struct column disconnect_columns[] = {
+    COLUMN("session", disconnect_row, session, COUNT, NULL),
+    COLUMN("was_connected", disconnect_row, was_connected, BOOL, NULL),
+};
+static const struct schema disconnect_schema = SCHEMA(disconnect_row, disconnect_columns);
+
+static void disconnect_miner(struct operation *operation, struct sink *answer)
+{
+    struct node_operate *operate = operation->operate;
+    uint64_t session = operation->values[0].number;
+    struct disconnect_row row = {session,
+                                 stratum_disconnect(operate->mining->miners.stratum, session,
+                                                    net_loop_now(operate->core->loop))};
+    SINK_PUT(answer, &row);
+}
+
+const struct operate_action operate_miners_disconnect = {
+    .route = {.name = "miners/disconnect",
+              .method = HTTP_POST,
+              .path = "miners/{session}/disconnect",
+              .role = API_OPERATOR,
+              .summary = "Close the connection of one miner; it may reconnect.",
+              API_PARAMETERS(disconnect_parameters),
+              .schema = &disconnect_schema,
+              .problems = {404, 409}},
+    .check = check_disconnect,
+    .apply = disconnect_miner,
+};
+
+enum { WORKER_ADDRESS, WORKER_NAME };
+static const struct api_parameter worker_parameters[] = {
+    [WORKER_ADDRESS] = {"address", API_NAME, .min = 1, .max = 90,
+                        .meaning = "Payout address of the worker.", .is_required = true},
+    [WORKER_NAME] = {"name", API_NAME, .min = 1, .max = 63,
+                     .meaning =
+                         "Name of the worker; without it, all absent workers of the address."},
+};
+
+static bool read_payout(struct operation *operation, struct script *payout)
+{
+    const char *text = operation->values[WORKER_ADDRESS].text;
+    const struct chain_params *chain = operation->operate->core->pool->chain;
+    struct address_typed typed;
+    char why[ADDRESS_WHY_SIZE];
+    address_typed_read(text, strlen(text), &typed);
+    if (address_decode(chain, typed.text, typed.size, payout) == ADDRESS_OK)
+        return true;
+    address_typed_explain(chain, text, why);
+    return api_problem_set(&operation->task.change.problem, 400, "address",
+                           "address: \"%.90s\": %s", text, why);
+}
+
+struct absentees {
+    const char *name; // NULL: all
+    size_t known, absent;
+};
+
+static void count_absent(void *context, const struct worker_view *worker)
+{
+    struct absentees *absentees = context;
+    if (absentees->name != NULL && strcmp(absentees->name, worker->name) != 0)
+        return;
+    absentees->known++;
+    absentees->absent += worker->connections == 0 ? 1 : 0;
+}
+
+static const char *worker_name(const struct operation *operation)
+{
+    const struct api_value *value = &operation->values[WORKER_NAME];
+    return value->is_given ? value->text : NULL;
+}
+
+static bool check_remove_worker(struct operation *operation)
+{
+    const struct node_operate *operate = operation->operate;
+    struct api_problem *problem = &operation->task.change.problem;
+    struct absentees found = {.name = worker_name(operation)};
+    struct script payout;
+    if (!read_payout(operation, &payout))
+        return false;
+    miner_book_each_worker(operate->mining->books->miner_book, &payout,
+                           net_loop_now(operate->core->loop), count_absent, &found);
+    if (found.absent > 0)
+        return true;
+    if (found.name == NULL)
+        return api_problem_set(problem, 404, "address", "No worker of this address is absent.");
+    if (found.known == 0)
+        return api_problem_set(
+            problem, 404, "name",
+            "name: this address has no worker \"%.63s\"; \"shoal workers\" shows "
+            "them.",
+            found.name);
+    return api_problem_set(problem, 409, "name",
+                           "name: \"%.63s\" is connected. Only absent workers can be removed.",
+                           found.name);
+}
+
+struct removed_row {
+    size_t count;
+};
+
+static const struct column removed_columns[] = {
+    COLUMN("workers_removed", removed_row, count, COUNT, "Number of removed workers.", .min = 1),
+};
+static const struct schema removed_schema = SCHEMA(removed_row, removed_columns);
+
+static void remove_worker(struct operation *operation, struct sink *answer)
+{
+    struct node_operate *operate = operation->operate;
+    struct script payout;
+    if (!read_payout(operation, &payout))
+        return;
+    struct removed_row row = {miner_book_remove(operate->mining->books->miner_book, &payout,
+                                                worker_name(operation),
+                                                net_loop_now(operate->core->loop))};
+    SINK_PUT(answer, &row);
+}
+
+const struct operate_action operate_workers_remove = {
+    .route = {.name = "workers/remove",
+              .method = HTTP_POST,
+              .path = "workers/remove",
+              .role = API_OPERATOR,
+              .summary = "Remove absent workers from all lists.",
+              .doc = "A worker that returns is listed again.",
+              API_PARAMETERS(worker_parameters),
+              .schema = &removed_schema,
+              .problems = {404, 409}},
+    .check = check_remove_worker,
+    .apply = remove_worker,
+};
