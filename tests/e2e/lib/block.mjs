@@ -1,5 +1,5 @@
 // Parses blocks, headers and coinbases received from a coin daemon.
-import { Reader, reversed, sha256d } from './bytes.mjs';
+import { Reader, sha256d } from './bytes.mjs';
 
 export function readHeader(bytes) {
     const reader = new Reader(bytes);
@@ -121,8 +121,4 @@ export function readPoolCoinbase(coinbase, height) {
         shareInfoHash: last.script.slice(12, 76),
         extranonce: last.script.slice(76),
     };
-}
-
-export function blockIdForPeople(block) {
-    return reversed(block.header.id);
 }

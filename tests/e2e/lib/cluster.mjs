@@ -4,7 +4,6 @@ import { addressOf } from './addresses.mjs';
 import { CpuMiner } from './miner.mjs';
 import { Node } from './shoal.mjs';
 import { freePort } from './processes.mjs';
-import { waitFor } from './checks.mjs';
 
 const KINDS = ['p2wpkh', 'p2tr', 'p2pkh', 'p2wsh', 'p2sh'];
 
@@ -14,7 +13,6 @@ export class Cluster {
         this.daemon = daemon;
         this.pool = pool;
         this.nodes = [];
-        this.miners = [];
         this.users = [];
         this.seed = null;
     }
@@ -48,46 +46,7 @@ export class Cluster {
     }
 
     mineBehind(i, hashrate) {
-        const miner = new CpuMiner(`${this.name}-miner-${i + 1}`, this.nodes[i].port,
-                                   [`${this.users[i].address}.behind${i + 1}`], hashrate);
-        this.miners.push(miner);
-        return miner;
-    }
-
-    async stopMiners() {
-        await Promise.all(this.miners.map(({ process }) => process.stop()));
-        this.miners = [];
-    }
-
-    reports(document) {
-        return Promise.all(this.nodes.map((node) => node.report(document)));
-    }
-
-    // For each node, the ids of its connected peers.
-    async neighbours() {
-        return (await this.reports('peers')).map(({ peers }) =>
-            new Set(peers.filter(({ is_open: isOpen }) => isOpen).map(({ node_id: id }) => id)));
-    }
-
-    async waitForLinks(least, secondsMax) {
-        await waitFor(`every node to be connected to ${least} others`, secondsMax, async () =>
-            (await this.neighbours()).every(({ size }) => size >= least));
-    }
-
-    async tips() {
-        return (await this.reports('status')).map(({ tip }) => `${tip.height} ${tip.id}`);
-    }
-
-    // Waits until all nodes have the same tip for a second, and returns it.
-    async waitForOneTip(secondsMax) {
-        let since = 0;
-        let last = '';
-        return waitFor('all nodes to have the same tip', secondsMax, async () => {
-            const [first, ...others] = await this.tips();
-            const isSame = others.every((tip) => tip === first);
-            since = isSame && first === last ? since : Date.now();
-            last = first;
-            return isSame && Date.now() - since >= 1000 ? first : null;
-        });
+        return new CpuMiner(`${this.name}-miner-${i + 1}`, this.nodes[i].port,
+                            [`${this.users[i].address}.behind${i + 1}`], hashrate);
     }
 }

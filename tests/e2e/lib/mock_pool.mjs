@@ -80,12 +80,6 @@ export class MockPool {
      * The new difficulty is valid from the next job on.
      * @param {number} difficulty
      */
-    setDifficulty(difficulty) {
-        this.difficulty = difficulty;
-        for (const connection of this.connections)
-            connection.sendDifficulty();
-    }
-
     /** Asks all clients to connect to another host. @param {string} host */
     reconnect(host) {
         for (const connection of this.connections)

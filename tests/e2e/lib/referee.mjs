@@ -110,72 +110,36 @@ export async function checkLinkHeaders(daemon, pool, links, algorithm) {
     return { problems, seen };
 }
 
-// Possible heights of a share's anchor, for a share that the node no longer has: the last link that
-// the share's block allows, and earlier ones, since a miner may have used an older job.
-function anchorsOf(links, shareId, prevHeight) {
-    const own = links.find((link) => link.id === shareId);
-    if (own !== undefined)
-        return [own.height - 1];
-    const lastAt = (height) => links.findLastIndex((link) => link.tip_height <= height);
-    const [oldest, newest] = [lastAt(prevHeight - 1) - 1, lastAt(prevHeight)];
-    return links.map(({ height }) => height).filter((at) => at >= oldest && at <= newest);
-}
-
-// True if the share may be detached, and thus earn no credit.
-export function mayBeDetached(links, shareId, prevHeight) {
-    return anchorsOf(links, shareId, prevHeight)
-        .some((anchor) => isDetached(links, anchor, prevHeight));
-}
-
-// Possible heights of the anchor of a block's share: one if the node has the share. On regtest a
-// block may be no grain; the node does not store its share then.
-async function anchorsOfBlock(asker, links, block, prevHeight) {
-    const { id } = block.header;
-    const share = await asker.ask('share', { id }).catch((error) => {
-        if (!error.message.includes('no share with this id'))
-            throw error;
-        return null;
-    });
-    return share === null ? anchorsOf(links, id, prevHeight)
-        : links.filter((link) => link.id === share.share_info.anchor).map(({ height }) => height);
-}
-
 function listFor(pool, links, block, anchor) {
     const prevHeight = block.height - 1;
     if (isDetached(links, anchor, prevHeight))
-        return { kind: 'detached', outputs: [{ script: block.finder, amount: block.reward }] };
+        return { payees: 0, outputs: [{ script: block.finder, amount: block.reward }] };
     const { payees } = windowOf(pool, links, epochOf(links, anchor, prevHeight));
     const outputs = split(payees, {
         places: Number(pool.outputs), minPayout: BigInt(pool.min_payout),
         r0: subsidy(pool.chain, block.height), reward: block.reward,
         poolId: pool.id, prev: block.prev, ownScript: block.finder,
     });
-    const kind = payees.length === 0 ? 'empty window' : 'window';
-    return { kind, payees: payees.length, outputs };
+    return { payees: payees.length, outputs };
 }
 
 const textOf = (outputs) => outputs.map(({ script, amount }) => `${script}:${amount}`).join(' ');
 
-// Checks the coinbase of a block from the node's report "blocks". Returns
-// { problem, isLost, kind, outputs, payees, fees }; problem is '' if every output is as computed.
-// isLost: it cannot be computed, because the block's anchor is no longer in the best chain.
+// Checks the coinbase of a block from the node's report "blocks". Returns { problem, block,
+// coinbase, outputs, payees, fees }; problem is '' if every output is as computed.
 export async function judgeBlock(daemon, asker, pool, links, found) {
     const block = readBlock(await daemon.rpc.blockAt(found.height));
     const coinbase = readPoolCoinbase(block.coinbase, found.height);
     const reward = coinbase.payouts.reduce((sum, { amount }) => sum + amount, 0n);
     const facts = { height: found.height, prev: block.header.prev, reward, finder: found.script };
-    const lists = (await anchorsOfBlock(asker, links, block, found.height - 1))
-        .map((anchor) => listFor(pool, links, facts, anchor));
-    const paid = textOf(coinbase.payouts);
-    const right = lists.find(({ outputs }) => textOf(outputs) === paid);
-    const wanted = lists.map(({ outputs }) => textOf(outputs)).join(' or ');
+    const { share_info: { anchor } } = await asker.ask('share', { id: block.header.id });
+    const { outputs, payees } = listFor(pool, links, facts,
+                                        links.find(({ id }) => id === anchor).height);
+    const [paid, wanted] = [textOf(coinbase.payouts), textOf(outputs)];
     const problem = reversed(block.header.id) !== found.id ? 'another block is at its height'
-        : right === undefined ? `it pays ${paid}, wanted ${wanted}` : '';
-    return {
-        problem, isLost: lists.length === 0, block, coinbase, outputs: coinbase.payouts.length,
-        kind: right?.kind, payees: right?.payees ?? 0,
-        fees: reward - subsidy(pool.chain, found.height),
-    };
+        : paid !== wanted ? `it pays ${paid}, wanted ${wanted}` : '';
+    return { problem, block, coinbase, outputs: coinbase.payouts.length, payees,
+             fees: reward - subsidy(pool.chain, found.height) };
 }
 
 // Ids of all shares that the node has, credited by its best chain or loose. The loose ones are read
@@ -192,13 +156,6 @@ export async function heldShares(node) {
         credited: new Set(credited),
         all: new Set([...credited, ...loose.shares.map(([id]) => id)]),
     };
-}
-
-// The hardest link target. A share that meets it is a grain on any link and with any grain shift,
-// because grain targets are never below link targets.
-export function surelyGrain(links) {
-    return links.map((link) => expand(link.link_bits))
-        .reduce((least, target) => (target < least ? target : least));
 }
 
 // '' if two nodes export the same data; credits within a link have no order.
