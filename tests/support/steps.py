@@ -123,8 +123,12 @@ def count_ctest(name: str, _log: str, is_good: bool) -> Result:
 PROGRAMS = ["all", "testnet/all"]
 UNIT = ["-L", "unit"]
 WORLD = "^world_"
-# These need more than five seconds under the sanitizers.
-SLOW_UNIT = "^(sharechain_(beside|repair|replace)|stratum_share|standings)_test$"
+# These need the most time under the sanitizers. Tests of foreign input stay in the default run.
+SLOW_UNIT = (
+    "^(dht|dht_mend|dht_network_mend|dht_gossip_mesh|dht_sync|miner_v2|stratum_(memory|share)"
+    "|sharechain_(base|beside|prune|repair|replace|restart)|standings|standings_bounds"
+    "|store_(chore|copy|fault))_test$"
+)
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
