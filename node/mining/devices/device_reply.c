@@ -22,31 +22,31 @@ static const struct reply_figure temperatures[] = {
     {"\"Temperature\":", -50, 200},
     {"MTmax[", -50, 200},
 };
-#define PLACES_COUNT (sizeof(powers) / sizeof(powers[0]))
+#define FIGURES_COUNT (sizeof(powers) / sizeof(powers[0]))
 
 // NaN if the text has no plausible number there.
-static double find(const char *text, size_t size, const struct reply_figure *place)
+static double find(const char *text, size_t size, const struct reply_figure *figure)
 {
     char number[NUMBER_SIZE] = "";
-    const char *at = memmem(text, size, place->before, strlen(place->before));
+    const char *at = memmem(text, size, figure->before, strlen(figure->before));
     if (at == NULL)
         return NAN;
-    at += strlen(place->before);
+    at += strlen(figure->before);
     while (at < text + size && *at == ' ')
         at++;
     size_t left = (size_t)(text + size - at);
     memcpy(number, at, left < NUMBER_SIZE ? left : NUMBER_SIZE - 1);
     char *end;
     double value = strtod(number, &end);
-    return end != number && value >= place->least && value <= place->most ? value : NAN;
+    return end != number && value >= figure->least && value <= figure->most ? value : NAN;
 }
 
 static double find_any(const char *text, size_t size,
-                       const struct reply_figure places[PLACES_COUNT])
+                       const struct reply_figure figures[FIGURES_COUNT])
 {
     double value = NAN;
-    for (size_t i = 0; i < PLACES_COUNT && isnan(value); i++)
-        value = find(text, size, &places[i]);
+    for (size_t i = 0; i < FIGURES_COUNT && isnan(value); i++)
+        value = find(text, size, &figures[i]);
     return value;
 }
 

@@ -6,7 +6,7 @@
 #include "node/coin/address.h"
 #include "node/mining/upstream/upstreams_state.h"
 
-#define FEEDS_PER_ADDRESS 8   // pools disconnect many small connections from one place
+#define FEEDS_PER_ADDRESS 8   // pools disconnect many small connections from one address
 #define ROOM_UNKNOWN      128 // miners of a feed without a job
 
 static struct pool_feed *find_feed(const struct upstreams *upstreams, uint64_t id)
@@ -158,8 +158,8 @@ static struct pool_feed *find_shared(const struct upstreams *upstreams, const ch
     return count >= FEEDS_PER_ADDRESS ? emptiest : NULL;
 }
 
-// Stores the feed at a free place. False if there is none.
-static bool place_feed(struct upstreams *upstreams, struct pool_feed *feed)
+// Stores the feed in a free slot. False if there is none.
+static bool add_feed(struct upstreams *upstreams, struct pool_feed *feed)
 {
     for (size_t i = 0; i < FEEDS_MAX; i++) {
         if (upstreams->feeds[i] != NULL)
@@ -187,7 +187,7 @@ uint64_t upstreams_open(struct upstreams *upstreams, const struct upstreams_mine
         return feed->id;
     }
     feed = memory_new(1, sizeof(*feed));
-    if (!place_feed(upstreams, feed)) {
+    if (!add_feed(upstreams, feed)) {
         free(feed);
         return 0;
     }

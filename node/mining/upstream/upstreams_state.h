@@ -8,7 +8,7 @@
 #include "node/mining/upstream/pool_client.h"
 #include "node/mining/upstream/upstreams.h"
 
-#define FEEDS_MAX    1024 // a power of two: the low bits of an id are the feed's place
+#define FEEDS_MAX    1024 // a power of two: the low bits of an id are the feed's slot
 #define USER_SIZE    256
 #define ADDRESS_SIZE 128
 #define REASON_SIZE  256
