@@ -4,8 +4,6 @@
 #include <string.h>
 #include "node/api/documents/report_parts.h"
 
-// Links over which the pool's hashrate is measured.
-#define RATE_LINKS 60
 #define POINTS_MAX 120
 // Minimum links per step: with fewer the chart would show only luck.
 #define LINKS_PER_STEP 6
@@ -22,21 +20,6 @@ struct hashrate_history {
     size_t count;
     double work[POINTS_MAX]; // the newest first
 };
-
-double report_pool_hashrate(const struct report_sources *sources, const struct link_view *tip)
-{
-    // The links after this one took the time since it. The duration of link 1 is unknown, because
-    // link 0 has the time of the pool file.
-    uint32_t first = tip->height > RATE_LINKS ? tip->height - RATE_LINKS : 1;
-    struct link_view link;
-    double work = 0;
-    for (uint32_t height = tip->height; height > first; height--) {
-        if (sharechain_link_at(sources->sharechain, height, &link))
-            work += u256_to_double(&link.credits);
-    }
-    bool has_first = sharechain_link_at(sources->sharechain, first, &link);
-    return has_first && tip->time > link.time ? work / (tip->time - link.time) : 0;
-}
 
 uint32_t report_first_known(const struct report_sources *sources)
 {
