@@ -7,6 +7,8 @@
 
 #define DAY_S  86400.0
 #define YEAR_S (365.25 * DAY_S)
+// Links over which the pool's hashrate is measured.
+#define RATE_LINKS 60
 
 // The average number of hashes for the block of a coin; 0 if there is no work for it.
 static double block_work(const struct report_sources *sources, enum coin coin)
@@ -24,6 +26,21 @@ double report_network_difficulty(const struct report_sources *sources)
     if (mint == NULL || !target_expand(mint->header_bits, &target))
         return 0;
     return target_to_difficulty(&target, pow_algorithm(sources->pool->chain->pow));
+}
+
+double report_pool_hashrate(const struct report_sources *sources, const struct link_view *tip)
+{
+    // The links after this one took the time since it. The duration of link 1 is unknown, because
+    // link 0 has the time of the pool file.
+    uint32_t first = tip->height > RATE_LINKS ? tip->height - RATE_LINKS : 1;
+    struct link_view link;
+    double work = 0;
+    for (uint32_t height = tip->height; height > first; height--) {
+        if (sharechain_link_at(sources->sharechain, height, &link))
+            work += u256_to_double(&link.credits);
+    }
+    bool has_first = sharechain_link_at(sources->sharechain, first, &link);
+    return has_first && tip->time > link.time ? work / (tip->time - link.time) : 0;
 }
 
 double report_forecast_hashrate(const struct report_sources *sources)
