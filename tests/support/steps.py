@@ -37,8 +37,11 @@ class Step(NamedTuple):
 
 
 TOTALS = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)
-FAILED_LINE = re.compile(r"^[\s\d.]*FAILED\b.*|^.*\b(?:fatal )?error: .*", re.MULTILINE)
+FAILED_LINE = re.compile(
+    r"^[\s\d.]*FAILED\b.*|^.*\b(?:error: |undefined reference|multiple definition).*", re.MULTILINE
+)
 SKIPPED_LINE = re.compile(r"^skipped: .*", re.MULTILINE)
+SANITIZER = re.compile(r"^SUMMARY: .*|^.*runtime error: .*", re.MULTILINE)
 CMOCKA = re.compile(r"^\[\s*(OK|FAILED|SKIPPED)\s*\] (\w+)$", re.MULTILINE)
 
 
@@ -105,6 +108,7 @@ def count_ctest(name: str, _log: str, is_good: bool) -> Result:
         details += [f"{program}: {f}" for f in functions if functions[f] == "FAILED"]
         if status == "fail" and "FAILED" not in outcomes:
             messages = [failure.get("message") for failure in case.iter("failure")]
+            messages += SANITIZER.findall(case.findtext("system-out") or "")[:1]
             details.append(f"{program}: {' '.join(filter(None, messages)) or 'failed'}")
             outcomes.append("FAILED")
         elif status == "notrun":
@@ -267,6 +271,8 @@ class Run:
             raise
 
     def take(self, step: Step) -> None:
+        for suffix in ("log", "xml"):
+            (LOGS / f"{step.name}.{suffix}").unlink(missing_ok=True)
         missing = [name for name in step.needs if self.wait(name).failed]
         start = time.monotonic()
         if missing:
@@ -287,7 +293,6 @@ class Run:
 
     def run_step(self, step: Step) -> Result:
         path = LOGS / f"{step.name}.log"
-        (LOGS / f"{step.name}.xml").unlink(missing_ok=True)
         end = time.monotonic() + SECONDS_MAX[step.level]
         # With a lower priority than this, the step would starve beside other programs.
         manners = ["nice", "-n", "5"] if step.is_patient else []
@@ -352,8 +357,9 @@ def report(step: Step, result: Result, seconds: float) -> None:
     shown = result.details[:DETAILS_MAX]
     if len(result.details) > len(shown):
         shown.append(f"... and {len(result.details) - len(shown)} more")
-    if result.failed:
-        shown.append(f"see {(LOGS / step.name).relative_to(ROOT)}.log")
+    log = LOGS / f"{step.name}.log"
+    if result.failed and log.exists():
+        shown.append(f"see {log.relative_to(ROOT)}")
     for line in shown:
         print(f"    {line.strip()}")
     sys.stdout.flush()
