@@ -37,8 +37,11 @@ class Step(NamedTuple):
 
 
 TOTALS = re.compile(r"^(\d+) passed, (\d+) failed$", re.MULTILINE)
+# A failed check with the indented lines below it, or an error of compiler or linker.
 FAILED_LINE = re.compile(
-    r"^[\s\d.]*FAILED\b.*|^.*\b(?:error: |undefined reference|multiple definition).*", re.MULTILINE
+    r"^[ \d.]*FAILED\b.*(?:\n  +[^ \d].*){0,3}"
+    r"|^.*\b(?:error: |undefined reference|multiple definition).*",
+    re.MULTILINE,
 )
 SKIPPED_LINE = re.compile(r"^skipped: .*", re.MULTILINE)
 SANITIZER = re.compile(r"^SUMMARY: .*|^.*runtime error: .*", re.MULTILINE)
@@ -304,7 +307,8 @@ class Run:
         text = path.read_text(encoding="utf-8", errors="replace")
         result = step.count_results(step.name, text, is_good)
         if result.failed and not result.details:
-            lines = FAILED_LINE.findall(text) or text.splitlines()[-DETAILS_MAX:]
+            found = "\n".join(FAILED_LINE.findall(text))
+            lines = found.splitlines() or text.splitlines()[-DETAILS_MAX:]
             result = result._replace(details=lines)
         return result
 

@@ -2,7 +2,7 @@
 
 # Tests compile in a third of the time; the code under test stays optimised.
 # Without optimisation gcc knows no ranges of values, and warns of truncations that cannot occur.
-add_compile_options(-O0 -Wno-format-truncation)
+add_compile_options(-O0 $<$<C_COMPILER_ID:GNU>:-Wno-format-truncation>)
 
 # Programs with tests/support/heap.c count what they allocate.
 set(HEAP_LINK_OPTIONS -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)
