@@ -298,13 +298,17 @@ void codec_data(struct codec *codec, const char *name, void *bytes, size_t *size
 
 void codec_text(struct codec *codec, const char *name, char *text, size_t capacity)
 {
-    size_t size = codec_is_reading(codec) ? 0 : strlen(text);
-    if (codec->layout == CODEC_NAMED && codec_is_reading(codec))
+    if (!codec_is_reading(codec)) {
+        codec_data(codec, name, text, &(size_t){strlen(text)}, capacity - 1);
+    } else if (codec->layout == CODEC_NAMED) {
         codec_bytes(codec, name, text, capacity);
-    else
-        codec_data(codec, name, text, &size, capacity - 1);
-    if (codec_is_reading(codec))
         text[capacity - 1] = '\0';
+    } else {
+        uint64_t size = read_varint(&codec->in);
+        codec_require(codec, size < capacity);
+        memset(text, 0, capacity);
+        read_bytes(&codec->in, text, size < capacity ? (size_t)size : 0);
+    }
 }
 
 void codec_text16(struct codec *codec, const char *name, char *text, size_t capacity)

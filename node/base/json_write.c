@@ -65,7 +65,7 @@ static size_t write_character(struct buffer *out, const char *at, size_t left)
 
 // Whether all eight bytes are printable ASCII, and neither a quote nor a backslash. Each term has a
 // high bit set if one byte is of its kind.
-static bool is_plain_word(const char *text)
+static inline bool is_plain_word(const char *text)
 {
     const uint64_t ones = UINT64_MAX / 0xff;
     uint64_t word;
@@ -76,11 +76,14 @@ static bool is_plain_word(const char *text)
 }
 
 // The number of bytes at the beginning that need no escape.
-static size_t plain_size(const char *text, size_t size)
+static inline size_t plain_size(const char *text, size_t size)
 {
     size_t i = 0;
     while (size - i >= sizeof(uint64_t) && is_plain_word(text + i))
         i += sizeof(uint64_t);
+    // A last word that overlaps the one before covers the rest.
+    if (i > 0 && size - i < sizeof(uint64_t) && is_plain_word(text + size - sizeof(uint64_t)))
+        return size;
     while (i < size && text[i] >= 0x20 && text[i] < 0x7f && text[i] != '"' && text[i] != '\\')
         i++;
     return i;

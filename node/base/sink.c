@@ -36,8 +36,8 @@ static struct cell read_in_place(const struct column *column, const void *member
     return text_cell(text);
 }
 
-static struct cell read_cell(const struct column *column, const void *member,
-                             char text[CELL_TEXT_SIZE])
+static inline struct cell read_cell(const struct column *column, const void *member,
+                                    char text[CELL_TEXT_SIZE])
 {
     switch (column->storage) {
     case STORED_BOOL:
@@ -128,8 +128,8 @@ static void put_null(const struct sink *sink, const char *name, const struct col
     sink->format->cell(sink->out, name, column, &(struct cell){.is = CELL_NULL});
 }
 
-static void put_value(const struct sink *sink, const char *name, const struct column *column,
-                      const char *row)
+static inline void put_value(const struct sink *sink, const char *name, const struct column *column,
+                             const char *row)
 {
     char text[CELL_TEXT_SIZE];
     struct cell cell = read_cell(column, row + column->offset, text);
@@ -192,8 +192,8 @@ static void put_rows(const struct sink *parent, const char *name, const struct c
         end(&sink, sink.schema->shape != SCHEMA_PAIR);
 }
 
-static void put_column(const struct sink *sink, const char *name, const struct column *column,
-                       const char *row)
+static inline void put_column(const struct sink *sink, const char *name,
+                              const struct column *column, const char *row)
 {
     if (is_flag_false(&column->omit, row) ||
         (sink->format->takes != NULL && !sink->format->takes(sink->out, column)))

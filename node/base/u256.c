@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <math.h>
-#include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"
 
@@ -274,16 +273,18 @@ double u256_to_double(const struct u256 *value)
 
 void u256_to_decimal(const struct u256 *value, char out[80])
 {
-    uint64_t groups[5]; // 2^256 has 78 digits
-    unsigned count = 0;
+    char *end = out + 79, *at = end; // 2^256 has 78 digits
     struct u256 rest = *value;
-    do {
-        rest = divide_by_limb(&rest, TEN_TO_19, &groups[count++]);
-    } while (!u256_is_zero(&rest));
-    int size = snprintf(out, 80, "%llu", (unsigned long long)groups[--count]);
-    while (count > 0)
-        size +=
-            snprintf(out + size, 80 - (size_t)size, "%019llu", (unsigned long long)groups[--count]);
+    for (bool is_last = false; !is_last;) {
+        uint64_t group;
+        rest = divide_by_limb(&rest, TEN_TO_19, &group);
+        is_last = u256_is_zero(&rest);
+        // The most significant group has no leading zeros.
+        for (int digits = is_last ? 1 : 19; digits > 0 || group > 0; digits--, group /= 10)
+            *--at = (char)('0' + group % 10);
+    }
+    *end = '\0';
+    memmove(out, at, (size_t)(end - at) + 1);
 }
 
 bool u256_from_decimal(struct u256 *out, const char *text)

@@ -222,7 +222,7 @@ static char to_lower(char c)
 }
 
 // One step of the BCH code of BIP 173.
-static uint32_t polymod_step(uint32_t state, uint8_t value)
+static inline uint32_t polymod_step(uint32_t state, uint8_t value)
 {
     // Without branches, which the processor could not predict: documents encode many addresses.
     uint32_t top = state >> 25;

@@ -43,14 +43,17 @@ static void add_text(struct csv *csv, const char *text)
 {
     bool is_quoted = strpbrk(text, ",;\"\r\n\t") != NULL;
     begin_cell(csv);
-    write_text(csv->out, is_quoted ? "\"" : "");
-    write_text(csv->out, is_converted(text) ? "'" : "");
+    if (is_quoted)
+        write_u8(csv->out, '"');
+    if (is_converted(text))
+        write_u8(csv->out, '\'');
     for (const char *quote; (quote = strchr(text, '"')) != NULL; text = quote + 1) {
         write_bytes(csv->out, text, (size_t)(quote - text));
         write_text(csv->out, "\"\"");
     }
     write_text(csv->out, text);
-    write_text(csv->out, is_quoted ? "\"" : "");
+    if (is_quoted)
+        write_u8(csv->out, '"');
 }
 
 // A number with a decimal point, a time of calendar.h, or "" for an empty cell.
