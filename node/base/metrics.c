@@ -65,12 +65,14 @@ static void write_series(const struct metrics_text *text, const char *suffix, co
                          const char *bound)
 {
     struct buffer *out = text->out;
-    write_format(out, "%s%s", text->name, suffix);
+    write_text(out, text->name);
+    write_text(out, suffix);
     if (text->label == NULL && bound == NULL)
         return;
     write_u8(out, '{');
     if (text->label != NULL) {
-        write_format(out, "%s=\"", text->label);
+        write_text(out, text->label);
+        write_text(out, "=\"");
         write_escaped(out, value, true);
         write_u8(out, '"');
     }
