@@ -2,6 +2,7 @@
 
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
 
@@ -33,6 +34,17 @@ static void wrong_sizes_are_refused(void **state)
     assert_false(hex_decode("001122", 6, bytes, 2));
     assert_false(hex_decode("0011", 4, bytes, 3));
     assert_false(hex_decode("0", 1, bytes, 0));
+}
+
+static void each_byte_is_written_as_by_printf(void **state)
+{
+    (void)state;
+    for (unsigned value = 0; value < 256; value++) {
+        char text[3], expected[3];
+        hex_encode(&(uint8_t){(uint8_t)value}, 1, text);
+        snprintf(expected, sizeof expected, "%02x", value);
+        assert_string_equal(text, expected);
+    }
 }
 
 // All 256 characters in both positions of a pair.
@@ -73,6 +85,7 @@ int main(void)
         cmocka_unit_test(bytes_become_lower_case_pairs),
         cmocka_unit_test(both_cases_are_decoded),
         cmocka_unit_test(wrong_sizes_are_refused),
+        cmocka_unit_test(each_byte_is_written_as_by_printf),
         cmocka_unit_test(exactly_the_22_digits_are_digits),
         cmocka_unit_test(a_percent_sign_needs_two_digits),
     };
