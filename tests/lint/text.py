@@ -22,6 +22,7 @@ REMARKS = [
 ]
 GUARD = re.compile(r"^#ifndef (\w+)\n#define (\w+)$", re.MULTILINE)
 WHOLE_FOLDER = re.compile(r"^shoal_(layer|test_folder)\(([\w/]+)", re.MULTILINE)
+GLOB = re.compile(r"^file\(GLOB \w+ CONFIGURE_DEPENDS ([^)]*)\)", re.MULTILINE)
 CMAKE_COMMENT = re.compile(r"#[^\n]*")
 CMAKE_SET = re.compile(r"\bset\((\w+)\s+([^)]*)\)")
 FOREACH = re.compile(r"foreach\((\w+)\s+([^)]*)\)(.*?)endforeach\(\)", re.DOTALL)
@@ -99,6 +100,13 @@ def check_sources_are_built(tree: Tree) -> Iterator[Finding]:
         for path in tree.paths("CMakeLists.txt")
         for kind, folder in WHOLE_FOLDER.findall(CMAKE_COMMENT.sub("", tree.texts[path]))
     ]
+    folders += [
+        (posixpath.dirname(posixpath.join(posixpath.dirname(path), pattern)), False)
+        for path in tree.paths("CMakeLists.txt")
+        for patterns in GLOB.findall(tree.texts[path])
+        for pattern in patterns.split()
+        if posixpath.basename(pattern) == "*.c"
+    ]
     for path in tree.paths(".c"):
         is_in_folder = any(
             path.startswith(f"{folder}/") if is_deep else posixpath.dirname(path) == folder
@@ -175,10 +183,12 @@ RULES = [
             {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c) # a.c"},
             {"node/a.c": "", "CMakeLists.txt": "shoal_library(x SOURCES a.c)"},
             {"tests/a/b/c.c": "", "tests/CMakeLists.txt": "shoal_test_folder(a x)"},
+            {"tests/a/b.c": "", "tests/CMakeLists.txt": "file(GLOB x CONFIGURE_DEPENDS *.c)"},
         ],
         accepted=[
             {"node/a.c": "", "node/CMakeLists.txt": "shoal_library(x SOURCES b.c a.c)"},
             {"node/a/b/c.c": "", "node/CMakeLists.txt": "shoal_layer(a x)"},
+            {"tests/a/b.c": "", "tests/CMakeLists.txt": "file(GLOB x CONFIGURE_DEPENDS a/*.c)"},
             {"node/a.c": "", "node/CMakeLists.txt": "foreach(p b a)\nx(${p}.c)\nendforeach()"},
             {"node/a.c": "", "tests/x.cmake": "x(${CMAKE_CURRENT_SOURCE_DIR}/../node/a.c)"},
             {"node/a.c": "", "tests/x.cmake": "x(${CMAKE_SOURCE_DIR}/node/a.c)"},
