@@ -75,7 +75,8 @@ def check_state(tree: Tree) -> Iterator[Finding]:
         for start, end, body in top_level_items(code):
             text = code[start:end]
             at = start + len(text) - len(text.lstrip())
-            if body is None and is_mutable_item(text, function_types):
+            is_world = path.startswith("tests/world/")  # it stands for the kernel and its state
+            if body is None and not is_world and is_mutable_item(text, function_types):
                 yield Finding(path, line_of(code, at), "a variable at file scope")
             if body is None or path.startswith("tests/"):
                 continue
