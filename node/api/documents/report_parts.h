@@ -243,7 +243,6 @@ typedef void report_problem_seen(void *context, const struct report_problem *pro
 void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
                          void *context);
 
-// report_upstream.c
 #define REPORT_HOST_SIZE 256
 // The other pool that miners of this node work for. False if there is none.
 bool report_upstream_host(const struct report_sources *sources, char host[REPORT_HOST_SIZE]);

@@ -289,7 +289,7 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
 
 static void write_stages(const struct meter *meter, struct metrics_text *text)
 {
-    // In the order of enum meter_stage. Stages with the same name are values of one label.
+    // In the order of enum stopwatch_stage. Stages with the same name are values of one label.
     static const struct {
         const char *name, *help, *label, *value;
     } stages[STAGES_COUNT] = {

@@ -299,7 +299,7 @@ bool notify_check(const struct notify *notify, const char *text, char problem[NO
     return true;
 }
 
-// For a text that notify_check accepts. NULL if the system lacks resources.
+// For a text that notify_check accepts.
 static struct to *open_to(struct notify *notify, const char *text, bool is_configured)
 {
     const struct notify_source *source = &notify->options.source;
@@ -332,8 +332,7 @@ static struct to *add(struct notify *notify, const char *text, bool is_configure
         return NULL;
     }
     to = open_to(notify, text, is_configured);
-    if (to != NULL)
-        notify->to[notify->to_count++] = to;
+    notify->to[notify->to_count++] = to;
     return to;
 }
 

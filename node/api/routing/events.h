@@ -12,7 +12,7 @@
 #include "node/base/time.h"
 #include "node/io/http/http_server.h"
 
-// node/api/server/web_events.c has the schema of each.
+// node/api/server/web_event_kinds.c has the schema of each.
 enum api_event_kind {
     API_EVENT_SHARE,      // a miner's share got its verdict
     API_EVENT_GRAIN,      // a valid share entered the share-chain

@@ -1,4 +1,4 @@
-// Options of the commands with most of them, and keys of pool files as options.
+// Options of the commands with most of them.
 #include "node/cli/command/command_table.h"
 
 #define POOL_DAEMON_OPTIONS                                                                        \
