@@ -22,7 +22,7 @@ struct client_stream {
     struct net_loop *loop;
     struct client_stream_events events;
     void *context;
-    struct net_lane *lane;
+    struct net_lane *lane;    // NULL after connecting
     struct stream_dial *dial; // NULL while connecting
     uv_poll_t poll;
     curl_socket_t descriptor;
@@ -164,6 +164,8 @@ static void done(void *context, void *data)
 {
     struct client_stream *stream = context;
     struct stream_dial *dial = data;
+    (void)net_lane_free(stream->lane, 0); // so that an open stream has no thread
+    stream->lane = NULL;
     if (dial == NULL) {
         stream->events.closed(stream->context, "no connection in time");
         return;
