@@ -163,7 +163,6 @@ static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
     node->access = access_open(core->config->data, core->env, error);
     if (node->access == NULL)
         return false;
-    snprintf(error, NODE_ERROR_SIZE, "the system provides no thread");
     access_serve(node->access, core->loop);
     node->sources = report_sources_of(&node->mining, &node->upgrade);
     node->sources.access = node->access;

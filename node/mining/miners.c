@@ -524,6 +524,7 @@ bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
     miners_set_limits(miners);
     bans_restore_miners(miners->core->store, miners->stratum, net_loop_now(miners->core->loop));
     miners_configure_devices(miners);
+    feeds_start(miners->feeds);
     return miners_listen(miners, error);
 }
 

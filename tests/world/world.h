@@ -83,6 +83,9 @@ struct net_loop *host_loop(struct host *host);
 void host_set_clock(struct host *host, int64_t ahead_ms);
 // The host's monotonic clock jumps forward, as after a suspension.
 void host_skip_time(struct host *host, int64_t ms);
+// The same jump at the next net_loop_renew_now on the host: a node that starts takes this long to
+// load its share-chain.
+void host_take_long(struct host *host, int64_t ms);
 
 // Nothing passes between the two hosts, or between `a` and all others if `b` is NULL. Datagrams are
 // lost. Streams stall, and break after a minute without an answer.

@@ -426,6 +426,11 @@ struct feeds *feeds_new(const struct feeds_options *options)
     return feeds;
 }
 
+void feeds_start(struct feeds *feeds)
+{
+    feeds->fallback.since = now_of(feeds).mono;
+}
+
 void feeds_close(struct feeds *feeds)
 {
     size_t cursor = 0;

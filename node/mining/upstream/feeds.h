@@ -27,6 +27,8 @@ struct feeds_options {
 
 // Borrows everything.
 struct feeds *feeds_new(const struct feeds_options *options);
+// Miners can connect from now on: the time that the node took to load does not count as their wait.
+void feeds_start(struct feeds *feeds);
 // Ends all connections to pools. Call it before stratum_free, and feeds_free after that.
 void feeds_close(struct feeds *feeds);
 void feeds_free(struct feeds *feeds); // accepts NULL

@@ -17,7 +17,8 @@ struct host {
     struct ip ip;
     size_t number;
     int64_t mono_ahead_ms, wall_ahead_ms;
-    uint16_t last_port; // of those that the system selects
+    int64_t long_turn_ms; // see host_take_long
+    uint16_t last_port;   // of those that the system selects
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
 };

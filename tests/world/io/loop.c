@@ -128,7 +128,8 @@ struct now net_loop_now(struct net_loop *loop)
 
 void net_loop_renew_now(struct net_loop *loop)
 {
-    (void)loop;
+    host_skip_time(loop->host, loop->host->long_turn_ms);
+    loop->host->long_turn_ms = 0;
 }
 
 uint64_t net_clock_ns(void)

@@ -62,6 +62,11 @@ void host_skip_time(struct host *host, int64_t ms)
     host->mono_ahead_ms += ms;
 }
 
+void host_take_long(struct host *host, int64_t ms)
+{
+    host->long_turn_ms = ms;
+}
+
 uint16_t host_select_port(struct host *host)
 {
     host->last_port = host->last_port == UINT16_MAX ? FIRST_SELECTED_PORT : host->last_port + 1;

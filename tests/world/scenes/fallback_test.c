@@ -83,6 +83,15 @@ WORLD_TEST(miners_leave_and_return_at_the_configured_times)
     assert_mines_for_its_node(&scene, scene.rig);
 }
 
+WORLD_TEST(loading_the_share_chain_does_not_count_as_time_without_work)
+{
+    struct scene scene = scene_prepare(world);
+    add_fall_back(&scene);
+    host_take_long(shoal_host(scene.node), 2 * AFTER_MS);
+    scene_start(&scene);
+    assert_int_equal(shoal_logged(scene.node, "moving miners to a fall-back pool"), 0);
+}
+
 WORLD_TEST(miners_return_at_once_when_the_fall_back_pool_fails)
 {
     struct scene scene = scene_prepare(world);
