@@ -243,12 +243,12 @@ void mining_stop(struct mining *mining)
 
 void mining_close(struct mining *mining)
 {
-    swarm_free(mining->swarm);
     daemons_close(&mining->daemons);
     daemons_close(&mining->aux_daemons);
     miners_close(&mining->miners);
     merged_close(&mining->merged);
     work_close(&mining->work);
+    swarm_free(mining->swarm); // after the parts that use it
     blocks_clear(&mining->blocks);
     blocks_clear(&mining->aux_blocks);
 }
