@@ -116,10 +116,16 @@ struct hash256 worker_key(const struct script *payout, const char *name)
     return key;
 }
 
-void codec_script(struct codec *codec, const char *name, struct script *script)
+void codec_script_or_none(struct codec *codec, const char *name, struct script *script)
 {
     size_t size = script->size;
     codec_data(codec, name, script->bytes, &size, SCRIPT_SIZE_MAX);
     script->size = (uint8_t)size;
     codec_require(codec, size == 0 || script_kind(script->bytes, size) != SCRIPT_OTHER);
+}
+
+void codec_script(struct codec *codec, const char *name, struct script *script)
+{
+    codec_script_or_none(codec, name, script);
+    codec_require(codec, script->size > 0);
 }

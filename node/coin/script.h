@@ -47,8 +47,10 @@ const uint8_t *script_payload(const struct script *script, size_t *size);
 int script_compare(const struct script *a, const struct script *b);
 bool script_equal(const struct script *a, const struct script *b);
 bool payee_equal(const struct payee *a, const struct payee *b);
-// A script in saved state. One that is neither empty nor of the five types is damage.
+// A script in saved state. One that is not of the five types is damage.
 void codec_script(struct codec *codec, const char *name, struct script *script);
+// The same, but it may also be empty.
+void codec_script_or_none(struct codec *codec, const char *name, struct script *script);
 
 // Key of a worker for maps (node/base/map.h): its payout script and name. Not for stored data.
 // name: at most LIMIT_WORKER_NAME bytes count. "": the key of the payout script alone.

@@ -59,7 +59,7 @@ static void block_fields(struct codec *codec, struct found_block *block)
     if (block->coin == COIN_AUX)
         codec_hash(codec, "share", &block->share);
     if (block->coin == COIN_AUX && block->is_solo)
-        codec_script(codec, "aux_script", &block->aux_script);
+        codec_script_or_none(codec, "aux_script", &block->aux_script); // the miner may decline
 }
 
 // The key of a block's bytes is the key of its record plus one byte, so the bytes follow the

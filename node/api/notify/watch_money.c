@@ -278,7 +278,7 @@ static void progress_fields(struct codec *codec, struct watch_money *watch)
 // False at the end of the list, which is an empty script.
 static bool payee_fields(struct codec *codec, struct payee_day *payee)
 {
-    codec_script(codec, "payout", &payee->payout);
+    codec_script_or_none(codec, "payout", &payee->payout);
     if (payee->payout.size == 0)
         return false;
     codec_u64(codec, "sats", &payee->sats[COIN_OWN]);

@@ -49,7 +49,7 @@ static void ring_fields(struct codec *codec, struct credited_work *ring, uint32_
 static void row_fields(struct codec *codec, struct standings_row *row, uint32_t time)
 {
     row->subject = codec_enum(codec, "subject", row->subject, STANDINGS_SUBJECTS_COUNT);
-    codec_script(codec, "script", &row->script);
+    codec_script_or_none(codec, "script", &row->script);
     codec_bytes(codec, "team", row->team.name, sizeof(row->team.name));
     tally_fields(codec, &row->all);
     ring_fields(codec, row->hours, HOURS_COUNT, time / HOUR_S);
@@ -66,7 +66,7 @@ static void milestone_fields(struct codec *codec, struct milestone *milestone)
     codec_u64(codec, "number", &milestone->number);
     codec_require(codec, milestone->number > 0);
     milestone->kind = codec_enum(codec, "kind", milestone->kind, MILESTONE_STREAK + 1);
-    codec_script(codec, "script", &milestone->script);
+    codec_script_or_none(codec, "script", &milestone->script);
     codec_u64(codec, "value", &milestone->value);
     codec_hash(codec, "share", &milestone->share);
     codec_hash(codec, "pow", &milestone->pow);

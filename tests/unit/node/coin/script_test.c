@@ -163,6 +163,29 @@ static void workers_differ_by_script_and_name(void **state)
     assert_false(hash_equal(&key, &other_script));
 }
 
+static bool is_loaded(void (*field)(struct codec *, const char *, struct script *),
+                      struct bytes_view record)
+{
+    struct script script = {.size = 0};
+    struct codec codec = codec_reader(CODEC_PACKED, record.data, record.size);
+    field(&codec, "script", &script);
+    return codec_is_done(&codec);
+}
+
+static void saved_script_is_payable_and_empty_only_where_that_is_allowed(void **state)
+{
+    (void)state;
+    const struct bytes_view payable = {(const uint8_t[23]){22, 0x00, 20}, 23};
+    const struct bytes_view other = {(const uint8_t[]){1, 0x6a}, 2};
+    const struct bytes_view empty = {(const uint8_t[]){0}, 1};
+    assert_true(is_loaded(codec_script, payable));
+    assert_false(is_loaded(codec_script, other));
+    assert_false(is_loaded(codec_script, empty));
+    assert_true(is_loaded(codec_script_or_none, payable));
+    assert_false(is_loaded(codec_script_or_none, other));
+    assert_true(is_loaded(codec_script_or_none, empty));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -174,6 +197,7 @@ int main(void)
         cmocka_unit_test(unused_bytes_are_zero_so_that_scripts_compare_as_structs),
         cmocka_unit_test(order_is_bytewise_and_a_prefix_comes_first),
         cmocka_unit_test(workers_differ_by_script_and_name),
+        cmocka_unit_test(saved_script_is_payable_and_empty_only_where_that_is_allowed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
