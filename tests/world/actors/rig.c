@@ -174,7 +174,9 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     rig->loop = host_loop(world_host(world, options->host != NULL ? options->host : "rigs"));
     rig->address = owner_address(world, pool->chain->name, options->name);
     if (pool->aux_chain != NULL)
-        rig->aux_address = owner_address(world, pool->aux_chain->params.name, options->name);
+        rig->aux_address =
+            owner_address(world, pool->aux_chain->params.name,
+                          options->aux_name != NULL ? options->aux_name : options->name);
     rig->user = world_text(world, "%s%s", rig->address, worker);
     rig->error = "not connected yet";
     rig->settings = (struct miner_settings){

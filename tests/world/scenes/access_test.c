@@ -176,17 +176,40 @@ WORLD_TEST(token_has_its_role_until_it_expires_or_is_revoked)
     assert_in_range(limited.reply.retry_after_s, 1, 60);
 }
 
-WORLD_TEST(node_stops_while_a_password_waits_for_its_check)
+// Sends a password without waiting for the answer.
+static struct visit *begin_sign_in(struct shoal *node)
 {
-    struct scene scene = scene_begin(world);
     const char *body = "{\"name\":\"ada\",\"password\":\"" PASSWORD "\"}";
     const struct visit_options options = {.method = HTTP_POST,
                                           .url = "http://127.0.0.1:8080/api/v1/session",
                                           .fields[HTTP_CONTENT_TYPE] = "application/json",
                                           .body = body,
                                           .body_size = strlen(body)};
+    return visit_begin(host_loop(shoal_host(node)), &options);
+}
+
+WORLD_TEST(at_most_four_passwords_wait_for_their_check)
+{
+    struct scene scene = scene_begin(world);
+    struct visit *visits[5];
     shoal_hold_tasks(scene.node, true);
-    struct visit *visit = visit_begin(host_loop(shoal_host(scene.node)), &options);
+    for (size_t i = 0; i < 5; i++) {
+        visits[i] = begin_sign_in(scene.node);
+        world_advance(world, SECOND);
+        assert_int_equal(visit_answer(visits[i])->has_arrived, i == 4);
+    }
+    assert_int_equal(visit_answer(visits[4])->reply.status, 429);
+    assert_int_equal(visit_answer(visits[4])->reply.retry_after_s, 1);
+    shoal_stop(scene.node);
+    for (size_t i = 0; i < 5; i++)
+        visit_free(visits[i]);
+}
+
+WORLD_TEST(node_stops_while_a_password_waits_for_its_check)
+{
+    struct scene scene = scene_begin(world);
+    shoal_hold_tasks(scene.node, true);
+    struct visit *visit = begin_sign_in(scene.node);
     world_advance(world, SECOND);
     assert_false(visit_answer(visit)->has_arrived);
     shoal_stop(scene.node);

@@ -66,6 +66,58 @@ WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
     assert_contains(of_all + strlen(file), rig_address(ben));
 }
 
+static size_t count_of(const char *text, const char *part)
+{
+    size_t count = 0;
+    for (const char *at = text; (at = strstr(at, part)) != NULL; at++)
+        count++;
+    return count;
+}
+
+// The end of the row for what the daemon's newest block pays to the address.
+static const char *row_of_tip(struct world *world, const struct coin_daemon *daemon,
+                              const char *address)
+{
+    struct coin_block block = coin_daemon_tip(daemon);
+    long long sats = coin_daemon_paid(daemon, block.height, address);
+    assert_true(sats > 0);
+    return world_text(world, ",%lld,%s,%lld.%08lld,%s\r\n", (long long)block.height, block.id,
+                      sats / 100000000, sats % 100000000, address);
+}
+
+WORLD_TEST(payments_of_both_coins_are_those_of_their_blocks_and_listed_once)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    struct rig *ben = rig_new(scene.node, &(struct rig_options){.name = "ben", .aux_name = "ana"});
+    struct rig *cleo = rig_start(scene.node, "cleo");
+    assert_true(rig_connect(ben));
+    world_until(world, rig_has_job(ben), SECOND);
+    assert_string_equal(rig_aux_address(ben), rig_aux_address(scene.rig));
+    rig_submit(ben, SHARE_LINK);
+    rig_submit(cleo, SHARE_LINK);
+    scene_share_payouts(&scene);
+    rig_submit(ben, SHARE_BLOCK);
+
+    const char *rows[] = {row_of_tip(world, scene.daemon, rig_address(scene.rig)),
+                          row_of_tip(world, scene.daemon, rig_address(ben)),
+                          row_of_tip(world, scene.daemon, rig_address(cleo)),
+                          row_of_tip(world, scene.aux_daemon, rig_aux_address(cleo)),
+                          row_of_tip(world, scene.aux_daemon, rig_aux_address(ben))};
+    world_advance(world, 10 * SECOND);
+    coin_daemon_mine(scene.aux_daemon, 1); // payments on that chain are recorded at its next block
+    world_advance(world, 10 * SECOND);
+    const char *of_all = shoal_run(scene.node, "payouts --csv");
+    for (size_t i = 0; i < 5; i++)
+        assert_contains(of_all, rows[i]);
+    assert_int_equal(count_of(of_all, "\r\n"), 1 + 5);
+    const char *path =
+        world_text(world, "addresses/%s/payments.csv?coin=aux", rig_aux_address(ben));
+    const char *file = client_get(client_new(scene.node, "visitor"), path).text;
+    assert_contains(file, rows[4]);
+    assert_int_equal(count_of(file, "\r\n"), 1 + 1);
+}
+
 WORLD_TEST(date_year_and_price_follow_the_time_zone_of_the_user)
 {
     struct scene scene = scene_begin(world);

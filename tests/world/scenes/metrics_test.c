@@ -1,4 +1,5 @@
 // The metrics of a running node agree with what its miners, its daemon and its peer did.
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "tests/world/actors/scene.h"
@@ -50,6 +51,17 @@ WORLD_TEST(shares_and_connections_are_counted_without_naming_a_miner)
     assert_null(strstr(all.text, "s19"));
     assert_null(strstr(all.text, rig_address(ben)));
     assert_null(strstr(all.text, host_ip(world_host(world, "rigs"))));
+}
+
+WORLD_TEST(share_for_a_job_that_was_never_sent_is_counted_by_its_reason)
+{
+    struct scene scene = scene_begin(world);
+    struct client *client = client_new(scene.node, "prometheus");
+    struct rig_share share = rig_find(scene.rig, SHARE_PLAIN);
+    snprintf(share.task.job_id, sizeof(share.task.job_id), "7fffffff");
+    assert_string_not_equal(rig_send(scene.rig, &share), "accepted");
+    assert_metric(client, "shoal_shares_total{verdict=\"job_unknown\"}", 1);
+    assert_int_equal(sum_of(client, "/metrics", "\nshoal_shares_total{"), 1);
 }
 
 WORLD_TEST(blocks_and_relayed_shares_are_counted_and_every_stage_is_timed)

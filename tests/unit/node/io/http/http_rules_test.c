@@ -302,6 +302,23 @@ static void junk_ends_the_connection(void **state)
     assert_false(has(fixture, " 200 "));
 }
 
+// The answer to the first request shows that the server has read the piece after it.
+static void request_that_is_cut_off_gets_no_answer(void **state)
+{
+    static const char *const pieces[] = {"GET /cut HT", "GET /cut HTTP/1.1\r\n" HOST,
+                                         "POST /cut HTTP/1.1\r\n" HOST
+                                         "Content-Length: 5\r\n\r\nhel"};
+    struct fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(pieces) / sizeof(pieces[0]); i++) {
+        request(fixture, "GET /whole HTTP/1.1\r\n" HOST "\r\n%s", pieces[i]);
+        expect(fixture, "[/whole 0]");
+        size_t size = fixture->size;
+        assert_int_equal(shutdown(fixture->client, SHUT_WR), 0);
+        expect_end(fixture);
+        assert_int_equal(fixture->size, size);
+    }
+}
+
 static void open_socket(struct fixture *fixture)
 {
     size_t streams = fixture->streams;
@@ -387,6 +404,7 @@ int main(void)
         RULE_TEST(client_that_waits_before_its_body_is_asked_for_it),
         RULE_TEST(requests_may_come_byte_by_byte_or_many_at_once),
         RULE_TEST(junk_ends_the_connection),
+        RULE_TEST(request_that_is_cut_off_gets_no_answer),
         RULE_TEST(web_socket_gets_messages_and_answers_ping_and_close),
         RULE_TEST(wrong_handshakes_get_no_web_socket),
         RULE_TEST(web_socket_ends_for_a_wrong_frame_or_much_input),
