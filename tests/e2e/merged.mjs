@@ -1,6 +1,7 @@
 // Merged mining on three nodes, one of them without an auxiliary daemon: blocks of Litecoin Core
 // (regtest, with MWEB) and of an auxiliary chain pay the same miners. A node and both daemons are
-// killed. The second implementation of the protocol computes all payouts from the stored shares.
+// killed, and a fourth node joins late. The second implementation of the protocol computes all
+// payouts from the stored shares.
 //
 // The auxiliary daemon is devchain, or Dogecoin Core if SHOAL_DOGECOIND has the path of dogecoind.
 import { addressOf } from './lib/addresses.mjs';
@@ -23,7 +24,7 @@ const NO_SCRIPT = '6a'; // gets an auxiliary block if there is no address to pay
 const EARLY = 'bitaxe/BM1370/v2.16.0';
 const EARLY_BYTES_MAX = 1024;
 const LATE = 'cpuminer/2.5.1';
-// Each rig of a farm has a payout address of its own. The last node has no auxiliary daemon.
+// Each rig of a farm has a payout address of its own. The third node has no auxiliary daemon.
 const FARMS = [
     { node: 0, agent: EARLY, rigs: 24, doge: addressOf('devchain', 'p2pkh', 'merged 1') },
     { node: 0, agent: LATE, rigs: 1, doge: null },
@@ -127,6 +128,27 @@ class Merged {
         });
     }
 
+    // A new node fetches the chain from its peers. Its block is judged like the others.
+    async joinLate() {
+        await this.settle();
+        const { credited } = await heldShares(this.first);
+        const node = await this.cluster.add({ 'aux-daemon': this.aux.url, ...this.aux.flags });
+        node.launch();
+        await node.waitForJob();
+        await this.settle();
+        const held = await heldShares(node);
+        check(`a node that joins late credits the same ${credited.size} shares`,
+              held.credited.size === credited.size &&
+              [...credited].every((id) => held.credited.has(id)));
+        const { address } = addressOf(this.daemon.chain, 'p2wpkh', 'merged 0 0');
+        await this.mine([await Rig.connect(node, this.pool, {
+            user: address, password: `doge=${FARMS[0].doge.address}`, agent: LATE,
+            auxTarget: expand(AUX_BITS) })]);
+        await this.settle();
+        const peers = await Promise.all(this.nodes.map((each) => each.report('peers')));
+        checkEqual('no node is banned', peers.flatMap(({ bans }) => bans).length, 0);
+    }
+
     // The last block pays all credits up to here.
     async mineLargeBlock() {
         const rigs = this.farms[0].slice(0, EPOCH_BLOCKS + 2);
@@ -211,6 +233,7 @@ await script('merged', async () => {
     await run.kill('a node', second.process, () => second.start());
     await run.kill('the auxiliary daemon', run.aux.process, () => run.aux.start());
     await run.killLitecoind();
+    await run.joinLate();
     await run.mineLargeBlock();
     await run.judge();
 });

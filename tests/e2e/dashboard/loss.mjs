@@ -43,6 +43,10 @@ async function loseNode({ node, port }, watched) {
     node.launch();
     await watched.waitForText('#live', 'Live');
     await watched.waitForText('#alarms', 'Miners are not served');
+    // The node chooses the sentence; with a fall-back pool, it says that miners wait for that.
+    const { pause_effect: effect } = (await node.ask('status')).stratum;
+    check('the alarm says what miners do meanwhile', effect.includes('backup pool') &&
+          (await watched.text('#alarms')).includes(effect), effect);
     check('the sentence on top says it as well',
           (await watched.text('#verdict')).includes('not served'));
     await judgeConnect(watched);
