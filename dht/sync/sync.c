@@ -260,6 +260,7 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
         return;
     sync->chain->tip(sync->chain->context, &sync->own);
     if (message->type == PEER_HELLO) {
+        sync_loose_claim(sync, peer, &message->tip.id);
         peer->has_claim = true;
         peer->claim = message->tip;
     } else if (message->type == PEER_LINKS || message->type == PEER_HEADERS ||

@@ -396,16 +396,13 @@ static bool is_catching_up(const struct sync *sync, struct now now)
 
 static void end_turn(struct sync *sync)
 {
-    struct sync_peer *peer = sync_find_peer(sync, sync->loose.peer);
-    if (peer != NULL)
-        peer->has_announced_loose = true;
     free(sync->loose.ids);
     sync->loose = (struct loose){0};
 }
 
 static bool may_begin(const struct sync_peer *peer)
 {
-    return peer->number != 0 && !peer->has_announced_loose && peer->has_claim && !peer->claims_more;
+    return peer->number != 0 && !peer->was_asked_for_loose && peer->has_claim && !peer->claims_more;
 }
 
 static bool is_idle(const struct sync *sync)
@@ -422,7 +419,8 @@ static void begin_turn(struct sync *sync, struct now now)
                                     .bytes_expected = PEER_LOOSE_IDS_MAX * sizeof(struct hash256)};
         if (!may_begin(peer) || !sync_request_can(peer, now))
             continue;
-        if (sync_request_send(sync, peer, &spec, now))
+        peer->was_asked_for_loose = sync_request_send(sync, peer, &spec, now);
+        if (peer->was_asked_for_loose)
             sync->loose = (struct loose){.peer = peer->number, .request = sync->last_request};
         sync->loose_slot = sync_slot(sync, peer) + 1;
         return;
@@ -529,9 +527,19 @@ void sync_loose_give_up(struct sync *sync, uint32_t peer)
         end_turn(sync);
 }
 
+// A peer that comes over from a lighter chain has new uncredited shares: those that its own links
+// credited when it was asked.
+void sync_loose_claim(struct sync *sync, struct sync_peer *peer, const struct hash256 *tip)
+{
+    const struct network_chain *chain = sync->chain;
+    if (peer->has_claim && !chain->has_link(chain->context, &peer->claim.id) &&
+        chain->has_link(chain->context, tip))
+        peer->was_asked_for_loose = false;
+}
+
 void sync_loose_begin(struct sync *sync, struct now now)
 {
     sync->done_since = now.mono;
     for (size_t i = 0; i < sync->slots_used; i++)
-        sync->peers[i].has_announced_loose = false;
+        sync->peers[i].was_asked_for_loose = false;
 }

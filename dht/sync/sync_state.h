@@ -68,7 +68,7 @@ struct sync_peer {
     struct mono_time silent_until; // after a time-out: until then, others are asked first
     unsigned late;                 // timed-out requests whose answers may still arrive
     uint32_t bytes_ms;             // measured rate in bytes per ms; 0: not known
-    bool has_announced_loose;      // it has listed its uncredited shares
+    bool was_asked_for_loose;      // it has been asked for its uncredited shares
     size_t requests_count;         // in use; usually 0
     struct sync_request requests[REQUESTS_PEER_MAX];
 };
@@ -368,6 +368,8 @@ struct mono_time sync_lack_deadline(const struct sync *sync, struct now now);
 
 // Uncredited shares, announced while this node was offline.
 void sync_loose_begin(struct sync *sync, struct now now); // we are online again
+// A peer names its tip.
+void sync_loose_claim(struct sync *sync, struct sync_peer *peer, const struct hash256 *tip);
 void sync_loose_step(struct sync *sync, struct now now);
 void sync_loose_answer(struct sync *sync, const struct sync_request *request,
                        const struct peer_message *message, struct now now);

@@ -46,7 +46,7 @@ static struct cluster begin_with_links(struct world *world)
     return cluster;
 }
 
-// The chain of the east remains. The west's next link takes up what it can of the west's work.
+// The chain of the east remains. Its next link takes up what it can of the west's work.
 static void heal(struct cluster *cluster)
 {
     struct world *world = cluster->scene.world;
@@ -59,7 +59,7 @@ static void heal(struct cluster *cluster)
     assert_string_equal(tip_of(cluster->nodes[WEST]), east);
     cluster_await_mesh(cluster, 2 * MINUTE);
     world_advance(world, MINUTE);
-    rig_submit(cluster->rigs[WEST], SHARE_LINK);
+    rig_submit(cluster->rigs[EAST], SHARE_LINK);
     cluster_await_agreement(cluster, SECOND);
 }
 
