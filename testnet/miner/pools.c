@@ -106,5 +106,5 @@ void pools_fail(struct pools *pools, size_t i, int64_t now_ms, uint32_t lot)
         return;
     pool->failures++;
     int64_t wait = backoff_after(pool->failures, POOL_BACKOFF_MIN_MS, POOL_BACKOFF_MAX_MS);
-    pool->retry_at_ms = now_ms + wait + (int64_t)(lot % (uint32_t)(wait / 4));
+    pool->retry_at_ms = now_ms + wait + (int64_t)lot % (wait / 4 + 1);
 }

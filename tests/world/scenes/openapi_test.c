@@ -9,9 +9,9 @@
 
 #define NO_HASH "0000000000000000000000000000000000000000000000000000000000000000"
 #define EACH(at, container)                                                                        \
-    struct json_value at = json_first(container);                                                  \
+    struct json_value(at) = json_first(container);                                                 \
     json_exists(at);                                                                               \
-    at = json_next(at)
+    (at) = json_next(at)
 
 struct tour {
     struct scene scene;

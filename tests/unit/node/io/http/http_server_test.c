@@ -29,6 +29,16 @@ struct fixture {
     unsigned kept; // answers that may be cached
 };
 
+// In large pieces, because sanitizers make each call slow.
+static void write_digits(struct buffer *out, size_t size)
+{
+    char piece[4096];
+    for (size_t i = 0; i < sizeof(piece); i++)
+        piece[i] = (char)('1' + i % 8);
+    for (size_t at = 0; at < size; at += sizeof(piece))
+        write_bytes(out, piece, size - at < sizeof(piece) ? size - at : sizeof(piece));
+}
+
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
 {
     struct fixture *fixture = context;
@@ -48,11 +58,9 @@ static void on_request(void *context, const struct http_request *request, struct
         reply->is_stream = true;
         reply->stream_kinds = 5;
     } else if (strcmp(path, "/large") == 0) {
-        for (unsigned i = 0; i < LARGE_SIZE / 8; i++)
-            write_text(reply->text, "12345678");
+        write_digits(reply->text, LARGE_SIZE);
     } else if (strcmp(path, "/endless") == 0) {
-        for (unsigned i = 0; i < LARGE_SIZE; i++)
-            write_text(reply->text, "12345678");
+        write_digits(reply->text, 8 * (size_t)LARGE_SIZE);
     } else {
         write_format(reply->text, "%s %zu %.*s", path, request->body_size, (int)request->body_size,
                      request->body);

@@ -386,6 +386,8 @@ static void machine_without_a_route_is_not_searched(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        // First: it forks, and later tests leave threads.
+        cmocka_unit_test_setup_teardown(machine_without_a_route_is_not_searched, set_up, tear_down),
         cmocka_unit_test_setup_teardown(both_protocols_are_led_here_and_taken_away_at_the_end,
                                         set_up, tear_down),
         cmocka_unit_test_setup_teardown(lease_is_renewed_at_half_its_time, set_up, tear_down),
@@ -397,7 +399,6 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(router_that_is_not_there_is_said, set_up, tear_down),
         cmocka_unit_test_setup_teardown(nobody_waits_for_a_router_that_hangs, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(machine_without_a_route_is_not_searched, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
