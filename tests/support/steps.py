@@ -136,6 +136,7 @@ SLOW_UNIT = (
     "|sharechain_(base|beside|prune|repair|replace|restart)|standings|standings_bounds"
     "|store_(chore|copy|fault))_test$"
 )
+WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
@@ -208,7 +209,7 @@ STEPS = [
         [*install("fuzz"), *build("fuzz", "fuzzers"), [FUZZ, "--guided", "6"]],
     ),
     Step("tsan-build", "all", [], count_one, build("tsan", "unit_tests")),
-    ctest_step("tsan", "all", "tsan-build", *UNIT),
+    ctest_step("tsan", "all", "tsan-build", *UNIT, "-E", WITHOUT_THREADS),
     Step(
         "arm64-build",
         "all",
