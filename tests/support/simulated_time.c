@@ -39,7 +39,9 @@ void simulated_time_start(void)
 // reserved names. NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
 int clock_gettime(clockid_t clock, struct timespec *now)
 {
-    bool is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
+    // libcurl 8 reads the raw one.
+    bool is_monotonic =
+        clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_MONOTONIC_RAW;
     if (!simulated()->is_running || !is_monotonic)
         return (int)syscall(SYS_clock_gettime, clock, now);
     now->tv_sec = simulated()->ns / 1000000000;
@@ -88,7 +90,8 @@ static int poll_really(int file, struct epoll_event *events, int events_max, int
 int epoll_pwait(int file, struct epoll_event *events, int events_max, int timeout_ms,
                 const sigset_t *signals)
 {
-    simulated()->ns += TURN_NS;
+    if (simulated()->is_running)
+        simulated()->ns += TURN_NS;
     if (!simulated()->is_running || timeout_ms <= 0)
         return poll_really(file, events, events_max, timeout_ms, signals);
     bool is_quiet = false;

@@ -429,6 +429,7 @@ static void pending_bytes_are_those_of_the_puts_that_are_not_durable(void **stat
         assert_int_equal(store_pending_bytes(store), (COUNT - durable) * SIZE);
         runs_within += durable > 0 && durable < COUNT;
         no_more_faults();
+        assert_true(store_settle(store, SETTLE_MS));
         store_close(store);
     }
     assert_true(runs_within > 0);

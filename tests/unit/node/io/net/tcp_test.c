@@ -99,11 +99,12 @@ static void refused_connection_is_told_as_closed(void **state)
     world_clear(&world);
 }
 
-// A host name, and a link-local address without an interface: connecting fails at once.
+// A host name, and a multicast address: connecting fails at once, and nothing is sent.
 static void host_that_cannot_be_connected_to_is_told_as_closed(void **state)
 {
     (void)state;
-    static const char *const hosts[] = {"localhost", "fe80::1"};
+    static const char *const hosts[] = {"localhost", "224.0.0.1"};
+    static const char *const reasons[] = {"invalid argument", "network is unreachable"};
     for (size_t i = 0; i < sizeof(hosts) / sizeof(hosts[0]); i++) {
         struct world world;
         world_init(&world, "127.0.0.1:0", 0);
@@ -111,7 +112,7 @@ static void host_that_cannot_be_connected_to_is_told_as_closed(void **state)
         world_connect(&world, hosts[i], 1);
         assert_int_equal(world.client.closed_count, 0); // events come later
         net_loop_run(world.loop);
-        assert_string_equal(world.client.reason, "invalid argument");
+        assert_string_equal(world.client.reason, reasons[i]);
         world_clear(&world);
     }
 }
