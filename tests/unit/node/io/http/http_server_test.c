@@ -59,6 +59,8 @@ static void on_request(void *context, const struct http_request *request, struct
         reply->stream_kinds = 5;
     } else if (strcmp(path, "/large") == 0) {
         write_digits(reply->text, LARGE_SIZE);
+    } else if (strcmp(path, "/unread") == 0) {
+        write_digits(reply->text, 768u << 10); // twice what the kernel holds for a connection
     } else if (strcmp(path, "/endless") == 0) {
         write_digits(reply->text, 8 * (size_t)LARGE_SIZE);
     } else {
@@ -318,7 +320,12 @@ static void clients_that_do_not_read_their_answers_give_way(void **state)
 {
     struct fixture *fixture = *state;
     int clients[HTTP_CONNECTIONS_MAX];
-    dial_many(fixture, clients, HTTP_CONNECTIONS_MAX, GET("/large"));
+    dial_many(fixture, clients, HTTP_CONNECTIONS_MAX, GET("/unread"));
+    for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++) {
+        char first;
+        while (recv(clients[i], &first, 1, MSG_PEEK | MSG_DONTWAIT) != 1)
+            turn(fixture);
+    }
     assert_served(fixture);
     for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++)
         close(clients[i]);
