@@ -16,13 +16,14 @@ import { StratumConnection, timeToFirstJob } from './lib/stratum.mjs';
 
 const ANY = { rejectUnauthorized: false };
 
+const SEND = 'option httpchk\n    http-check send';
 // Options of HAProxy, and its verdict on a drained node: without a path it checks the HTTP server.
 const CHECKS = [
     ['option httpchk GET /readyz', 'DOWN'],
     ['option httpchk HEAD /readyz', 'DOWN'],
-    ['option httpchk GET /readyz HTTP/1.1\\r\\nHost:\\ pool.example', 'DOWN'],
+    [`${SEND} meth GET uri /readyz ver HTTP/1.1 hdr Host pool.example`, 'DOWN'],
     ['option httpchk', 'UP'],
-    ['option httpchk OPTIONS * HTTP/1.1\\r\\nHost:\\ www', 'UP'],
+    [`${SEND} meth OPTIONS uri * ver HTTP/1.1 hdr Host www`, 'UP'],
 ];
 
 // As a miner's owner gets it, to install it in the miner.
@@ -170,7 +171,7 @@ async function judgeBalancer(scene, proxiedPort) {
     await balancer.start(proxiedPort, scene.port);
     await balancer.judge('ready', CHECKS.map(() => 'UP'));
     for (const [i, port] of balancer.ports.entries())
-        check(`work through "${CHECKS[i][0]}"`,
+        check(`work through listener ${i}`,
               await timeToFirstJob(port, scene.address('p2wpkh'), WAIT_S) >= 0);
     checkEqual('drained', (await shoal('drain', '--data', scene.node.data)).code, 0);
     await balancer.judge('drained', CHECKS.map(([, verdict]) => verdict));
