@@ -64,3 +64,6 @@ target_sources(upgrade_hand_over_test PRIVATE ${support}/deaf_stratum.c)
 target_compile_definitions(upgrade_hand_over_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_compile_definitions(miners_miner_book_store_test
   PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+if(CMAKE_CROSSCOMPILING_EMULATOR)
+  target_compile_definitions(net_successor_test PRIVATE SHOAL_EMULATED)
+endif()

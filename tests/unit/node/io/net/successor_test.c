@@ -134,6 +134,9 @@ static int run_successor(const struct net_predecessor *predecessor)
 static void successor_gets_no_other_files_and_blocks_nothing(void **state)
 {
     (void)state;
+#ifdef SHOAL_EMULATED
+    skip(); // the kernel cannot start this program
+#endif
     char number[16];
     struct buffer errors;
     struct net_message message;
