@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include "tests/unit/node/io/http/http_texts.h"
 #include "tests/unit/node/io/net/tcp_world.h"
 
 #define GUARD_MS     30000
@@ -28,16 +29,6 @@ struct fixture {
     uint64_t opened, closed;
     unsigned kept; // answers that may be cached
 };
-
-// In large pieces, because sanitizers make each call slow.
-static void write_digits(struct buffer *out, size_t size)
-{
-    char piece[4096];
-    for (size_t i = 0; i < sizeof(piece); i++)
-        piece[i] = (char)('1' + i % 8);
-    for (size_t at = 0; at < size; at += sizeof(piece))
-        write_bytes(out, piece, size - at < sizeof(piece) ? size - at : sizeof(piece));
-}
 
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
 {
@@ -145,11 +136,6 @@ static void turn(struct fixture *fixture)
 static int dial(struct fixture *fixture)
 {
     return plain_client(http_server_port(fixture->server));
-}
-
-static void say(int client, const char *text)
-{
-    assert_int_equal(send(client, text, strlen(text), MSG_NOSIGNAL), strlen(text));
 }
 
 // Reads until the text contains `wanted` or the server closes the connection. The caller frees the
