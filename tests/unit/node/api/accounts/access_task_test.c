@@ -172,6 +172,8 @@ static void task_whose_files_are_blocked_delays_no_other_for_long(void **state)
     await(test, 2);
     pthread_mutex_unlock(&test->gate);
     sem_wait(&test->freed);
+    // Until its thread is back, access_close takes the task for blocked and frees nothing.
+    assert_true(net_lane_wait(test->fixture->access->tasks.reads, NET_LANE_FOREVER));
     assert_answer(test, 0, 1, 503);
     assert_answer(test, 1, 2, 0);
     assert_false(has_account(test, "bob"));
