@@ -79,7 +79,7 @@ void codec_doubles(struct codec *codec, const char *name, double *values, size_t
 
 // The first *size bytes of an array, packed after a CompactSize. Reading zeroes the other bytes.
 void codec_data(struct codec *codec, const char *name, void *bytes, size_t *size, size_t size_max);
-// Text in an array; what is read always ends with a zero. Packed after its size, a CompactSize or
+// Text in an array; a read text always ends with a zero. Packed after its size, a CompactSize or
 // (codec_text16) a u16; a text that does not fit is damage. A named text is cut instead.
 void codec_text(struct codec *codec, const char *name, char *text, size_t capacity);
 void codec_text16(struct codec *codec, const char *name, char *text, size_t capacity);

@@ -110,7 +110,7 @@ bool ip_is_public(const struct ip *ip)
 {
     unsigned first = ip->bytes[0], second = ip->bytes[1];
     if (ip->family != IP_V4)
-        return ip->family == IP_V6 && (first & 0xe0) == 0x20; // 2000::/3, what is given out
+        return ip->family == IP_V6 && (first & 0xe0) == 0x20; // 2000::/3, global unicast
     bool is_shared = first == 100 && second >= 64 && second < 128;
     return first != 0 && first < 224 && !is_shared && !ip_is_home(ip);
 }

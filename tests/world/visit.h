@@ -1,5 +1,5 @@
 // An HTTP request with header fields, and its answer or stream: what a browser can do beyond
-// http_client.h. Both reach whoever has called http_server_open in the world, node or actor. The
+// http_client.h. Both reach any node or actor of the world that has called http_server_open. The
 // request is passed as a struct; HTTP on the wire and TLS have unit tests of their own.
 #ifndef SHOAL_TESTS_WORLD_VISIT_H
 #define SHOAL_TESTS_WORLD_VISIT_H

@@ -40,8 +40,8 @@ struct codec upgrade_stratum_record(struct codec *state);
 // Reading allocates the items, without descriptors; the caller frees them.
 void upgrade_connection_records(struct codec *state, struct upgrade_connections *connections);
 
-// The owner of a work of the Stratum engine. Reading leaves NULL what is damaged, and the mint if
-// the share-chain lacks its anchor.
+// The workbase behind a work of the Stratum engine. After reading, a damaged member is NULL. So is
+// the mint if the share-chain lacks its anchor.
 void upgrade_work_fields(struct codec *codec, struct sharechain *chain, struct node_workbase *work);
 
 #endif

@@ -1,4 +1,4 @@
-// Notifications: who gets which message, when, and what happens if a receiver fails.
+// Notifications: which receiver gets which message, when, and what happens if it fails.
 #include <string.h>
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"

@@ -444,7 +444,7 @@ static void commits_are_counted_when_the_store_rings(void **state)
 static void turn_is_measured_from_the_end_of_the_last(void **state)
 {
     struct test *test = *state;
-    stopwatch_turn_ended(test->watch, 0); // nobody knows when the first began
+    stopwatch_turn_ended(test->watch, 0); // the start of the first is unknown
     assert_value(test, "shoal_loop_turn_seconds_count", 0);
     pass(30 * MS);
     stopwatch_turn_ended(test->watch, 0);
