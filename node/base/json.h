@@ -76,6 +76,8 @@ void json_write_text(struct json_writer *writer, const char *name,
 void json_write_text_sized(struct json_writer *writer, const char *name, const char *text,
                            size_t size);
 void json_write_u64(struct json_writer *writer, const char *name, uint64_t value);
+// As text, for amounts: JSON readers round numbers above 2^53.
+void json_write_u64_text(struct json_writer *writer, const char *name, uint64_t value);
 void json_write_i64(struct json_writer *writer, const char *name, int64_t value);
 // Writes the shortest text that reads back as the same number.
 void json_write_double(struct json_writer *writer, const char *name, double value);

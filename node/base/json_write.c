@@ -177,20 +177,42 @@ static void write_literal(struct json_writer *writer, const char *name, const ch
     write_text(writer->out, text);
 }
 
-// Documents consist mostly of numbers, and snprintf takes ten times as long.
+// Writes the digits before `end`, and returns the first. Documents consist mostly of numbers, and
+// snprintf takes ten times as long.
+static char *put_digits(char *end, uint64_t value)
+{
+    do {
+        *--end = (char)('0' + value % 10);
+        value /= 10;
+    } while (value > 0);
+    return end;
+}
+
 static void write_number(struct json_writer *writer, const char *name, bool is_negative,
                          uint64_t value)
 {
-    char digits[21];
-    size_t at = sizeof digits;
-    do {
-        digits[--at] = (char)('0' + value % 10);
-        value /= 10;
-    } while (value > 0);
+    char text[21];
+    char *end = text + sizeof text, *first = put_digits(end, value);
     if (is_negative)
-        digits[--at] = '-';
+        *--first = '-';
     begin_value(writer, name);
-    write_bytes(writer->out, digits + at, sizeof digits - at);
+    write_bytes(writer->out, first, (size_t)(end - first));
+}
+
+void json_write_u64_text(struct json_writer *writer, const char *name, uint64_t value)
+{
+    char text[20];
+    char *end = text + sizeof text, *first = put_digits(end, value);
+    json_write_text_sized(writer, name, first, (size_t)(end - first));
+}
+
+// Writes a whole number from 0 to below `limit`, where %g uses no exponent. False for all others.
+static bool write_whole(struct json_writer *writer, const char *name, double value, double limit)
+{
+    if (signbit(value) || !(value < limit) || (double)(uint64_t)value < value)
+        return false;
+    write_number(writer, name, false, (uint64_t)value);
+    return true;
 }
 
 void json_write_u64(struct json_writer *writer, const char *name, uint64_t value)
@@ -209,6 +231,8 @@ void json_write_double(struct json_writer *writer, const char *name, double valu
         json_write_null(writer, name);
         return;
     }
+    if (write_whole(writer, name, value, 1e15))
+        return;
     // Try increasing numbers of digits; 17 always read back as the same number.
     char number[32];
     for (int digits = 15; digits <= 17; digits++) {
@@ -227,6 +251,8 @@ void json_write_estimate(struct json_writer *writer, const char *name, double va
         json_write_null(writer, name);
         return;
     }
+    if (write_whole(writer, name, value, 1e9))
+        return;
     snprintf(number, sizeof number, "%.9g", value);
     write_literal(writer, name, number);
 }

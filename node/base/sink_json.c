@@ -1,16 +1,6 @@
 // The sink that writes JSON, and the way back from JSON to cells.
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include "node/base/sink.h"
-
-// As text, because JSON readers round numbers of this size.
-static void write_sats(struct json_writer *writer, const char *name, uint64_t sats)
-{
-    char text[24];
-    snprintf(text, sizeof(text), "%" PRIu64, sats);
-    json_write_text(writer, name, text);
-}
 
 static void write_cell(void *writer, const char *name, const struct column *column,
                        const struct cell *cell)
@@ -26,7 +16,8 @@ static void write_cell(void *writer, const char *name, const struct column *colu
         json_write_i64(writer, name, cell->i64);
         break;
     case CELL_UNSIGNED:
-        (column->type == COLUMN_SATS ? write_sats : json_write_u64)(writer, name, cell->u64);
+        (column->type == COLUMN_SATS ? json_write_u64_text : json_write_u64)(writer, name,
+                                                                             cell->u64);
         break;
     case CELL_DOUBLE:
         (column->type == COLUMN_ESTIMATE ? json_write_estimate : json_write_double)(writer, name,

@@ -142,6 +142,10 @@ static void doubles_are_short_and_give_the_same_number_again(void **state)
         const char *json;
     } cases[] = {
         {0, "0"},
+        {-0.0, "-0"},
+        {65536, "65536"},
+        {1e15 - 1, "999999999999999"},
+        {1e15, "1e+15"},
         {0.1, "0.1"},
         {-2.5, "-2.5"},
         {1e300, "1e+300"},
@@ -175,6 +179,19 @@ static void doubles_are_short_and_give_the_same_number_again(void **state)
         json_free(json);
         buffer_clear(&buffer);
     }
+}
+
+static void estimates_have_nine_digits_and_amounts_all(void **state)
+{
+    (void)state;
+    struct buffer buffer;
+    struct json_writer writer;
+    begin(&writer, &buffer);
+    json_write_estimate(&writer, NULL, 999999999);
+    json_write_estimate(&writer, NULL, 1234567891);
+    json_write_estimate(&writer, NULL, 7.5);
+    json_write_u64_text(&writer, NULL, UINT64_MAX);
+    assert_written(&buffer, "999999999,1.23456789e+09,7.5,\"18446744073709551615\"");
 }
 
 static void long_hex_is_written_whole(void **state)
@@ -236,6 +253,7 @@ int main(void)
         cmocka_unit_test(each_byte_is_written_alike_at_each_position),
         cmocka_unit_test(sized_text_may_hold_zeros_and_ends_at_its_size),
         cmocka_unit_test(doubles_are_short_and_give_the_same_number_again),
+        cmocka_unit_test(estimates_have_nine_digits_and_amounts_all),
         cmocka_unit_test(long_hex_is_written_whole),
         cmocka_unit_test(any_bytes_become_a_string_that_parses),
         cmocka_unit_test(full_buffer_is_a_failure_not_half_a_document),
