@@ -96,6 +96,7 @@ struct channel {
     struct payee payee;
     struct team team;     // of the first user name
     uint8_t solo_percent; // part of the time in which it works for itself; of the first user name
+    char ignored_options[MINER_OPTIONS_IGNORED_SIZE];
 
     struct job *jobs[LIMIT_SESSION_JOBS]; // newest first
     size_t jobs_count;

@@ -166,6 +166,8 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     payee_fields(codec, &channel->payee);
     codec_text(codec, "team.name", channel->team.name, sizeof(channel->team.name));
     codec_u8(codec, "solo_percent", &channel->solo_percent);
+    codec_text(codec, "ignored_options", channel->ignored_options,
+               sizeof(channel->ignored_options));
     codec_double(codec, "wishes.fixed", &channel->wishes.fixed);
     codec_double(codec, "wishes.start", &channel->wishes.start);
     codec_double(codec, "wishes.min", &channel->wishes.min);

@@ -25,6 +25,7 @@
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"
 #include "node/coin/script.h"
+#include "stratum/miner_options.h"
 #include "stratum/v2_noise.h"
 
 struct stratum;
@@ -403,6 +404,8 @@ struct stratum_session_view {
     const struct script *payout; // NULL before authorization
     // On the auxiliary chain; NULL before authorization and for a miner that gave it up.
     const struct script *aux_payout;
+    struct miner_options options; // all that it asked for, to pass them on to another pool
+    const char *ignored_options;  // those without effect, as in "c=..., d=abc"; "" if none
     size_t users_count;
     bool is_subscribed;
     bool is_authorized;
