@@ -38,8 +38,9 @@ void books_open(struct books *books)
     };
     books->miner_book = miner_book_new(&options, net_loop_now(books->loop));
     books->work_days = work_days_new(books->env, books->store);
+    books->ledger = ledger_new(books->store);
     books->payout_book = payout_book_new(books->sharechain, books->store);
-    books->aux_book = aux_book_new(books->env, books->sharechain, &books->aux_paid);
+    books->aux_book = aux_book_new(books->env, books->sharechain, books->store, &books->aux_paid);
     books->timer = net_timer_new(books->loop, on_timer, books);
 }
 
@@ -48,6 +49,7 @@ void books_close(struct books *books)
     if (books->miner_book != NULL)
         miner_book_free(books->miner_book, net_loop_now(books->loop));
     work_days_free(books->work_days);
+    ledger_free(books->ledger);
     payout_book_free(books->payout_book);
     aux_book_free(books->aux_book);
     aux_paid_clear(&books->aux_paid);

@@ -7,6 +7,7 @@
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_days.h"
 #include "node/books/payments/aux_book.h"
+#include "node/books/payments/ledger.h"
 #include "node/books/payments/payout_book.h"
 #include "node/books/standings/standings.h"
 #include "node/io/net/loop.h"
@@ -22,6 +23,7 @@ struct books {
     struct standings *standings;
     struct miner_book *miner_book;
     struct work_days *work_days;
+    struct ledger *ledger;
     struct payout_book *payout_book;
     struct aux_book *aux_book;
     struct aux_paid aux_paid;

@@ -30,6 +30,7 @@ struct report_sources {
     struct swarm *swarm;
     const struct miner_book *miner_book;
     struct work_days *work_days;
+    const struct ledger *ledger;
     struct payout_book *payout_book;
     struct aux_book *aux_book;
     const struct aux_paid *aux_paid;

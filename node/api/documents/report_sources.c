@@ -15,6 +15,7 @@ struct report_sources report_sources_of(struct mining *mining, const struct node
         .standings = books->standings,
         .miner_book = books->miner_book,
         .work_days = books->work_days,
+        .ledger = books->ledger,
         .payout_book = books->payout_book,
         .aux_book = books->aux_book,
         .aux_paid = &books->aux_paid,

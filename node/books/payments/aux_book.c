@@ -3,6 +3,7 @@
 #include "node/base/map.h"
 #include "node/base/memory.h"
 #include "node/base/ring.h"
+#include "node/books/payments/payments.h"
 #include "node/coin/pow/sha256.h"
 
 // Blocks until credits count for payouts (docs/protocol.md, section 8).
@@ -36,6 +37,7 @@ struct aux_link {
 
 struct aux_book {
     struct sharechain *chain;
+    struct store *store;
     struct aux_paid *paid;
     struct map *pairs;
     struct aux_link *oldest, *newest;  // one after another on the best chain
@@ -67,6 +69,7 @@ static struct aux_pair *pair_get(struct aux_book *book, const struct credited_sh
     pair->payout = share->payout_script;
     pair->aux = share->aux_script;
     map_set(book->pairs, &key, pair);
+    payments_add_pair(book->store, &(struct payee){pair->payout, pair->aux});
     return pair;
 }
 
@@ -154,11 +157,12 @@ static void link_remove(struct aux_book *book, struct aux_link *link)
     link_free(book, link);
 }
 
-struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain,
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store,
                               struct aux_paid *paid)
 {
     struct aux_book *book = memory_new(1, sizeof(*book));
     book->chain = chain;
+    book->store = store;
     book->paid = paid;
     book->pairs = map_new(env);
     return book;

@@ -19,7 +19,7 @@ struct aux_pair {
 };
 
 // env, chain and paid are borrowed; paid receives the blocks that shares prove.
-struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain,
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store,
                               struct aux_paid *paid);
 void aux_book_free(struct aux_book *book); // NULL is allowed
 // Reads a limited number of links per call. Call it at every turn of the event loop; it is cheap if

@@ -6,17 +6,23 @@
 
 #define VERSION         1
 #define KEY_NAME        "payment"
+#define PAIR_NAME       "pair"
 #define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
 #define PREFIX_SIZE_MAX (KEY_NAME_SIZE + 2 + SCRIPT_SIZE_MAX)
 #define KEY_SIZE_MAX    (PREFIX_SIZE_MAX + 4 + 2 + 32)
 #define VALUE_SIZE      (1 + 4 + 8)
 
+static void write_script(struct buffer *key, const struct script *script)
+{
+    write_u8(key, script->size);
+    write_bytes(key, script->bytes, script->size);
+}
+
 static void write_prefix(struct buffer *key, enum coin coin, const struct script *script)
 {
     write_bytes(key, KEY_NAME, KEY_NAME_SIZE);
     write_u8(key, (uint8_t)coin);
-    write_u8(key, script->size);
-    write_bytes(key, script->bytes, script->size);
+    write_script(key, script);
 }
 
 struct payment_key {
@@ -112,4 +118,97 @@ bool payments_read(struct store *store, enum coin coin, const struct script *scr
         return true;
     return store_each(store, STORE_META, prefix.data, prefix.size, read_payment, &reading) ||
            reading.is_whole;
+}
+
+// Keys that continue with a script, which its size precedes.
+struct scripts_read {
+    const struct buffer *prefix;
+    struct script script; // size 0: there is no further key
+    bool is_answered;
+};
+
+static bool read_script(void *context, const void *key, size_t key_size, const void *value,
+                        size_t value_size)
+{
+    struct scripts_read *reading = context;
+    const struct buffer *prefix = reading->prefix;
+    (void)value;
+    (void)value_size;
+    reading->is_answered = true;
+    if (key_size <= prefix->size || memcmp(key, prefix->data, prefix->size) != 0)
+        return false;
+    struct reader rest = reader_init((const uint8_t *)key + prefix->size, key_size - prefix->size);
+    uint8_t size = read_u8(&rest);
+    if (size <= SCRIPT_SIZE_MAX && size <= rest.left) {
+        reading->script.size = size;
+        read_bytes(&rest, reading->script.bytes, size);
+    }
+    return false;
+}
+
+// Seeks from script to script, so the cost does not grow with the payments.
+static bool read_scripts(struct store *store, const struct buffer *prefix,
+                         const struct script *after, struct payments_scripts *page)
+{
+    struct script last = after == NULL ? (struct script){.size = 0} : *after;
+    page->count = 0;
+    page->has_more = false;
+    while (!page->has_more) {
+        uint8_t bytes[STORE_KEY_SIZE_MAX];
+        struct buffer from;
+        buffer_init_fixed(&from, bytes, sizeof(bytes));
+        write_bytes(&from, prefix->data, prefix->size);
+        write_script(&from, &last);
+        write_u32_be(&from, UINT32_MAX); // above every height
+        struct scripts_read reading = {.prefix = prefix};
+        if (!store_each(store, STORE_META, from.data, from.size, read_script, &reading) &&
+            !reading.is_answered)
+            return false;
+        if (reading.script.size == 0 || script_equal(&reading.script, &last))
+            return true;
+        last = reading.script;
+        page->has_more = page->count == PAYMENTS_SCRIPTS_MAX;
+        if (!page->has_more && script_kind(last.bytes, last.size) != SCRIPT_OTHER)
+            page->items[page->count++] = last;
+    }
+    return true;
+}
+
+bool payments_read_payees(struct store *store, enum coin coin, const struct script *after,
+                          struct payments_scripts *page)
+{
+    uint8_t bytes[PREFIX_SIZE_MAX];
+    struct buffer prefix;
+    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    write_bytes(&prefix, KEY_NAME, KEY_NAME_SIZE);
+    write_u8(&prefix, (uint8_t)coin);
+    return read_scripts(store, &prefix, after, page);
+}
+
+static void write_pair_prefix(struct buffer *key, const struct script *payout)
+{
+    write_bytes(key, PAIR_NAME, sizeof(PAIR_NAME) - 1);
+    write_script(key, payout);
+}
+
+void payments_add_pair(struct store *store, const struct payee *payee)
+{
+    static const uint8_t version = VERSION;
+    uint8_t bytes[STORE_KEY_SIZE_MAX];
+    struct buffer key;
+    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    write_pair_prefix(&key, &payee->payout);
+    write_script(&key, &payee->aux);
+    if (store != NULL && payee->aux.size > 0)
+        store_put(store, STORE_META, key.data, key.size, &version, sizeof(version));
+}
+
+bool payments_read_aux_scripts(struct store *store, const struct script *payout,
+                               const struct script *after, struct payments_scripts *page)
+{
+    uint8_t bytes[PREFIX_SIZE_MAX];
+    struct buffer prefix;
+    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    write_pair_prefix(&prefix, payout);
+    return read_scripts(store, &prefix, after, page);
 }

@@ -41,4 +41,25 @@ struct payment_list {
 bool payments_read(struct store *store, enum coin coin, const struct script *script,
                    struct payment_list *list);
 
+#define PAYMENTS_SCRIPTS_MAX 100
+
+// A page of scripts, ordered by size and then by bytes.
+struct payments_scripts {
+    struct script items[PAYMENTS_SCRIPTS_MAX];
+    size_t count;
+    bool has_more;
+};
+
+// Reads the scripts that have payments in this coin, at one read of the store each. after: the last
+// one of the previous page; NULL: from the first on. Fails like payments_read.
+bool payments_read_payees(struct store *store, enum coin coin, const struct script *after,
+                          struct payments_scripts *page);
+
+// Saves that a miner has named these two addresses together:
+//   "pair" || size of payout || payout || size of aux || aux -> version
+void payments_add_pair(struct store *store, const struct payee *payee);
+// Reads the auxiliary scripts that were ever named with a payout script, as above.
+bool payments_read_aux_scripts(struct store *store, const struct script *payout,
+                               const struct script *after, struct payments_scripts *page);
+
 #endif

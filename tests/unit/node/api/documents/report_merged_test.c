@@ -223,7 +223,7 @@ static void followed_book_equals_a_new_one(void **state)
     }
     follow(node->books.aux_book);
     struct aux_paid paid = {0};
-    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, &paid);
+    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, NULL, &paid);
     follow(anew);
     shares = count_shares(anew, &work_anew);
     assert_true(shares > 0);

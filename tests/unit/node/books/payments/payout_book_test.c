@@ -120,8 +120,8 @@ static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
     grow(&large, 1000, 9, &clock_s);
     port_node_give_headers(&small, &large);
     grow(&small, 5, 0, &clock_s);
-    struct aux_book *theirs = aux_book_new(&large.env, large.chain, &paid);
-    struct aux_book *ours = aux_book_new(&small.env, small.chain, &paid);
+    struct aux_book *theirs = aux_book_new(&large.env, large.chain, NULL, &paid);
+    struct aux_book *ours = aux_book_new(&small.env, small.chain, NULL, &paid);
     uint64_t expected = follow_aux(theirs, &steps);
     assert_int_equal(follow_aux(ours, &steps), 5);
 

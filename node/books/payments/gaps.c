@@ -1,0 +1,120 @@
+#include "node/books/payments/gaps.h"
+#include <string.h>
+#include "node/base/codec.h"
+
+#define VERSION         1
+#define RECORD_SIZE_MAX (2 + GAPS_MAX * (1 + 3 * 8))
+#define KEY_SIZE        5
+
+static const struct {
+    const char *word, *text;
+} causes[GAP_CAUSES_COUNT] = {
+    [GAP_JOINED_LATER] = {"joined_later", "the node's records begin later than the pool"},
+    [GAP_NO_BLOCKS] = {"no_blocks", "the coin daemon does not supply the blocks of that time"},
+    [GAP_NO_SHARES] = {"no_shares", "the node was not running, and lacks the shares of that time"},
+    [GAP_NO_DAEMON] = {"no_daemon", "the node has not read these blocks from a coin daemon yet"},
+};
+
+const char *gap_cause_word(enum gap_cause cause)
+{
+    return causes[cause].word;
+}
+
+const char *gap_cause_text(enum gap_cause cause)
+{
+    return causes[cause].text;
+}
+
+static void remove_at(struct gaps *gaps, size_t i)
+{
+    gaps->count--;
+    memmove(&gaps->items[i], &gaps->items[i + 1], (gaps->count - i) * sizeof(gaps->items[0]));
+}
+
+static void join_with_next(struct gaps *gaps, size_t i)
+{
+    struct gap *gap = &gaps->items[i];
+    if (gap[1].until_s > gap->until_s)
+        gap->until_s = gap[1].until_s;
+    if (gap[1].height != gap->height)
+        gap->height = 0;
+    remove_at(gaps, i + 1);
+}
+
+// The time between a gap and the next one.
+static int64_t distance_s(const struct gap *gap)
+{
+    return gap[1].since_s - gap->until_s;
+}
+
+void gaps_add(struct gaps *gaps, const struct gap *gap)
+{
+    struct gap *items = gaps->items;
+    size_t at = gaps->count++;
+    for (; at > 0 && items[at - 1].since_s > gap->since_s; at--)
+        items[at] = items[at - 1];
+    items[at] = *gap;
+    for (size_t i = gaps->count - 1; i > 0; i--) {
+        if (items[i - 1].cause == items[i].cause && items[i - 1].height == items[i].height &&
+            distance_s(&items[i - 1]) <= 0)
+            join_with_next(gaps, i - 1);
+    }
+    if (gaps->count <= GAPS_MAX)
+        return;
+    size_t closest = 0;
+    for (size_t i = 1; i + 1 < gaps->count; i++) {
+        if (distance_s(&items[i]) < distance_s(&items[closest]))
+            closest = i;
+    }
+    join_with_next(gaps, closest);
+}
+
+bool gaps_remove(struct gaps *gaps, int64_t height)
+{
+    for (size_t i = 0; i < gaps->count && height > 0; i++) {
+        if (gaps->items[i].height == height) {
+            remove_at(gaps, i);
+            return true;
+        }
+    }
+    return false;
+}
+
+static void gaps_fields(struct codec *codec, struct gaps *gaps)
+{
+    codec_version(codec, VERSION);
+    codec_count(codec, "count", &gaps->count, GAPS_MAX);
+    for (size_t i = 0; i < gaps->count; i++) {
+        struct gap *gap = &gaps->items[i];
+        gap->cause = codec_enum(codec, "cause", gap->cause, GAP_CAUSES_COUNT);
+        codec_i64(codec, "since", &gap->since_s);
+        codec_i64(codec, "until", &gap->until_s);
+        codec_i64(codec, "height", &gap->height);
+    }
+}
+
+void gaps_load(struct gaps *gaps, struct store *store, enum coin coin)
+{
+    const uint8_t key[KEY_SIZE] = {'g', 'a', 'p', 's', (uint8_t)coin};
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    *gaps = (struct gaps){.count = 0};
+    if (!store_get(store, STORE_META, key, sizeof(key), &value))
+        return;
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    gaps_fields(&codec, gaps);
+    if (!codec_is_done(&codec))
+        gaps->count = 0;
+}
+
+void gaps_save(struct gaps *gaps, struct store *store, enum coin coin)
+{
+    const uint8_t key[KEY_SIZE] = {'g', 'a', 'p', 's', (uint8_t)coin};
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    gaps_fields(&codec, gaps);
+    store_put(store, STORE_META, key, sizeof(key), value.data, value.size);
+}

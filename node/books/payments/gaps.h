@@ -1,0 +1,46 @@
+// Times in which the records of payments may be incomplete, because the node could not find out
+// what the pool's blocks paid. The ledger adds them, and documents state them. Each coin has one
+// record in STORE_META: "gaps" || coin.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
+
+#include "node/base/coin.h"
+#include "sharechain/store.h"
+
+#define GAPS_MAX 32 // of a coin; beyond that, the two closest become one
+
+// The numbers are stored.
+enum gap_cause {
+    GAP_JOINED_LATER, // the pool is older than the node's records
+    GAP_NO_BLOCKS,    // the daemon does not supply the blocks of that time
+    GAP_NO_SHARES,    // the node was away, and cannot tell whether a block is the pool's
+    GAP_NO_DAEMON,    // no daemon of the coin is set, or its chain has not been read yet
+    GAP_CAUSES_COUNT
+};
+
+struct gap {
+    enum gap_cause cause;
+    int64_t since_s, until_s; // Unix times, both included
+    int64_t height;           // of the only block in question; 0: there may be several
+};
+
+struct gaps {
+    struct gap items[GAPS_MAX + 1]; // the oldest first
+    size_t count;
+};
+
+// A word for the API, such as "joined_later", and a clause for people, such as "the node joined
+// the pool later".
+#define GAP_CAUSE_WORDS "joined_later no_blocks no_shares no_daemon"
+const char *gap_cause_word(enum gap_cause cause);
+const char *gap_cause_text(enum gap_cause cause);
+
+// Extends a gap of the same cause that it overlaps or touches.
+void gaps_add(struct gaps *gaps, const struct gap *gap);
+// Removes the gap of the one block at this height. False if there is none.
+bool gaps_remove(struct gaps *gaps, int64_t height);
+
+void gaps_load(struct gaps *gaps, struct store *store, enum coin coin);
+void gaps_save(struct gaps *gaps, struct store *store, enum coin coin);
+
+#endif
