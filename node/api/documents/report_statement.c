@@ -8,10 +8,9 @@
 #include "node/api/documents/report_parts.h"
 #include "node/books/payments/statement.h"
 #include "node/base/text/calendar.h"
-#include "node/base/text/prices.h"
+#include "node/base/text/units.h"
 
 #define DECIMALS_MAX 8
-#define UNITS_MAX    (INT64_C(1) << 53)
 #define MILLION      1000000
 
 struct statement {
@@ -30,24 +29,22 @@ struct statement {
 static bool read_units(struct report_call *call, const char *name, int decimals, int64_t *units)
 {
     const char *text = report_value(call, name)->text;
-    struct prices number;
-    char error[PRICES_ERROR_SIZE];
-    *units = 0;
-    bool is_read = prices_read(&number, text, error) && strchr(text, '-') == NULL;
-    const char *at = is_read ? number.items[0].text : "";
-    const char *point = strchr(at, '.');
-    int missing = decimals - (point == NULL ? 0 : (int)strlen(point + 1));
-    for (; *at != '\0' && *units < UNITS_MAX; at++)
-        *units = *at == '.' ? *units : *units * 10 + (*at - '0');
-    for (; missing > 0 && *units < UNITS_MAX; missing--)
-        *units *= 10;
-    prices_clear(&number);
-    if (is_read && missing >= 0 && *units < UNITS_MAX)
+    switch (units_parse_amount(text, decimals, units)) {
+    case UNITS_AMOUNT_OK:
         return true;
-    report_fail(call, 400, name,
-                "\"%s\" is \"%.40s\", but must be a number such as 1234.50, with at most %d "
-                "decimals and 15 digits",
-                name, text, decimals);
+    case UNITS_AMOUNT_AMBIGUOUS:
+        report_fail(call, 400, name,
+                    "\"%s\" is \"%.40s\", whose comma may separate decimals or thousands: write "
+                    "it with a decimal point, or without the comma",
+                    name, text);
+        break;
+    case UNITS_AMOUNT_INVALID:
+        report_fail(call, 400, name,
+                    "\"%s\" is \"%.40s\", but must be a number such as 1234.50, with at most %d "
+                    "decimals and 15 digits",
+                    name, text, decimals);
+        break;
+    }
     return false;
 }
 
@@ -151,11 +148,8 @@ static bool read_work(const struct report_sources *sources, struct statement *st
         double shares = 0;
         for (size_t i = 0; i < list.count; i++)
             shares += list.items[i].shares;
-        double counted = 1;
-        if (statement->method == STATEMENT_PPLNS && shares > left)
-            counted = left / shares;
-        left -= counted * shares;
-        add_day(statement, &list, counted);
+        add_day(statement, &list,
+                statement->method == STATEMENT_PPLNS ? statement_take(&left, shares) : 1);
     }
     work_list_clear(&list);
     return is_read;

@@ -4,6 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/base/plain_text.h"
+
+#define AMOUNT_UNITS_MAX (INT64_C(1) << 53)
 
 static const char prefixes[] = "kMGTPEZY";
 
@@ -86,6 +89,35 @@ void units_ago(int64_t now_s, int64_t then_s, char out[UNITS_TEXT_SIZE])
 void units_coins(uint64_t sats, char out[UNITS_TEXT_SIZE])
 {
     snprintf(out, UNITS_TEXT_SIZE, "%" PRIu64 ".%08" PRIu64, sats / 100000000, sats % 100000000);
+}
+
+void units_coins_estimate(double sats, char out[UNITS_TEXT_SIZE])
+{
+    if (!(sats >= 0) || !isfinite(sats))
+        snprintf(out, UNITS_TEXT_SIZE, "-");
+    else if (sats < 0x1p64)
+        units_coins((uint64_t)sats, out);
+    else
+        snprintf(out, UNITS_TEXT_SIZE, "%.15g", sats / 1e8);
+}
+
+enum units_amount units_parse_amount(const char *text, int decimals, int64_t *units)
+{
+    const struct text_span number = plain_text_trim_item(text_span_of(text));
+    size_t whole = strspn(number.at, "0123456789");
+    bool has_sign = whole < number.size && strchr(".,", number.at[whole]) != NULL;
+    size_t given = has_sign ? strspn(number.at + whole + 1, "0123456789") : 0;
+    if (whole + given == 0 || whole + (has_sign ? 1 : 0) + given != number.size)
+        return UNITS_AMOUNT_INVALID;
+    if (given == 3 && number.at[whole] == ',' && whole >= 1 && whole <= 3 && number.at[0] != '0')
+        return UNITS_AMOUNT_AMBIGUOUS;
+    *units = 0;
+    for (size_t i = 0; i < whole + (size_t)decimals && *units < AMOUNT_UNITS_MAX; i++) {
+        int digit = i < whole ? number.at[i] : i < whole + given ? number.at[i + 1] : '0';
+        *units = *units * 10 + (digit - '0');
+    }
+    return given <= (size_t)decimals && *units < AMOUNT_UNITS_MAX ? UNITS_AMOUNT_OK
+                                                                  : UNITS_AMOUNT_INVALID;
 }
 
 bool units_parse_hashrate(const char *text, double *hashes_per_second)

@@ -20,6 +20,16 @@ void units_progress(int64_t done_percent, int64_t remaining_s, char out[UNITS_PR
 void units_ago(int64_t now_s, int64_t then_s, char out[UNITS_TEXT_SIZE]);
 // Satoshi as coins with all eight digits: "0.00050000".
 void units_coins(uint64_t sats, char out[UNITS_TEXT_SIZE]);
+// The same for an average, which on test chains can exceed 64 bits; "-" if it is unknown.
+void units_coins_estimate(double sats, char out[UNITS_TEXT_SIZE]);
+
+enum units_amount {
+    UNITS_AMOUNT_OK,
+    UNITS_AMOUNT_INVALID,   // no number, too many decimals, or above 2^53 units
+    UNITS_AMOUNT_AMBIGUOUS, // "3,125": the comma may separate decimals or thousands
+};
+// "3.125" or "1234,50" as a number of units of 10^-decimals, without rounding.
+enum units_amount units_parse_amount(const char *text, int decimals, int64_t *units);
 // "90d", "12h", "30m", "45s" or "45" (seconds), up to ten years. False if invalid or 0.
 bool units_parse_duration(const char *text, int64_t *seconds);
 // "500", "1.5T", "200 GH/s", "2e12": hashes per second. False if invalid or 0.

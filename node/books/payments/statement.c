@@ -3,10 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/base/u256.h"
 
 // The characters that end the name of a group, as in the lists of workers.
-#define SEPARATORS "-_./:# "
-#define AMOUNT_MAX 9e18
+#define SEPARATORS  "-_./:# "
+#define AMOUNT_MAX  9e18
+#define WEIGHT_BITS 62
 
 const char *statement_explain(enum statement_method method)
 {
@@ -20,6 +22,17 @@ const char *statement_explain(enum statement_method method)
                             "and the rest of the sum stays with the site.",
     };
     return texts[method];
+}
+
+double statement_take(double *left, double shares)
+{
+    if (shares <= *left) {
+        *left -= shares;
+        return 1;
+    }
+    double part = *left / shares;
+    *left = 0;
+    return part;
 }
 
 // The beginning that all names have in common cannot tell groups apart.
@@ -63,42 +76,47 @@ size_t statement_group(struct statement_row *rows, size_t count)
 
 struct remainder {
     size_t row;
-    double part; // of a unit that rounding has cut off
+    uint64_t part; // of a unit that rounding has cut off, as a numerator
 };
 
 static int compare_remainders(const void *a, const void *b)
 {
     const struct remainder *left = a, *right = b;
-    if (left->part < right->part || left->part > right->part)
+    if (left->part != right->part)
         return left->part > right->part ? -1 : 1;
     return left->row < right->row ? -1 : left->row > right->row;
+}
+
+// The counted shares as an integer. A power of two scales them, which changes no proportion.
+static uint64_t weight_of(const struct statement_row *row, double total)
+{
+    int exponent;
+    (void)frexp(total, &exponent);
+    return (uint64_t)ldexp(row->counted, WEIGHT_BITS - exponent);
 }
 
 void statement_divide(struct statement_row *rows, size_t count, int64_t sum)
 {
     double total = 0;
+    uint64_t weights = 0;
     int64_t left = sum;
     for (size_t i = 0; i < count; i++)
         total += rows[i].counted;
-    if (count == 0 || total <= 0)
+    for (size_t i = 0; i < count; i++)
+        weights += weight_of(&rows[i], total);
+    if (weights == 0)
         return;
     struct remainder *remainders = memory_new(count, sizeof(*remainders));
     for (size_t i = 0; i < count; i++) {
-        long double exact = (long double)sum * (long double)(rows[i].counted / total);
-        rows[i].amount = (int64_t)exact;
-        remainders[i] = (struct remainder){i, (double)(exact - (long double)rows[i].amount)};
+        u128 exact = (u128)sum * weight_of(&rows[i], total);
+        rows[i].amount = (int64_t)(exact / weights);
+        remainders[i] = (struct remainder){i, (uint64_t)(exact % weights)};
         left -= rows[i].amount;
     }
-    // The units that are left go to the rows that lost most by rounding.
+    // The units that are left go to the rows that lost most by rounding. Each lost less than one.
     qsort(remainders, count, sizeof(*remainders), compare_remainders);
-    for (size_t i = 0; left != 0; i = (i + 1) % count) {
-        struct statement_row *row = &rows[remainders[i].row];
-        if (!(row->counted > 0))
-            continue;
-        int64_t unit = left > 0 ? 1 : -1;
-        row->amount += unit;
-        left -= unit;
-    }
+    for (int64_t i = 0; i < left; i++)
+        rows[remainders[i].row].amount++;
     free(remainders);
 }
 

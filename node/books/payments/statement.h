@@ -21,11 +21,14 @@ struct statement_row {
     int64_t amount; // in the smallest unit of the sum
 };
 
+// Takes the shares of a day from those that PPLNS still counts, and returns the part of them that
+// counts, from 0 to 1. After the day that has the N-th share, exactly none are left.
+double statement_take(double *left, double shares);
 // Merges rows whose names have the same beginning, up to a separator. The rows must be sorted by
 // name. Returns their new number.
 size_t statement_group(struct statement_row *rows, size_t count);
-// Divides the sum in proportion to the counted shares. The amounts add up to the sum exactly,
-// unless no share counts.
+// Divides a sum of 0 or more in proportion to the counted shares. The amounts add up to the sum
+// exactly, unless no share counts.
 void statement_divide(struct statement_row *rows, size_t count, int64_t sum);
 // Sets each amount by a price for this number of shares, rounded down. The number must be a product
 // of powers of 2 and 5. Returns the rest of the sum; below 0 if the sum is too small.

@@ -52,9 +52,8 @@ static void show_earnings(struct json_value document, struct show_out *out)
         return;
     bool has_aux = json_is_present(json_get(income, "aux_sats_per_day"));
     units_hashrate(hashrate, rate);
-    units_coins((uint64_t)(show_get_double(income, "sats_per_day") * hashrate / base), coins);
-    units_coins((uint64_t)(show_get_double(income, "aux_sats_per_day") * hashrate / base),
-                aux_coins);
+    units_coins_estimate(show_get_double(income, "sats_per_day") * hashrate / base, coins);
+    units_coins_estimate(show_get_double(income, "aux_sats_per_day") * hashrate / base, aux_coins);
     show_line(out, "earnings", "%s %s%s%s%s%s a day for %s, on average", coins, out->coin,
               has_aux ? " and " : "", has_aux ? aux_coins : "", has_aux ? " " : "",
               has_aux ? out->aux_coin : "", rate);

@@ -1,4 +1,5 @@
 // Work per worker and day, and the parts that workers get of a sum.
+#include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -242,6 +243,120 @@ static void each_method_divides_as_it_says(void **state)
     answer_clear(&answer);
 }
 
+#define PPLNS_WORKERS 3
+#define PPLNS_DAYS    6
+
+static uint32_t below(uint64_t *seed, uint32_t end)
+{
+    *seed = *seed * 6364136223846793005u + 1442695040888963407u;
+    return (uint32_t)(*seed >> 33) % end;
+}
+
+// What each worker has of the last shares, counted in integers as far as whole days go.
+static void count_last(uint32_t work[PPLNS_DAYS][PPLNS_WORKERS], uint32_t last,
+                       double parts[PPLNS_WORKERS])
+{
+    uint32_t counted = 0;
+    for (size_t day = 0; day < PPLNS_DAYS; day++) {
+        uint32_t all = work[day][0] + work[day][1] + work[day][2];
+        uint32_t taken = all < last - counted ? all : last - counted;
+        for (size_t i = 0; i < PPLNS_WORKERS && taken > 0; i++)
+            parts[i] += (double)work[day][i] * taken / all;
+        counted += taken;
+    }
+    for (size_t i = 0; i < PPLNS_WORKERS; i++)
+        parts[i] /= counted;
+}
+
+static void assert_last_shares_are_paid(struct node_fixture *fixture,
+                                        uint32_t work[PPLNS_DAYS][PPLNS_WORKERS], uint32_t last)
+{
+    const int64_t sum = 1000000007;
+    struct answer answer;
+    char more[200], name[8], amount[32];
+    double parts[PPLNS_WORKERS] = {0};
+    int64_t paid = 0;
+    count_last(work, last, parts);
+    snprintf(more, sizeof(more),
+             ",\"since\":\"2020\",\"decimals\":0,\"sum\":\"%lld\",\"method\":\"pplns\",\"last\":%u",
+             (long long)sum, last);
+    ask_statement(fixture, more, &answer);
+    struct json_value workers = json_get(answer.root, "workers");
+    for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v)) {
+        assert_true(json_to_text(json_get(v, "name"), name, sizeof(name)));
+        assert_true(json_to_text(json_get(v, "amount"), amount, sizeof(amount)));
+        double part = parts[name[0] - 'a'], found = strtod(amount, NULL);
+        if (!(fabs(found - part * (double)sum) < 1) || (!(part > 0) && found > 0))
+            fail_msg("last=%u: %s gets %s for a part of %f", last, name, amount, part);
+        paid += (int64_t)found;
+    }
+    assert_int_equal(paid, sum);
+    answer_clear(&answer);
+}
+
+// work[0] is today. Days without work are frequent, and so are workers that only have old work.
+static void pplns_pays_the_last_shares_and_no_older_ones(void **state)
+{
+    static const char *const names[PPLNS_WORKERS] = {"a", "b", "c"};
+    struct node_fixture *fixture = *state;
+    int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
+    uint32_t work[PPLNS_DAYS][PPLNS_WORKERS] = {{0}};
+    uint64_t seed = 1;
+    for (int round = 0; round < 40; round++) {
+        for (int day = PPLNS_DAYS - 1; day >= 0; day--) {
+            size_t worker = day == 0 ? 0 : below(&seed, PPLNS_WORKERS);
+            uint32_t shares = 1 + below(&seed, 100);
+            if (day % 3 == 1)
+                continue;
+            work[day][worker] += shares;
+            add(fixture->node.books.work_days, 1, names[worker], shares, time_of(today - day, 0));
+        }
+        for (int i = 0; i < 10; i++)
+            assert_last_shares_are_paid(fixture, work,
+                                        1 + below(&seed, 250 * (uint32_t)(round + 1)));
+    }
+}
+
+// 7 - 7 / 100 * 100 is below 0 in floating point.
+static void pplns_does_not_count_the_days_before_a_day_without_work(void **state)
+{
+    struct node_fixture *fixture = *state;
+    int64_t today = wall_seconds(net_loop_now(fixture->node.loop).wall) / DAY_S;
+    uint32_t work[PPLNS_DAYS][PPLNS_WORKERS] = {{100}, {0}, {0, 1000}};
+    add(fixture->node.books.work_days, 1, "b", 1000, time_of(today - 2, 0));
+    add(fixture->node.books.work_days, 1, "a", 100, time_of(today, 0));
+    assert_last_shares_are_paid(fixture, work, 7);
+}
+
+static void largest_sum_is_divided_to_the_unit(void **state)
+{
+    (void)state;
+    struct statement_row rows[3] = {{.counted = 1e-30}, {.counted = 1}, {.counted = 9}};
+    statement_divide(rows, 3, 9007199254740990);
+    assert_int_equal(rows[0].amount, 0);
+    assert_int_equal(rows[1].amount, 900719925474099);
+    assert_int_equal(rows[2].amount, 8106479329266891);
+}
+
+static void sum_is_an_amount_with_any_number_of_decimals(void **state)
+{
+    static const char *const cases[][2] = {
+        {"3.125", "3.12500000"},       {"3.1250", "3.12500000"}, {"0,125", "0.12500000"},
+        {"3,12", "3.12000000"},        {" 50 ", "50.00000000"},  {".5", "0.50000000"},
+        {"1234,567", "1234.56700000"},
+    };
+    struct node_fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct answer answer;
+        char more[100];
+        snprintf(more, sizeof(more), ",\"sum\":\"%s\",\"method\":\"fixed\",\"price\":\"1.125\"",
+                 cases[i][0]);
+        ask_statement(fixture, more, &answer);
+        assert_text_has(answer.root, "sum", cases[i][1]);
+        answer_clear(&answer);
+    }
+}
+
 // Returns the status.
 static int write_three_years(struct node_fixture *fixture, enum api_role role)
 {
@@ -279,6 +394,9 @@ static void what_a_method_lacks_is_named(void **state)
         {",\"method\":\"pplns\"", "\"last\""},
         {",\"method\":\"fixed\"", "\"price\""},
         {",\"sum\":\"1.005,00\"", "1234.50"},
+        {",\"sum\":\"3,125\"", "decimals or thousands"},
+        {",\"sum\":\"1.000\",\"decimals\":2", "at most 2 decimals"},
+        {",\"sum\":\"2026 5\"", "1234.50"},
         {",\"sum\":\"1.0055\",\"decimals\":2", "at most 2 decimals"},
         {",\"sum\":\"99999999999999\"", "at most 8 decimals"},
     };
@@ -304,6 +422,10 @@ int main(void)
         cmocka_unit_test(equal_work_differs_by_one_unit_at_most),
         cmocka_unit_test(names_that_begin_alike_are_a_group),
         NODE_TEST(each_method_divides_as_it_says),
+        NODE_TEST(pplns_pays_the_last_shares_and_no_older_ones),
+        NODE_TEST(pplns_does_not_count_the_days_before_a_day_without_work),
+        cmocka_unit_test(largest_sum_is_divided_to_the_unit),
+        NODE_TEST(sum_is_an_amount_with_any_number_of_decimals),
         NODE_TEST(visitors_cannot_keep_the_node_busy_with_statements),
         NODE_TEST(what_a_method_lacks_is_named),
     };
