@@ -16,11 +16,15 @@ static struct tm date_of(int64_t day)
     return date;
 }
 
-// Months above 12 and days above 31 lead into the next year and month.
-static int64_t day_of(int64_t year, int64_t month, int64_t day)
+int64_t calendar_day_of(int64_t year, int64_t month, int64_t day)
 {
     struct tm date = {.tm_year = (int)year - 1900, .tm_mon = (int)month - 1, .tm_mday = (int)day};
     return timegm(&date) / DAY_S;
+}
+
+int64_t calendar_year(int64_t day)
+{
+    return date_of(day).tm_year + 1900;
 }
 
 int64_t calendar_day(int64_t seconds, int32_t offset_s)
@@ -84,9 +88,11 @@ bool calendar_read_days(const char *text, int64_t *first, int64_t *end)
     bool has_day = has_month && read_next(&text, &day);
     if (*text != '\0' || month < 1 || month > 12 || day < 1)
         return false;
-    *first = day_of(year, month, day);
-    *end = has_day ? *first + 1 : has_month ? day_of(year, month + 1, 1) : day_of(year + 1, 1, 1);
-    return *first < day_of(year, month + 1, 1);
+    *first = calendar_day_of(year, month, day);
+    *end = has_day     ? *first + 1
+           : has_month ? calendar_day_of(year, month + 1, 1)
+                       : calendar_day_of(year + 1, 1, 1);
+    return *first < calendar_day_of(year, month + 1, 1);
 }
 
 void calendar_write_zone(int32_t offset_s, char out[CALENDAR_TEXT_SIZE])

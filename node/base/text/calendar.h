@@ -1,5 +1,5 @@
-// Days of the calendar, periods and time zones, for records of payments and work. A day is a number
-// of days since 1970-01-01. No clock and no system time zone: the caller passes in both.
+// Days of the calendar, periods and offsets from UTC, for records of payments and work. A day is a
+// number of days since 1970-01-01. No clock and no system time zone: the caller passes in both.
 #ifndef SHOAL_NODE_BASE_TEXT_CALENDAR_H
 #define SHOAL_NODE_BASE_TEXT_CALENDAR_H
 
@@ -12,6 +12,9 @@ enum calendar_unit { CALENDAR_DAY, CALENDAR_MONTH, CALENDAR_YEAR };
 
 // The day of a time in seconds since 1970, in a zone that is offset_s ahead of UTC.
 int64_t calendar_day(int64_t seconds, int32_t offset_s);
+// The day of a date. Months above 12 and days above 31 lead into the next year and month.
+int64_t calendar_day_of(int64_t year, int64_t month, int64_t day);
+int64_t calendar_year(int64_t day);
 // The first day of the month or year that contains this day.
 int64_t calendar_begin(int64_t day, enum calendar_unit unit);
 // "2026-12-31", "2026-12" or "2026".
