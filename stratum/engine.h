@@ -47,6 +47,8 @@ struct v2_channel {
     struct u256 max_target; // the easiest that the miner accepts
     struct u256 target;     // sent last
     uint64_t era;           // of the last job sent; 0: none of this feed
+    uint32_t time;          // of that job
+    uint32_t bits;          // the same
     struct channel *next_closed;
     // Accepted shares that the next SubmitShares.Success acknowledges.
     struct channel *next_acknowledged;
@@ -176,8 +178,8 @@ struct session {
 struct dialect {
     // False if the extranonce of an open channel cannot change. The next job uses it.
     bool (*extranonce)(struct channel *channel);
-    // A job, and before it the difficulty if that has changed.
-    void (*job)(struct channel *channel, const struct job *job, bool is_clean);
+    // A job, and before it the difficulty if that has changed. May raise the job's time.
+    void (*job)(struct channel *channel, struct job *job, bool is_clean);
     void (*accepted)(struct channel *channel, const struct request_id *id, double difficulty);
     void (*rejected)(struct channel *channel, const struct request_id *id,
                      enum stratum_verdict verdict);

@@ -155,7 +155,7 @@ static void method_submit(struct session *session, const struct line *line)
         submit_reject(&session->channel, &submit, verdict);
 }
 
-static void write_job(struct channel *channel, const struct job *job, bool is_clean)
+static void write_job(struct channel *channel, struct job *job, bool is_clean)
 {
     struct session *session = channel->session;
     struct buffer *out = session_out(session);

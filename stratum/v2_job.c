@@ -6,6 +6,8 @@
 #include "stratum/v2_session.h"
 
 #define GROUP_STANDARD 0x80000001
+// Seconds by which a job's time may be raised. A larger step back corrects a wrong clock.
+#define TIME_RAISE_MAX 600
 
 // The bytes of a job behind the rolled ones must be the same for a whole group.
 static bool has_same_parts(struct extranonce_parts a, struct extranonce_parts b)
@@ -134,6 +136,18 @@ static bool has_one_feed(const struct channel *channel)
     return true;
 }
 
+static bool is_other_member(const struct channel *other, const struct channel *channel)
+{
+    return other != channel && other->v2->group == channel->v2->group && !other->v2->is_opening;
+}
+
+static void note_sent(struct v2_channel *v2, const struct job *job)
+{
+    v2->era = job->work->era;
+    v2->time = job->time;
+    v2->bits = job->work->bits;
+}
+
 // Gives a job of this channel to the others of its group. Returns false if there are none.
 static bool share_job(struct channel *channel, const struct job *job)
 {
@@ -141,28 +155,56 @@ static bool share_job(struct channel *channel, const struct job *job)
     bool is_shared = false;
     for (size_t i = 0; i < session->channels_count; i++) {
         struct channel *other = session->channels[i];
-        if (other == channel || other->v2->group != channel->v2->group || other->v2->is_opening)
+        if (!is_other_member(other, channel))
             continue;
         const struct job *copy = assign_copy(other, job);
         write_target(other, copy);
         other->difficulty_sent = copy->difficulty;
-        other->v2->era = job->work->era;
+        note_sent(other->v2, job);
         is_shared = true;
     }
     return is_shared;
 }
 
+// True if the job can follow the channel's last one without a SetNewPrevHash. That message sets the
+// bits and the earliest time: clients discard shares with an earlier one.
+static bool can_follow(const struct v2_channel *v2, const struct job *job)
+{
+    return !v2->is_opening && v2->era == job->work->era && v2->bits == job->work->bits &&
+           v2->time <= job->commitment.time_max && v2->time <= (uint64_t)job->time + TIME_RAISE_MAX;
+}
+
+// Raises the job's time to that of the last job of each receiver, because a new work can be older:
+// it has the time of its template. Returns false if a receiver needs a SetNewPrevHash instead.
+static bool continue_block(const struct channel *channel, bool is_for_all, struct job *job)
+{
+    const struct session *session = channel->session;
+    uint32_t time = channel->v2->time;
+    if (!can_follow(channel->v2, job))
+        return false;
+    for (size_t i = 0; i < session->channels_count && is_for_all; i++) {
+        const struct channel *other = session->channels[i];
+        if (!is_other_member(other, channel))
+            continue;
+        if (!can_follow(other->v2, job))
+            return false;
+        time = other->v2->time > time ? other->v2->time : time;
+    }
+    job->time = time > job->time ? time : job->time;
+    return true;
+}
+
 // The first job for a block is a "future job", which SetNewPrevHash then starts. Some clients crash
 // on another order.
-static void write_job(struct channel *channel, const struct job *job, bool is_clean)
+static void write_job(struct channel *channel, struct job *job, bool is_clean)
 {
     (void)is_clean;
     const struct workbase *work = job->work;
     struct v2_channel *v2 = channel->v2;
-    bool is_future = v2->is_opening || v2->era != work->era;
     // Another difficulty within a block concerns one channel only.
     bool is_for_all = !channel->is_standard && !v2->is_opening &&
-                      (is_future || has_target(channel, job)) && has_one_feed(channel);
+                      (!can_follow(v2, job) || has_target(channel, job)) && has_one_feed(channel);
+    bool is_future = !continue_block(channel, is_for_all, job);
     uint32_t receiver = is_for_all && share_job(channel, job) ? v2->group : v2->number;
     if (v2->is_opening)
         write_opened(channel, job);
@@ -181,7 +223,7 @@ static void write_job(struct channel *channel, const struct job *job, bool is_cl
     if (is_future)
         v2_session_write(channel->session, &start);
     v2->is_opening = false;
-    v2->era = work->era;
+    note_sent(v2, job);
 }
 
 // Standard channels receive complete jobs.

@@ -18,6 +18,7 @@ struct v2_device_channel {
     uint32_t group_id;
     struct hash256 prev; // and bits: of jobs for the current block
     uint32_t bits;
+    uint32_t min_time;                                 // of their shares
     struct device_job future_jobs[V2_FUTURE_JOBS_MAX]; // oldest first
     size_t future_jobs_count;
 };

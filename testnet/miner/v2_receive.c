@@ -96,6 +96,12 @@ static bool add_job(struct miner_client *client, size_t at, struct device_job *j
                     const struct v2_optional_u32 *time)
 {
     struct v2_device_channel *channel = &client->v2.channels[at];
+    // The reference implementation discards the shares of such a job without a message.
+    if (time->is_set && time->value < channel->min_time) {
+        device_job_clear(job);
+        return client_fail(client, "pool sent a job that begins %" PRIu32 " s before its block",
+                           channel->min_time - time->value);
+    }
     if (time->is_set) {
         job->prev = channel->prev;
         job->bits = channel->bits;
@@ -157,7 +163,7 @@ static bool on_prev(struct miner_client *client, size_t at, const struct v2_mess
         return client_fail(client, "pool sent a block without its job");
     job.prev = channel->prev = next->prev_hash;
     job.bits = channel->bits = next->nbits;
-    job.time = next->min_ntime;
+    job.time = channel->min_time = next->min_ntime;
     job.is_clean = true;
     client_set_job(client, at, &job);
     return true;

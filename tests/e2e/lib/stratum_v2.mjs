@@ -166,6 +166,8 @@ export class V2Miner extends StratumMiner {
             this.future.set(message.job_id, message);
         else if (this.prev === null)
             this.fault('a job before the first SetNewPrevHash');
+        else if (message.min_ntime < this.prev.min_ntime)
+            this.fault(`job ${message.job_id} begins before the time of SetNewPrevHash`);
         else
             this.begin(message, message.min_ntime);
     }

@@ -168,7 +168,7 @@ void rig_v2_apply(struct rig_v2_channel *channel, const struct v2_message *messa
         const struct v2_set_new_prev_hash *start = &message->set_new_prev_hash;
         assert_int_equal(start->job_id, channel->job.new_job.job_id);
         memcpy(channel->prev, start->prev_hash.bytes, 32);
-        channel->time = start->min_ntime;
+        channel->time = channel->min_time = start->min_ntime;
         channel->bits = start->nbits;
     } else {
         bool is_standard = message->type == V2_NEW_JOB;
@@ -176,6 +176,7 @@ void rig_v2_apply(struct rig_v2_channel *channel, const struct v2_message *messa
             is_standard ? &message->new_job.min_ntime : &message->new_extended_job.min_ntime;
         channel->job = *message;
         channel->time = time->is_set ? time->value : 0;
+        assert_true(!time->is_set || time->value >= channel->min_time);
         if (is_standard)
             memcpy(channel->root, message->new_job.merkle_root.bytes, 32);
         else

@@ -30,6 +30,7 @@ struct rig_v2_channel {
     uint8_t root[32]; // of the job, for extranonces of zeros
     uint8_t prev[32];
     uint32_t time;
+    uint32_t min_time; // of the last SetNewPrevHash
     uint32_t bits;
     uint32_t shares;
 };

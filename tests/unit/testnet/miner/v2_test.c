@@ -164,6 +164,18 @@ static void set_up_mining(struct fixture *f)
     assert_true(miner_client_has_work(f->client.client));
 }
 
+static void job_before_the_time_of_its_block_ends_the_connection(void **state)
+{
+    (void)state;
+    struct fixture f;
+    set_up_mining(&f);
+    assert_true(pool_sends_job(&f, 10, 2, 1700000000));
+    assert_false(pool_sends_job(&f, 10, 3, 1700000000 - 4));
+    assert_string_equal(miner_client_error(f.client.client),
+                        "pool sent a job that begins 4 s before its block");
+    tear_down(&f);
+}
+
 static void login_is_that_of_a_device(void **state)
 {
     (void)state;
@@ -511,6 +523,7 @@ int main(void)
         cmocka_unit_test(share_of_a_standard_channel_describes_its_header),
         cmocka_unit_test(standard_channel_rolls_the_time_after_all_versions),
         cmocka_unit_test(new_block_ends_all_work_on_the_last_one),
+        cmocka_unit_test(job_before_the_time_of_its_block_ends_the_connection),
         cmocka_unit_test(answers_are_counted),
         cmocka_unit_test(target_counts_from_the_next_job_on),
         cmocka_unit_test(channels_share_a_connection_and_the_jobs_of_their_group),
