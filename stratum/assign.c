@@ -18,14 +18,17 @@
 #define FLOOD_SHARES        64                             // shares needed to trust a measured rate
 #define FLOOD_PART          4 // part of the allowed line rate that is close to a flood
 
-#define DIFFICULTY_LEAST 1e-6 // used if no minimum is configured and grains are not easier
+#define STALE_KEEP_MS    60000 // time for which a block on an earlier tip is still submitted
+#define DIFFICULTY_LEAST 1e-6  // used if no minimum is configured and grains are not easier
 
 void assign_drop_stale(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     while (channel->jobs_count > 0) {
         struct job *oldest = channel->jobs[channel->jobs_count - 1];
-        if (oldest->work->era == oldest->work->feed->era)
+        const struct stratum_feed *feed = oldest->work->feed;
+        if (oldest->work->era == feed->era ||
+            stratum->now.mono.ms - feed->era_begun.ms < STALE_KEEP_MS)
             return;
         channel->jobs_count--;
         engine_release_job(stratum, oldest);
@@ -138,7 +141,7 @@ static void send_job(struct channel *channel, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
     double ceiling;
-    if (!feed_adapt_extranonce(channel))
+    if (!feed_prepare(channel))
         return;
     struct job *job = make_job(channel, wanted, &ceiling);
     if (channel->is_closed || job == NULL) {

@@ -5,7 +5,6 @@
 #include "stratum/v2_session.h"
 
 #define RATE_REPORT_MS   600000
-#define STALE_KEEP_MS    60000 // time for which a block on an earlier tip is still submitted
 #define TICK_STEP_MIN_MS 10
 
 void channel_open(struct channel *channel, struct session *session, uint64_t id)
@@ -13,7 +12,7 @@ void channel_open(struct channel *channel, struct session *session, uint64_t id)
     struct stratum *stratum = session->engine;
     memset(channel, 0, sizeof(*channel));
     channel->session = session;
-    channel->feed = feed_hold(stratum->own);
+    feed_join(channel, stratum->own);
     channel->id = id;
     channel->opened = stratum->now.mono;
     channel->job_until = MONO_NEVER;
@@ -32,7 +31,7 @@ void channel_close(struct channel *channel, enum stratum_close reason)
     struct stratum *stratum = channel->session->engine;
     struct stratum_session_view view;
     channel->is_closed = true;
-    feed_forget(channel);
+    feed_leave(channel);
     report_worker_rate(channel);
     report_channel(channel, stratum->now, &view);
     schedule_remove(&stratum->channels_schedule, &channel->node);
@@ -86,8 +85,7 @@ void channel_tick(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     struct mono_time now = stratum->now.mono;
-    if (now.ms - channel->feed->era_begun.ms >= STALE_KEEP_MS)
-        assign_drop_stale(channel);
+    assign_drop_stale(channel);
     if (now.ms - channel->rate_sent_at.ms >= RATE_REPORT_MS)
         report_worker_rate(channel);
     assign_adjust(channel);

@@ -44,6 +44,7 @@ struct v2_channel {
     uint32_t group;         // see v2_group
     bool is_opening;        // its answer comes with the first job
     uint32_t request;       // to answer
+    uint8_t rolled_min;     // bytes of the extranonce that it asked for
     struct u256 max_target; // the easiest that the miner accepts
     struct u256 target;     // sent last
     uint64_t era;           // of the last job sent; 0: none of this feed
@@ -57,7 +58,10 @@ struct v2_channel {
     double difficulty; // their sum, and the fraction left of earlier ones
 };
 
-// A source of work. Works and channels hold references.
+#define FEED_UNDER_WAY_MS 5000 // for a new job to reach a device and its last shares to arrive
+#define FEED_ERAS_STALE   2    // a job that is so many eras old has no shares under way
+
+// A source of jobs. Works and channels hold references.
 struct stratum_feed {
     uint32_t refs;
     struct stratum_feed_events events;
@@ -65,7 +69,13 @@ struct stratum_feed {
     struct hash256 prev;   // of the latest work
     uint64_t era;          // number of new blocks; jobs of an earlier era are stale
     struct mono_time era_begun;
-    uint32_t numbers[256]; // miners by the last byte of their number; not for the node's own feed
+    uint32_t hashes_pending;
+
+    // The node's own feed has all other miners, and does not list them.
+    struct channel **miners;
+    size_t miners_count, miners_capacity;
+    bool has_short_spaces;       // a miner has had fewer fixed bytes than its number
+    struct mono_time used_until; // by shares of miners that have left
 };
 
 // What one miner mines on: in Stratum V1 the connection itself, in V2 one of several channels.
@@ -84,6 +94,7 @@ struct channel {
     bool is_too_easy;  // its minimum difficulty cannot be kept, and that has been logged
     bool is_job_due;   // a job waits until the transport's queue is empty
     bool is_job_clean; // that job, or one it replaced, is for a new block
+    bool has_space;    // no other miner of its feed can have the same extranonce
     uint8_t reject_tier;
     uint8_t spoiled_shares; // consecutive shares since the start, all invalid
     uint32_t answers_held;
@@ -260,7 +271,7 @@ struct stratum {
 
     struct stratum_feed *own; // the node's own work
     size_t feeds_working;     // other feeds that have work
-    size_t feeds_room;        // for an extranonce, in their latest work
+    size_t foreign_room;      // for an extranonce, in their latest work; 0: none yet
     size_t send_max;          // limit of bytes in a transport's queue
     const char *pause_reason; // why there is no own work; NULL if there is
     bool is_holding;          // miners may connect nevertheless
@@ -345,14 +356,32 @@ void v1_receive(struct session *session, const struct line *line);
 // feed.c
 struct stratum_feed *feed_hold(struct stratum_feed *feed);
 void feed_release(struct stratum_feed *feed); // accepts NULL
-// The miner has closed.
-void feed_forget(const struct channel *channel);
-// Divides the extranonce of a new miner so that it can work for all feeds.
-void feed_place_extranonce(struct channel *channel);
-// Divides it again if the present work of the channel's feed needs that. Returns false and ends the
-// channel if the miner accepts no change, or has the same short extranonce as another one. It then
-// connects again.
-bool feed_adapt_extranonce(struct channel *channel);
+// Makes the channel a miner of the feed, with a reference to it.
+void feed_join(struct channel *channel, struct stratum_feed *feed);
+// The channel is no longer one of its feed's miners. It keeps the reference.
+void feed_leave(const struct channel *channel);
+// Call it before each job: gives the channel an extranonce for the present work of its feed.
+// Returns false if the channel has ended instead, or has moved to the node's own feed.
+bool feed_prepare(struct channel *channel);
+
+// extranonce.c. `room` is the size of the extranonce in the work of another pool; 0 stands for the
+// node's own work.
+// Divides the extranonce of a new miner for the work that it will probably get.
+void extranonce_begin(struct channel *channel);
+// Refuses the miner and returns false if it can use no part of this room.
+bool extranonce_check(struct channel *channel, size_t room);
+// The same, and divides the extranonce again if it does not fit. A miner that accepts no change is
+// disconnected, and gets a fitting one when it connects again.
+bool extranonce_adapt(struct channel *channel, size_t room);
+// All extranonces that begin with the same fixed bytes.
+struct extranonce_space {
+    bool is_used;
+    uint8_t size;
+    uint8_t fixed[EXTRANONCE_NUMBER_SIZE];
+};
+// The space that the miner would search in this room.
+struct extranonce_space extranonce_space(const struct channel *channel, size_t room);
+bool extranonce_spaces_overlap(const struct extranonce_space *a, const struct extranonce_space *b);
 
 // resume.c
 bool resume_is_possible(const struct session *session);

@@ -1,7 +1,7 @@
-// Sources of work. The node's own is one of them; others are connections to other pools. Each miner
-// takes its jobs from one feed, and can change to another one on the same connection.
+// Feeds: the sources of jobs. The node's own work is one, and so is each connection to another
+// pool. A miner takes its jobs from one feed and can change to another on the same connection. Each
+// share goes to the feed of its job, wherever the miner is by then.
 #include <stdlib.h>
-#include "node/base/log.h"
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
@@ -25,14 +25,97 @@ void feed_release(struct stratum_feed *feed)
         free(feed);
 }
 
+void feed_join(struct channel *channel, struct stratum_feed *feed)
+{
+    channel->feed = feed_hold(feed);
+    channel->has_space = false;
+    if (feed == channel->session->engine->own)
+        return;
+    feed->miners = memory_grow(feed->miners, feed->miners_count, &feed->miners_capacity,
+                               sizeof(struct channel *));
+    feed->miners[feed->miners_count++] = channel;
+    feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
+}
+
+void feed_leave(const struct channel *channel)
+{
+    const struct stratum *stratum = channel->session->engine;
+    struct stratum_feed *feed = channel->feed;
+    if (feed == stratum->own)
+        return;
+    size_t i = feed->miners_count - 1;
+    while (feed->miners[i] != channel)
+        i--;
+    feed->miners[i] = feed->miners[--feed->miners_count];
+    feed->used_until = mono_after(stratum->now.mono, FEED_UNDER_WAY_MS);
+    if (feed->events.miner_left != NULL)
+        feed->events.miner_left(feed->events.context);
+}
+
+static void move(struct channel *channel, struct stratum_feed *feed)
+{
+    if (channel->feed == feed)
+        return;
+    feed_leave(channel);
+    feed_release(channel->feed);
+    feed_join(channel, feed);
+    if (channel->v2 != NULL)
+        channel->v2->era = 0;
+    assign_job(channel, true);
+    channel_reschedule(channel);
+}
+
+// Bytes of the extranonce in the work of another pool; 0 for the node's own work, and without work.
+static size_t room_of(const struct stratum_feed *feed)
+{
+    const struct workbase *work = feed->work;
+    return work != NULL && work->received != NULL ? workbase_extranonce_size(work) : 0;
+}
+
+// True if no other miner of the feed can build the same coinbase. Whole numbers always differ, and
+// the node's own work has room for them.
+static bool has_space_for(const struct stratum_feed *feed, const struct channel *channel)
+{
+    size_t room = room_of(feed) > 0 ? room_of(feed) : COINBASE_EXTRANONCE_SIZE;
+    struct extranonce_space space = extranonce_space(channel, room);
+    bool are_all_whole = room >= 2 * EXTRANONCE_NUMBER_SIZE && !feed->has_short_spaces &&
+                         space.size == EXTRANONCE_NUMBER_SIZE;
+    for (size_t i = 0; i < feed->miners_count && !are_all_whole; i++) {
+        struct extranonce_space other = extranonce_space(feed->miners[i], room);
+        if (feed->miners[i] != channel && extranonce_spaces_overlap(&space, &other))
+            return false;
+    }
+    return true;
+}
+
+bool feed_prepare(struct channel *channel)
+{
+    struct stratum_feed *feed = channel->feed;
+    size_t room = room_of(feed);
+    if (!channel->has_space && !has_space_for(feed, channel)) {
+        move(channel, channel->session->engine->own); // the owner chooses another feed for it
+        return false;
+    }
+    if (!extranonce_adapt(channel, room))
+        return false;
+    channel->has_space = true;
+    feed->has_short_spaces |= channel->extranonce.fixed < EXTRANONCE_NUMBER_SIZE;
+    return true;
+}
+
 static void set_work(struct stratum *stratum, struct stratum_feed *feed, struct workbase *work)
 {
     struct workbase *before = feed->work;
+    size_t room = room_of(feed);
+    feed->work = work;
     if (feed != stratum->own && before == NULL && work != NULL)
         stratum->feeds_working++;
     if (feed != stratum->own && before != NULL && work == NULL)
         stratum->feeds_working--;
-    feed->work = work;
+    if (room_of(feed) > 0)
+        stratum->foreign_room = room_of(feed);
+    for (size_t i = 0; i < feed->miners_count && room != room_of(feed); i++)
+        feed->miners[i]->has_space = false;
     engine_release_work(stratum, before);
 }
 
@@ -51,71 +134,6 @@ static void offer_to_all(struct stratum *stratum, struct stratum_feed *feed, boo
     free(channels);
 }
 
-static size_t room_of(const struct stratum *stratum, const struct workbase *work)
-{
-    size_t room = workbase_extranonce_size(work);
-    size_t most = stratum->config.extranonce_max;
-    return room < most ? room : most;
-}
-
-static void divide(struct channel *channel, size_t room, bool is_own)
-{
-    channel->extranonce = extranonce_divide(room);
-    if (is_own && channel->rolls_seven)
-        channel->extranonce.rolled = 7;
-}
-
-void feed_place_extranonce(struct channel *channel)
-{
-    const struct stratum *stratum = channel->session->engine;
-    // A feed ends with its last miner, also when that connects again because it needs another
-    // extranonce.
-    bool is_away = stratum->feeds_working > 0 || stratum->is_holding;
-    bool is_own = !is_away || stratum->feeds_room == 0;
-    divide(channel, is_own ? stratum->config.extranonce_max : stratum->feeds_room, is_own);
-}
-
-static void count_number(const struct channel *channel, uint32_t change)
-{
-    if (channel->feed != channel->session->engine->own)
-        channel->feed->numbers[channel->number[EXTRANONCE_NUMBER_SIZE - 1]] += change;
-}
-
-void feed_forget(const struct channel *channel)
-{
-    count_number(channel, UINT32_MAX);
-}
-
-// Without room for the whole number, only its last byte keeps miners from repeating the work of
-// each other. Complete jobs differ anyway.
-static bool has_twin(const struct channel *channel)
-{
-    size_t whole = EXTRANONCE_NUMBER_SIZE + (size_t)channel->extranonce.rolled;
-    return workbase_extranonce_size(channel->feed->work) < whole && !channel->is_standard &&
-           channel->feed->numbers[channel->number[EXTRANONCE_NUMBER_SIZE - 1]] > 1;
-}
-
-static bool divide_again(struct channel *channel)
-{
-    const struct stratum *stratum = channel->session->engine;
-    const struct workbase *work = channel->feed->work;
-    bool is_own = channel->feed == stratum->own;
-    bool is_wrong = is_own && channel->rolls_seven && channel->extranonce.rolled != 7;
-    size_t used = (size_t)channel->extranonce.fixed + channel->extranonce.rolled;
-    if (!is_wrong && used <= workbase_extranonce_size(work))
-        return true;
-    divide(channel, room_of(stratum, work), is_own);
-    return channel->session->dialect->extranonce(channel);
-}
-
-bool feed_adapt_extranonce(struct channel *channel)
-{
-    if (divide_again(channel) && !has_twin(channel))
-        return true;
-    channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
-    return false;
-}
-
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now)
 {
     engine_enter(stratum, now);
@@ -132,8 +150,6 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
     rollable.version &= ~stratum->config.version_mask | source->version_fixed;
     struct workbase *work = workbase_new(&rollable, feed->era, stratum->now.mono);
     work->feed = feed_hold(feed);
-    if (feed != stratum->own)
-        stratum->feeds_room = room_of(stratum, work);
     stratum->totals.works++;
     if (feed == stratum->own && !stratum->is_draining) {
         stratum->pause_reason = NULL;
@@ -163,25 +179,24 @@ void stratum_feed_stop(struct stratum *stratum, struct stratum_feed *feed, struc
     engine_leave(stratum);
 }
 
-// The miner's old jobs stay known: their shares still count for the feed they came from.
-static void move(struct channel *channel, struct stratum_feed *feed)
+bool stratum_feed_admit(struct stratum *stratum, uint64_t session, size_t room, struct now now)
 {
-    if (channel->feed == feed)
-        return;
-    count_number(channel, UINT32_MAX);
-    feed_release(channel->feed);
-    channel->feed = feed_hold(feed);
-    count_number(channel, 1);
-    if (channel->v2 != NULL)
-        channel->v2->era = 0;
-    assign_job(channel, true);
-    channel_reschedule(channel);
+    engine_enter(stratum, now);
+    struct channel *channel = engine_channel(stratum, session);
+    bool is_admitted = channel != NULL && !channel->is_closed;
+    // Miners of Stratum V1 may apply a new extranonce at once, so it must come with their next job.
+    if (is_admitted && room > 0 && channel->session->is_subscribed)
+        is_admitted = channel->session->takes_extranonce ? extranonce_check(channel, room)
+                                                         : extranonce_adapt(channel, room);
+    engine_leave(stratum);
+    return is_admitted;
 }
 
-void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now)
+bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
+                            uint64_t session)
 {
-    stratum_feed_stop(stratum, feed, now);
-    feed_release(feed);
+    const struct channel *channel = engine_channel(stratum, session);
+    return channel != NULL && has_space_for(feed, channel);
 }
 
 void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct stratum_feed *feed,
@@ -191,5 +206,47 @@ void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct strat
     struct channel *channel = engine_channel(stratum, session);
     if (channel != NULL && !channel->is_closed)
         move(channel, feed != NULL ? feed : stratum->own);
+    engine_leave(stratum);
+}
+
+size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
+                         struct stratum_feed *to, size_t most, struct now now)
+{
+    size_t count = 0;
+    engine_enter(stratum, now);
+    for (; count < most && from->miners_count > 0; count++)
+        move(from->miners[from->miners_count - 1], to != NULL ? to : stratum->own);
+    engine_leave(stratum);
+    return count;
+}
+
+void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed, struct now now)
+{
+    engine_enter(stratum, now);
+    while (feed->miners_count > 0)
+        channel_end(feed->miners[feed->miners_count - 1], STRATUM_CLOSE_PAUSED);
+    engine_leave(stratum);
+}
+
+struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, struct now now)
+{
+    return (struct stratum_feed_view){.context = feed->events.context,
+                                      .miners = feed->miners_count,
+                                      .has_work = feed->work != NULL,
+                                      .expects_shares = feed->miners_count > 0 ||
+                                                        feed->hashes_pending > 0 ||
+                                                        !mono_is_due(feed->used_until, now)};
+}
+
+void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now)
+{
+    engine_enter(stratum, now);
+    feed->events.miner_left = NULL;
+    stratum_feed_move(stratum, feed, NULL, SIZE_MAX, now);
+    set_work(stratum, feed, NULL);
+    feed->era += FEED_ERAS_STALE;
+    free(feed->miners);
+    feed->miners = NULL;
+    feed_release(feed);
     engine_leave(stratum);
 }

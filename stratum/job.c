@@ -353,15 +353,6 @@ void job_header(const struct job *job, const struct job_solution *solution,
     header_encode(&header, header_bytes);
 }
 
-struct extranonce_parts extranonce_divide(size_t room)
-{
-    size_t most = EXTRANONCE_NUMBER_SIZE + EXTRANONCE2_SIZE;
-    assert(room >= 2);
-    room = room < most ? room : most;
-    uint8_t fixed = room >= 2 * EXTRANONCE_NUMBER_SIZE ? EXTRANONCE_NUMBER_SIZE : 1;
-    return (struct extranonce_parts){.fixed = fixed, .rolled = (uint8_t)(room - fixed)};
-}
-
 void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRANONCE_NUMBER_SIZE],
                       const uint8_t *rolled, uint8_t out[COINBASE_EXTRANONCE_SIZE])
 {

@@ -31,9 +31,6 @@ struct extranonce_parts {
     uint8_t rolled;
 };
 
-// Divides a coinbase's room for the extranonce, at least two bytes. Four rolled bytes suffice for
-// any device, and three for all that roll the version.
-struct extranonce_parts extranonce_divide(size_t room);
 // Writes the whole extranonce. `rolled` may be NULL for zeros.
 void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRANONCE_NUMBER_SIZE],
                       const uint8_t *rolled, uint8_t out[COINBASE_EXTRANONCE_SIZE]);

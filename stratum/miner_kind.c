@@ -7,6 +7,7 @@
 #define LATE            .wants_early = false
 #define EARLY           .wants_early = true
 #define DROPS_LONG_JOBS .drops_long_jobs = true
+#define ROLLS_2_4_8     .rolls_powers_of_two = true
 #define POWERS_OF_TWO   .wants_powers_of_two = true
 
 #define AFTER_EXTRANONCE 16 // bytes of a coinbase from a late extranonce on
@@ -42,10 +43,10 @@ static const struct miner_kind kinds[] = {
     {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",  64512, 7, 1e12,   EARLY,
      .before_max = 1024, DROPS_LONG_JOBS},
     {"bitaxe",             MINER_PREFIX,   "bitaxe",         6500, 7, 1e12,   EARLY},
-    {"NerdMiner",          MINER_PREFIX,   "NerdMiner",       255, 8, 70e3,   LATE},
-    {"SparkMiner",         MINER_PREFIX,   "SparkMiner",      255, 8, 70e3,   LATE},
-    // NerdMiner firmware with an ASIC. Supports extranonces of two, four and eight bytes.
-    {"NerdNOS",            MINER_PREFIX,   "NerdNOS",         255, 8, 2e11,   LATE},
+    {"NerdMiner",          MINER_PREFIX,   "NerdMiner",       255, 8, 70e3,   LATE, ROLLS_2_4_8},
+    {"SparkMiner",         MINER_PREFIX,   "SparkMiner",      255, 8, 70e3,   LATE, ROLLS_2_4_8},
+    // NerdMiner firmware with an ASIC.
+    {"NerdNOS",            MINER_PREFIX,   "NerdNOS",         255, 8, 2e11,   LATE, ROLLS_2_4_8},
     // Up to version 1.0.36 it stores the coinbase three times on a stack of 8192 bytes, and
     // restarts on overflow.
     {"NerdAxe family",     MINER_PREFIX,   "Nerd",           2250, 7, 2e12,   EARLY},

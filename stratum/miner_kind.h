@@ -31,6 +31,7 @@ struct miner_kind {
     // at once, because it fails over to another pool.
     bool drops_long_jobs;
     bool wants_powers_of_two;
+    bool rolls_powers_of_two; // its extranonce2 must have 2, 4 or 8 bytes
     // It reads lines that arrive together with the answer to mining.authorize only when more data
     // follows, half a minute later.
     bool reads_late;

@@ -11,6 +11,7 @@ void report_channel(const struct channel *channel, struct now now,
     bool has_aux = channel->is_authorized && channel->payee.aux.size > 0;
     *view = (struct stratum_session_view){
         .session = channel->id,
+        .feed = channel->feed != session->engine->own ? channel->feed : NULL,
         .address = session->peer.text,
         .user_agent = session->user_agent,
         .kind = session->kind->name,

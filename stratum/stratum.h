@@ -29,8 +29,8 @@
 #include "stratum/v2_noise.h"
 
 struct stratum;
-// A source of work for miners beside the node's own, such as a connection to another pool. NULL
-// stands for the node's own.
+// A source of jobs, which receives their shares: a connection to another pool. NULL stands for the
+// feed with the node's own work.
 struct stratum_feed;
 
 // The result of a submit. The comments show the error code sent to the miner.
@@ -336,24 +336,50 @@ void stratum_pause(struct stratum *stratum, const char *reason, struct now now);
 void stratum_drain(struct stratum *stratum, struct now now);
 // Temporary stop: sends client.reconnect to all miners, then closes like stratum_pause.
 void stratum_send_away(struct stratum *stratum, const char *reason, struct now now);
-// The same events as for the node's own work, in struct stratum_events.
+// The events of a feed; see struct stratum_events, which has those of the node's own.
 struct stratum_feed_events {
     void *context;
     bool (*job_commitment)(void *context, const struct stratum_job_request *request,
                            struct stratum_commitment *commitment, struct buffer *own_prefix);
     uint64_t (*share_found)(void *context, const struct stratum_share *share);
+    // Can follow stratum_feed_close, and must then not use the context.
     void (*work_released)(void *context, void *owner);
+    // A miner has disconnected or changed its feed. Must not call the engine. May be NULL.
+    void (*miner_left)(void *context);
 };
-// A further source of work; stratum_set_work gives it some.
+// A further feed; stratum_set_work gives it work.
 struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events);
-// Assign its miners another feed before. Shares of its last jobs can follow until work_released.
+// Moves its miners to the node's own feed, and makes its jobs stale. Call it when the feed expects
+// no more shares, or just before stratum_free.
 void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now);
 // The feed has no work for now. Its miners keep their last job.
 void stratum_feed_stop(struct stratum *stratum, struct stratum_feed *feed, struct now now);
-// Gives this miner the work of a feed from now on, on the same connection. A miner whose extranonce
-// is too long for that work is disconnected.
+// Prepares a miner for work with `room` bytes of extranonce (0: unknown), before a feed is opened
+// for it. Returns false if it was refused, or has to connect again for another extranonce.
+bool stratum_feed_admit(struct stratum *stratum, uint64_t session, size_t room, struct now now);
+// False if this miner would repeat the hashes of one that the feed already has.
+bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
+                            uint64_t session);
+// Gives this miner the jobs of a feed from now on, on the same connection. Its earlier jobs stay
+// valid. If the work needs another extranonce, the miner is treated as in stratum_feed_admit. If
+// the feed turns out to have no space for it, it moves to the node's own feed.
 void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct stratum_feed *feed,
                          struct now now);
+// The same for at most `most` miners of a feed that is not the node's own. Returns their number.
+size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
+                         struct stratum_feed *to, size_t most, struct now now);
+// Disconnects the miners of such a feed, so that they fail over.
+void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed, struct now now);
+
+struct stratum_feed_view {
+    void *context; // of its events
+    size_t miners;
+    bool has_work;
+    // It has miners, or shares of its former miners can be under way or wait for their hash.
+    bool expects_shares;
+};
+struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, struct now now);
+
 // Closes one session for the operator. The miner can reconnect. Returns false if the session does
 // not exist.
 bool stratum_disconnect(struct stratum *stratum, uint64_t id, struct now now);
@@ -393,6 +419,7 @@ void stratum_handshaken(struct stratum *stratum, uint64_t id,
 // until the next call of the engine.
 struct stratum_session_view {
     uint64_t session;
+    const struct stratum_feed *feed;
     const char *address;         // with port
     const char *user_agent;      // "" if it gave none
     const char *kind;            // "bitaxe", "unknown"

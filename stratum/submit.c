@@ -10,7 +10,6 @@
 #include "node/coin/pow/target.h"
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
-#define UNDER_WAY_MS         5000 // for a new job to reach a device and its last shares to arrive
 #define SPOILED_SHARES_MAX   8
 #define SPOILED_SHIFT        16  // a hash that misses by this many bits is that of another header
 #define COINBASE_SURE        500 // no device truncates a coinbase as small as this
@@ -141,7 +140,7 @@ static bool is_stale(const struct stratum *stratum, const struct job *job)
     const struct stratum_feed *feed = job->work->feed;
     uint64_t blocks = feed->era - job->work->era;
     int64_t passed_ms = stratum->now.mono.ms - feed->era_begun.ms;
-    return blocks > 1 || (blocks == 1 && passed_ms > UNDER_WAY_MS);
+    return blocks >= FEED_ERAS_STALE || (blocks > 0 && passed_ms > FEED_UNDER_WAY_MS);
 }
 
 // The checks that need no hash, cheapest first.
@@ -483,6 +482,7 @@ bool hashing_request(struct channel *channel, const struct submit *submit)
     hashing->first_free = pending->next_free;
     hashing->count++;
     channel->session->hashes_pending++;
+    submit->job->work->feed->hashes_pending++;
     pending->is_used = true;
     pending->serial++;
     pending->session = channel->session->id;
@@ -542,6 +542,7 @@ void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash25
     struct session *session = engine_session(stratum, pending.session);
     if (session != NULL)
         session->hashes_pending--;
+    pending.submit.job->work->feed->hashes_pending--;
     pending.submit.user = pending.is_user_known ? &pending.user : NULL;
     submit_finish(stratum, channel, &pending.submit, hash);
     let_in(stratum, session, was_full);

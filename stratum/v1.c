@@ -290,7 +290,7 @@ static void method_subscribe(struct session *session, const struct line *line)
         const struct miner_kind *kind = session->kind;
         channel->is_early = session->engine->config.pool_version >= 2 && kind->wants_early;
         channel->rolls_seven = !channel->is_early && kind->extranonce2_size < EXTRANONCE2_SIZE;
-        feed_place_extranonce(channel);
+        extranonce_begin(channel);
     }
     // ESP-Miner only switches permanently to its second pool if it is refused at this point.
     if (session->kind->drops_long_jobs && !device_check(channel, &line->id))

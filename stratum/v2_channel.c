@@ -94,8 +94,10 @@ static const char *check_request(const struct session *session, const struct v2_
         return "invalid-nominal-hashrate";
     if (!difficulty_is_sane(target_to_difficulty(&open->max_target, session->engine->algorithm)))
         return "max-target-out-of-range";
-    if (open->min_extranonce_size > EXTRANONCE2_SIZE)
-        return "min-extranonce-size-too-large";
+    if (open->min_extranonce_size > EXTRANONCE2_SIZE) {
+        report_refusal(session, "Extranonce too long: ask for at most 8 bytes");
+        return V2_EXTRANONCE_TOO_LARGE;
+    }
     return may_add(session) ? NULL : "too-many-channels";
 }
 
@@ -124,12 +126,12 @@ static struct channel *new_channel(struct session *session, const struct v2_mess
     // Devices limit the bytes before the extranonce.
     channel->is_early = !channel->is_standard && session->engine->config.pool_version >= 2;
     channel->rolls_seven = !channel->is_early && open->min_extranonce_size <= LATE_EXTRANONCE2;
-    feed_place_extranonce(channel);
-    if (open->min_extranonce_size > channel->extranonce.rolled)
-        channel->extranonce = extranonce_divide(COINBASE_EXTRANONCE_SIZE);
-    whole->v2 = (struct v2_channel){
-        .number = session->v2->next_number++, .is_opening = true, .request = open->request_id};
+    whole->v2 = (struct v2_channel){.number = session->v2->next_number++,
+                                    .is_opening = true,
+                                    .request = open->request_id,
+                                    .rolled_min = (uint8_t)open->min_extranonce_size};
     channel->v2 = &whole->v2;
+    extranonce_begin(channel);
     set_max_target(channel, &open->max_target);
     return channel;
 }
@@ -158,10 +160,7 @@ static bool log_in(struct channel *channel, const struct v2_open_channel *open)
     double shares = stratum->config.shares_per_minute / 60;
     channel->wishes.suggested = open->nominal_hash_rate / stratum->hashes_per_difficulty / shares;
     struct request_id id = v2_request_id(open->request_id);
-    if (!login_accept(channel, &login, &id))
-        return false;
-    channel->v2->group = v2_group(channel);
-    return true;
+    return login_accept(channel, &login, &id);
 }
 
 void v2_channel_open(struct session *session, const struct v2_message *message)
@@ -225,7 +224,7 @@ static void remove_channel(struct channel *channel, enum stratum_close reason)
 static struct channel *find_member(const struct session *session, uint32_t group)
 {
     for (size_t i = 0; i < session->channels_count; i++) {
-        if (session->channels[i]->v2->group == group)
+        if (session->channels[i]->v2->group == group && !session->channels[i]->v2->is_opening)
             return session->channels[i];
     }
     return NULL;
@@ -255,6 +254,16 @@ void v2_channel_end(struct channel *channel, enum stratum_close reason)
     else
         v2_session_write(channel->session, &close);
     if (!channel->is_closed)
+        remove_channel(channel, reason);
+}
+
+void v2_channel_refuse(struct channel *channel, const char *code, enum stratum_close reason)
+{
+    struct session *session = channel->session;
+    v2_channel_write_error(session, channel->v2->request, code);
+    if (session->channels_count == 1)
+        session_close(session, reason);
+    else if (!channel->is_closed)
         remove_channel(channel, reason);
 }
 

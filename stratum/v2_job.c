@@ -22,7 +22,8 @@ uint32_t v2_group(const struct channel *channel)
         return GROUP_STANDARD;
     for (size_t i = 0; i < session->channels_count; i++) {
         const struct channel *other = session->channels[i];
-        if (!other->is_standard && payee_equal(&other->payee, &channel->payee) &&
+        if (!other->is_standard && !other->v2->is_opening &&
+            payee_equal(&other->payee, &channel->payee) &&
             strcmp(other->team.name, channel->team.name) == 0 &&
             other->solo_percent == channel->solo_percent &&
             has_same_parts(other->extranonce, channel->extranonce))
@@ -36,7 +37,7 @@ void v2_group_raise(const struct channel *channel, struct stratum_job_request *r
     const struct session *session = channel->session;
     for (size_t i = 0; i < session->channels_count && !channel->is_standard; i++) {
         const struct channel *other = session->channels[i];
-        if (other->v2->group != channel->v2->group)
+        if (other->v2->group != channel->v2->group || other->v2->is_opening)
             continue;
         request->hashrate = fmax(request->hashrate, channel_hashrate(other));
         request->difficulty_min = fmax(request->difficulty_min, other->difficulty_min);
@@ -62,6 +63,7 @@ static void write_opened(struct channel *channel, const struct job *job)
     size_t total = (size_t)channel->extranonce.fixed + channel->extranonce.rolled;
     extranonce_write(channel->extranonce, channel->number, NULL, prefix);
     channel->v2->target = sent_target(channel, job);
+    channel->v2->group = v2_group(channel);
     struct v2_message success = {
         .type = channel->is_standard ? V2_OPEN_STANDARD_CHANNEL_SUCCESS
                                      : V2_OPEN_EXTENDED_CHANNEL_SUCCESS,
@@ -226,10 +228,10 @@ static void write_job(struct channel *channel, struct job *job, bool is_clean)
     note_sent(v2, job);
 }
 
-// Standard channels receive complete jobs.
+// Standard channels receive complete jobs. Others learn their extranonce with the first job.
 static bool has_changed_extranonce(struct channel *channel)
 {
-    return channel->is_standard;
+    return channel->is_standard || channel->v2->is_opening;
 }
 
 static void write_refused(struct channel *channel, const struct request_id *id, const char *reason)

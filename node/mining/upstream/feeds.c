@@ -438,6 +438,7 @@ void feeds_close(struct feeds *feeds)
     void *value;
     if (feeds == NULL)
         return;
+    stratum_hold(feeds->options.stratum, "stopping", now_of(feeds)); // miners get no further job
     while (map_next(feeds->members, &cursor, &key, &value)) {
         map_remove(feeds->members, &key);
         free(value);

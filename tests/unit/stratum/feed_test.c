@@ -5,137 +5,26 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/stratum/rig_v2.h"
-
-#define POOL_DIFFICULTY 1e-6
-
-// Another pool, as the owner of a feed sees it.
-struct pool {
-    struct rig *rig;
-    struct stratum_feed *feed;
-    uint8_t before[200];
-    uint8_t after[100];
-    size_t extranonce_size;
-    uint32_t version_fixed;
-    double difficulty;
-    size_t shares_count;
-    struct stratum_share share; // do not use the pointers in it
-    size_t released_count;
-};
-
-static bool on_job_commitment(void *context, const struct stratum_job_request *request,
-                              struct stratum_commitment *commitment, struct buffer *own_prefix)
-{
-    const struct pool *pool = context;
-    (void)own_prefix;
-    assert_ptr_equal(request->owner, pool);
-    commitment->grain_target = rig_target(pool->rig, pool->difficulty);
-    commitment->time_max = UINT32_MAX;
-    return true;
-}
-
-static uint64_t on_share_found(void *context, const struct stratum_share *share)
-{
-    struct pool *pool = context;
-    assert_ptr_equal(share->owner, pool);
-    pool->shares_count++;
-    pool->share = *share;
-    return 0;
-}
-
-static void on_work_released(void *context, void *owner)
-{
-    struct pool *pool = context;
-    assert_ptr_equal(owner, pool);
-    pool->released_count++;
-}
-
-static void open_pool(struct pool *pool, struct rig *rig, size_t extranonce_size)
-{
-    const struct stratum_feed_events events = {.context = pool,
-                                               .job_commitment = on_job_commitment,
-                                               .share_found = on_share_found,
-                                               .work_released = on_work_released};
-    *pool = (struct pool){
-        .rig = rig, .extranonce_size = extranonce_size, .difficulty = POOL_DIFFICULTY};
-    memset(pool->before, 0xb1, sizeof(pool->before));
-    memset(pool->after, 0xa2, sizeof(pool->after));
-    pool->feed = stratum_feed_open(&events);
-    assert_non_null(pool->feed);
-}
-
-static void give_work(struct pool *pool, uint8_t prev, bool is_clean)
-{
-    struct stratum_work work = {.feed = pool->feed,
-                                .version = 0x20000000,
-                                .bits = 0x1d00ffff,
-                                .time = (uint32_t)(pool->rig->now.wall.ms / 1000),
-                                .min_time = (uint32_t)(pool->rig->now.wall.ms / 1000),
-                                .branch = {.count = 2},
-                                .is_clean = is_clean,
-                                .prefix = pool->before,
-                                .prefix_size = sizeof(pool->before),
-                                .suffix = pool->after,
-                                .suffix_size = sizeof(pool->after),
-                                .extranonce_size = pool->extranonce_size,
-                                .version_fixed = pool->version_fixed,
-                                .owner = pool};
-    memset(work.prev.bytes, prev, sizeof(work.prev.bytes));
-    memset(work.branch.hashes[0].bytes, 0x31, 32);
-    memset(work.branch.hashes[1].bytes, 0x32, 32);
-    stratum_set_work(pool->rig->stratum, &work, pool->rig->now);
-}
-
-// Miners of this rig use eight bytes of the extranonce, as when a fall-back pool is configured.
-static struct rig *fallback_rig(void)
-{
-    struct rig *rig = rig_new("regtest");
-    rig->config.difficulty_fixed = 1e-7;
-    rig->config.extranonce_max = 8;
-    rig->config.pool_version = 2;
-    rig_start(rig);
-    return rig;
-}
-
-static void assign(struct rig_miner *miner, struct pool *pool)
-{
-    stratum_feed_assign(miner->rig->stratum, miner->session, pool != NULL ? pool->feed : NULL,
-                        miner->rig->now);
-}
-
-// The miner hashes the coinbase as the pool sent it. Returns true if the pool got the share.
-static bool mine_for(struct rig_miner *miner, struct pool *pool, double difficulty)
-{
-    size_t before = pool->shares_count;
-    struct rig_solution solution = rig_miner_mine(miner, difficulty);
-    rig_miner_expect(miner, &solution, "null");
-    if (pool->shares_count == before)
-        return false;
-    uint8_t header[80];
-    rig_header(miner, &miner->job, &solution, header);
-    assert_memory_equal(pool->share.header, header, sizeof(header));
-    assert_memory_equal(miner->job.coinbase1, pool->before, sizeof(pool->before));
-    return true;
-}
+#include "tests/unit/stratum/rig_feed.h"
 
 static void miner_changes_to_another_pool_and_back_on_its_connection(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
-    open_pool(&pool, rig, 8);
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
     assert_int_equal(miner.extranonce2_size, 4);
     struct rig_solution late = rig_miner_mine(&miner, 1e-6);
     struct rig_job own = miner.job;
 
     stratum_hold(rig->stratum, "no daemon", rig->now);
-    give_work(&pool, 0x55, true);
-    assign(&miner, &pool);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
     rig_miner_read(&miner);
     assert_true(miner.job.is_clean);
     assert_int_equal(miner.job.coinbase2_size, sizeof(pool.after));
-    assert_true(mine_for(&miner, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&miner, &pool, RIG_FEED_DIFFICULTY));
     assert_memory_equal(pool.share.extranonce, miner.extranonce1, 4);
     assert_false(rig->judged.is_own || rig->judged.is_grain);
 
@@ -149,7 +38,7 @@ static void miner_changes_to_another_pool_and_back_on_its_connection(void **stat
 
     rig_work(rig, 0x12, true);
     rig_expect(rig, miner.session, "");
-    assign(&miner, NULL);
+    rig_feed_assign(&miner, NULL);
     rig_miner_read(&miner);
     assert_true(miner.job.is_clean);
     struct rig_solution solution = rig_miner_mine(&miner, 1e-6);
@@ -157,7 +46,8 @@ static void miner_changes_to_another_pool_and_back_on_its_connection(void **stat
     assert_int_equal(rig->shares_count, credited + 2);
     own = miner.job;
     miner.job = foreign;
-    assert_true(mine_for(&miner, &pool, POOL_DIFFICULTY)); // the same in the other direction
+    assert_true(
+        rig_feed_mine(&miner, &pool, RIG_FEED_DIFFICULTY)); // the same in the other direction
     rig_assert_open(rig, miner.session);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
@@ -167,14 +57,14 @@ static void miner_changes_to_another_pool_and_back_on_its_connection(void **stat
 static void only_shares_that_the_pool_wants_are_reported(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
-    open_pool(&pool, rig, 8);
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
-    give_work(&pool, 0x55, true);
-    assign(&miner, &pool);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
     rig_miner_read(&miner);
-    assert_true(miner.difficulty < POOL_DIFFICULTY);
+    assert_true(miner.difficulty < RIG_FEED_DIFFICULTY);
     for (size_t i = 0; i < 50; i++) {
         struct rig_solution solution = rig_miner_mine(&miner, miner.difficulty);
         uint8_t header[80], hash[32];
@@ -182,14 +72,15 @@ static void only_shares_that_the_pool_wants_are_reported(void **state)
         rig_sha256d(header, sizeof(header), hash);
         size_t before = pool.shares_count;
         rig_miner_expect(&miner, &solution, "null");
-        assert_int_equal(pool.shares_count - before, rig_hash_difficulty(hash) >= POOL_DIFFICULTY);
+        assert_int_equal(pool.shares_count - before,
+                         rig_hash_difficulty(hash) >= RIG_FEED_DIFFICULTY);
     }
     // An easier pool needs easier jobs.
     pool.difficulty = 1e-8;
-    give_work(&pool, 0x55, false);
+    rig_feed_work(&pool, 0x55, false);
     rig_miner_read(&miner);
     assert_true(miner.difficulty <= 1e-8);
-    assert_true(mine_for(&miner, &pool, miner.difficulty));
+    assert_true(rig_feed_mine(&miner, &pool, miner.difficulty));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
 }
@@ -199,19 +90,19 @@ static void flood_of_shares_that_the_pool_wants_is_welcome(void **state)
 {
     (void)state;
     struct rig *rig = rig_new("regtest");
-    rig->config.difficulty_fixed = POOL_DIFFICULTY;
+    rig->config.difficulty_fixed = RIG_FEED_DIFFICULTY;
     rig->config.extranonce_max = 8;
     rig->config.lines_per_second = 1;
     rig->config.lines_burst = 10;
     rig_start(rig);
-    struct pool pool;
-    open_pool(&pool, rig, 8);
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
     struct rig_miner miner = rig_miner_open(rig, "Antminer S21");
-    give_work(&pool, 0x55, true);
-    assign(&miner, &pool);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
     rig_miner_read(&miner);
     for (size_t i = 0; i < 50; i++)
-        assert_true(mine_for(&miner, &pool, POOL_DIFFICULTY));
+        assert_true(rig_feed_mine(&miner, &pool, RIG_FEED_DIFFICULTY));
     rig_assert_open(rig, miner.session);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
@@ -220,7 +111,7 @@ static void flood_of_shares_that_the_pool_wants_is_welcome(void **state)
 static void miners_wait_connected_while_there_is_no_work(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
+    struct rig *rig = rig_with_fall_back();
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
     stratum_hold(rig->stratum, "still syncing", rig->now);
     assert_true(rig_totals(rig).is_paused);
@@ -233,14 +124,14 @@ static void miners_wait_connected_while_there_is_no_work(void **state)
     struct rig_solution solution = rig_miner_mine(&miner, 1e-6);
     rig_miner_expect(&miner, &solution, "null"); // for its last job
 
-    struct pool pool;
-    open_pool(&pool, rig, 8);
-    give_work(&pool, 0x55, true);
-    assign(&late, &pool);
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&late, &pool);
     assert_false(rig_totals(rig).is_paused);
     assert_string_equal(rig_totals(rig).pause_reason, "still syncing");
     rig_miner_read(&late);
-    assert_true(mine_for(&late, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&late, &pool, RIG_FEED_DIFFICULTY));
     stratum_feed_stop(rig->stratum, pool.feed, rig->now);
     assert_true(rig_totals(rig).is_paused);
 
@@ -255,17 +146,17 @@ static void miners_wait_connected_while_there_is_no_work(void **state)
 static void miner_is_told_which_version_bits_the_pool_allows(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
-    open_pool(&pool, rig, 8);
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
     pool.version_fixed = UINT32_MAX;
     struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
     rig_send(rig, miner.session,
              "{\"id\":5,\"method\":\"mining.configure\",\"params\":[[\"version-rolling\"],"
              "{\"version-rolling.mask\":\"1fffe000\"}]}");
     rig_take(rig, miner.session);
-    give_work(&pool, 0x55, true);
-    assign(&miner, &pool);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
     const char *text = rig_miner_read(&miner);
     assert_non_null(strstr(text, "\"mining.set_version_mask\",\"params\":[\"00000000\"]"));
     struct rig_solution solution = rig_miner_mine(&miner, miner.difficulty);
@@ -273,11 +164,18 @@ static void miner_is_told_which_version_bits_the_pool_allows(void **state)
     solution.version_mask = 0x1fffe000;
     solution.version_bits = 0x2000;
     rig_miner_expect(&miner, &solution, RIG_BAD_VERSION);
-    assign(&miner, NULL);
+    rig_feed_assign(&miner, NULL);
     text = rig_miner_read(&miner);
     assert_non_null(strstr(text, "\"mining.set_version_mask\",\"params\":[\"1fffe000\"]"));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
+}
+
+static struct rig_miner begin_waiting(struct rig *rig)
+{
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
+    rig_miner_begin(&miner, "Antminer S19", RIG_ADDRESS ".rig", NULL);
+    return miner;
 }
 
 static void read_extranonce(struct rig_miner *miner)
@@ -295,35 +193,36 @@ static void read_extranonce(struct rig_miner *miner)
     miner->extranonce2_size = size;
 }
 
-// public-pool leaves four bytes.
 static void pool_with_short_extranonce_changes_that_of_the_miner(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
-    open_pool(&pool, rig, 4);
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 4);
     struct rig_miner flexible = rig_miner_open(rig, "NiceHash/1.0.0");
     struct rig_miner rigid = rig_miner_open(rig, "Antminer S19");
     rig_send(rig, flexible.session,
              "{\"id\":5,\"method\":\"mining.extranonce.subscribe\",\"params\":[]}");
     rig_take(rig, flexible.session);
-    give_work(&pool, 0x55, true);
-    assign(&flexible, &pool);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&flexible, &pool);
     read_extranonce(&flexible);
     assert_int_equal(flexible.extranonce2_size, 3);
-    assert_true(mine_for(&flexible, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&flexible, &pool, RIG_FEED_DIFFICULTY));
     assert_memory_equal(pool.share.extranonce, flexible.extranonce1, 1);
 
-    assign(&rigid, &pool);
+    stratum_hold(rig->stratum, "no daemon", rig->now);
+    rig_feed_assign(&rigid, &pool);
     rig_assert_closed(rig, rigid.session, STRATUM_CLOSE_EXTRANONCE);
-    rigid = rig_miner_open(rig, "Antminer S19");
+    rigid = begin_waiting(rig);
     assert_int_equal(rigid.extranonce2_size, 3);
-    assign(&rigid, &pool);
+    rig_feed_assign(&rigid, &pool);
     rig_miner_read(&rigid);
-    assert_true(mine_for(&rigid, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&rigid, &pool, RIG_FEED_DIFFICULTY));
 
     // The node's own work has room for any extranonce.
-    assign(&rigid, NULL);
+    rig_work(rig, 0x12, true);
+    rig_feed_assign(&rigid, NULL);
     rig_miner_read(&rigid);
     struct rig_solution solution = rig_miner_mine(&rigid, 1e-6);
     size_t before = rig->shares_count;
@@ -337,28 +236,30 @@ static void pool_with_short_extranonce_changes_that_of_the_miner(void **state)
 static void miners_of_a_short_extranonce_never_search_the_same_space(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
-    open_pool(&pool, rig, 4);
-    give_work(&pool, 0x55, true);
-    struct rig_miner first = rig_miner_open(rig, "Antminer S19");
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 4);
+    rig_feed_work(&pool, 0x55, true);
+    stratum_hold(rig->stratum, "no daemon", rig->now);
+    struct rig_miner first = begin_waiting(rig);
     for (unsigned i = 1; i < 256; i++) {
         char address[32];
         snprintf(address, sizeof(address), "198.51.100.%u", i);
         rig_connect(rig, address);
     }
-    struct rig_miner twin = rig_miner_open(rig, "Antminer S19");
+    struct rig_miner twin = begin_waiting(rig);
     assert_int_equal(twin.extranonce1_size, 1);
     assert_memory_equal(twin.extranonce1, first.extranonce1, 1);
-    assign(&first, &pool);
+    rig_feed_assign(&first, &pool);
     rig_miner_read(&first);
-    assign(&twin, &pool);
-    rig_assert_closed(rig, twin.session, STRATUM_CLOSE_EXTRANONCE);
-    twin = rig_miner_open(rig, "Antminer S19");
-    assign(&twin, &pool);
+    rig_feed_assign(&twin, &pool);
+    assert_null(rig_view(rig, twin.session).feed);
+    assert_false(stratum_feed_has_space(rig->stratum, pool.feed, twin.session));
+    twin = begin_waiting(rig);
+    rig_feed_assign(&twin, &pool);
     rig_miner_read(&twin);
-    assert_true(mine_for(&twin, &pool, POOL_DIFFICULTY));
-    assert_true(mine_for(&first, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&twin, &pool, RIG_FEED_DIFFICULTY));
+    assert_true(rig_feed_mine(&first, &pool, RIG_FEED_DIFFICULTY));
     assert_memory_not_equal(twin.extranonce1, first.extranonce1, 1);
 
     // The value is free again after the first miner has left.
@@ -368,11 +269,11 @@ static void miners_of_a_short_extranonce_never_search_the_same_space(void **stat
         snprintf(address, sizeof(address), "203.0.113.%u", i);
         rig_connect(rig, address);
     }
-    struct rig_miner next = rig_miner_open(rig, "Antminer S19");
+    struct rig_miner next = begin_waiting(rig);
     assert_memory_equal(next.extranonce1, first.extranonce1, 1);
-    assign(&next, &pool);
+    rig_feed_assign(&next, &pool);
     rig_miner_read(&next);
-    assert_true(mine_for(&next, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&next, &pool, RIG_FEED_DIFFICULTY));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
 }
@@ -381,23 +282,22 @@ static void miners_of_a_short_extranonce_never_search_the_same_space(void **stat
 static void only_miner_connects_again_once_for_a_short_extranonce(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
     struct rig_miner miner = rig_miner_open(rig, "Antminer S19");
     stratum_hold(rig->stratum, "no daemon", rig->now);
-    open_pool(&pool, rig, 4);
-    give_work(&pool, 0x55, true);
-    assign(&miner, &pool);
+    rig_feed_open(&pool, rig, 4);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_EXTRANONCE);
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
 
-    struct rig_miner again = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
-    rig_miner_begin(&again, "Antminer S19", RIG_ADDRESS ".rig", NULL);
-    open_pool(&pool, rig, 4);
-    give_work(&pool, 0x55, true);
-    assign(&again, &pool);
+    struct rig_miner again = begin_waiting(rig);
+    rig_feed_open(&pool, rig, 4);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&again, &pool);
     rig_miner_read(&again);
-    assert_true(mine_for(&again, &pool, POOL_DIFFICULTY));
+    assert_true(rig_feed_mine(&again, &pool, RIG_FEED_DIFFICULTY));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
 }
@@ -410,11 +310,11 @@ static struct rig_v2_channel open_channel(struct rig_v2 *v2, enum v2_message_typ
     return channel;
 }
 
-static void share_on_v2(struct rig_v2 *v2, struct rig_v2_channel *channel, struct pool *pool)
+static void share_on_v2(struct rig_v2 *v2, struct rig_v2_channel *channel, struct rig_feed *pool)
 {
     rig_v2_read_job(v2, channel, true);
     rig_v2_expect_nothing(v2);
-    struct v2_message share = rig_v2_mine(channel, POOL_DIFFICULTY);
+    struct v2_message share = rig_v2_mine(channel, RIG_FEED_DIFFICULTY);
     rig_v2_send(v2, &share);
     rig_v2_expect_acknowledged(v2, channel->id, share.submit.sequence_number, 1);
     assert_int_equal(pool->shares_count, 1);
@@ -424,22 +324,79 @@ static void share_on_v2(struct rig_v2 *v2, struct rig_v2_channel *channel, struc
 static void channels_of_stratum_v2_change_one_by_one(void **state)
 {
     (void)state;
-    struct rig *rig = fallback_rig();
-    struct pool pool;
-    open_pool(&pool, rig, 8);
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     uint64_t ids[3];
     struct rig_v2_channel standard = open_channel(v2, V2_OPEN_STANDARD_CHANNEL, &ids[0]);
     struct rig_v2_channel first = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[1]);
     struct rig_v2_channel second = open_channel(v2, V2_OPEN_EXTENDED_CHANNEL, &ids[2]);
     assert_int_equal(first.group, second.group);
-    give_work(&pool, 0x55, true);
+    rig_feed_work(&pool, 0x55, true);
     struct rig_v2_channel *channels[] = {&standard, &first, &second};
     for (size_t i = 0; i < 3; i++) {
         stratum_feed_assign(rig->stratum, ids[i], pool.feed, rig->now);
         share_on_v2(v2, channels[i], &pool);
     }
     rig_v2_free(v2);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
+static bool expects_shares(const struct rig_feed *pool)
+{
+    return stratum_feed_view(pool->feed, pool->rig->now).expects_shares;
+}
+
+static void feed_expects_shares_under_way_and_accepts_none_after_its_end(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_with_fall_back();
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
+    struct rig_miner miner = rig_miner_open(rig, "cgminer/4.12");
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
+    rig_miner_read(&miner);
+    struct rig_job foreign = miner.job;
+    assert_int_equal(stratum_feed_move(rig->stratum, pool.feed, NULL, 8, rig->now), 1);
+    rig_miner_read(&miner);
+    miner.job = foreign;
+
+    rig_run_ms(rig, 4999);
+    assert_true(expects_shares(&pool));
+    assert_true(rig_feed_mine(&miner, &pool, RIG_FEED_DIFFICULTY));
+    rig_run_ms(rig, 1);
+    assert_false(expects_shares(&pool));
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    struct rig_solution late = rig_miner_mine(&miner, RIG_FEED_DIFFICULTY);
+    rig_miner_expect(&miner, &late, RIG_STALE);
+    assert_int_equal(pool.shares_count, 1);
+    rig_free(rig);
+}
+
+static void feed_expects_the_share_whose_hash_is_pending(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_new("litecoin-regtest");
+    rig->config.extranonce_max = 8;
+    rig_start(rig);
+    struct rig_feed pool;
+    rig_feed_open(&pool, rig, 8);
+    struct rig_miner miner = {.rig = rig, .session = rig_connect(rig, "192.0.2.8")};
+    rig_miner_begin(&miner, "cgminer/4.12", RIG_OTHER_ADDRESS ".rig", NULL);
+    rig_feed_work(&pool, 0x55, true);
+    rig_feed_assign(&miner, &pool);
+    rig_miner_read(&miner);
+    rig_miner_submit(&miner, &(struct rig_solution){.time = miner.job.time});
+    stratum_disconnected(rig->stratum, miner.session, rig->now);
+
+    rig_run_ms(rig, 60000);
+    assert_true(expects_shares(&pool));
+    stratum_hashed(rig->stratum, rig->hash_token, &(struct hash256){{1}}, rig->now);
+    assert_int_equal(pool.shares_count, 1);
+    assert_false(expects_shares(&pool));
     stratum_feed_close(rig->stratum, pool.feed, rig->now);
     rig_free(rig);
 }
@@ -455,6 +412,8 @@ int main(void)
         cmocka_unit_test(pool_with_short_extranonce_changes_that_of_the_miner),
         cmocka_unit_test(miners_of_a_short_extranonce_never_search_the_same_space),
         cmocka_unit_test(only_miner_connects_again_once_for_a_short_extranonce),
+        cmocka_unit_test(feed_expects_shares_under_way_and_accepts_none_after_its_end),
+        cmocka_unit_test(feed_expects_the_share_whose_hash_is_pending),
         cmocka_unit_test(channels_of_stratum_v2_change_one_by_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

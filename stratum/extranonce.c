@@ -1,0 +1,122 @@
+// Divides the extranonce of a feed's work between the engine and each miner (see struct
+// extranonce_parts), so that the miner gets a size that it can use and a search space of its own.
+#include <stdio.h>
+#include <string.h>
+#include "node/base/log.h"
+#include "stratum/engine.h"
+#include "stratum/v2_session.h"
+
+static size_t min_size(size_t a, size_t b)
+{
+    return a < b ? a : b;
+}
+
+// Four rolled bytes suffice for any device, and three for all that roll the version. Returns false
+// if the miner can use no part of this room.
+static bool divide(const struct channel *channel, size_t room, struct extranonce_parts *parts)
+{
+    bool is_v2 = channel->v2 != NULL;
+    size_t used = min_size(room, channel->session->engine->config.extranonce_max);
+    size_t rolled = used - (used >= 2 * EXTRANONCE_NUMBER_SIZE ? EXTRANONCE_NUMBER_SIZE : 1);
+    if (is_v2 && channel->v2->rolled_min > rolled)
+        rolled = used < COINBASE_EXTRANONCE_SIZE ? channel->v2->rolled_min : EXTRANONCE2_SIZE;
+    // Firmware for Stratum V1 disconnects if extranonce1 is empty, so it keeps its fixed byte.
+    if (!is_v2 && channel->session->kind->rolls_powers_of_two) {
+        if (rolled < 2)
+            return false;
+        rolled = rolled >= 8 ? 8 : rolled >= 4 ? 4 : 2;
+    }
+    if (rolled > used)
+        return false;
+    parts->fixed = (uint8_t)min_size(used - rolled, EXTRANONCE_NUMBER_SIZE);
+    parts->rolled = (uint8_t)rolled;
+    return true;
+}
+
+// The present parts if they fit, because many miners accept no change. `room` is 0 for the node's
+// own work.
+static bool plan(const struct channel *channel, size_t room, struct extranonce_parts *parts)
+{
+    size_t size = room > 0 ? room : COINBASE_EXTRANONCE_SIZE;
+    *parts = channel->extranonce;
+    if (room == 0 && channel->rolls_seven) {
+        *parts = (struct extranonce_parts){.fixed = EXTRANONCE_NUMBER_SIZE, .rolled = 7};
+        return true;
+    }
+    bool fits = parts->rolled > 0 && (size_t)parts->fixed + parts->rolled <= size;
+    return fits || divide(channel, size, parts);
+}
+
+void extranonce_begin(struct channel *channel)
+{
+    const struct stratum *stratum = channel->session->engine;
+    size_t room = stratum->is_holding ? stratum->foreign_room : 0;
+    if (!plan(channel, room, &channel->extranonce))
+        plan(channel, 0, &channel->extranonce); // the next pool may have more room
+}
+
+static void refuse(struct channel *channel, size_t room)
+{
+    struct stratum *stratum = channel->session->engine;
+    char reason[sizeof(((struct stratum_refused_device *)0)->reason)];
+    // The smallest power of two, and the fixed byte.
+    unsigned needed = channel->v2 != NULL ? channel->v2->rolled_min : 3;
+    snprintf(reason, sizeof(reason),
+             "Extranonce too short: the fall-back pool leaves %zu bytes, this miner needs %u. Use "
+             "its backup pool, or configure a fall-back pool that leaves 8 bytes",
+             room, needed);
+    struct stratum_refused_device device = device_describe(channel, reason);
+    if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
+        log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
+                  LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason));
+    channel->session->dialect->message(channel->session, reason);
+    if (channel->v2 != NULL && channel->v2->is_opening)
+        v2_channel_refuse(channel, V2_EXTRANONCE_TOO_LARGE, STRATUM_CLOSE_EXTRANONCE);
+    else
+        channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
+}
+
+bool extranonce_check(struct channel *channel, size_t room)
+{
+    struct extranonce_parts parts;
+    if (plan(channel, room, &parts))
+        return true;
+    refuse(channel, room);
+    return false;
+}
+
+bool extranonce_adapt(struct channel *channel, size_t room)
+{
+    struct extranonce_parts parts;
+    if (!plan(channel, room, &parts)) {
+        refuse(channel, room);
+        return false;
+    }
+    if (parts.fixed == channel->extranonce.fixed && parts.rolled == channel->extranonce.rolled)
+        return true;
+    channel->extranonce = parts;
+    if (channel->session->dialect->extranonce(channel))
+        return true;
+    if (room > 0)
+        channel->session->engine->foreign_room = room; // for its next connection
+    channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
+    return false;
+}
+
+struct extranonce_space extranonce_space(const struct channel *channel, size_t room)
+{
+    struct extranonce_parts parts;
+    struct extranonce_space space = {.is_used = false};
+    // A miner that has not subscribed has no extranonce yet.
+    if (channel->extranonce.rolled == 0 || !plan(channel, room, &parts))
+        return space;
+    space.is_used = true;
+    space.size = parts.fixed;
+    memcpy(space.fixed, channel->number + EXTRANONCE_NUMBER_SIZE - parts.fixed, parts.fixed);
+    return space;
+}
+
+bool extranonce_spaces_overlap(const struct extranonce_space *a, const struct extranonce_space *b)
+{
+    return a->is_used && b->is_used && memcmp(a->fixed, b->fixed, min_size(a->size, b->size)) == 0;
+}
