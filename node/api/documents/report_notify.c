@@ -114,13 +114,23 @@ static void each_miner(void *context, notify_miner_seen *seen, void *visitor)
                     &visit);
 }
 
-static bool write_address(void *context, const struct script *payout, char out[96])
+static bool write_on_chain(const struct chain_params *chain, const struct script *script,
+                           char out[96])
 {
-    const struct report_sources *sources = context;
     char address[ADDRESS_SIZE_MAX];
-    bool has_address = address_encode(sources->pool->chain, payout, address);
+    bool has_address = address_encode(chain, script, address);
     snprintf(out, 96, "%s", has_address ? address : "");
     return has_address;
+}
+
+static bool write_address(void *context, const struct script *payout, char out[96])
+{
+    return write_on_chain(report_chain_params(context, COIN_OWN), payout, out);
+}
+
+static bool write_aux_address(void *context, const struct script *aux_script, char out[96])
+{
+    return write_on_chain(report_chain_params(context, COIN_AUX), aux_script, out);
 }
 
 static bool read_address(void *context, const char *address, struct script *out)
@@ -221,6 +231,7 @@ static void see_aux_outputs(const struct report_sources *sources,
     for (size_t i = 0; i < block->outputs_count; i++) {
         struct notify_payment payment = {
             .payout = find_payee(sources, &block->outputs[i].script),
+            .aux_script = &block->outputs[i].script,
             .coin = coin_name(sources, COIN_AUX),
             .height = block->height,
             .sats = block->outputs[i].amount,
@@ -262,6 +273,7 @@ static int64_t each_payment(void *context, enum coin coin, int64_t above, notify
         const struct found_block *block = &blocks->items[i];
         const struct notify_payment payment = {
             .payout = &block->payout_script,
+            .aux_script = coin == COIN_AUX ? &block->aux_script : NULL,
             .coin = coin_name(context, coin),
             .height = block->height,
             .sats = block->coinbase_value,
@@ -328,6 +340,7 @@ struct notify_source report_notify_source(struct report_sources *sources)
         .each_block = each_block,
         .block_difficulty = block_difficulty,
         .address = write_address,
+        .aux_address = write_aux_address,
         .script = read_address,
     };
 }

@@ -41,16 +41,30 @@ void draft_clean_name(const char *name, char out[NOTIFY_NAME_SIZE])
     out[size] = '\0';
 }
 
-void draft_short_address(const struct draft *draft, const struct script *payout, char out[32])
+static void shorten(const char *address, char out[32])
 {
-    char address[96] = "";
-    if (!draft->source->address(draft->source->context, payout, address))
-        snprintf(address, sizeof(address), "an address");
     size_t size = strlen(address);
     if (size <= 2 * ADDRESS_SHOWN + 3)
         snprintf(out, 32, "%.31s", address);
     else
         snprintf(out, 32, "%.*s...%s", ADDRESS_SHOWN + 2, address, address + size - ADDRESS_SHOWN);
+}
+
+void draft_short_address(const struct draft *draft, const struct script *payout, char out[32])
+{
+    char address[96] = "";
+    bool has_address = draft->source->address(draft->source->context, payout, address);
+    shorten(has_address ? address : "an address", out);
+}
+
+void draft_paid_address(const struct draft *draft, const struct notify_fact *fact, char out[32])
+{
+    const struct notify_source *source = draft->source;
+    char address[96] = "";
+    bool has_address = fact->aux_script.size > 0
+                           ? source->aux_address(source->context, &fact->aux_script, address)
+                           : source->address(source->context, &fact->payout, address);
+    shorten(has_address ? address : "an address", out);
 }
 
 void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,

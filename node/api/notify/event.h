@@ -21,6 +21,7 @@ struct notify_fact {
     uint64_t links_left; // of the old share-chain
     bool is_solo;        // a block that pays its miner alone
     char coin[12];
+    struct script aux_script; // what a payment of the auxiliary chain went to
     // Of a summary
     uint64_t workers, mining, payments;
     uint64_t aux_sats; // in aux_coin

@@ -68,6 +68,7 @@ static void write_webhook(const struct format_options *options,
     json_end_array(writer);
     json_write_u64(writer, "workers_count", message->workers_count);
     json_write_text(writer, "amount_sats", message->sats == 0 ? NULL : sats);
+    json_write_text(writer, "coin", message->coin[0] == '\0' ? NULL : message->coin);
     if (message->height == 0)
         json_write_null(writer, "height");
     else

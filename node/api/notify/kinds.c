@@ -222,6 +222,11 @@ static void write_block(const struct draft *draft)
     }
 }
 
+static const struct script *paid_script(const struct notify_fact *fact)
+{
+    return fact->aux_script.size > 0 ? &fact->aux_script : &fact->payout;
+}
+
 static void write_payment(const struct draft *draft)
 {
     char amount[UNITS_TEXT_SIZE + 12], address[32];
@@ -229,11 +234,11 @@ static void write_payment(const struct draft *draft)
     size_t payees = 0;
     for (size_t i = 0; i < draft->count; i++) {
         size_t j = 0;
-        while (j < i && !script_equal(&draft->facts[j]->payout, &draft->facts[i]->payout))
+        while (j < i && !script_equal(paid_script(draft->facts[j]), paid_script(draft->facts[i])))
             j++;
         payees += j == i ? 1 : 0;
     }
-    draft_short_address(draft, &last->payout, address);
+    draft_paid_address(draft, last, address);
     write_coins(draft_sats(draft), last->coin, amount);
     draft_title(draft, "Payment received: %s", amount);
     if (payees == 1)

@@ -37,6 +37,7 @@ static void fill_in(const struct draft *draft, const struct script *payout)
     }
     if (kind->subject == NOTIFY_OF_COINS) {
         message->sats = draft_sats(draft);
+        memcpy(message->coin, draft->facts[0]->coin, sizeof(message->coin));
         message->height = draft->facts[draft->count - 1]->height;
     }
     kind->write(draft);

@@ -20,6 +20,7 @@ struct notify_message {
     char code[24];    // of a problem
     uint64_t workers_count;
     uint64_t sats; // of payments and blocks
+    char coin[12]; // of that amount
     int64_t height;
     // Names of the first workers, each followed by a newline. Last, because most of it is unused.
     char workers[MESSAGE_WORKERS_SIZE];

@@ -10,7 +10,7 @@
 #define KEY_NAME        "notify-out"
 #define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
 #define KEY_SIZE        (KEY_NAME_SIZE + 8)
-#define RECORD_VERSION  2
+#define RECORD_VERSION  3
 #define RECORD_SIZE_MAX 16384
 // The first repetition follows soon, because most failures are short.
 #define RETRY_MS_MIN (INT64_C(5) * 1000)
@@ -62,7 +62,7 @@ static void message_fields(struct codec *codec, struct waiting_message *waiting)
     struct notify_message *message = &waiting->message;
     uint8_t version = RECORD_VERSION;
     codec_u8(codec, "version", &version);
-    codec_require(codec, version == 1 || version == RECORD_VERSION);
+    codec_require(codec, version >= 1 && version <= RECORD_VERSION);
     codec_bytes(codec, "receiver", waiting->receiver.bytes, sizeof(waiting->receiver.bytes));
     codec_text16(codec, "topic", waiting->topic, sizeof(waiting->topic));
     kind_field(codec, version, &message->kind);
@@ -75,6 +75,8 @@ static void message_fields(struct codec *codec, struct waiting_message *waiting)
     codec_u64(codec, "workers_count", &message->workers_count);
     codec_u64(codec, "sats", &message->sats);
     codec_i64(codec, "height", &message->height);
+    if (version >= 3)
+        codec_text(codec, "coin", message->coin, sizeof(message->coin));
 }
 
 static void save(const struct outbox *outbox, struct waiting_message *waiting)

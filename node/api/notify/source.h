@@ -41,8 +41,9 @@ typedef void notify_miner_seen(void *visitor, const struct notify_miner *miner);
 
 // A payment to an address that mines here, or a block that a miner of this node has found.
 struct notify_payment {
-    const struct script *payout;
-    const char *coin; // "BTC"
+    const struct script *payout;     // of the miner, which selects the receivers
+    const struct script *aux_script; // what a payment of the auxiliary chain went to; else NULL
+    const char *coin;                // "BTC"
     int64_t height;
     uint64_t sats;
     int64_t at_s;     // Unix time of the block
@@ -72,6 +73,8 @@ struct notify_source {
     double (*block_difficulty)(void *context);
     // False if the script has no address.
     bool (*address)(void *context, const struct script *payout, char out[96]);
+    // The same on the auxiliary chain.
+    bool (*aux_address)(void *context, const struct script *aux_script, char out[96]);
     // False if the text is no payout address of the pool.
     bool (*script)(void *context, const char *address, struct script *out);
 };

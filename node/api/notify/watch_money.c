@@ -120,6 +120,8 @@ static void see_payment(void *visitor, const struct notify_payment *payment)
     fact->sats = payment->sats;
     fact->height = payment->height;
     fact->is_solo = payment->is_solo;
+    if (payment->aux_script != NULL)
+        fact->aux_script = *payment->aux_script;
     snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
     snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
 }
