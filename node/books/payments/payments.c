@@ -7,6 +7,7 @@
 #define VERSION         1
 #define KEY_NAME        "payment"
 #define PAIR_NAME       "pair"
+#define REVERSE_NAME    "miner_of"
 #define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
 #define PREFIX_SIZE_MAX (KEY_NAME_SIZE + 2 + SCRIPT_SIZE_MAX)
 #define KEY_SIZE_MAX    (PREFIX_SIZE_MAX + 4 + 2 + 32)
@@ -185,30 +186,50 @@ bool payments_read_payees(struct store *store, enum coin coin, const struct scri
     return read_scripts(store, &prefix, after, page);
 }
 
-static void write_pair_prefix(struct buffer *key, const struct script *payout)
+static void write_pair_prefix(struct buffer *key, enum coin coin, const struct script *script)
 {
-    write_bytes(key, PAIR_NAME, sizeof(PAIR_NAME) - 1);
-    write_script(key, payout);
+    write_text(key, coin == COIN_OWN ? PAIR_NAME : REVERSE_NAME);
+    write_script(key, script);
 }
 
-void payments_add_pair(struct store *store, const struct payee *payee)
+static void put_pair(struct store *store, enum coin coin, const struct script *script,
+                     const struct script *other)
 {
     static const uint8_t version = VERSION;
     uint8_t bytes[STORE_KEY_SIZE_MAX];
     struct buffer key;
     buffer_init_fixed(&key, bytes, sizeof(bytes));
-    write_pair_prefix(&key, &payee->payout);
-    write_script(&key, &payee->aux);
-    if (store != NULL && payee->aux.size > 0)
-        store_put(store, STORE_META, key.data, key.size, &version, sizeof(version));
+    write_pair_prefix(&key, coin, script);
+    write_script(&key, other);
+    store_put(store, STORE_META, key.data, key.size, &version, sizeof(version));
+}
+
+void payments_add_pair(struct store *store, const struct payee *payee)
+{
+    if (store == NULL || payee->aux.size == 0)
+        return;
+    put_pair(store, COIN_OWN, &payee->payout, &payee->aux);
+    put_pair(store, COIN_AUX, &payee->aux, &payee->payout);
+}
+
+static bool read_pairs(struct store *store, enum coin coin, const struct script *script,
+                       const struct script *after, struct payments_scripts *page)
+{
+    uint8_t bytes[PREFIX_SIZE_MAX];
+    struct buffer prefix;
+    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    write_pair_prefix(&prefix, coin, script);
+    return read_scripts(store, &prefix, after, page);
 }
 
 bool payments_read_aux_scripts(struct store *store, const struct script *payout,
                                const struct script *after, struct payments_scripts *page)
 {
-    uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix;
-    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
-    write_pair_prefix(&prefix, payout);
-    return read_scripts(store, &prefix, after, page);
+    return read_pairs(store, COIN_OWN, payout, after, page);
+}
+
+bool payments_read_payouts(struct store *store, const struct script *aux,
+                           const struct script *after, struct payments_scripts *page)
+{
+    return read_pairs(store, COIN_AUX, aux, after, page);
 }

@@ -57,9 +57,13 @@ bool payments_read_payees(struct store *store, enum coin coin, const struct scri
 
 // Saves that a miner has named these two addresses together:
 //   "pair" || size of payout || payout || size of aux || aux -> version
+//   "miner_of" || size of aux || aux || size of payout || payout -> version
 void payments_add_pair(struct store *store, const struct payee *payee);
 // Reads the auxiliary scripts that were ever named with a payout script, as above.
 bool payments_read_aux_scripts(struct store *store, const struct script *payout,
                                const struct script *after, struct payments_scripts *page);
+// The reverse: the payout scripts that were ever named with an auxiliary script.
+bool payments_read_payouts(struct store *store, const struct script *aux,
+                           const struct script *after, struct payments_scripts *page);
 
 #endif
