@@ -1,6 +1,6 @@
-// Refuses devices whose firmware truncates a coinbase as large as the pool's present one. They
-// receive the reason in the answer and as client.show_message, and no work that they would spoil.
-// They are accepted while the coinbase is small enough.
+// Refuses devices whose firmware cannot process a coinbase as large as the pool's present one. They
+// receive the reason and a remedy that the firmware offers, and no work that they would spoil. They
+// are accepted while the coinbase is small enough.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +10,15 @@
 
 #define V2_COINBASE_MAX 65000 // its messages have 16-bit lengths
 #define LOG_AGAIN_MS    600000
+#define RETRY_MS        120000 // refused firmware tries again within a minute
+// Merkle branches of a full block. A job is measured with at least as many, so that a device is not
+// admitted for the empty job of each block and refused for the next one.
+#define BRANCHES_LEAST 12
+// Bytes of a job beside its coinbase and branches, and those of each branch.
+#define V1_JOB_SIZE    192
+#define V1_BRANCH_SIZE 67
+#define V2_JOB_SIZE    23
+#define V2_BRANCH_SIZE 32
 
 static const struct token_limit log_limit = {.count = 1, .per_ms = 60000, .burst = 20};
 
@@ -35,7 +44,7 @@ static void record(struct channel *channel, uint32_t coinbase_max, const char *r
     device.coinbase_max = coinbase_max;
     // A device that reconnects every minute is reported once.
     if (refused_ring_add(&stratum->refused, &device, stratum->now.mono) ||
-        !channel->session->kind->drops_long_jobs)
+        channel->session->kind->failover == MINER_FAILS_ON_ERROR)
         stratum->events.device_refused(stratum->events.context, &device);
 }
 
@@ -52,60 +61,113 @@ static bool is_trusted(const struct channel *channel)
     return false;
 }
 
-// Keeps the connection open for a time that doubles, so that the device shows the message and does
-// not reconnect at once.
-static void hold_then_close(struct channel *channel)
+// The largest coinbase with which a job fits into a message of this size.
+static uint32_t message_room(const struct channel *channel, uint32_t message_max)
 {
-    struct stratum *stratum = channel->session->engine;
-    const char *user = channel->user.size > 0 ? channel->user.text : channel->session->peer.text;
-    int64_t wait_ms = ban_user_backoff_ms(stratum->bans, user, stratum->now.mono);
-    channel->is_authorized = false;
-    channel->is_mining = false;
-    channel->session->close_reason = STRATUM_CLOSE_DEVICE_REFUSED;
-    channel->session->authorize_by.ms = stratum->now.mono.ms + wait_ms;
-    session_reschedule(channel->session);
+    const struct workbase *work = channel->feed->work;
+    uint32_t branches = work != NULL && work->branch.count > BRANCHES_LEAST
+                            ? (uint32_t)work->branch.count
+                            : BRANCHES_LEAST;
+    uint32_t sent = channel->session->v2 != NULL
+                        ? message_max - V2_JOB_SIZE - branches * V2_BRANCH_SIZE
+                        : (message_max - V1_JOB_SIZE - branches * V1_BRANCH_SIZE) / 2; // in hex
+    return sent + channel->extranonce.fixed + channel->extranonce.rolled;
 }
 
-static void refuse(struct channel *channel, const struct request_id *id, const char *reason)
+// 0 stands for no limit.
+static uint32_t lower_limit(uint32_t a, uint32_t b)
 {
-    channel->session->dialect->refused(channel, id, reason);
-    if (channel->is_closed || channel->session->channels_count > 0)
-        return; // the other miners of the connection go on
-    if (channel->session->kind->drops_long_jobs)
-        session_close(channel->session, STRATUM_CLOSE_DEVICE_REFUSED);
-    else
-        hold_then_close(channel);
+    return a == 0 || (b != 0 && b < a) ? b : a;
 }
 
 uint32_t device_coinbase_max(const struct channel *channel)
 {
-    uint32_t most = miner_kind_coinbase_max(channel->session->kind, channel->is_early);
+    const struct miner_kind *kind = channel->session->kind;
     if (channel->is_standard)
         return 0;
-    bool is_v2 = channel->session->v2 != NULL;
-    return is_v2 && (most == 0 || most > V2_COINBASE_MAX) ? V2_COINBASE_MAX : most;
+    uint32_t most = miner_kind_coinbase_max(kind, channel->is_early);
+    if (kind->message_max > 0)
+        most = lower_limit(most, message_room(channel, kind->message_max));
+    return channel->session->v2 != NULL ? lower_limit(most, V2_COINBASE_MAX) : most;
+}
+
+bool device_fits(const struct channel *channel)
+{
+    const struct workbase *work = channel->feed->work;
+    uint32_t most = device_coinbase_max(channel);
+    return most == 0 || work == NULL || workbase_coinbase_size(work, channel->is_early) <= most;
+}
+
+// What the owner of a device can do about a coinbase that is too large for it.
+struct remedy {
+    const char *text;
+    const char *code; // of Stratum V2
+};
+
+static struct remedy find_remedy(const struct channel *channel, size_t size)
+{
+    const struct session *session = channel->session;
+    // The same firmware with the other protocol.
+    const struct miner_kind *other = miner_kind_find(session->user_agent, session->v2 == NULL);
+    if (session->v2 == NULL && other->is_v2 && !other->is_extended_only)
+        return (struct remedy){.text =
+                                   "Use Stratum V2 with a standard channel (from firmware 2.14)"};
+    if (session->v2 == NULL)
+        return (struct remedy){.text = "Use other firmware, or a pool with fewer outputs"};
+    if (!session->kind->is_extended_only)
+        return (struct remedy){"Choose a standard channel in its settings",
+                               "coinbase-too-long-choose-standard-channel"};
+    if (size <= miner_kind_coinbase_max(other, channel->is_early))
+        return (struct remedy){"Use Stratum V1", "coinbase-too-long-use-stratum-v1"};
+    return (struct remedy){"Use a pool with fewer outputs",
+                           "coinbase-too-long-use-pool-with-fewer-outputs"};
+}
+
+// The coinbase of a solo job pays one address.
+static const char *solo_remedy(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    if (channel->feed != session->engine->own || device_is_checked_at_subscribe(session))
+        return "";
+    return session->v2 != NULL ? ", or mine solo: add +solo to the user name"
+                               : ", or mine solo: add solo to the password";
+}
+
+bool device_is_checked_at_subscribe(const struct session *session)
+{
+    return session->v2 == NULL && session->kind->failover == MINER_FAILS_ON_CLOSE;
+}
+
+static void refuse(struct channel *channel, const struct request_id *id, const char *reason,
+                   const char *code)
+{
+    struct session *session = channel->session;
+    if (session->channels_count == 0) { // else the dialect ends the channel
+        channel->is_authorized = false;
+        channel->is_mining = false;
+        session->close_reason = STRATUM_CLOSE_DEVICE_REFUSED;
+        failover_begin(session, channel->user.size > 0 ? channel->user.text : session->peer.text);
+    }
+    session->dialect->refused(channel, id, reason, code);
 }
 
 bool device_check(struct channel *channel, const struct request_id *id)
 {
     const struct stratum *stratum = channel->session->engine;
     const struct miner_kind *kind = channel->session->kind;
-    const struct workbase *work = channel->feed->work;
-    size_t size = work != NULL ? workbase_coinbase_size(work, channel->is_early) : 0;
-    uint32_t coinbase_max = device_coinbase_max(channel);
-    char reason[sizeof(((struct stratum_refused_device *)0)->reason)];
-    // The coinbase of a solo job pays one address.
     bool is_always_solo = channel->solo_percent == 100 && channel->feed == stratum->own;
-    if (coinbase_max == 0 || size <= coinbase_max || channel->is_device_overridden ||
-        is_always_solo)
+    if (device_fits(channel) || channel->is_device_overridden || is_always_solo)
         return true;
+    size_t size = workbase_coinbase_size(channel->feed->work, channel->is_early);
+    uint32_t coinbase_max = device_coinbase_max(channel);
+    struct remedy remedy = find_remedy(channel, size);
+    char reason[sizeof(((struct stratum_refused_device *)0)->reason)];
     snprintf(reason, sizeof(reason),
              "Device refused by pool %s: the coinbase has %zu bytes, %s accepts at most %u and "
-             "would %s. Use other firmware, or a pool with fewer outputs%s",
+             "would %s. %s%s",
              stratum->config.pool_name, size, kind->name, coinbase_max,
-             kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares",
-             // These are refused before they log in.
-             kind->drops_long_jobs ? "" : ", or mine solo: add solo to the password");
+             kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares", remedy.text,
+             solo_remedy(channel));
     if (is_trusted(channel)) {
         log_event(stratum->env->log, LOG_WARN, "stratum",
                   "device accepted despite its coinbase limit",
@@ -115,7 +177,7 @@ bool device_check(struct channel *channel, const struct request_id *id)
         return true;
     }
     record(channel, coinbase_max, reason);
-    refuse(channel, id, reason);
+    refuse(channel, id, reason, remedy.code);
     return false;
 }
 
@@ -148,13 +210,14 @@ void device_refuse_spoiler(struct channel *channel, const struct job *job)
 {
     char reason[sizeof(((struct stratum_refused_device *)0)->reason)];
     size_t size = job_coinbase_size(job);
+    struct remedy remedy = find_remedy(channel, size);
     snprintf(
         reason, sizeof(reason),
         "Device refused by pool %s: all its shares are invalid. Its firmware probably truncates "
-        "the coinbase of %zu bytes. Use other firmware, or a pool with fewer outputs",
-        channel->session->engine->config.pool_name, size);
+        "the coinbase of %zu bytes. %s",
+        channel->session->engine->config.pool_name, size, remedy.text);
     record(channel, 0, reason);
-    refuse(channel, NULL, reason);
+    refuse(channel, NULL, reason, remedy.code);
 }
 
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
@@ -173,6 +236,24 @@ static size_t host_size(const char *address)
     return address[ipv6] == ']' ? ipv6 : strcspn(address, ":");
 }
 
+static bool is_same_host(const char *a, const char *b)
+{
+    return host_size(a) == host_size(b) && memcmp(a, b, host_size(a)) == 0;
+}
+
+bool device_was_refused(const struct session *session)
+{
+    const struct refused_ring *ring = &session->engine->refused;
+    for (size_t i = 0; i < ring->order.count; i++) {
+        const struct refused_entry *entry = &ring->entries[i];
+        if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS &&
+            is_same_host(entry->device.address, session->peer.text) &&
+            strcmp(entry->device.user_agent, session->user_agent) == 0)
+            return true;
+    }
+    return false;
+}
+
 // Compares user names without workers.
 static size_t owner_size(const char *user)
 {
@@ -186,8 +267,8 @@ static struct refused_entry *find(struct refused_ring *ring,
     size_t owner = owner_size(device->user);
     for (size_t i = 0; i < ring->order.count; i++) {
         const struct stratum_refused_device *a = &ring->entries[i].device;
-        if (strncmp(a->address, device->address, host_size(a->address)) == 0 &&
-            owner_size(a->user) == owner && memcmp(a->user, device->user, owner) == 0 &&
+        if (is_same_host(a->address, device->address) && owner_size(a->user) == owner &&
+            memcmp(a->user, device->user, owner) == 0 &&
             strcmp(a->aux_address, device->aux_address) == 0 &&
             strcmp(a->user_agent, device->user_agent) == 0 && strcmp(a->kind, device->kind) == 0)
             return &ring->entries[i];
@@ -211,6 +292,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
     if (entry == NULL)
         entry = add(ring, now);
     entry->device = *device;
+    entry->refused_at = now;
     if (is_shared)
         entry->device.user[owner_size(device->user)] = '\0';
     if (now.ms - entry->logged_at.ms < LOG_AGAIN_MS ||

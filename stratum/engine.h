@@ -138,6 +138,12 @@ enum session_protocol {
     SESSION_V2,
 };
 
+// Answers that wait for the miner's login: see failover_withhold.
+struct withheld {
+    struct buffer answers;
+    struct mono_time until;
+};
+
 // A connection.
 struct session {
     struct schedule_node node; // must be first: the schedule returns it
@@ -150,12 +156,14 @@ struct session {
     bool is_subscribed;
     bool takes_extranonce; // mining.set_extranonce can change it
     bool is_closed;
+    bool is_failing_over; // refused, and closed in a moment; see failover_begin
     uint8_t junk_lines;
     enum stratum_close close_reason;
 
     const struct dialect *dialect;
     enum session_protocol protocol;
-    struct v2_session *v2; // NULL for others
+    struct v2_session *v2;     // NULL for others
+    struct withheld *withheld; // NULL: none
     uint8_t resume_key[SESSION_RESUME_KEY_SIZE];
     uint32_t version_mask; // negotiated; 0: no version rolling
     uint32_t version_sent; // bits of it that the present job allows, as sent to the miner
@@ -194,8 +202,10 @@ struct dialect {
     void (*accepted)(struct channel *channel, const struct request_id *id, double difficulty);
     void (*rejected)(struct channel *channel, const struct request_id *id,
                      enum stratum_verdict verdict);
-    // The user name or the device is refused. `id` is NULL if that answers no request.
-    void (*refused)(struct channel *channel, const struct request_id *id, const char *reason);
+    // The device is refused. `id` is NULL if that answers no request. Stratum V1 sends the reason,
+    // V2 the code.
+    void (*refused)(struct channel *channel, const struct request_id *id, const char *reason,
+                    const char *code);
     void (*message)(struct session *session, const char *text); // for the miner's display or log
     void (*reconnect)(struct session *session);
     bool accepts_earlier; // the answer to a share also acknowledges all earlier ones of the channel
@@ -230,6 +240,7 @@ struct hashing {
 struct refused_ring {
     struct refused_entry {
         struct stratum_refused_device device;
+        struct mono_time refused_at;
         struct mono_time logged_at;
     } entries[STRATUM_REFUSED_MAX];
     struct ring order;
@@ -432,9 +443,15 @@ void protocol_report_method(struct session *session, const struct line_value *me
 // device.c
 // An entry for the list of refused miners.
 struct stratum_refused_device device_describe(const struct channel *channel, const char *reason);
-// Returns false and closes the session if its firmware cannot process the pool's present coinbase.
+// True if the firmware can process the present coinbase of the channel's feed.
+bool device_fits(const struct channel *channel);
+// True if a device with the session's host and user agent was refused in the last minutes.
+bool device_was_refused(const struct session *session);
+// Returns false and ends the channel if its device does not fit and the operator does not admit it.
 // Checked for each job. If id is not NULL, the request is answered with the reason.
 bool device_check(struct channel *channel, const struct request_id *id);
+// True for firmware that leaves its backup pool as soon as mining.subscribe succeeds.
+bool device_is_checked_at_subscribe(const struct session *session);
 // Refuses a device whose shares were all invalid from the start: it probably truncates the
 // coinbase.
 void device_refuse_spoiler(struct channel *channel, const struct job *job);
@@ -447,6 +464,16 @@ void device_report_too_easy(struct channel *channel, double difficulty);
 // minutes ago. At most 20 at once and then one per minute.
 bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_device *device,
                       struct mono_time now);
+
+// failover.c
+// The only miner of this session is refused: sets the time at which the session closes. Call it
+// before the refusal is written.
+void failover_begin(struct session *session, const char *user);
+// Call it at mining.subscribe. If the miner will probably be refused and needs it to fail over,
+// holds back all output until failover_release.
+void failover_withhold(struct session *session);
+void failover_release(struct session *session);
+void withheld_free(struct withheld *withheld); // accepts NULL
 
 // report.c
 void report_channel(const struct channel *channel, struct now now,

@@ -51,11 +51,8 @@ static void record(struct channel *channel, const struct login *login, const cha
     log_event(stratum->env->log, is_due ? LOG_WARN : LOG_DEBUG, "stratum", "user name refused",
               LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("user", device.user),
               LOG_TEXT("why", why));
-    if (!session_has_miner(channel->session)) {
-        int64_t wait_ms = ban_user_backoff_ms(stratum->bans, name->text, stratum->now.mono);
-        channel->session->authorize_by.ms = stratum->now.mono.ms + wait_ms;
-        session_reschedule(channel->session);
-    }
+    if (!session_has_miner(channel->session))
+        failover_begin(channel->session, name->text);
 }
 
 static struct solo_wish wanted_solo(const struct login *login)

@@ -9,6 +9,12 @@
 #define DROPS_LONG_JOBS .drops_long_jobs = true
 #define ROLLS_2_4_8     .rolls_powers_of_two = true
 #define POWERS_OF_TWO   .wants_powers_of_two = true
+#define EXTENDED_ONLY   .is_extended_only = true
+#define ESP_MINER       .failover = MINER_FAILS_WITHOUT_ANSWER
+#define NERDQAXE        .failover = MINER_FAILS_WITHOUT_JSON
+// `size` is SV2_MAX_FRAME_SIZE of the firmware.
+#define V2_DEVICE(size)                                                                            \
+    .is_v2 = true, .message_max = (size), DROPS_LONG_JOBS, .failover = MINER_FAILS_ON_CLOSE
 
 #define AFTER_EXTRANONCE 16 // bytes of a coinbase from a late extranonce on
 
@@ -32,27 +38,39 @@ static const struct miner_kind kinds[] = {
     {"Whatsminer",         MINER_PREFIX,   "whatsminer/",    6500, 8, 100e12, EARLY},
     {"ePIC",               MINER_PREFIX,   "PowerPlay-BM",  16000, 8, 100e12, EARLY},
     {"Vnish",              MINER_PREFIX,   "xminer-",       16000, 8, 100e12, EARLY},
-    // Extended channels of Stratum V2, where devices do not tell their version. A job has at most
-    // 8192 bytes up to version 2.15, and 1024 bytes before the extranonce from 2.16 on.
-    {"bitaxe",             MINER_PREFIX,   "bitaxe",         6500, 7, 1e12,   EARLY,
-     .before_max = 1024, DROPS_LONG_JOBS, .is_v2 = true},
-    // A job has at most 2048 bytes up to version 1.1.
-    {"NerdAxe family",     MINER_PREFIX,   "Nerd",           1640, 7, 2e12,   EARLY,
-     DROPS_LONG_JOBS, .is_v2 = true},
-    // MAX_COINBASE_SUFFIX_LEN and MAX_COINBASE_PREFIX_LEN of its miner_job.h.
-    {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",  64512, 7, 1e12,   EARLY,
-     .before_max = 1024, DROPS_LONG_JOBS},
-    {"bitaxe",             MINER_PREFIX,   "bitaxe",         6500, 7, 1e12,   EARLY},
+    // Stratum V2, where devices do not report their version. Only ESP-Miner 2.14 asks for six bytes
+    // of extranonce. From 2.16 on it accepts 1024 bytes before the extranonce.
+    {"bitaxe (2.14)",      MINER_PREFIX,   "bitaxe/BM1397",     0, 7, 1e12,   EARLY,
+     V2_DEVICE(2048), .extranonce_asked = 6, EXTENDED_ONLY},
+    {"bitaxe (2.14)",      MINER_PREFIX,   "bitaxe",            0, 7, 1e12,   EARLY,
+     V2_DEVICE(2048), .extranonce_asked = 6},
+    {"bitaxe",             MINER_PREFIX,   "bitaxe/BM1397",     0, 7, 1e12,   EARLY,
+     V2_DEVICE(8192), .before_max = 1024, EXTENDED_ONLY},
+    {"bitaxe",             MINER_PREFIX,   "bitaxe",            0, 7, 1e12,   EARLY,
+     V2_DEVICE(8192), .before_max = 1024},
+    // NerdQAxe firmware up to version 1.1. Its boards include Q1370 and Q1373.
+    {"NerdAxe family",     MINER_PREFIX,   "Nerd",              0, 7, 2e12,   EARLY,
+     V2_DEVICE(2048), EXTENDED_ONLY},
+    {"NerdAxe family",     MINER_PREFIX,   "Q137",              0, 7, 2e12,   EARLY,
+     V2_DEVICE(2048), EXTENDED_ONLY},
+    // MAX_COINBASE_PREFIX_LEN and MAX_JSON_RPC_BUFFER_SIZE. That buffer also holds up to 1024 bytes
+    // that follow the line.
+    {"bitaxe (from 2.16)", MINER_SINCE,    "bitaxe/v2.16",      0, 7, 1e12,   EARLY,
+     .before_max = 1024, .message_max = 32768 - 1024, DROPS_LONG_JOBS,
+     .failover = MINER_FAILS_ON_CLOSE},
+    {"bitaxe",             MINER_PREFIX,   "bitaxe",         6500, 7, 1e12,   EARLY, ESP_MINER},
     {"NerdMiner",          MINER_PREFIX,   "NerdMiner",       255, 8, 70e3,   LATE, ROLLS_2_4_8},
+    {"NerdMiner",          MINER_PREFIX,   "HAN_SOLOminer",   255, 8, 70e3,   LATE, ROLLS_2_4_8},
     {"SparkMiner",         MINER_PREFIX,   "SparkMiner",      255, 8, 70e3,   LATE, ROLLS_2_4_8},
     // NerdMiner firmware with an ASIC.
     {"NerdNOS",            MINER_PREFIX,   "NerdNOS",         255, 8, 2e11,   LATE, ROLLS_2_4_8},
     // Up to version 1.0.36 it stores the coinbase three times on a stack of 8192 bytes, and
     // restarts on overflow.
-    {"NerdAxe family",     MINER_PREFIX,   "Nerd",           2250, 7, 2e12,   EARLY},
+    {"NerdAxe family",     MINER_PREFIX,   "Nerd",           2250, 7, 2e12,   EARLY, NERDQAXE},
+    {"NerdAxe family",     MINER_PREFIX,   "Q137",           2250, 7, 2e12,   EARLY, NERDQAXE},
     // ESP-Miner under other names.
-    {"ESP-Miner",          MINER_PREFIX,   "ESP-Miner",      6500, 7, 1e12,   EARLY},
-    {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner",     6500, 7, 0.5e12, EARLY},
+    {"ESP-Miner",          MINER_PREFIX,   "ESP-Miner",      6500, 7, 1e12,   EARLY, ESP_MINER},
+    {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner",     6500, 7, 0.5e12, EARLY, ESP_MINER},
     // Avalon controllers identify themselves as plain cgminer and accept slightly more than 6 KiB.
     {"cgminer",            MINER_PREFIX,   "cgminer",        6200, 8, 0,      LATE},
     // A proxy for many miners.
@@ -91,12 +109,24 @@ bool miner_kind_matches(enum miner_match match, const char *pattern, const char 
     return false;
 }
 
-const struct miner_kind *miner_kind_find(const char *user_agent, bool is_v2)
+static const struct miner_kind *find(const char *user_agent, bool is_v2, uint16_t extranonce_size)
 {
     const struct miner_kind *kind = kinds;
-    while ((kind->is_v2 && !is_v2) || !miner_kind_matches(kind->match, kind->pattern, user_agent))
+    while ((kind->is_v2 && !is_v2) ||
+           (kind->extranonce_asked != 0 && kind->extranonce_asked != extranonce_size) ||
+           !miner_kind_matches(kind->match, kind->pattern, user_agent))
         kind++;
     return kind;
+}
+
+const struct miner_kind *miner_kind_find(const char *user_agent, bool is_v2)
+{
+    return find(user_agent, is_v2, 0);
+}
+
+const struct miner_kind *miner_kind_find_extended(const char *user_agent, uint16_t extranonce_size)
+{
+    return find(user_agent, true, extranonce_size);
 }
 
 // The bytes before an early extranonce are few, whatever the pool pays.

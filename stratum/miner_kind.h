@@ -1,8 +1,8 @@
 // Known mining software and firmware, by user agent. The most important property is the largest
 // coinbase that it accepts: above that it truncates the coinbase, and all its shares are invalid.
 // It can depend on the place of the extranonce, which pools of version 2 choose for each device.
-// The values come from pool operators' experience with these devices, not from data sheets. Where
-// versions differ, a row has the value that works for all of them.
+// The values come from the firmware's source or from pool operators' experience. Where versions
+// differ, a row has the value that works for all of them.
 #ifndef SHOAL_STRATUM_MINER_KIND_H
 #define SHOAL_STRATUM_MINER_KIND_H
 
@@ -13,6 +13,17 @@ enum miner_match {
     MINER_PREFIX,
     MINER_CONTAINS,
     MINER_SINCE, // "name/v2.16": begins with the name, and is of this version or a later one
+};
+
+// What makes firmware change to its backup pool when it is refused.
+enum miner_failover {
+    MINER_FAILS_ON_ERROR, // an error in the answer to its login
+    // Three closed connections. It returns if the first bytes from the pool contain no error.
+    MINER_FAILS_ON_CLOSE,
+    // The same, but any answer to mining.authorize, even an error, resets its count.
+    MINER_FAILS_WITHOUT_ANSWER,
+    // Thirty seconds without a line of JSON. It logs other lines.
+    MINER_FAILS_WITHOUT_JSON,
 };
 
 struct miner_kind {
@@ -27,9 +38,11 @@ struct miner_kind {
     double hashrate_typical; // SHA-256d hashes per second; 0: can be anything
     bool wants_early;        // an extranonce in the scriptSig, if the pool allows it
     uint32_t before_max;     // bytes before the extranonce; 0: no limit of its own
-    // It ignores jobs above its limit instead of producing invalid shares. Its connection is closed
-    // at once, because it fails over to another pool.
-    bool drops_long_jobs;
+    // Bytes of a whole job, with its merkle branches: a line of Stratum V1, or the payload of a
+    // message of V2. 0: no limit of its own.
+    uint32_t message_max;
+    bool drops_long_jobs; // instead of producing invalid shares
+    enum miner_failover failover;
     bool wants_powers_of_two;
     bool rolls_powers_of_two; // its extranonce2 must have 2, 4 or 8 bytes
     // It reads lines that arrive together with the answer to mining.authorize only when more data
@@ -37,12 +50,17 @@ struct miner_kind {
     bool reads_late;
     double difficulty_min; // as sent to the miner, for every algorithm; 0: none
     bool is_v2;            // the row applies to Stratum V2 only
+    bool is_extended_only; // it cannot open a standard channel
+    // The row applies only after a request for an extended channel with this min_extranonce_size.
+    uint8_t extranonce_asked;
 };
 
 // Never returns NULL: the last row, "unknown", matches every user agent.
 const struct miner_kind *miner_kind_find(const char *user_agent, bool is_v2);
+// The same for a client that requests an extended channel. The request can reveal its version.
+const struct miner_kind *miner_kind_find_extended(const char *user_agent, uint16_t extranonce_size);
 // Bytes of the largest coinbase that the firmware accepts with the extranonce in this place; 0: no
-// known limit.
+// known limit. `message_max` is not considered.
 uint32_t miner_kind_coinbase_max(const struct miner_kind *kind, bool is_early);
 // Row i, or NULL after the last one.
 const struct miner_kind *miner_kind_row(uint32_t i);

@@ -89,7 +89,7 @@ static void save_session(struct stratum_save *saving, struct session *session, c
 static bool is_passed_on(const struct stratum_save *saving, const struct session *session)
 {
     return (session->protocol == SESSION_V1 || session->protocol == SESSION_UNKNOWN) &&
-           session->unread == NULL && session->hashes_pending == 0 &&
+           session->unread == NULL && session->hashes_pending == 0 && session->withheld == NULL &&
            saving->saver->is_passed_on(saving->saver->context, session->id);
 }
 

@@ -80,6 +80,7 @@ void session_free(struct session *session)
         v2_channel_free(session->channels[i]);
     free(session->channels);
     v2_session_free(session->v2);
+    withheld_free(session->withheld);
     free(session->partial);
     free(session->unread);
     free(session);
@@ -162,6 +163,8 @@ struct buffer *session_out(struct session *session)
     struct stratum *stratum = session->engine;
     if (session->is_closed || session->is_orphan)
         return &stratum->nowhere;
+    if (session->withheld != NULL)
+        return &session->withheld->answers;
     if (stratum->out_session != session) {
         session_flush(stratum);
         if (session->is_closed)
@@ -260,6 +263,8 @@ static struct mono_time next_deadline(const struct session *session)
     struct mono_time at = mono_after(session->line_at, config->idle_ms);
     at = mono_min(at, mono_after(session->blocked_since, config->blocked_ms));
     at = mono_min(at, mono_after(session->partial_since, config->blocked_ms));
+    if (session->withheld != NULL)
+        at = mono_min(at, session->withheld->until);
     if (!session->has_line)
         at = mono_min(at, mono_after(session->line_awaited, config->first_line_ms));
     return session_has_miner(session) ? at : mono_min(at, session->authorize_by);
@@ -298,7 +303,9 @@ static bool close_if_overdue(struct session *session)
 void session_tick(struct session *session)
 {
     struct stratum *stratum = session->engine;
-    if (close_if_overdue(session))
+    if (session->withheld != NULL && stratum->now.mono.ms >= session->withheld->until.ms)
+        failover_release(session);
+    if (session->is_closed || close_if_overdue(session))
         return;
     schedule_set(&stratum->schedule, &session->node, next_deadline(session));
 }

@@ -222,11 +222,21 @@ static void write_message(struct session *session, const char *text)
                  "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"%s\"]}\n", text);
 }
 
-static void write_refused(struct channel *channel, const struct request_id *id, const char *reason)
+// The miner receives the reason in a form that its firmware counts as a failure of the pool.
+static void write_refused(struct channel *channel, const struct request_id *id, const char *reason,
+                          const char *code)
 {
-    if (id != NULL)
-        reply_error(session_out(channel->session), id, "false", REPLY_UNAUTHORIZED, reason);
-    write_message(channel->session, reason);
+    (void)code;
+    struct session *session = channel->session;
+    enum miner_failover failover = session->kind->failover;
+    if (failover == MINER_FAILS_WITHOUT_JSON && session->withheld != NULL) {
+        buffer_reset(&session->withheld->answers);
+        write_format(session_out(session), "%s\n", reason);
+        return;
+    }
+    if (id != NULL && failover != MINER_FAILS_WITHOUT_ANSWER)
+        reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
+    write_message(session, reason);
 }
 
 static void write_reconnect(struct session *session)
@@ -292,9 +302,9 @@ static void method_subscribe(struct session *session, const struct line *line)
         channel->rolls_seven = !channel->is_early && kind->extranonce2_size < EXTRANONCE2_SIZE;
         extranonce_begin(channel);
     }
-    // ESP-Miner only switches permanently to its second pool if it is refused at this point.
-    if (session->kind->drops_long_jobs && !device_check(channel, &line->id))
+    if (device_is_checked_at_subscribe(session) && !device_check(channel, &line->id))
         return;
+    failover_withhold(session);
     if (!session->is_subscribed) {
         if (line->params_count > 1 && resume_adopt(session, &line->params[1]))
             log_event(session->engine->env->log, LOG_INFO, "stratum", "session resumed",
@@ -306,6 +316,17 @@ static void method_subscribe(struct session *session, const struct line *line)
         assign_begin(channel);
 }
 
+static void refuse_login(struct session *session, const struct request_id *id, const char *reason)
+{
+    // ESP-Miner begins with mining.configure, except in its probes, where an error does no harm.
+    bool is_probe =
+        session->kind->failover == MINER_FAILS_WITHOUT_ANSWER && session->version_mask == 0;
+    if (session->is_failing_over && !is_probe)
+        write_refused(&session->channel, id, reason, NULL);
+    else
+        reply_error(session_out(session), id, "false", REPLY_UNAUTHORIZED, reason);
+}
+
 static void method_authorize(struct session *session, const struct line *line)
 {
     static const struct line_value absent = {.kind = LINE_ABSENT};
@@ -315,7 +336,7 @@ static void method_authorize(struct session *session, const struct line *line)
     const struct line_value *name = line->params_count > 0 ? &line->params[0] : &absent;
     const struct line_value *password = line->params_count > 1 ? &line->params[1] : &absent;
     if (!login_read(channel, name, password, &login, message)) {
-        reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, message);
+        refuse_login(session, &line->id, message);
     } else if (!channel->is_authorized) {
         if (login_accept(channel, &login, &line->id)) {
             reply_result(session_out(session), &line->id, "true");
@@ -328,6 +349,7 @@ static void method_authorize(struct session *session, const struct line *line)
         reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED,
                     "Connection in use for another address: open a second connection");
     }
+    failover_release(session);
 }
 
 static void method_suggest_difficulty(struct session *session, const struct line *line)
@@ -520,6 +542,9 @@ void v1_receive(struct session *session, const struct line *line)
     if (line->is_answer)
         return; // an answer to a ping or a message of this node; not used
     method_handler *handler = method_find(&line->method);
+    // Any further answer would count as a success. A share under way can still be a block.
+    if (session->is_failing_over && handler != method_submit)
+        return;
     if (handler != NULL) {
         handler(session, line);
         return;

@@ -170,6 +170,9 @@ void v2_channel_open(struct session *session, const struct v2_message *message)
         v2_channel_write_error(session, message->open_channel.request_id, error);
         return;
     }
+    if (message->type == V2_OPEN_EXTENDED_CHANNEL)
+        session->kind = miner_kind_find_extended(session->user_agent,
+                                                 message->open_channel.min_extranonce_size);
     struct channel *channel = new_channel(session, message);
     if (log_in(channel, &message->open_channel)) {
         size_t count = session->channels_count++;
@@ -242,27 +245,31 @@ void v2_channel_close(struct session *session, const struct v2_message *message)
         remove_channel(channel, STRATUM_CLOSE_DISCONNECTED);
 }
 
-void v2_channel_end(struct channel *channel, enum stratum_close reason)
+static void write_end(struct channel *channel, const char *code)
 {
-    const char *text = stratum_close_text(reason);
     struct v2_message close = {
         .type = V2_CLOSE_CHANNEL,
-        .channel_reason = {.channel_id = channel->v2->number, .reason_code = v2_text(text)}};
+        .channel_reason = {.channel_id = channel->v2->number, .reason_code = v2_text(code)}};
     v2_share_acknowledge(channel->session->engine);
     if (channel->v2->is_opening)
-        v2_channel_write_error(channel->session, channel->v2->request, text);
+        v2_channel_write_error(channel->session, channel->v2->request, code);
     else
         v2_session_write(channel->session, &close);
+}
+
+void v2_channel_end(struct channel *channel, enum stratum_close reason)
+{
+    write_end(channel, stratum_close_text(reason));
     if (!channel->is_closed)
         remove_channel(channel, reason);
 }
 
+// Devices ignore CloseChannel, so the last channel takes its connection with it.
 void v2_channel_refuse(struct channel *channel, const char *code, enum stratum_close reason)
 {
-    struct session *session = channel->session;
-    v2_channel_write_error(session, channel->v2->request, code);
-    if (session->channels_count == 1)
-        session_close(session, reason);
+    write_end(channel, code);
+    if (channel->session->channels_count == 1)
+        session_close(channel->session, reason);
     else if (!channel->is_closed)
         remove_channel(channel, reason);
 }

@@ -1,6 +1,8 @@
 // Jobs and shares of Stratum V2, and the other messages that the engine starts.
+#include <float.h>
 #include <math.h>
 #include <string.h>
+#include "node/coin/pow/target.h"
 #include "stratum/login.h"
 #include "stratum/submit.h"
 #include "stratum/v2_session.h"
@@ -44,10 +46,25 @@ void v2_group_raise(const struct channel *channel, struct stratum_job_request *r
     }
 }
 
+// Bitaxe 2.14 and NerdQAxe compute the difficulty from the target in floating point and cut off its
+// fraction. Where rounding leaves it just below the whole number, they would send shares that are
+// too easy. A target without the bits that a double cannot hold avoids that.
+static struct u256 exact_target(const struct channel *channel, const struct job *job)
+{
+    const struct u256 *target = &job->target;
+    unsigned length = u256_bit_length(target);
+    if (job->difficulty < 1 || length <= DBL_MANT_DIG ||
+        target_to_difficulty(target, channel->session->engine->algorithm) >= job->difficulty)
+        return *target;
+    struct u256 top = u256_shift_right(target, length - DBL_MANT_DIG);
+    return u256_shift_left(&top, length - DBL_MANT_DIG);
+}
+
 static struct u256 sent_target(const struct channel *channel, const struct job *job)
 {
     const struct u256 *most = &channel->v2->max_target;
-    return u256_compare(&job->target, most) > 0 ? *most : job->target;
+    struct u256 target = exact_target(channel, job);
+    return u256_compare(&target, most) > 0 ? *most : target;
 }
 
 static bool has_target(const struct channel *channel, const struct job *job)
@@ -234,14 +251,14 @@ static bool has_changed_extranonce(struct channel *channel)
     return channel->is_standard || channel->v2->is_opening;
 }
 
-static void write_refused(struct channel *channel, const struct request_id *id, const char *reason)
+static void write_refused(struct channel *channel, const struct request_id *id, const char *reason,
+                          const char *code)
 {
     (void)reason;
     if (id != NULL)
-        v2_channel_write_error(channel->session, v2_request_number(id),
-                               "coinbase-too-long-choose-standard-channel");
+        v2_channel_write_error(channel->session, v2_request_number(id), code);
     else
-        channel_end(channel, STRATUM_CLOSE_DEVICE_REFUSED);
+        v2_channel_refuse(channel, code, STRATUM_CLOSE_DEVICE_REFUSED);
 }
 
 static void write_message(struct session *session, const char *text)

@@ -36,8 +36,8 @@ void v2_channel_write_error(struct session *session, uint32_t request, const cha
 struct channel *v2_channel_find(const struct session *session, uint32_t number); // NULL: unknown
 // Tells the miner and closes the channel.
 void v2_channel_end(struct channel *channel, enum stratum_close reason);
-// Answers the request of a channel that is still opening with this error. If it is the only one,
-// the connection is closed, so that the miner fails over.
+// The same with this error code. If the channel is the only one, the connection is closed, so that
+// the miner fails over.
 void v2_channel_refuse(struct channel *channel, const char *code, enum stratum_close reason);
 #define V2_EXTRANONCE_TOO_LARGE "min-extranonce-size-too-large"
 void v2_channel_free(struct channel *channel);

@@ -80,7 +80,8 @@ static void device_that_authorizes_first_is_refused_when_it_says_what_it_is(void
 
 #define LONG_JOB_TEXT                                                                              \
     "Device refused by pool shoal: the coinbase has 1041 bytes, bitaxe (from 2.16) accepts at "    \
-    "most 1040 and would ignore all jobs. Use other firmware, or a pool with fewer outputs"
+    "most 1040 and would ignore all jobs. Use Stratum V2 with a standard channel (from firmware "  \
+    "2.14)"
 #define LONG_JOB_SHOWN                                                                             \
     "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" LONG_JOB_TEXT "\"]}\n"
 
@@ -112,6 +113,7 @@ static void device_that_ignores_long_jobs_mines_while_they_are_short(void **stat
     assert_non_null(strstr(rig_miner_share(&miner), "true"));
     rig_work_sized(rig, 0x33, true, 1024 - 31, 3);
     rig_expect(rig, miner.session, LONG_JOB_SHOWN);
+    rig_run_ms(rig, 500);
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
     // From here on it asks every minute, and takes any answer except an error as success.
     for (size_t i = 0; i < 3; i++) {
@@ -122,6 +124,7 @@ static void device_that_ignores_long_jobs_mines_while_they_are_short(void **stat
         rig_expect(rig, session,
                    "{\"id\":1,\"result\":false,\"error\":[24,\"" LONG_JOB_TEXT
                    "\",null]}\n" LONG_JOB_SHOWN);
+        rig_run_ms(rig, 500);
         rig_assert_closed(rig, session, STRATUM_CLOSE_DEVICE_REFUSED);
     }
     assert_int_equal(rig->refused_count, 2); // with its user name, and before it had sent one

@@ -140,6 +140,7 @@ static void user_agents_of_the_field_are_told_apart(void **state)
     assert_kind("bitaxe/BM1370/v3.0.0b1", "bitaxe (from 2.16)", 1040);
     assert_kind("bitaxe", "bitaxe", 6500);
     assert_kind("NerdMinerV2", "NerdMiner", 255);
+    assert_kind("HAN_SOLOminer/V1.8.3", "NerdMiner", 255);
     assert_kind("NerdNOS/V1.8.3", "NerdNOS", 255);
     assert_kind("NerdQAxe++/BM1370/v1.0", "NerdAxe family", 2250);
     assert_kind("cgminer/4.11.1", "cgminer", 6200);
@@ -155,8 +156,10 @@ static void every_row_of_the_kinds_can_be_reached(void **state)
     (void)state;
     for (uint32_t i = 0; miner_kind_row(i) != NULL; i++) {
         const struct miner_kind *row = miner_kind_row(i);
-        assert_ptr_equal(miner_kind_find(row->pattern, row->is_v2), row);
-        assert_true(!row->drops_long_jobs || row->coinbase_max > 0);
+        assert_ptr_equal(row->is_v2 ? miner_kind_find_extended(row->pattern, row->extranonce_asked)
+                                    : miner_kind_find(row->pattern, false),
+                         row);
+        assert_true(!row->drops_long_jobs || row->message_max > 0);
     }
 }
 

@@ -231,7 +231,7 @@ static void growing_coinbase_ends_extended_channels_only(void **state)
     scene.second = rig_v2_channel(scene.v2, EXTENDED, RIG_ADDRESS);
     rig_work_sized(rig, 0x22, true, 3000, 3);
     rig_v2_read_job(scene.v2, &scene.first, true);
-    expect_closed(scene.v2, scene.second.id, "device cannot take the coinbase");
+    expect_closed(scene.v2, scene.second.id, "coinbase-too-long-choose-standard-channel");
     rig_v2_expect_refused(scene.v2, EXTENDED, RIG_ADDRESS,
                           "coinbase-too-long-choose-standard-channel");
     send_share(&scene, &scene.first);

@@ -258,6 +258,7 @@ static void large_coinbase_needs_a_standard_channel(void **state)
     struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
     rig_v2_expect_refused(v2, EXTENDED, RIG_ADDRESS, "coinbase-too-long-choose-standard-channel");
     assert_int_equal(rig->refused_count, 1);
+    rig_run_ms(rig, 500);
     rig_assert_closed(rig, v2->session, STRATUM_CLOSE_DEVICE_REFUSED);
     rig_v2_free(v2);
     v2 = rig_v2_open(rig, "bitaxe", 0);

@@ -1,0 +1,384 @@
+// Refused devices: the limits of their jobs, the remedy that they are told, and whether they change
+// to their backup pool. Each model has the retry logic of one firmware.
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "tests/unit/stratum/rig_v2.h"
+
+#define BITAXE_2_14  "bitaxe/BM1370/v2.14.2"
+#define BITAXE_2_16  "bitaxe/BM1370/v2.16.0"
+#define NERDQAXE     "NerdQAxe++/BM1370/v1.0.37"
+#define TYPING_ERROR "bcrt1qw508d6qejxtdg4y5r3zarvary0c5xw7kygt081"
+#define ATTEMPTS     3     // of ESP-Miner, before it changes the pool
+#define FULL_BLOCK   12    // merkle branches
+#define TOO_LARGE    34000 // bytes of a coinbase prefix
+#define CONFIGURE    "[\"version-rolling\"],{\"version-rolling.mask\":\"ffffffff\"}"
+
+static struct rig *pool_with(size_t prefix_size)
+{
+    struct rig *rig = rig_new("regtest");
+    rig->config.pool_version = 2;
+    rig->config.difficulty_fixed = 1e-7;
+    rig->prefix_size = prefix_size;
+    rig_start(rig);
+    return rig;
+}
+
+static void copy_reason(void *context, const struct stratum_refused_device *device)
+{
+    *(const char **)context = device->reason;
+}
+
+static void assert_listed(const struct rig *rig, const char *text)
+{
+    const char *reason = "";
+    stratum_each_refused(rig->stratum, copy_reason, &reason);
+    if (strstr(reason, text) == NULL)
+        fail_msg("\"%s\" is not in \"%s\"", text, reason);
+}
+
+struct device {
+    struct rig *rig;
+    const char *agent;
+    const char *user;
+    uint64_t session;
+    unsigned id;
+};
+
+// The firmware does not wait for answers, and each request arrives in a packet of its own.
+static void request(struct device *device, const char *method, const char *params)
+{
+    char line[512];
+    snprintf(line, sizeof(line), "{\"id\":%u,\"method\":\"mining.%s\",\"params\":[%s]}",
+             ++device->id, method, params);
+    rig_send(device->rig, device->session, line);
+    rig_run_ms(device->rig, 20);
+}
+
+static void begin(struct device *device)
+{
+    device->session = rig_connect(device->rig, "192.0.2.7");
+    device->id = 0;
+}
+
+static void subscribe(struct device *device)
+{
+    char params[128];
+    snprintf(params, sizeof(params), "\"%s\"", device->agent);
+    request(device, "subscribe", params);
+}
+
+static void authorize(struct device *device)
+{
+    char params[256];
+    snprintf(params, sizeof(params), "\"%s\",\"x\"", device->user);
+    request(device, "authorize", params);
+}
+
+static bool is_closed_soon(struct device *device)
+{
+    rig_run_ms(device->rig, 1000);
+    return rig_tap(device->rig, device->session)->is_closed;
+}
+
+static bool has_job(const char *text)
+{
+    return strstr(text, "\"method\":\"mining.notify\"") != NULL;
+}
+
+// ESP-Miner counts closed connections. Up to 2.15, an answer that is true, false or an error resets
+// the count. Old versions suggest a difficulty without waiting.
+static bool bitaxe_fails_over(struct device *device, const char *told)
+{
+    bool resets = strcmp(device->agent, BITAXE_2_16) != 0;
+    unsigned failures = 0;
+    for (unsigned i = 0; i < 2 * ATTEMPTS && failures < ATTEMPTS; i++) {
+        begin(device);
+        request(device, "configure", CONFIGURE);
+        subscribe(device);
+        authorize(device);
+        request(device, "suggest_difficulty", "1000");
+        if (!is_closed_soon(device))
+            return false;
+        const char *text = rig_take(device->rig, device->session);
+        assert_non_null(strstr(text, told));
+        if (resets &&
+            (strstr(text, "\"result\":true") != NULL || strstr(text, "\"result\":false") != NULL))
+            failures = 0;
+        failures++;
+    }
+    return failures == ATTEMPTS;
+}
+
+// From its backup pool it probes the first one each minute. Up to 2.15 it returns for a job, later
+// for a result that arrives before an error.
+static bool bitaxe_returns(struct device *device)
+{
+    rig_run_ms(device->rig, 60000);
+    begin(device);
+    subscribe(device);
+    bool has_early_result = rig_tap(device->rig, device->session)->size > 0 &&
+                            !strstr(rig_tap(device->rig, device->session)->text, "\"error\":[");
+    authorize(device);
+    const char *text = rig_take(device->rig, device->session);
+    if (strcmp(device->agent, BITAXE_2_16) != 0)
+        return has_job(text);
+    return has_early_result || strstr(text, "\"error\":[") == NULL;
+}
+
+static void bitaxe_fails_over_while_the_coinbase_is_too_large(void **state)
+{
+    (void)state;
+    static const char *const agents[] = {BITAXE_2_14, "bitaxe/BM1370/v2.15.0", BITAXE_2_16};
+    for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
+        struct device device = {pool_with(TOO_LARGE), agents[i], RIG_ADDRESS, 0, 0};
+        assert_true(bitaxe_fails_over(&device, "Use Stratum V2 with a standard channel"));
+        assert_false(bitaxe_returns(&device));
+        assert_listed(device.rig, "Use Stratum V2 with a standard channel");
+        assert_int_equal(device.rig->refused_count, 1);
+        rig_work_sized(device.rig, 0x22, true, 2000, FULL_BLOCK);
+        assert_true(bitaxe_returns(&device));
+        rig_free(device.rig);
+    }
+}
+
+static void bitaxe_fails_over_while_its_user_name_is_wrong(void **state)
+{
+    (void)state;
+    static const char *const agents[] = {BITAXE_2_14, BITAXE_2_16, "LuckyMiner/BM1366/1.2.0"};
+    for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
+        struct device device = {pool_with(200), agents[i], TYPING_ERROR, 0, 0};
+        assert_true(bitaxe_fails_over(&device, "Invalid user name"));
+        for (size_t minute = 0; minute < 5; minute++)
+            assert_false(bitaxe_returns(&device));
+        device.user = RIG_ADDRESS;
+        assert_true(bitaxe_returns(&device));
+        rig_free(device.rig);
+    }
+}
+
+// NerdQAxe connects every ten seconds. Each line of JSON makes it leave its backup pool, and it
+// goes there only after thirty seconds.
+static bool nerdqaxe_fails_over(struct device *device, const char *told)
+{
+    unsigned silent = 0;
+    for (unsigned i = 0; i < 20; i++) {
+        begin(device);
+        subscribe(device);
+        request(device, "configure", CONFIGURE);
+        authorize(device);
+        request(device, "suggest_difficulty", "1000");
+        if (!is_closed_soon(device))
+            return false;
+        const char *text = rig_take(device->rig, device->session);
+        assert_non_null(strstr(text, told));
+        silent = strchr(text, '{') == NULL ? silent + 1 : 0;
+        rig_run_ms(device->rig, 10000);
+    }
+    return silent >= 19;
+}
+
+static void nerdqaxe_fails_over_while_it_is_refused(void **state)
+{
+    (void)state;
+    static const char *const agents[] = {NERDQAXE, "Q1370/BM1370/v1.0.38", "Q1373/BM1373/v1.1"};
+    for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
+        struct device device = {pool_with(3000), agents[i], RIG_ADDRESS, 0, 0};
+        assert_true(nerdqaxe_fails_over(&device, "add solo to the password"));
+        assert_listed(device.rig, "NerdAxe family accepts at most 2250");
+        device.user = RIG_ADDRESS "+solo";
+        assert_false(nerdqaxe_fails_over(&device, ""));
+        assert_true(has_job(rig_take(device.rig, device.session)));
+        rig_free(device.rig);
+    }
+    struct device device = {pool_with(200), NERDQAXE, TYPING_ERROR, 0, 0};
+    assert_true(nerdqaxe_fails_over(&device, "Invalid user name"));
+    rig_free(device.rig);
+}
+
+static void client_that_waits_for_each_answer_receives_it(void **state)
+{
+    (void)state;
+    struct device device = {pool_with(3000), NERDQAXE, RIG_ADDRESS, 0, 0};
+    begin(&device);
+    subscribe(&device);
+    assert_false(is_closed_soon(&device));
+    assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":1,\"result\":[["));
+    authorize(&device);
+    assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":2,\"result\":false"));
+    // ESP-Miner resets its count only on connections that begin with mining.configure.
+    device = (struct device){device.rig, BITAXE_2_14, TYPING_ERROR, 0, 0};
+    begin(&device);
+    subscribe(&device);
+    authorize(&device);
+    assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":2,\"result\":false"));
+    rig_free(device.rig);
+}
+
+static void line_for_a_bitaxe_fits_its_buffer(void **state)
+{
+    (void)state;
+    for (size_t branches = FULL_BLOCK; branches <= 14; branches++) {
+        struct rig *rig = pool_with(200);
+        struct device device = {rig, .session = rig_miner_open(rig, BITAXE_2_16).session};
+        size_t longest = 0;
+        for (size_t size = 15000; !is_closed_soon(&device); size += 10) {
+            rig_work_sized(rig, 0x22, true, size, branches);
+            const char *text = rig_take(rig, device.session);
+            longest = has_job(text) ? strlen(text) : longest;
+            assert_true(longest <= 32768 - 1024);
+        }
+        assert_true(longest > 32768 - 1024 - 100);
+        rig_free(rig);
+    }
+}
+
+static struct rig_v2 *request_extended(struct rig *rig, const char *agent, uint16_t extranonce_size)
+{
+    struct rig_v2 *v2 = rig_v2_open(rig, agent, 0);
+    struct v2_message open = {.type = V2_OPEN_EXTENDED_CHANNEL,
+                              .open_channel = {.user_identity = v2_text(RIG_ADDRESS),
+                                               .max_target = u256_max(),
+                                               .min_extranonce_size = extranonce_size}};
+    rig_v2_send(v2, &open);
+    return v2;
+}
+
+static void assert_code(const struct v2_bytes *code, const char *expected)
+{
+    assert_int_equal(code->size, strlen(expected));
+    assert_memory_equal(code->data, expected, code->size);
+}
+
+static size_t payload_size(const struct v2_message *message)
+{
+    struct buffer payload;
+    struct v2_frame frame;
+    buffer_init(&payload, SIZE_MAX);
+    assert_true(v2_message_encode(message, &payload, &frame));
+    buffer_clear(&payload);
+    return frame.size;
+}
+
+static const struct v2_device {
+    const char *agent;
+    uint16_t extranonce_size;
+    size_t payload_max;
+    const char *code;
+    const char *remedy;
+} v2_devices[] = {
+    {"bitaxe/BM1370", 6, 2048, "coinbase-too-long-choose-standard-channel", "a standard channel"},
+    {"bitaxe/BM1370", 2, 8192, "coinbase-too-long-choose-standard-channel", "a standard channel"},
+    {"bitaxe/BM1397", 6, 2048, "coinbase-too-long-use-stratum-v1", "Use Stratum V1"},
+    {"bitaxe/BM1397", 2, 8192, "coinbase-too-long-use-pool-with-fewer-outputs", "+solo"},
+    {"NerdQAxe++/BM1370", 6, 2048, "coinbase-too-long-use-stratum-v1", "Use Stratum V1"},
+    {"Q1370/BM1370", 6, 2048, "coinbase-too-long-use-stratum-v1", "Use Stratum V1"},
+};
+
+// The coinbase grows byte by byte. The firmware counts only failures before a channel is open, so
+// each new request must be refused, also while the job of a new block is still empty.
+static void assert_served_up_to_its_buffer(const struct v2_device *device, size_t branches)
+{
+    size_t size = device->payload_max - 32 * branches - 80;
+    struct rig *rig = pool_with(size);
+    struct rig_v2 *v2 = request_extended(rig, device->agent, device->extranonce_size);
+    const struct v2_message *message;
+    size_t largest = 0;
+    rig_v2_expect(v2, V2_OPEN_EXTENDED_CHANNEL_SUCCESS);
+    rig_v2_expect(v2, V2_NEW_EXTENDED_JOB);
+    rig_v2_expect(v2, V2_SET_NEW_PREV_HASH);
+    for (;; size++) {
+        rig_work_sized(rig, 0x11, false, size, branches);
+        if ((message = rig_v2_next(v2))->type != V2_NEW_EXTENDED_JOB)
+            break;
+        largest = payload_size(message);
+        assert_true(largest <= device->payload_max);
+    }
+    assert_int_equal(largest, device->payload_max);
+    assert_int_equal(message->type, V2_CLOSE_CHANNEL);
+    assert_code(&message->channel_reason.reason_code, device->code);
+    rig_assert_closed(rig, v2->session, STRATUM_CLOSE_DEVICE_REFUSED);
+    assert_listed(rig, device->remedy);
+    if (branches == FULL_BLOCK)
+        rig_work_sized(rig, 0x22, true, size, 0);
+    for (size_t i = 0; i < ATTEMPTS; i++) {
+        rig_v2_free(v2);
+        v2 = request_extended(rig, device->agent, device->extranonce_size);
+        assert_code(&rig_v2_expect(v2, V2_OPEN_CHANNEL_ERROR)->open_channel_error.error_code,
+                    device->code);
+    }
+    assert_int_equal(rig->refused_count, 1);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static void extended_channel_is_served_while_its_jobs_fit(void **state)
+{
+    (void)state;
+    for (size_t i = 0; i < sizeof(v2_devices) / sizeof(v2_devices[0]); i++) {
+        assert_served_up_to_its_buffer(&v2_devices[i], FULL_BLOCK);
+        assert_served_up_to_its_buffer(&v2_devices[i], FULL_BLOCK + 2);
+    }
+}
+
+static void channel_that_waits_for_work_is_refused_with_the_remedy(void **state)
+{
+    (void)state;
+    struct rig *rig = pool_with(200);
+    stratum_hold(rig->stratum, "no template", rig->now);
+    struct rig_v2 *v2 = request_extended(rig, "bitaxe/BM1370", 6);
+    rig_work_sized(rig, 0x22, true, 2000, FULL_BLOCK);
+    assert_code(&rig_v2_expect(v2, V2_OPEN_CHANNEL_ERROR)->open_channel_error.error_code,
+                "coinbase-too-long-choose-standard-channel");
+    assert_listed(rig, "bitaxe (2.14) accepts at most 1653");
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+// As Bitaxe 2.14 and NerdQAxe compute it: 64 bits at a time, without the fraction.
+static double difficulty_of_firmware(const struct u256 *target)
+{
+    double sum = 0;
+    for (int i = 3; i >= 0; i--)
+        sum += ldexp((double)target->limbs[i], 64 * i);
+    return floor(ldexp(0xffff, 208) / sum);
+}
+
+static void firmware_reads_the_difficulty_that_was_meant(void **state)
+{
+    (void)state;
+    struct rig *rig = pool_with(200);
+    rig->grain_target = rig_target(rig, 1e6);
+    for (unsigned difficulty = 1; difficulty <= 250; difficulty++) {
+        char user[128];
+        snprintf(user, sizeof(user), RIG_ADDRESS "+d=%u", difficulty);
+        struct rig_v2 *v2 = rig_v2_open(rig, "bitaxe", 0);
+        struct rig_v2_channel channel = rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, user);
+        struct u256 accepted = rig_target(rig, difficulty);
+        assert_true(difficulty_of_firmware(&channel.target) == difficulty);
+        assert_true(u256_compare(&channel.target, &accepted) <= 0);
+        stratum_disconnected(rig->stratum, v2->session, rig->now);
+        rig_pass_ms(rig, 1000);
+        rig_v2_free(v2);
+    }
+    rig_free(rig);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(bitaxe_fails_over_while_the_coinbase_is_too_large),
+        cmocka_unit_test(bitaxe_fails_over_while_its_user_name_is_wrong),
+        cmocka_unit_test(nerdqaxe_fails_over_while_it_is_refused),
+        cmocka_unit_test(client_that_waits_for_each_answer_receives_it),
+        cmocka_unit_test(line_for_a_bitaxe_fits_its_buffer),
+        cmocka_unit_test(extended_channel_is_served_while_its_jobs_fit),
+        cmocka_unit_test(channel_that_waits_for_work_is_refused_with_the_remedy),
+        cmocka_unit_test(firmware_reads_the_difficulty_that_was_meant),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
