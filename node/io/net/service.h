@@ -18,6 +18,10 @@ void net_service_pass_on(int process);
 // Waits until the manager has read all messages of this process, at most a second. Otherwise it
 // cannot tell to which service they belong after the end of the process.
 void net_service_leave(void);
+// Earlier releases announce their successor while it is their own child. systemd kills such a main
+// process at the next stop. Waits for the end of `parent`, and announces this process again. Does
+// nothing if `parent` is 0.
+void net_service_adopt(int parent);
 
 struct net_service;
 // Reports that the service is ready, with its status, and from then on, for the watchdog, that the

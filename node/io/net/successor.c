@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
@@ -19,6 +20,7 @@
 #define COMMAND_MAX   (128u << 10)
 #define ARGUMENTS_MAX 1024
 #define LISTENERS_MAX 256
+#define STACK_SIZE    (256u << 10) // of the process in between
 // A disk that does not respond can block the new process, but not this one.
 #define SEND_S 10
 #define END_MS 1000
@@ -171,33 +173,70 @@ static bool add_files(posix_spawn_file_actions_t *actions, const int *files, siz
     return result == 0;
 }
 
+struct launch {
+    char **arguments, **environment;
+    posix_spawn_file_actions_t actions;
+    posix_spawnattr_t attributes;
+    pid_t pid; // 0 until the program is started
+};
+
+static int launch_program(void *context)
+{
+    struct launch *launch = context;
+    pid_t pid;
+    if (posix_spawnp(&pid, launch->arguments[0], &launch->actions, &launch->attributes,
+                     launch->arguments, launch->environment) == 0)
+        launch->pid = pid;
+    return 0;
+}
+
+// systemd stops a main process in order only if it is systemd's own child when it is announced. So
+// a process in between starts the program and ends, and systemd inherits the orphan. That process
+// shares the memory of this one, whose thread waits: fork would copy the page tables of a large
+// node.
+static void launch_orphan(struct launch *launch)
+{
+    sigset_t all, before;
+    uint8_t *stack = memory_resize(NULL, STACK_SIZE, 1);
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    pid_t between =
+        clone(launch_program, stack + STACK_SIZE, CLONE_VM | CLONE_VFORK | SIGCHLD, launch);
+    if (between > 0)
+        waitpid(between, NULL, 0);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+    free(stack);
+}
+
 static bool spawn(struct net_successor *successor, const int passed[4])
 {
     int listeners[LISTENERS_MAX];
     char variable[96];
     struct start_command *command = memory_new(1, sizeof(*command));
     snprintf(variable, sizeof(variable), VARIABLE "=%d %d %d", passed[0], passed[1], passed[2]);
-    char **environment = environment_with(variable);
-    posix_spawn_file_actions_t actions;
-    posix_spawnattr_t attributes;
+    struct launch launch = {.arguments = command->arguments,
+                            .environment = environment_with(variable)};
     sigset_t none;
     sigemptyset(&none);
-    posix_spawn_file_actions_init(&actions);
-    posix_spawnattr_init(&attributes);
-    posix_spawnattr_setsigmask(&attributes, &none);
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+    posix_spawn_file_actions_init(&launch.actions);
+    posix_spawnattr_init(&launch.attributes);
+    posix_spawnattr_setsigmask(&launch.attributes, &none);
+    posix_spawnattr_setflags(&launch.attributes, POSIX_SPAWN_SETSIGMASK);
     net_keep_files();
     size_t listeners_count = net_listening(listeners, LISTENERS_MAX);
-    bool is_started = read_command(command) && add_files(&actions, passed, 4) &&
-                      add_files(&actions, listeners, listeners_count) &&
-                      posix_spawn_file_actions_adddup2(&actions, successor->errors, 2) == 0 &&
-                      posix_spawnp(&successor->pid, command->arguments[0], &actions, &attributes,
-                                   command->arguments, environment) == 0;
-    posix_spawnattr_destroy(&attributes);
-    posix_spawn_file_actions_destroy(&actions);
-    free(environment);
+    bool is_prepared = read_command(command) && add_files(&launch.actions, passed, 4) &&
+                       add_files(&launch.actions, listeners, listeners_count) &&
+                       posix_spawn_file_actions_adddup2(&launch.actions, successor->errors, 2) == 0;
+    if (is_prepared && getenv("NOTIFY_SOCKET") != NULL)
+        launch_orphan(&launch);
+    else if (is_prepared)
+        launch_program(&launch);
+    posix_spawnattr_destroy(&launch.attributes);
+    posix_spawn_file_actions_destroy(&launch.actions);
+    free(launch.environment);
     free(command);
-    return is_started;
+    successor->pid = launch.pid;
+    return launch.pid > 0;
 }
 
 bool net_successor_start(struct net_successor *successor, int store_lock, int accounts_lock)
@@ -218,14 +257,31 @@ bool net_successor_start(struct net_successor *successor, int store_lock, int ac
     return is_started;
 }
 
+// The socket shows the end of an orphan, too, for which this process cannot wait.
+static bool has_closed(int socket, int wait_ms)
+{
+    struct pollfd end = {.fd = socket}; // reports POLLHUP in any case
+    return poll(&end, 1, wait_ms) == 1;
+}
+
+// If a disk blocks the process, it ends later.
+static void kill_successor(const struct net_successor *successor)
+{
+    pid_t waited = waitpid(successor->pid, NULL, WNOHANG);
+    bool is_orphan = waited < 0;
+    if (is_orphan ? has_closed(successor->socket, 0) : waited > 0)
+        return; // its number may belong to another process by now
+    kill(successor->pid, SIGKILL);
+    if (is_orphan)
+        (void)has_closed(successor->socket, END_MS);
+    for (int ms = 0; ms < END_MS && waitpid(successor->pid, NULL, WNOHANG) == 0; ms++)
+        poll(NULL, 0, 1);
+}
+
 void net_successor_end(struct net_successor *successor, struct buffer *errors)
 {
-    if (successor->pid > 0) {
-        kill(successor->pid, SIGKILL);
-        // If a disk blocks the process, it ends later.
-        for (int ms = 0; ms < END_MS && waitpid(successor->pid, NULL, WNOHANG) == 0; ms++)
-            poll(NULL, 0, 1);
-    }
+    if (successor->pid > 0)
+        kill_successor(successor);
     if (successor->errors >= 0)
         (void)net_memory_read(successor->errors, errors);
     if (successor->socket >= 0)
@@ -246,6 +302,9 @@ bool net_predecessor_find(struct net_predecessor *predecessor)
             return false;
         text = end;
     }
+    struct ucred other = {.pid = 0};
+    getsockopt(predecessor->socket, SOL_SOCKET, SO_PEERCRED, &other, &(socklen_t){sizeof(other)});
+    predecessor->parent = other.pid == getppid() ? other.pid : 0;
     unsetenv(VARIABLE);
     unsetenv("WATCHDOG_PID"); // the service manager expects the messages of this process soon
     return true;

@@ -43,7 +43,8 @@ struct net_successor {
     int errors; // what it writes to standard error at first
 };
 // Starts the program that this process was started as, with the same arguments. It shares the locks
-// of store and accounts. Returns false if that is impossible.
+// of store and accounts. Under a service manager it becomes a child of the manager. Returns false
+// if that is impossible.
 bool net_successor_start(struct net_successor *successor, int store_lock, int accounts_lock);
 // Ends the program if it still runs. Appends what it wrote to standard error: at most the buffer's
 // size.
@@ -53,6 +54,7 @@ struct net_predecessor {
     int socket;
     int lock;   // of the store
     int errors; // standard error of the running process
+    int parent; // its number if this process is its child, else 0
 };
 // Returns false if this process was started in any other way. Call it before there are threads.
 bool net_predecessor_find(struct net_predecessor *predecessor);

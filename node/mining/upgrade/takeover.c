@@ -5,6 +5,7 @@
 #include <unistd.h>
 #include "node/base/memory.h"
 #include "node/io/net/inherited.h"
+#include "node/io/net/service.h"
 #include "node/io/net/successor.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/state.h"
@@ -185,6 +186,7 @@ bool takeover_finish(struct takeover *takeover, struct node_upgrade *upgrade,
     if (!send_text(takeover, UPGRADE_READY) ||
         net_message_receive(takeover->predecessor.socket, GO_MS, &message) != NET_MESSAGE_ARRIVED)
         return false;
+    net_service_adopt(takeover->predecessor.parent);
     (void)store_hold(core->store, false);
     upgrade->state = UPGRADE_DONE;
     upgrade->silence_ms = ((int64_t)net_clock_ns() - takeover->facts.frozen_ns) / 1000000;

@@ -1,4 +1,5 @@
 #include "node/io/net/service.h"
+#include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,8 +7,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/net/successor.h"
@@ -68,6 +71,61 @@ static void service_passes_to_another_process(void **state)
     assert_string_equal(message.text, "BARRIER=1");
     assert_int_equal(message.files_count, 1);
     close(message.files[0]);
+    close(file);
+}
+
+// Returns the number in the next message, MAINPID=.
+static int next_main_process(int file, int *sender)
+{
+    char text[64] = "";
+    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct ucred))];
+    struct iovec room = {.iov_base = text, .iov_len = sizeof(text) - 1};
+    struct msghdr header = {.msg_iov = &room,
+                            .msg_iovlen = 1,
+                            .msg_control = control,
+                            .msg_controllen = sizeof(control)};
+    assert_int_equal(poll(&(struct pollfd){.fd = file, .events = POLLIN}, 1, 60000), 1);
+    assert_true(recvmsg(file, &header, 0) > 0);
+    memcpy(sender, CMSG_DATA((struct cmsghdr *)control), sizeof(*sender));
+    assert_memory_equal(text, "MAINPID=", strlen("MAINPID="));
+    return (int)strtol(text + strlen("MAINPID="), NULL, 10);
+}
+
+// This process is the manager. Each message must come from the main process of that moment.
+static void successor_of_an_earlier_release_is_announced_again_as_child_of_the_manager(void **state)
+{
+    (void)state;
+    char name[64];
+    int sender;
+    struct net_message barrier;
+    if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0)
+        skip(); // an emulator
+    snprintf(name, sizeof(name), "@shoal-notify-%d", (int)getpid());
+    int file = manager_open(name);
+    assert_int_equal(setsockopt(file, SOL_SOCKET, SO_PASSCRED, &(int){1}, sizeof(int)), 0);
+    pid_t old = fork();
+    if (old == 0) {
+        pid_t parent = getpid(), child = fork();
+        if (child == 0)
+            net_service_adopt(parent);
+        else
+            net_service_pass_on(child);
+        _exit(EXIT_SUCCESS);
+    }
+    int successor = next_main_process(file, &sender);
+    assert_int_equal(sender, old);
+    int helper = next_main_process(file, &sender);
+    assert_int_equal(sender, successor);
+    siginfo_t ended;
+    assert_int_equal(waitid(P_PID, (id_t)successor, &ended, WEXITED | WNOHANG | WNOWAIT), 0);
+    assert_int_equal(next_main_process(file, &sender), successor);
+    assert_int_equal(sender, helper);
+    assert_int_equal(setsockopt(file, SOL_SOCKET, SO_PASSCRED, &(int){0}, sizeof(int)), 0);
+    assert_int_equal(net_message_receive(file, 60000, &barrier), NET_MESSAGE_ARRIVED);
+    for (size_t i = 0; i < barrier.files_count; i++)
+        close(barrier.files[i]);
+    assert_int_equal(waitpid(old, NULL, 0), old);
+    assert_int_equal(waitpid(successor, NULL, 0), successor);
     close(file);
 }
 
@@ -144,6 +202,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(manager_hears_what_it_is_told),
         cmocka_unit_test(service_passes_to_another_process),
+        cmocka_unit_test(
+            successor_of_an_earlier_release_is_announced_again_as_child_of_the_manager),
         cmocka_unit_test(socket_without_a_file_is_reached),
         cmocka_unit_test(without_a_manager_nothing_happens),
         cmocka_unit_test(address_that_is_none_is_a_failure),

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/net/inherited.h"
@@ -164,6 +165,31 @@ static void successor_gets_no_other_files_and_blocks_nothing(void **state)
     close(locks[1]);
 }
 
+static void successor_under_a_service_manager_is_no_child_and_can_be_ended(void **state)
+{
+    (void)state;
+#ifdef SHOAL_EMULATED
+    skip(); // the kernel cannot start this program
+#endif
+    struct buffer errors;
+    struct net_message message;
+    struct net_successor successor;
+    int lock = net_memory_file("", 0);
+    setenv(LIBRARY_FILE, "0", 1);
+    setenv("NOTIFY_SOCKET", "@nobody", 1);
+    assert_true(net_successor_start(&successor, lock, lock));
+    unsetenv("NOTIFY_SOCKET");
+    assert_int_equal(net_message_receive(successor.socket, 60000, &message), NET_MESSAGE_ARRIVED);
+    assert_int_equal(waitpid(successor.pid, NULL, WNOHANG), -1);
+    int socket = dup(successor.socket); // so that only a signal can end the successor
+    buffer_init(&errors, 1 << 16);
+    net_successor_end(&successor, &errors);
+    assert_int_equal(net_message_receive(socket, 30000, &message), NET_MESSAGE_ENDED);
+    buffer_clear(&errors);
+    close(socket);
+    close(lock);
+}
+
 int main(void)
 {
     struct net_predecessor predecessor;
@@ -175,6 +201,7 @@ int main(void)
         cmocka_unit_test(listener_continues_with_an_inherited_socket),
         cmocka_unit_test(sockets_that_are_not_wanted_any_more_are_closed),
         cmocka_unit_test(successor_gets_no_other_files_and_blocks_nothing),
+        cmocka_unit_test(successor_under_a_service_manager_is_no_child_and_can_be_ended),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
