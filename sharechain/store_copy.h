@@ -30,8 +30,9 @@ void store_copy_end(struct store_copy *copy); // accepts NULL
 // Puts and removes the entries of a part. Returns false if it is damaged.
 bool store_copy_apply(struct store *store, const void *part, size_t size);
 
-// Makes a store of a data file that no program uses, such as that of a backup, or replaces the
-// existing one. `file` is open for reading. Returns false with an error message.
-bool store_lmdb_import(const char *path, int file, char *error, size_t error_capacity);
+// Reads all pages and records of a data file that no program writes, such as that of a backup.
+// False if one is damaged or cannot be read. Records of schema 1 have no checksum that would show
+// damage.
+bool store_lmdb_is_intact(int file);
 
 #endif

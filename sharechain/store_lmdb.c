@@ -341,7 +341,8 @@ static bool lmdb_close(struct store *store, char *reason, size_t capacity)
 
 static struct store_copy *lmdb_copy(struct store *store)
 {
-    return store_copy_of_file(lmdb_of(store)->file, store->is_held ? 0 : lmdb_flush(store));
+    bool can_commit = !store->is_held && store_health(store) != STORE_DISK_FULL;
+    return store_copy_of_file(lmdb_of(store)->file, can_commit ? lmdb_flush(store) : 0);
 }
 
 static bool lmdb_hold(struct store *store, bool is_held)

@@ -1,15 +1,12 @@
 #include "sharechain/store_copy.h"
 
 #include <assert.h>
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 #include "node/base/memory.h"
-#include "sharechain/store_lmdb_env.h"
 #include "sharechain/store_lmdb_file.h"
-#include "sharechain/store_lmdb_folder.h"
+#include "sharechain/store_lmdb_scan.h"
+#include "sharechain/store_lmdb_snapshot.h"
 #include "sharechain/store_lmdb_thread.h"
 
 // Commits between two parts. A node that catches up with its pool writes some 10 MB a second.
@@ -20,14 +17,16 @@
 // those that follow in the same part.
 #define RANGE_BYTES 32768u
 #define PART_US     20000
-#define STEP_BYTES  (1u << 20) // of a file copy
+// The first parts are empty while the disk writes earlier puts, for half a minute at most.
+#define WAITS_MAX 15
 
 struct store_copy {
     struct lmdb_file *file;
     struct lmdb_range range; // the next one; its table is STORE_TABLES_COUNT at the end
     struct buffer log;       // taken from the file, not yet part of the copy
     size_t log_used;
-    uint64_t awaited; // the newest put at the beginning; 0 after the first part
+    uint64_t awaited;    // the newest put at the beginning
+    unsigned waits_left; // for its commit; 0 once reading has begun
 };
 
 struct store_copy *store_copy_begin(struct store *store)
@@ -42,6 +41,7 @@ struct store_copy *store_copy_of_file(struct lmdb_file *file, uint64_t sequence)
     struct store_copy *copy = memory_new(1, sizeof *copy);
     copy->file = file;
     copy->awaited = sequence;
+    copy->waits_left = WAITS_MAX;
     copy->range.bytes_max = RANGE_BYTES;
     buffer_init(&copy->log, SIZE_MAX);
     return copy;
@@ -105,8 +105,10 @@ static void add_logged(struct store_copy *copy, struct buffer *out)
 // The copy is complete when all that was committed up to one moment after the last read is in it.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out)
 {
-    lmdb_file_await(copy->file, copy->awaited);
-    copy->awaited = 0;
+    if (copy->waits_left > 0 && !lmdb_file_await(copy->file, copy->awaited) &&
+        --copy->waits_left > 0)
+        return STORE_COPY_MORE;
+    copy->waits_left = 0;
     uint64_t until_us = thread_clock_us() + PART_US;
     while (copy->range.table < STORE_TABLES_COUNT && out->size < PART_BYTES) {
         if (!add_entries(copy, out))
@@ -145,49 +147,15 @@ bool store_copy_apply(struct store *store, const void *part, size_t size)
     return true;
 }
 
-static int copy_bytes(int from, int to)
+bool store_lmdb_is_intact(int file)
 {
-    uint8_t *bytes = memory_resize(NULL, STEP_BYTES, 1);
-    ssize_t size;
-    int result = 0;
-    while (result == 0 && (size = read(from, bytes, STEP_BYTES)) != 0) {
-        for (ssize_t done = 0; done < size && result == 0;) {
-            ssize_t written = write(to, bytes + done, (size_t)(size - done));
-            result = written < 0 ? errno : 0;
-            done += written;
-        }
-        result = size < 0 ? errno : result;
+    struct lmdb_snapshot snapshot = {.pages.fd = file};
+    struct lmdb_scan scan = {.rescue = NULL};
+    if (lmdb_snapshot_renew(&snapshot) != 0 || lmdb_scan(&snapshot, &scan) != 0)
+        return false;
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
+        if (scan.damaged[i] > 0)
+            return false;
     }
-    free(bytes);
-    return result == 0 && fsync(to) != 0 ? errno : result;
-}
-
-static int import(const struct lmdb_folder *folder, int from)
-{
-    lmdb_folder_remove_new(folder);
-    int to = open(folder->new_path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    if (to < 0)
-        return errno;
-    int result = copy_bytes(from, to);
-    close(to);
-    if (result == 0)
-        result = lmdb_folder_rename_new(folder);
-    if (result == 0)
-        result = lmdb_folder_sync(folder);
-    if (result != 0)
-        lmdb_folder_remove_new(folder);
-    return result;
-}
-
-bool store_lmdb_import(const char *path, int file, char *error, size_t error_capacity)
-{
-    struct lmdb_folder folder;
-    int result = -1;
-    if (lmdb_folder_open(&folder, path, 0, error, error_capacity)) {
-        result = import(&folder, file);
-        if (result != 0)
-            lmdb_env_describe_failure(result, folder.data_path, error, error_capacity);
-    }
-    lmdb_folder_close(&folder);
-    return result == 0;
+    return !scan.is_broken && snapshot.schema > 0 && snapshot.schema <= STORE_SCHEMA;
 }

@@ -312,7 +312,7 @@ bool lmdb_file_begin_log(struct lmdb_file *file, size_t size_max)
     return is_free;
 }
 
-void lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
+bool lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
 {
     struct timespec until;
     clock_gettime(CLOCK_REALTIME, &until);
@@ -321,7 +321,11 @@ void lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
     while (file->committed < sequence &&
            pthread_cond_timedwait(&file->has_committed, &file->mutex, &until) != ETIMEDOUT)
         continue;
+    bool is_committed = file->committed >= sequence;
+    buffer_clear(&file->log);
+    file->has_lost = false;
     pthread_mutex_unlock(&file->mutex);
+    return is_committed;
 }
 
 bool lmdb_file_take_log(struct lmdb_file *file, struct buffer *out)

@@ -69,8 +69,9 @@ bool lmdb_file_begin_log(struct lmdb_file *file, size_t size_max);
 // if a part was dropped because the log exceeded its size_max.
 bool lmdb_file_take_log(struct lmdb_file *file, struct buffer *out);
 void lmdb_file_end_log(struct lmdb_file *file);
-// Waits until the put with this sequence number is committed, for two seconds at most.
-void lmdb_file_await(struct lmdb_file *file, uint64_t sequence);
+// Waits until the put with this sequence number is committed, for two seconds at most; false if it
+// is not. Empties the log, whose commits all later reads find.
+bool lmdb_file_await(struct lmdb_file *file, uint64_t sequence);
 // See store_copy_begin. The first part waits for the put with this sequence number.
 struct store_copy *store_copy_of_file(struct lmdb_file *file, uint64_t sequence);
 // Writes u8 table, u8 is_removal, and an entry for lmdb_range_next.

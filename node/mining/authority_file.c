@@ -8,7 +8,7 @@
 
 #define FILE_SIZE_MAX 256 // the secret takes 51 characters
 
-static bool decode(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE])
+bool authority_file_decode(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE])
 {
     uint8_t decoded[FILE_SIZE_MAX];
     struct buffer text;
@@ -45,7 +45,7 @@ static enum private_file read_secret(const char *path, uint8_t secret[CURVE_SECR
         private_file_read(path, "the authority key of Stratum V2", &bytes, reason);
     if (result == PRIVATE_FILE_FAILED)
         snprintf(error, AUTHORITY_FILE_ERROR_SIZE, "stratum: %.480s", reason);
-    if (result == PRIVATE_FILE_READ && !check(decode(&bytes, secret), path, error))
+    if (result == PRIVATE_FILE_READ && !check(authority_file_decode(&bytes, secret), path, error))
         result = PRIVATE_FILE_FAILED;
     sodium_memzero(content, sizeof(content));
     return result;

@@ -8,6 +8,7 @@
 #define SHOAL_NODE_MINING_AUTHORITY_FILE_H
 
 #include <stdbool.h>
+#include "node/base/bytes.h"
 #include "node/base/env.h"
 #include "node/coin/curve.h"
 
@@ -19,5 +20,7 @@
 // readable by others. The caller wipes the secret.
 bool authority_file_open(const char *data, const struct env *env, uint8_t secret[CURVE_SECRET_SIZE],
                          char error[AUTHORITY_FILE_ERROR_SIZE]);
+// Parses the content of the file.
+bool authority_file_decode(const struct buffer *bytes, uint8_t secret[CURVE_SECRET_SIZE]);
 
 #endif

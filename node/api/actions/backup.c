@@ -6,6 +6,7 @@
 #include "node/base/limits.h"
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
+#include "node/mining/upgrade/upgrade.h"
 #include "sharechain/store_copy.h"
 
 #define ENTRIES_BYTES (5u << 18) // most parts have less
@@ -45,8 +46,6 @@ static void read_part(void *files, struct net_call *call)
     part->state = store_copy_next(part->copy, &part->entries);
     json_write_bool(&part->writer, "is_last", part->state == STORE_COPY_LAST);
     end_document(part);
-    if (part->entries.failed || part->document.failed)
-        part->state = STORE_COPY_FAILED;
 }
 
 static void free_part(void *files)
@@ -72,6 +71,9 @@ static bool check(struct access_task *task)
     if (part->state == STORE_COPY_FAILED)
         return api_problem_set(problem, 503, NULL,
                                "The store cannot be read: check the disk of the data directory.");
+    if (part->entries.failed || part->document.failed)
+        return api_problem_set(problem, 503, NULL,
+                               "The configuration or a record is too large for a backup.");
     struct buffer empty = task->document;
     task->document = part->document;
     part->document = empty;
@@ -83,10 +85,13 @@ static bool check(struct access_task *task)
            access_change_plan(&task->change, NULL, "backup", "");
 }
 
+// A text that is cut short fails the whole document.
 static void write_secret_text(struct json_writer *writer, const char *name, struct buffer *text)
 {
     json_write_text_sized(writer, name, (const char *)text->data, text->size);
-    sodium_memzero(text->data, text->size);
+    writer->out->failed = writer->out->failed || text->failed;
+    if (text->data != NULL)
+        sodium_memzero(text->data, text->size);
     buffer_clear(text);
 }
 
@@ -141,8 +146,12 @@ bool backup_answer(struct node_operate *operate, const char *command,
     task->task.caller = *caller;
     task->operate = operate;
     task->is_first = is_first;
-    if (is_first && (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
+    // An upgrade keeps the latest records in memory, and then ends this process.
+    bool is_upgrading = operate->upgrade->attempt != NULL;
+    if (is_first && !is_upgrading &&
+        (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
         store_copy_end(operate->copy);
+        books_save(operate->mining->books);
         operate->copy = store_copy_begin(operate->core->store);
         operate->copy_ticket = caller->ticket;
     }
@@ -153,7 +162,8 @@ bool backup_answer(struct node_operate *operate, const char *command,
         task->task.check = check;
     } else {
         api_problem_set(&task->task.change.problem, 409, NULL,
-                        "Another backup is in progress. Try again when it has ended.");
+                        "%s is in progress. Try again when it has ended.",
+                        is_upgrading ? "An upgrade" : "Another backup");
     }
     access_task_run(operate->access, &task->task);
     return true;

@@ -1,6 +1,7 @@
 // config/reload: reads file and environment again, with the original arguments. An invalid
 // configuration changes nothing. A valid one changes all keys that config_table.c marks as
 // reloadable; the answer lists the others. A key that the node cannot apply keeps its old value.
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -57,6 +58,7 @@ static void free_files(void *data)
 {
     struct reload_files *files = data;
     certificate_files_clear(&files->certificate);
+    sodium_memzero(&files->fresh, sizeof(files->fresh));
     free(files);
 }
 
@@ -255,6 +257,7 @@ static void apply(struct operation *operation, struct sink *answer)
     change(&reload);
     renew_certificate(&reload);
     SINK_PUT(answer, &reload);
+    sodium_memzero(reload.before, sizeof(*reload.before));
     free(reload.before);
     upgrade_outdate(operate->upgrade);
     log_plain(operate->core->log, LOG_INFO, "config", "configuration reloaded");

@@ -66,6 +66,7 @@ static void forget_renewal(struct node_dashboard *dashboard)
         return;
     net_timer_free(renewal->timer);
     tls_identity_unref(renewal->identity);
+    explicit_bzero(&renewal->before, sizeof(renewal->before));
     free(renewal);
     dashboard->renewal = NULL;
 }

@@ -1,23 +1,24 @@
 // `shoal backup`: writes everything that a node needs to a new folder, while it runs or not.
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/hash.h"
 #include "node/base/memory.h"
-#include "node/cli/command/backup_folder.h"
+#include "node/cli/backup/backup_document.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"
 #include "node/cli/pool/pool_file.h"
 #include "node/config/config.h"
 #include "node/base/limits.h"
-#include "node/io/net/loop.h"
 #include "node/api/documents/report.h"
 #include "sharechain/pool.h"
 #include "sharechain/store_copy.h"
@@ -29,6 +30,9 @@
 #define WAIT_MS     1000
 // A slow disk may need seconds for a commit, a broken one never finishes it.
 #define HANG_WAITS 60
+
+// In the answer of the first release, which has no backups.
+#define NO_SUCH_COMMAND "there is no such command"
 
 // What is saved besides small files. It comes from the running node (node/api/actions/backup.h), or
 // from its files if none runs.
@@ -44,7 +48,9 @@ struct backup_source {
 struct backup {
     const char *folder; // absolute
     struct backup_source source;
+    int lock;            // of the folder, against a second backup
     struct store *store; // in the folder
+    struct backup_files files;
     char error[BACKUP_ERROR_SIZE];
 };
 
@@ -82,6 +88,10 @@ static bool read_node(struct backup_source *source, const char *command,
 {
     uint64_t schema = STORE_SCHEMA;
     struct json *json = node_client_get(source->client, command, error);
+    if (json == NULL && strstr(error, NO_SUCH_COMMAND) != NULL)
+        snprintf(error, BACKUP_ERROR_SIZE,
+                 "the running version is too old for a backup while it runs: stop the node first, "
+                 "then repeat this command with the node's --config or --pool");
     if (json == NULL)
         return false;
     struct json_value root = json_root(json);
@@ -93,6 +103,9 @@ static bool read_node(struct backup_source *source, const char *command,
         is_good = read_text(json_get(root, "config"), &source->config) &&
                   read_text(json_get(root, "pool"), &source->pool);
     json_free(json);
+    if (is_good && schema < STORE_SCHEMA)
+        fprintf(stderr, "shoal: warning: the running version saves the history of workers only "
+                        "once an hour; for a current one, stop the node first\n");
     if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
         snprintf(error, BACKUP_ERROR_SIZE,
                  "the running node has another version than this command: run \"shoal upgrade\" "
@@ -130,12 +143,10 @@ static bool read_files(struct backup_source *source, char error[BACKUP_ERROR_SIZ
 static bool open_files(struct backup_source *source, const struct config *config,
                        char error[BACKUP_ERROR_SIZE])
 {
-    char chain[BACKUP_PATH_SIZE], data[BACKUP_PATH_SIZE];
-    backup_path(config->data, "chain", chain);
-    backup_path(chain, "store.mdb", data);
+    char chain[BACKUP_PATH_SIZE];
+    backup_path(config->data, BACKUP_CHAIN, chain);
     backup_use_rights_of(config->data);
-    bool has_store = access(data, F_OK) == 0;
-    if (has_store)
+    if (backup_has(config->data, BACKUP_STORE))
         source->store =
             store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error, BACKUP_ERROR_SIZE);
     else
@@ -173,31 +184,33 @@ static void source_close(struct backup_source *source)
     node_client_close(source->client);
     store_copy_end(source->copy);
     store_close(source->store);
-    if (source->config.data != NULL)
-        sodium_memzero(source->config.data, source->config.size);
-    buffer_clear(&source->config);
+    backup_wipe(&source->config);
     buffer_clear(&source->pool);
     buffer_clear(&source->part);
 }
 
+// A failed backup empties its folder, so the folder must be empty and belong to this command alone.
 static bool make_folder(struct backup *backup, const char *path, bool *is_new)
 {
     *is_new = mkdir(path, 0700) == 0;
-    if (*is_new || (errno == EEXIST && backup_is_empty(path)))
-        return true;
-    if (errno == EEXIST) {
-        char document[BACKUP_PATH_SIZE];
-        backup_path(path, BACKUP_DOCUMENT, document);
-        bool is_backup = access(document, F_OK) == 0;
+    if (!*is_new && errno != EEXIST) {
         snprintf(backup->error, sizeof(backup->error),
-                 "\"%.400s\" %s: name a new directory, such as one with today's date", path,
-                 is_backup ? "already has a backup" : "exists and is not an empty directory");
+                 "cannot create the directory \"%.400s\": %s; its parent directory must exist and "
+                 "be writable for this user",
+                 path, strerror(errno));
         return false;
     }
+    backup->lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    // Some network file systems have no locks.
+    bool is_taken =
+        backup->lock >= 0 && flock(backup->lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+    if (!is_taken && backup_is_empty(path))
+        return true;
     snprintf(backup->error, sizeof(backup->error),
-             "cannot create the directory \"%.400s\": %s; its parent directory must exist and be "
-             "writable for this user",
-             path, strerror(errno));
+             "\"%.400s\" %s: name a new directory, such as one with today's date", path,
+             is_taken                            ? "is in use by another backup"
+             : backup_has(path, BACKUP_DOCUMENT) ? "already has a backup"
+                                                 : "exists and is not an empty directory");
     return false;
 }
 
@@ -251,8 +264,8 @@ static bool copy_parts(struct backup *backup)
 static bool copy_store(struct backup *backup)
 {
     char path[BACKUP_PATH_SIZE], lock[BACKUP_PATH_SIZE];
-    backup_path(backup->folder, "chain", path);
-    backup_path(backup->folder, "chain/store.lock", lock);
+    backup_path(backup->folder, BACKUP_CHAIN, path);
+    backup_path(backup->folder, BACKUP_CHAIN "/store.lock", lock);
     backup->store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, backup->error,
                                     sizeof(backup->error));
     bool is_copied = backup->store != NULL && copy_parts(backup);
@@ -261,17 +274,32 @@ static bool copy_store(struct backup *backup)
     return is_copied;
 }
 
-static uint64_t store_size(const char *folder)
+static bool copy_files(struct backup *backup, const char *data)
 {
-    char path[BACKUP_PATH_SIZE];
-    struct stat status;
-    backup_path(folder, "chain/store.mdb", path);
-    return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
+    if (!backup_list(data, &backup->files, backup->error))
+        return false;
+    for (size_t i = 0; i < backup->files.count; i++) {
+        struct backup_file *file = &backup->files.items[i];
+        int to = backup_create(backup->folder, file->name, backup->error);
+        if (to < 0 || !backup_copy(data, file, to, backup->error))
+            return false;
+    }
+    return true;
 }
 
+static bool note_file(struct backup *backup, const char *name)
+{
+    return backup_measure(backup->folder, backup_files_add(&backup->files, name), backup->error);
+}
+
+static bool write_file(struct backup *backup, const char *name, const struct buffer *text)
+{
+    return backup_write(backup->folder, name, text, backup->error) && note_file(backup, name);
+}
+
+// All other files are on disk before the document declares them complete.
 static bool write_document(struct backup *backup, struct buffer *out)
 {
-    struct json_writer writer;
     struct pool pool;
     struct pool_error wrong;
     const struct buffer *file = &backup->source.pool;
@@ -279,38 +307,26 @@ static bool write_document(struct backup *backup, struct buffer *out)
         snprintf(backup->error, sizeof(backup->error), "the pool file is damaged: %s", wrong.text);
         return false;
     }
-    json_writer_init(&writer, out);
-    json_begin_object(&writer, NULL);
-    json_write_text(&writer, "document", "backup");
-    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
-    json_write_text(&writer, "version", SHOAL_VERSION);
-    json_write_u64(&writer, "schema", STORE_SCHEMA);
-    json_write_text(&writer, "pool", pool.name);
-    json_write_hex(&writer, "pool_id", pool.id.bytes, sizeof(pool.id.bytes));
-    json_write_text(&writer, "directory", backup->folder);
-    json_write_u64(&writer, "store_bytes", store_size(backup->folder));
-    json_end_object(&writer);
-    write_text(out, "\n");
-    return true;
+    backup_document_write(backup->folder, &pool, &backup->files, out);
+    return backup_sync(backup->folder, ".", backup->error) &&
+           backup_write(backup->folder, BACKUP_DOCUMENT, out, backup->error);
 }
 
 // The store comes last but one: it is the only file that changes all the time.
 static bool write_backup(struct backup *backup, const struct config *config,
                          struct buffer *document)
 {
-    char *error = backup->error;
-    const struct backup_source *source = &backup->source;
-    return source_open(&backup->source, config, error) &&
-           backup_write(backup->folder, BACKUP_POOL, &source->pool, error) &&
-           backup_write(backup->folder, CONFIG_SETUP_FILE, &source->config, error) &&
-           backup_copy_files(config->data, backup->folder, error) && copy_store(backup) &&
-           write_document(backup, document) &&
-           backup_write(backup->folder, BACKUP_DOCUMENT, document, error);
+    struct backup_source *source = &backup->source;
+    return source_open(source, config, backup->error) && copy_files(backup, config->data) &&
+           write_file(backup, BACKUP_POOL, &source->pool) &&
+           write_file(backup, CONFIG_SETUP_FILE, &source->config) && copy_store(backup) &&
+           note_file(backup, BACKUP_STORE) && write_document(backup, document);
 }
 
-static int print_result(const struct command_line *line, const char *folder,
+static int print_result(const struct command_line *line, const struct backup *backup,
                         struct buffer *document)
 {
+    const char *folder = backup->folder;
     // FAT and some network mounts have no permissions of their own.
     char path[BACKUP_PATH_SIZE];
     struct stat status;
@@ -322,7 +338,7 @@ static int print_result(const struct command_line *line, const char *folder,
     if (!command_line_has(line, "json")) {
         buffer_reset(document);
         write_format(document, "backup complete: %s, %" PRIu64 " MB\n", folder,
-                     (store_size(folder) >> 20) + 1);
+                     (backup_files_find(&backup->files, BACKUP_STORE)->bytes >> 20) + 1);
     }
     return command_print(document);
 }
@@ -336,12 +352,12 @@ static int run_backup(const struct command_line *line, struct backup *backup)
         return command_fail(EXIT_FAILED, "%s", backup->error);
     char *folder = realpath(path, NULL);
     backup->folder = folder == NULL ? path : folder;
-    buffer_init(&document, BACKUP_PATH_SIZE * 8);
+    buffer_init(&document, BACKUP_SMALL_MAX);
     bool is_written = write_backup(backup, &line->config, &document);
     source_close(&backup->source);
     int status;
     if (is_written) {
-        status = print_result(line, backup->folder, &document);
+        status = print_result(line, backup, &document);
     } else {
         backup_remove_files(backup->folder);
         if (is_new)
@@ -356,8 +372,12 @@ static int run_backup(const struct command_line *line, struct backup *backup)
 int command_backup(struct command_line *line)
 {
     struct backup *backup = memory_new(1, sizeof(*backup));
+    backup->lock = -1;
     setpriority(PRIO_PROCESS, 0, NICENESS);
     int status = run_backup(line, backup);
+    if (backup->lock >= 0)
+        close(backup->lock);
+    backup_files_clear(&backup->files);
     free(backup);
     return status;
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include "node/cli/backup/replacement.h"
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_table.h"
@@ -354,32 +355,41 @@ bool command_line_lacks_node(const struct command_line *line)
            access(config->data, F_OK) != 0;
 }
 
-static bool read_config(struct gathering *gathering)
+int command_line_read_config(struct command_line *line, int argc, const char *const *argv)
 {
-    struct config_error error;
-    if (config_read_partly(gathering->flags_count, gathering->flags, &gathering->line->config,
-                           &error))
-        return true;
-    command_fail(EXIT_MISUSED, "%s", error.text);
-    return false;
+    struct config_error wrong;
+    char error[BACKUP_ERROR_SIZE];
+    if (!config_read_partly(argc, argv, &line->config, &wrong))
+        return command_fail(EXIT_MISUSED, "%s", wrong.text);
+    switch (replacement_recover(line->config.data, error)) {
+    case REPLACEMENT_WHOLE:
+        return EXIT_OK;
+    case REPLACEMENT_MIXED:
+        return command_fail(EXIT_FAILED, "a restore is unfinished: %s", error);
+    case REPLACEMENT_UNDONE:
+        break;
+    }
+    fprintf(stderr, "shoal: warning: an interrupted restore was undone; \"%s\" is as before it\n",
+            line->config.data);
+    return command_line_read_config(line, argc, argv); // the data directory has a part of it
 }
 
-static bool read_line(struct command_line *line)
+// EXIT_OK, or the status after an error, which has been reported.
+static int read_line(struct command_line *line)
 {
     struct gathering gathering = {.line = line};
     if (!gather(&gathering))
-        return false;
+        return EXIT_MISUSED;
     if (line->command->keys == COMMAND_KEYS_NONE)
-        return true;
-    if (!read_config(&gathering))
-        return false;
+        return EXIT_OK;
+    int status = command_line_read_config(line, gathering.flags_count, gathering.flags);
     // Without --data and --config, commands are for the user's own node, or for the system service
     // if the user has no data directory.
-    if (!command_line_lacks_node(line) || access(SERVICE_CONFIG, R_OK) != 0)
-        return true;
+    if (status != EXIT_OK || !command_line_lacks_node(line) || access(SERVICE_CONFIG, R_OK) != 0)
+        return status;
     gathering.flags[gathering.flags_count++] = "--config";
     gathering.flags[gathering.flags_count++] = SERVICE_CONFIG;
-    return read_config(&gathering);
+    return command_line_read_config(line, gathering.flags_count, gathering.flags);
 }
 
 int command_line_run(const struct command *commands, const struct command *command, int argc,
@@ -390,8 +400,9 @@ int command_line_run(const struct command *commands, const struct command *comma
     line->command = command;
     line->argc = argc;
     line->argv = argv;
-    bool is_good = command->keys == COMMAND_KEYS_ALL || read_line(line);
-    int status = is_good ? command->run(line) : EXIT_MISUSED;
+    int status = command->keys == COMMAND_KEYS_ALL ? EXIT_OK : read_line(line);
+    if (status == EXIT_OK)
+        status = command->run(line);
     for (size_t i = 0; i < line->texts_count; i++)
         free(line->texts[i]);
     free(line);

@@ -36,6 +36,9 @@ static inline bool command_line_has(const struct command_line *line, const char 
 {
     return command_line_value(line, name) != NULL;
 }
+// Reads line->config without requiring any key, and undoes an interrupted restore of its data
+// directory. EXIT_OK, or the status after an error, which has been reported.
+int command_line_read_config(struct command_line *line, int argc, const char *const *argv);
 // Whether no node is named by flags or environment, and the default data directory does not exist.
 // Commands then use the system service; this remains true if the user cannot read its files.
 bool command_line_lacks_node(const struct command_line *line);

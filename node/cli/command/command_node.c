@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "node/cli/backup/replacement.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/pool/pool_file.h"
 #include "node/io/net/log_output.h"
@@ -134,13 +135,15 @@ static int run_node(struct program *program)
 }
 
 // Serves the page of the first start if it is needed. False with the exit status if the node must
-// not start. read_all reports invalid values.
+// not start.
 static bool set_up(struct program *program, int *status)
 {
-    struct config_error error;
     struct command_line *line = program->line;
-    return !config_read_partly(line->argc, line->argv, &line->config, &error) ||
-           !setup_is_needed(&line->config) || setup_run(&line->config, status);
+    *status = command_line_read_config(line, line->argc, line->argv);
+    if (*status != EXIT_OK)
+        return false;
+    replacement_tidy(line->config.data);
+    return !setup_is_needed(&line->config) || setup_run(&line->config, status);
 }
 
 static int run_program(struct program *program)

@@ -1,6 +1,5 @@
 // `shoal restore`: makes a data directory of a backup. The node then starts without other files.
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,53 +7,29 @@
 #include <unistd.h>
 #include "node/base/json.h"
 #include "node/base/memory.h"
-#include "node/cli/command/backup_folder.h"
+#include "node/cli/backup/backup_check.h"
+#include "node/cli/backup/replacement.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
-#include "node/base/limits.h"
 #include "node/io/net/loop.h"
+#include "node/mining/authority_file.h"
+#include "node/mining/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
-#include "sharechain/store_copy.h"
-
-#define DOCUMENT_TOKENS 64
 
 struct restore {
     const char *from; // the backup
     const struct config *config;
     char *data; // the data directory, absolute
-    struct buffer document;
+    struct backup_document document;
+    struct replacement *replacement;
     char error[BACKUP_ERROR_SIZE];
 };
 
-static bool check_backup(struct restore *restore)
+static bool has_node(const char *data)
 {
-    uint64_t schema = 0;
-    char reason[BACKUP_ERROR_SIZE];
-    if (!backup_read(restore->from, BACKUP_DOCUMENT, &restore->document, reason)) {
-        snprintf(restore->error, sizeof(restore->error),
-                 "\"%.300s\" has no complete backup (%.200s): name the directory that \"shoal "
-                 "backup\" has written; if it was interrupted, make a new backup",
-                 restore->from, reason);
-        return false;
-    }
-    struct json *json =
-        json_parse((const char *)restore->document.data, restore->document.size, DOCUMENT_TOKENS);
-    bool is_good = json != NULL && json_to_u64(json_get(json_root(json), "schema"), &schema);
-    json_free(json);
-    if (is_good && schema <= STORE_SCHEMA)
-        return true;
-    snprintf(restore->error, sizeof(restore->error), "\"%.300s\" %s", restore->from,
-             is_good ? "was written by a newer shoal: install that version first"
-                     : "is damaged: use another backup");
-    return false;
-}
-
-static bool has_file(const char *folder, const char *name)
-{
-    char path[BACKUP_PATH_SIZE];
-    backup_path(folder, name, path);
-    return access(path, F_OK) == 0;
+    return backup_has(data, BACKUP_STORE) || backup_has(data, IDENTITY_FILE_NAME) ||
+           backup_has(data, AUTHORITY_FILE_NAME) || backup_has(data, BACKUP_ACCOUNTS);
 }
 
 static bool open_data(struct restore *restore, bool may_replace)
@@ -73,7 +48,7 @@ static bool open_data(struct restore *restore, bool may_replace)
                  strerror(errno));
         return false;
     }
-    if (may_replace || (!has_file(data, "chain/store.mdb") && !has_file(data, IDENTITY_FILE_NAME)))
+    if (may_replace || !has_node(data))
         return true;
     snprintf(restore->error, sizeof(restore->error),
              "\"%.400s\" already has a node. --replace overwrites its keys, accounts and records; "
@@ -82,56 +57,54 @@ static bool open_data(struct restore *restore, bool may_replace)
     return false;
 }
 
-// First, because it fails if a node runs on the data directory.
-static bool restore_store(struct restore *restore)
+// The configuration of a backup lacks the path of the pool file.
+static bool begin_config(struct restore *restore, int file)
 {
-    char path[BACKUP_PATH_SIZE];
-    backup_path(restore->from, "chain/store.mdb", path);
-    backup_use_rights_of(restore->from);
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    backup_use_own_rights();
-    if (file < 0) {
-        snprintf(restore->error, sizeof(restore->error), "cannot read \"%.400s\": %s", path,
-                 strerror(errno));
-        return false;
-    }
-    backup_path(restore->data, "chain", path);
-    backup_use_rights_of(restore->data);
-    bool is_restored = store_lmdb_import(path, file, restore->error, sizeof(restore->error));
-    backup_use_own_rights();
+    if (dprintf(file,
+                "# Configuration of the node that was backed up. The configuration file, "
+                "environment variables and\n# flags override it.\npool = \"%s/%s\"\n",
+                restore->data, BACKUP_POOL) > 0)
+        return true;
+    backup_fail("write", restore->data, CONFIG_SETUP_FILE, restore->error);
     close(file);
-    return is_restored;
+    return false;
 }
 
-static bool restore_file(struct restore *restore, const char *name, struct buffer *text)
+// Checks the file again: a failing disk can return other bytes at each read.
+static bool stage_file(struct restore *restore, const struct backup_file *file)
 {
-    bool is_restored = backup_read(restore->from, name, text, restore->error) &&
-                       backup_write(restore->data, name, text, restore->error);
-    if (text->data != NULL)
-        explicit_bzero(text->data, text->size);
-    buffer_clear(text);
-    return is_restored;
+    struct backup_file copied = *file;
+    int to = replacement_add(restore->replacement, file->name, restore->error);
+    return to >= 0 && (strcmp(file->name, CONFIG_SETUP_FILE) != 0 || begin_config(restore, to)) &&
+           backup_copy(restore->from, &copied, to, restore->error) &&
+           backup_check_same(restore->from, file, &copied, restore->error);
 }
 
-// Last, because it makes the node start.
-static bool restore_config(struct restore *restore)
+// Accounts and keys of the replaced node must not stay valid. The keys for miners stay if the
+// backup has no list that shows whether it ever had them.
+static bool is_stale(const struct backup_document *document, const char *name)
 {
-    struct buffer text;
-    buffer_init(&text, LIMIT_CONFIG_FILE_SIZE);
-    write_format(&text,
-                 "# Configuration of the node that was backed up. The configuration file, "
-                 "environment variables and\n# flags override it.\npool = \"%s/%s\"\n",
-                 restore->data, BACKUP_POOL);
-    return restore_file(restore, CONFIG_SETUP_FILE, &text);
+    return backup_files_find(&document->files, name) == NULL &&
+           (document->has_files ||
+            (strcmp(name, AUTHORITY_FILE_NAME) != 0 && strcmp(name, MINERS_TLS_FILE_NAME) != 0));
 }
 
-static bool restore_all(struct restore *restore)
+static bool replace_files(struct restore *restore)
 {
-    struct buffer pool;
-    buffer_init(&pool, LIMIT_POOL_FILE_SIZE * 2);
-    return restore_store(restore) &&
-           backup_copy_files(restore->from, restore->data, restore->error) &&
-           restore_file(restore, BACKUP_POOL, &pool) && restore_config(restore);
+    const struct backup_files *files = &restore->document.files;
+    const char *name;
+    restore->replacement = replacement_open(restore->data, restore->error);
+    if (restore->replacement == NULL)
+        return false;
+    for (size_t i = 0; i < files->count; i++) {
+        if (!stage_file(restore, &files->items[i]))
+            return false;
+    }
+    for (size_t i = 0; (name = backup_node_file(i)) != NULL; i++) {
+        if (is_stale(&restore->document, name))
+            replacement_remove(restore->replacement, name);
+    }
+    return replacement_commit(restore->replacement, restore->error);
 }
 
 // Warns of a value of the backup that file, environment or flags of this machine override.
@@ -164,7 +137,7 @@ static void write_document(const struct restore *restore, struct buffer *out)
 
 static int print_result(const struct command_line *line, struct restore *restore)
 {
-    struct buffer *out = &restore->document;
+    struct buffer out;
     struct config *restored = memory_new(1, sizeof(*restored));
     struct config_error error;
     const char *const flags[] = {"--data", restore->data};
@@ -173,31 +146,36 @@ static int print_result(const struct command_line *line, struct restore *restore
     backup_use_own_rights();
     if (is_read)
         config_compare(restore->config, restored, warn_of_key, restore);
+    explicit_bzero(restored, sizeof(*restored));
     free(restored);
-    buffer_reset(out);
+    if (!restore->document.has_files)
+        fprintf(stderr, "shoal: warning: this backup is of an earlier release and has no hashes; "
+                        "only the structure of its files was checked\n");
+    buffer_init(&out, BACKUP_PATH_SIZE * 16);
     if (command_line_has(line, "json"))
-        write_document(restore, out);
+        write_document(restore, &out);
     else
-        write_format(out,
+        write_format(&out,
                      "restored to %s\n"
                      "Start it with \"shoal node --data %s\"; the system service with \"systemctl "
                      "start shoal\".\n"
                      "Never start the old node again: peers connect to only one node with the same "
                      "identity.\n",
                      restore->data, restore->data);
-    return command_print(out);
+    return command_print(&out);
 }
 
 int command_restore(struct command_line *line)
 {
     struct restore restore = {.from = line->arguments[0], .config = &line->config};
-    buffer_init(&restore.document, 65536 * 2);
-    bool is_restored = check_backup(&restore) &&
+    bool is_restored = backup_document_read(restore.from, &restore.document, restore.error) &&
+                       backup_check(restore.from, &restore.document, restore.error) &&
                        open_data(&restore, command_line_has(line, "replace")) &&
-                       restore_all(&restore);
+                       replace_files(&restore);
+    replacement_close(restore.replacement);
     int status = is_restored ? print_result(line, &restore)
                              : command_fail(EXIT_FAILED, "not restored: %s", restore.error);
-    buffer_clear(&restore.document);
+    backup_files_clear(&restore.document.files);
     free(restore.data);
     return status;
 }

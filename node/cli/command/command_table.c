@@ -76,7 +76,8 @@ const struct command command_table[] = {
     {"restore", COMMAND_GROUP_RUN, "DIR", "restore a node from a backup",
      .description =
          "Writes a backup to the data directory (--data), from which \"shoal node\" then "
-         "starts. Configuration file, environment and flags of this machine override the "
+         "starts. Checks all files first, and replaces all or none. "
+         "Configuration file, environment and flags of this machine override the "
          "configuration of the backup; differences are reported.\n\nNever run two copies of a "
          "node: peers connect to only one of them. For a second node, delete " IDENTITY_FILE_NAME
          " from the restored directory before its first start.",

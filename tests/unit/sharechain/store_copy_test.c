@@ -162,6 +162,25 @@ static void one_copy_at_a_time(void **state)
     store_copy_end(copy);
 }
 
+// A large node saves all its histories just before a backup.
+static void puts_before_a_copy_do_not_count_as_changes_during_it(void **state)
+{
+    struct test *test = *state;
+    static const uint8_t value[1 << 20];
+    struct buffer part;
+    while (!store_hold(test->store, true))
+        assert_true(store_settle(test->store, 60000));
+    for (uint32_t key = 0; key < 65; key++)
+        store_put(test->store, STORE_WORKERS, &key, sizeof key, value, sizeof value);
+    struct store_copy *copy = store_copy_begin(test->store);
+    store_hold(test->store, false);
+    assert_true(store_settle(test->store, 60000));
+    buffer_init(&part, SIZE_MAX);
+    assert_int_equal(store_copy_next(copy, &part), STORE_COPY_MORE);
+    buffer_clear(&part);
+    store_copy_end(copy);
+}
+
 static void damaged_part_is_refused(void **state)
 {
     struct test *test = *state;
@@ -172,38 +191,34 @@ static void damaged_part_is_refused(void **state)
     assert_false(store_copy_apply(test->model, no_key, sizeof no_key));
 }
 
-static void imported_file_replaces_a_store_that_is_not_in_use(void **state)
+static void file_that_is_cut_short_is_not_intact(void **state)
 {
     struct test *test = *state;
-    char path[300], error[400] = "";
-    struct store_folder other = store_folder_new();
+    char path[300];
     change(test, PUTS_BEFORE);
     store_close(test->store);
-    int file = open(store_folder_file(&test->folder, "store.mdb", path), O_RDONLY | O_CLOEXEC);
-    assert_true(file >= 0);
-    test->store = open_at(other.path);
-    assert_false(store_lmdb_import(other.path, file, error, sizeof error));
-    assert_non_null(strstr(error, "in use by another program"));
-    store_close(test->store);
-    assert_true(store_lmdb_import(other.path, file, error, sizeof error));
-    test->store = open_at(other.path);
-    assert_same_content(test->store, test->model);
-    store_close(test->store);
-    store_folder_remove(&other);
+    int file = open(store_folder_file(&test->folder, "store.mdb", path), O_RDWR | O_CLOEXEC);
+    assert_true(store_lmdb_is_intact(file));
+    assert_int_equal(ftruncate(file, lseek(file, 0, SEEK_END) / 2), 0);
+    assert_false(store_lmdb_is_intact(file));
+    assert_int_equal(ftruncate(file, 0), 0);
+    assert_false(store_lmdb_is_intact(file));
     close(file);
+    unlink(path);
     test->store = open_at(test->folder.path);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(puts_before_a_copy_do_not_count_as_changes_during_it,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(copy_is_the_state_of_its_end, set_up, tear_down),
         cmocka_unit_test_setup_teardown(copy_has_the_puts_that_waited_for_their_commit, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(one_copy_at_a_time, set_up, tear_down),
         cmocka_unit_test_setup_teardown(damaged_part_is_refused, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(imported_file_replaces_a_store_that_is_not_in_use, set_up,
-                                        tear_down),
+        cmocka_unit_test_setup_teardown(file_that_is_cut_short_is_not_intact, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -172,11 +172,24 @@ static void backup_ends_with_its_client(void **state)
     assert_false(is_refused(test, "backup/begin", 2));
 }
 
+// No valid configuration is that large: the texts here lack their ends.
+static void configuration_that_cannot_be_written_whole_fails_the_backup(void **state)
+{
+    struct test *test = *state;
+    struct config *config = &test->fixture.config;
+    memset(config->daemon.urls.items, 'x', sizeof(config->daemon.urls.items) - 1);
+    config->daemon.urls.count = CONFIG_LIST_MAX;
+    config->given[config_row_index(config_row_find("daemon"))] = CONFIG_LAYER_FLAG;
+    assert_true(is_refused(test, "backup/begin", 1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(client_gets_configuration_pool_and_store, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(configuration_that_cannot_be_written_whole_fails_the_backup,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(backup_ends_with_its_client, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

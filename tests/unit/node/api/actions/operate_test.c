@@ -1,6 +1,7 @@
 // An operator's actions on a node without sockets: what is done, what is refused, and that nothing
 // is done without its line in the audit log.
 #include "node/api/actions/operate.h"
+#include <malloc.h>
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -247,6 +248,31 @@ static void reload_puts_in_force_what_it_can_and_names_the_rest(void **state)
     assert_null(strstr((const char *)test->out.data, "stratum-connections"));
 }
 
+#define PASSWORD "correct horse battery staple"
+
+static _Atomic unsigned freed_passwords;
+
+// The linker puts this function in the place of free.
+void real_free(void *memory) __asm__("__real_free");
+void watched_free(void *memory) __asm__("__wrap_free");
+void watched_free(void *memory)
+{
+    size_t size = malloc_usable_size(memory);
+    if (size >= sizeof(struct config) && memmem(memory, size, PASSWORD, strlen(PASSWORD)) != NULL)
+        freed_passwords++;
+    real_free(memory);
+}
+
+static void reload_wipes_its_copies_of_the_configuration(void **state)
+{
+    struct test *test = *state;
+    write_config(test, "[daemon]\nuser = ana\npassword = " PASSWORD "\n");
+    for (int i = 0; i < 2; i++) // the second time, the old configuration has the password, too
+        assert_answers(test, "{\"command\":\"config/reload\"}", "\"changed\"");
+    assert_string_equal(test->fixture.node.config->daemon.password, PASSWORD);
+    assert_int_equal(freed_passwords, 0);
+}
+
 static void reload_does_not_wait_for_a_pipe(void **state)
 {
     struct test *test = *state;
@@ -409,6 +435,7 @@ int main(void)
         OPERATE_TEST(only_absent_workers_are_removed),
         OPERATE_TEST(miners_are_banned_also_after_a_restart_until_it_is_lifted),
         OPERATE_TEST(reload_puts_in_force_what_it_can_and_names_the_rest),
+        OPERATE_TEST(reload_wipes_its_copies_of_the_configuration),
         OPERATE_TEST(reload_does_not_wait_for_a_pipe),
         OPERATE_TEST(reload_changes_how_many_miners_may_connect),
         OPERATE_TEST(reload_changes_the_daemons_and_keeps_those_left_for_blocks),

@@ -1,0 +1,244 @@
+#include "node/cli/backup/backup_check.h"
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+#include "node/api/accounts/access_state.h"
+#include "node/base/memory.h"
+#include "node/config/config.h"
+#include "node/io/net/tls.h"
+#include "node/mining/authority_file.h"
+#include "node/mining/miners_tls.h"
+#include "node/mining/swarm/identity_file.h"
+#include "sharechain/store_copy.h"
+
+#define AUDIT_LINE_BEGIN "{\"number\":"
+
+static bool refuse(const char *folder, const char *name, const char *fault,
+                   char error[BACKUP_ERROR_SIZE])
+{
+    snprintf(error, BACKUP_ERROR_SIZE,
+             "\"%.400s/%.250s\" %.200s; copy the backup again, or use another one", folder, name,
+             fault);
+    return false;
+}
+
+static bool check_size(const char *folder, const struct backup_file *found, uint64_t bytes,
+                       char error[BACKUP_ERROR_SIZE])
+{
+    char fault[96];
+    snprintf(fault, sizeof(fault), "has %" PRIu64 " bytes, but " BACKUP_DOCUMENT " lists %" PRIu64,
+             found->bytes, bytes);
+    return found->bytes == bytes || refuse(folder, found->name, fault, error);
+}
+
+bool backup_check_same(const char *folder, const struct backup_file *expected,
+                       const struct backup_file *found, char error[BACKUP_ERROR_SIZE])
+{
+    return check_size(folder, found, expected->bytes, error) &&
+           (hash_equal(&found->sha256, &expected->sha256) ||
+            refuse(folder, found->name, "is damaged: " BACKUP_DOCUMENT " lists another hash",
+                   error));
+}
+
+static bool measure(const char *folder, struct backup_file *file, char error[BACKUP_ERROR_SIZE])
+{
+    if (backup_measure(folder, file, error))
+        return true;
+    return !backup_has(folder, file->name) && refuse(folder, file->name, "is missing", error);
+}
+
+static bool check_listed(const char *folder, const struct backup_files *files,
+                         char error[BACKUP_ERROR_SIZE])
+{
+    for (size_t i = 0; i < files->count; i++) {
+        struct backup_file found = files->items[i];
+        if (!measure(folder, &found, error) ||
+            !backup_check_same(folder, &files->items[i], &found, error))
+            return false;
+    }
+    return true;
+}
+
+// A backup that lists no files. Its files show which others it must have.
+struct unlisted_backup {
+    const char *folder;
+    struct backup_document *document;
+};
+
+static bool is_pool(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    struct pool pool;
+    struct pool_error wrong;
+    return pool_parse((const char *)text->data, text->size, &pool, &wrong) &&
+           hash_equal(&pool.id, &backup->document->pool_id);
+}
+
+static bool is_identity(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    struct identity identity;
+    (void)backup;
+    bool is_good = identity_decode(text->data, text->size, 0, &identity) == IDENTITY_OK;
+    identity_clear(&identity);
+    return is_good;
+}
+
+static bool is_authority(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    uint8_t secret[CURVE_SECRET_SIZE];
+    (void)backup;
+    bool is_good = authority_file_decode(text, secret);
+    sodium_memzero(secret, sizeof(secret));
+    return is_good;
+}
+
+static bool is_certificate(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    (void)backup;
+    struct tls_identity *identity = tls_identity_parse(text);
+    bool is_good = identity != NULL;
+    tls_identity_unref(identity);
+    return is_good;
+}
+
+static bool is_accounts(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    char wrong[API_PROBLEM_SIZE];
+    struct access_book *book = memory_new(1, sizeof(*book));
+    bool is_good = access_book_decode(backup->folder, text, book, wrong);
+    access_book_free(book);
+    return is_good;
+}
+
+static bool has_whole_lines(const struct buffer *text)
+{
+    return text->data[text->size - 1] == '\n' && memchr(text->data, 0, text->size) == NULL;
+}
+
+// The log is empty until the first action, such as the creation of an account.
+static bool is_audit(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    size_t size = strlen(AUDIT_LINE_BEGIN);
+    if (text->size == 0)
+        return !backup_has(backup->folder, BACKUP_ACCOUNTS);
+    return text->size > size && memcmp(text->data, AUDIT_LINE_BEGIN, size) == 0 &&
+           has_whole_lines(text);
+}
+
+static bool has_logged(const struct unlisted_backup *backup, const char *words)
+{
+    static const char *const logs[] = {BACKUP_AUDIT, BACKUP_AUDIT_OLD};
+    char ignored[BACKUP_ERROR_SIZE];
+    bool is_found = false;
+    for (size_t i = 0; i < 2 && !is_found; i++) {
+        struct buffer text;
+        is_found = backup_read(backup->folder, logs[i], &text, ignored) && text.size > 0 &&
+                   memmem(text.data, text.size, words, strlen(words)) != NULL;
+        buffer_clear(&text);
+    }
+    return is_found;
+}
+
+// The file is empty if the backup of a stopped node got no flags except the pool file. A node that
+// logs a backup runs, and has at least a daemon.
+static bool is_config(const struct unlisted_backup *backup, const struct buffer *text)
+{
+    if (text->size == 0)
+        return !has_logged(backup, "\"action\":\"backup\"");
+    struct config *config = memory_new(1, sizeof(*config));
+    struct config_error wrong;
+    const char *const flags[] = {"--data", backup->folder};
+    backup_use_rights_of(backup->folder);
+    bool is_good = has_whole_lines(text) && config_read_partly(2, flags, config, &wrong);
+    backup_use_own_rights();
+    sodium_memzero(config, sizeof(*config));
+    free(config);
+    return is_good;
+}
+
+static const struct {
+    const char *name;
+    bool (*is_intact)(const struct unlisted_backup *backup, const struct buffer *text);
+} parsers[] = {
+    {BACKUP_POOL, is_pool},
+    {IDENTITY_FILE_NAME, is_identity},
+    {AUTHORITY_FILE_NAME, is_authority},
+    {MINERS_TLS_FILE_NAME, is_certificate},
+    {BACKUP_ACCOUNTS, is_accounts},
+    {BACKUP_AUDIT, is_audit},
+    {CONFIG_SETUP_FILE, is_config},
+};
+
+static bool check_contents(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
+{
+    bool is_good = true;
+    for (size_t i = 0; i < sizeof(parsers) / sizeof(parsers[0]) && is_good; i++) {
+        const char *name = parsers[i].name;
+        struct buffer text;
+        if (backup_files_find(&backup->document->files, name) == NULL)
+            continue;
+        is_good = backup_read(backup->folder, name, &text, error) &&
+                  (parsers[i].is_intact(backup, &text) ||
+                   refuse(backup->folder, name, "is damaged", error));
+        backup_wipe(&text);
+    }
+    return is_good;
+}
+
+static bool check_store(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
+{
+    const struct backup_document *document = backup->document;
+    if (!check_size(backup->folder, backup_files_find(&document->files, BACKUP_STORE),
+                    document->store_bytes, error))
+        return false;
+    int file = backup_open(backup->folder, BACKUP_STORE, error);
+    if (file < 0)
+        return false;
+    bool is_intact = store_lmdb_is_intact(file);
+    close(file);
+    return is_intact || refuse(backup->folder, BACKUP_STORE, "is damaged", error);
+}
+
+static void expect(struct backup_files *files, const char *name)
+{
+    if (backup_files_find(files, name) == NULL)
+        backup_files_add(files, name);
+}
+
+static void add_expected(const struct unlisted_backup *backup)
+{
+    static const char *const always[] = {BACKUP_STORE, BACKUP_POOL, CONFIG_SETUP_FILE,
+                                         IDENTITY_FILE_NAME, BACKUP_AUDIT};
+    struct backup_files *files = &backup->document->files;
+    for (size_t i = 0; i < sizeof(always) / sizeof(always[0]); i++)
+        expect(files, always[i]);
+    // A node creates both keys for miners at its start. The first release had neither.
+    if (backup_has(backup->folder, AUTHORITY_FILE_NAME) ||
+        backup_has(backup->folder, MINERS_TLS_FILE_NAME)) {
+        expect(files, AUTHORITY_FILE_NAME);
+        expect(files, MINERS_TLS_FILE_NAME);
+    }
+    if (has_logged(backup, "\"action\":\"accounts/") || has_logged(backup, "\"action\":\"tokens/"))
+        expect(files, BACKUP_ACCOUNTS);
+}
+
+static bool check_unlisted(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
+{
+    struct backup_files *files = &backup->document->files;
+    if (!backup_list(backup->folder, files, error))
+        return false;
+    add_expected(backup);
+    for (size_t i = 0; i < files->count; i++) {
+        if (!measure(backup->folder, &files->items[i], error))
+            return false;
+    }
+    return check_contents(backup, error) && check_store(backup, error);
+}
+
+bool backup_check(const char *folder, struct backup_document *document,
+                  char error[BACKUP_ERROR_SIZE])
+{
+    return document->has_files ? check_listed(folder, &document->files, error)
+                               : check_unlisted(&(struct unlisted_backup){folder, document}, error);
+}

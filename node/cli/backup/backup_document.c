@@ -1,0 +1,99 @@
+#include "node/cli/backup/backup_document.h"
+#include <stdio.h>
+#include "node/base/json.h"
+#include "node/config/config.h"
+#include "node/io/net/loop.h"
+#include "sharechain/store.h"
+
+#define TOKENS_MAX (BACKUP_SMALL_MAX / 8)
+// Of a document without files. One with more members has lost the name "files" by damage.
+#define EARLIER_MEMBERS 8
+
+void backup_document_write(const char *folder, const struct pool *pool,
+                           const struct backup_files *files, struct buffer *out)
+{
+    struct json_writer writer;
+    json_writer_init(&writer, out);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "document", "backup");
+    json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
+    json_write_text(&writer, "version", SHOAL_VERSION);
+    json_write_u64(&writer, "schema", STORE_SCHEMA);
+    json_write_text(&writer, "pool", pool->name);
+    json_write_hex(&writer, "pool_id", pool->id.bytes, sizeof(pool->id.bytes));
+    json_write_text(&writer, "directory", folder);
+    json_write_u64(&writer, "store_bytes", backup_files_find(files, BACKUP_STORE)->bytes);
+    json_begin_array(&writer, "files");
+    for (size_t i = 0; i < files->count; i++) {
+        const struct backup_file *file = &files->items[i];
+        json_begin_object(&writer, NULL);
+        json_write_text(&writer, "name", file->name);
+        json_write_u64(&writer, "bytes", file->bytes);
+        json_write_hex(&writer, "sha256", file->sha256.bytes, sizeof(file->sha256.bytes));
+        json_end_object(&writer);
+    }
+    json_end_array(&writer);
+    json_end_object(&writer);
+    write_text(out, "\n");
+}
+
+static bool read_files(struct json_value list, struct backup_files *files)
+{
+    for (struct json_value row = json_first(list); json_exists(row); row = json_next(row)) {
+        char name[BACKUP_NAME_SIZE];
+        if (!json_to_text(json_get(row, "name"), name, sizeof(name)) ||
+            !backup_is_file_name(name) || backup_files_find(files, name) != NULL)
+            return false;
+        struct backup_file *file = backup_files_add(files, name);
+        if (!json_to_u64(json_get(row, "bytes"), &file->bytes) ||
+            !json_to_hex(json_get(row, "sha256"), file->sha256.bytes, sizeof(file->sha256.bytes)))
+            return false;
+    }
+    return backup_files_find(files, BACKUP_STORE) != NULL &&
+           backup_files_find(files, BACKUP_POOL) != NULL &&
+           backup_files_find(files, CONFIG_SETUP_FILE) != NULL;
+}
+
+static bool read_members(struct json_value root, struct backup_document *document)
+{
+    struct json_value files = json_get(root, "files");
+    document->has_files = json_exists(files);
+    return json_text_equals(json_get(root, "document"), "backup") &&
+           json_to_hex(json_get(root, "pool_id"), document->pool_id.bytes,
+                       sizeof(document->pool_id.bytes)) &&
+           json_to_u64(json_get(root, "store_bytes"), &document->store_bytes) &&
+           (document->has_files ? read_files(files, &document->files)
+                                : json_size(root) <= EARLIER_MEMBERS);
+}
+
+static bool decode(const char *folder, const struct buffer *text, struct backup_document *document,
+                   char error[BACKUP_ERROR_SIZE])
+{
+    uint64_t schema = 0;
+    struct json *json = json_parse((const char *)text->data, text->size, TOKENS_MAX);
+    bool is_good = json != NULL && json_to_u64(json_get(json_root(json), "schema"), &schema) &&
+                   schema <= STORE_SCHEMA && read_members(json_root(json), document);
+    json_free(json);
+    if (!is_good)
+        snprintf(error, BACKUP_ERROR_SIZE, "\"%.400s/" BACKUP_DOCUMENT "\" %s", folder,
+                 schema > STORE_SCHEMA ? "was written by a newer shoal: install that version first"
+                                       : "is damaged; copy the backup again, or use another one");
+    return is_good;
+}
+
+bool backup_document_read(const char *folder, struct backup_document *document,
+                          char error[BACKUP_ERROR_SIZE])
+{
+    struct buffer text;
+    char reason[BACKUP_ERROR_SIZE];
+    *document = (struct backup_document){.has_files = false};
+    bool is_read = backup_read(folder, BACKUP_DOCUMENT, &text, reason);
+    if (!is_read)
+        snprintf(error, BACKUP_ERROR_SIZE,
+                 "\"%.300s\" has no complete backup (%.500s): name the directory that \"shoal "
+                 "backup\" has written; if it was interrupted, make a new backup",
+                 folder, reason);
+    is_read = is_read && decode(folder, &text, document, error);
+    buffer_clear(&text);
+    return is_read;
+}

@@ -1,0 +1,22 @@
+// BACKUP_DOCUMENT: what a backup is, and the size and SHA-256 of each of its files.
+#ifndef SHOAL_NODE_CLI_BACKUP_BACKUP_DOCUMENT_H
+#define SHOAL_NODE_CLI_BACKUP_BACKUP_DOCUMENT_H
+
+#include "node/cli/backup/backup_folder.h"
+#include "sharechain/pool.h"
+
+struct backup_document {
+    struct hash256 pool_id;
+    uint64_t store_bytes;
+    bool has_files; // false: of an earlier release, which listed none
+    struct backup_files files;
+};
+
+// Appends the document of a backup in `folder`. The files include BACKUP_STORE.
+void backup_document_write(const char *folder, const struct pool *pool,
+                           const struct backup_files *files, struct buffer *out);
+// False with an error. The caller clears document->files in any case.
+bool backup_document_read(const char *folder, struct backup_document *document,
+                          char error[BACKUP_ERROR_SIZE]);
+
+#endif

@@ -1,0 +1,328 @@
+#include "node/cli/backup/backup_folder.h"
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/json.h"
+#include "node/base/memory.h"
+#include "node/config/config.h"
+#include "node/io/private_file.h"
+#include "node/mining/authority_file.h"
+#include "node/mining/miners_tls.h"
+#include "node/mining/swarm/identity_file.h"
+
+#define STEP_BYTES (1u << 20)
+
+struct backup_file *backup_files_add(struct backup_files *files, const char *name)
+{
+    files->items = memory_grow(files->items, files->count, &files->capacity, sizeof(*files->items));
+    struct backup_file *file = &files->items[files->count++];
+    *file = (struct backup_file){.bytes = 0};
+    snprintf(file->name, sizeof(file->name), "%.*s", BACKUP_NAME_SIZE - 1, name);
+    return file;
+}
+
+const struct backup_file *backup_files_find(const struct backup_files *files, const char *name)
+{
+    for (size_t i = 0; i < files->count; i++) {
+        if (strcmp(files->items[i].name, name) == 0)
+            return &files->items[i];
+    }
+    return NULL;
+}
+
+void backup_files_clear(struct backup_files *files)
+{
+    free(files->items);
+    *files = (struct backup_files){.count = 0};
+}
+
+const char *backup_node_file(size_t index)
+{
+    static const char *const names[] = {
+        IDENTITY_FILE_NAME, AUTHORITY_FILE_NAME, MINERS_TLS_FILE_NAME,
+        BACKUP_ACCOUNTS,    BACKUP_AUDIT,        BACKUP_AUDIT_OLD,
+        "lockouts"};
+    return index < sizeof(names) / sizeof(names[0]) ? names[index] : NULL;
+}
+
+static bool ends_with(const char *name, const char *end)
+{
+    size_t size = strlen(name), end_size = strlen(end);
+    return size >= end_size && strcmp(name + size - end_size, end) == 0;
+}
+
+static bool is_name(const char *name)
+{
+    return strcmp(name, ".") != 0 && strcmp(name, "..") != 0;
+}
+
+// Lock files and unfinished files are left out, and names that the document cannot spell.
+bool backup_is_file_name(const char *name)
+{
+    size_t size = strlen(name);
+    if (strchr(name, '/') != NULL)
+        return strcmp(name, BACKUP_STORE) == 0;
+    return size > 0 && size < BACKUP_NAME_SIZE && is_name(name) && json_text_is_plain(name, size) &&
+           strcmp(name, BACKUP_DOCUMENT) != 0 && strcmp(name, BACKUP_JOURNAL) != 0 &&
+           !ends_with(name, ".lock") && !ends_with(name, ".new") &&
+           !ends_with(name, BACKUP_STAGED) && !ends_with(name, BACKUP_REPLACED);
+}
+
+void backup_use_rights_of(const char *folder)
+{
+    struct stat status;
+    if (geteuid() != 0 || stat(folder, &status) != 0)
+        return;
+    // Cannot fail for root. If it did, the files would belong to root.
+    if (setegid(status.st_gid) == 0 && seteuid(status.st_uid) == 0)
+        return;
+}
+
+void backup_use_own_rights(void)
+{
+    if (geteuid() == getuid() && getegid() == getgid()) // a sandbox may forbid the calls below
+        return;
+    if (seteuid(getuid()) == 0 && setegid(getgid()) == 0)
+        return;
+}
+
+void backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE])
+{
+    snprintf(out, BACKUP_PATH_SIZE, "%s/%s", folder, name);
+}
+
+bool backup_has(const char *folder, const char *name)
+{
+    char path[BACKUP_PATH_SIZE];
+    backup_path(folder, name, path);
+    return access(path, F_OK) == 0;
+}
+
+bool backup_fail(const char *verb, const char *folder, const char *name,
+                 char error[BACKUP_ERROR_SIZE])
+{
+    snprintf(error, BACKUP_ERROR_SIZE, "cannot %s \"%.400s/%.250s\": %s", verb, folder, name,
+             strerror(errno));
+    return false;
+}
+
+static int open_as_owner(const char *folder, const char *name, int flags)
+{
+    char path[BACKUP_PATH_SIZE];
+    backup_path(folder, name, path);
+    backup_use_rights_of(folder);
+    int file = open(path, flags | O_CLOEXEC, 0600), reason = errno;
+    backup_use_own_rights();
+    errno = reason;
+    return file;
+}
+
+static DIR *open_folder(const char *path)
+{
+    int file = open_as_owner(path, "", O_RDONLY | O_DIRECTORY);
+    return file < 0 ? NULL : fdopendir(file);
+}
+
+// The node's own files count also as symbolic links, such as those to a mounted secret.
+static bool is_listed(int folder, const char *name)
+{
+    struct stat status;
+    int flags = AT_SYMLINK_NOFOLLOW;
+    for (size_t i = 0; backup_node_file(i) != NULL; i++)
+        flags = strcmp(name, backup_node_file(i)) == 0 ? 0 : flags;
+    return backup_is_file_name(name) && strcmp(name, BACKUP_POOL) != 0 &&
+           strcmp(name, CONFIG_SETUP_FILE) != 0 && fstatat(folder, name, &status, flags) == 0 &&
+           S_ISREG(status.st_mode) && status.st_size <= BACKUP_SMALL_MAX;
+}
+
+bool backup_list(const char *folder, struct backup_files *files, char error[BACKUP_ERROR_SIZE])
+{
+    DIR *entries = open_folder(folder);
+    const struct dirent *entry;
+    if (entries == NULL)
+        return backup_fail("read", folder, "", error);
+    for (errno = 0; (entry = readdir(entries)) != NULL; errno = 0) {
+        if (is_listed(dirfd(entries), entry->d_name))
+            backup_files_add(files, entry->d_name);
+    }
+    bool is_read = errno == 0 || backup_fail("read", folder, "", error);
+    closedir(entries);
+    return is_read;
+}
+
+int backup_open(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE])
+{
+    struct stat status;
+    int file = open_as_owner(folder, name, O_RDONLY | O_NONBLOCK); // a pipe would block
+    if (file < 0) {
+        backup_fail("read", folder, name, error);
+        return -1;
+    }
+    if (fstat(file, &status) == 0 && S_ISREG(status.st_mode))
+        return file;
+    snprintf(error, BACKUP_ERROR_SIZE, "\"%.400s/%.250s\" is not a regular file", folder, name);
+    close(file);
+    return -1;
+}
+
+int backup_create(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE])
+{
+    int file = open_as_owner(folder, name, O_WRONLY | O_CREAT | O_EXCL);
+    if (file < 0)
+        backup_fail("create", folder, name, error);
+    return file;
+}
+
+static bool write_all(int file, const uint8_t *bytes, size_t size)
+{
+    while (size > 0) {
+        ssize_t written = write(file, bytes, size);
+        if (written <= 0)
+            return false;
+        bytes += written;
+        size -= (size_t)written;
+    }
+    return true;
+}
+
+static bool fail_copy(const struct backup_file *file, char error[BACKUP_ERROR_SIZE])
+{
+    snprintf(error, BACKUP_ERROR_SIZE,
+             "cannot write the copy of \"%s\": %s; free some space, or use another disk",
+             file->name, strerror(errno));
+    return false;
+}
+
+// `to` is -1 if nothing is written.
+static bool read_through(const char *folder, struct backup_file *file, int to,
+                         char error[BACKUP_ERROR_SIZE])
+{
+    int from = backup_open(folder, file->name, error);
+    if (from < 0)
+        return false;
+    crypto_hash_sha256_state hash;
+    uint8_t *bytes = memory_resize(NULL, STEP_BYTES, 1);
+    bool is_good = true;
+    crypto_hash_sha256_init(&hash);
+    file->bytes = 0;
+    for (ssize_t size; is_good && (size = read(from, bytes, STEP_BYTES)) != 0;) {
+        if (size < 0) {
+            is_good = backup_fail("read", folder, file->name, error);
+            break;
+        }
+        crypto_hash_sha256_update(&hash, bytes, (size_t)size);
+        file->bytes += (uint64_t)size;
+        is_good = to < 0 || write_all(to, bytes, (size_t)size) || fail_copy(file, error);
+    }
+    crypto_hash_sha256_final(&hash, file->sha256.bytes);
+    sodium_memzero(bytes, file->bytes < STEP_BYTES ? (size_t)file->bytes : STEP_BYTES);
+    free(bytes);
+    close(from);
+    return is_good;
+}
+
+bool backup_measure(const char *folder, struct backup_file *file, char error[BACKUP_ERROR_SIZE])
+{
+    return read_through(folder, file, -1, error);
+}
+
+bool backup_copy(const char *folder, struct backup_file *file, int to,
+                 char error[BACKUP_ERROR_SIZE])
+{
+    bool is_copied =
+        read_through(folder, file, to, error) && (fsync(to) == 0 || fail_copy(file, error));
+    close(to);
+    return is_copied;
+}
+
+bool backup_read(const char *folder, const char *name, struct buffer *out,
+                 char error[BACKUP_ERROR_SIZE])
+{
+    buffer_init(out, BACKUP_SMALL_MAX);
+    int file = backup_open(folder, name, error);
+    if (file < 0)
+        return false;
+    // All space at once: a growing buffer would leave copies of secrets in memory.
+    size_t total = (size_t)lseek(file, 0, SEEK_END);
+    errno = EFBIG;
+    ssize_t size = buffer_reserve(out, total) ? 1 : -1;
+    while (size > 0 && out->size < total) {
+        size = pread(file, out->data + out->size, total - out->size, (off_t)out->size);
+        out->size += size > 0 ? (size_t)size : 0;
+    }
+    bool is_read = size >= 0 || backup_fail("read", folder, name, error);
+    close(file);
+    return is_read;
+}
+
+void backup_wipe(struct buffer *text)
+{
+    if (text->data != NULL)
+        sodium_memzero(text->data, text->size);
+    buffer_clear(text);
+}
+
+bool backup_write(const char *folder, const char *name, const struct buffer *text,
+                  char error[BACKUP_ERROR_SIZE])
+{
+    char path[BACKUP_PATH_SIZE], wrong[PRIVATE_FILE_ERROR_SIZE] = "a file is too large";
+    backup_path(folder, name, path);
+    backup_use_rights_of(folder);
+    bool is_written = !text->failed && private_file_write(path, text->data, text->size, wrong);
+    backup_use_own_rights();
+    if (!is_written)
+        snprintf(error, BACKUP_ERROR_SIZE, "%s; free some space there, or use another disk", wrong);
+    return is_written;
+}
+
+bool backup_sync(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE])
+{
+    int file = open_as_owner(folder, name, O_RDONLY | O_DIRECTORY);
+    // Some network file systems cannot sync a directory.
+    bool is_synced = (file >= 0 && (fsync(file) == 0 || errno == EINVAL)) ||
+                     backup_fail("sync", folder, name, error);
+    if (file >= 0)
+        close(file);
+    return is_synced;
+}
+
+// One level: a backup has no deeper folders.
+static void remove_entries(const char *path, bool has_folders)
+{
+    char inner[BACKUP_PATH_SIZE];
+    DIR *folder = open_folder(path);
+    const struct dirent *entry;
+    while (folder != NULL && (entry = readdir(folder)) != NULL) {
+        if (!is_name(entry->d_name) || unlinkat(dirfd(folder), entry->d_name, 0) == 0)
+            continue;
+        backup_path(path, entry->d_name, inner);
+        if (has_folders)
+            remove_entries(inner, false);
+        (void)unlinkat(dirfd(folder), entry->d_name, AT_REMOVEDIR);
+    }
+    if (folder != NULL)
+        closedir(folder);
+}
+
+void backup_remove_files(const char *folder)
+{
+    remove_entries(folder, true);
+}
+
+bool backup_is_empty(const char *path)
+{
+    DIR *folder = open_folder(path);
+    const struct dirent *entry;
+    size_t count = 0;
+    while (folder != NULL && (entry = readdir(folder)) != NULL)
+        count += is_name(entry->d_name) ? 1 : 0;
+    if (folder != NULL)
+        closedir(folder);
+    return folder != NULL && count == 0;
+}

@@ -1,0 +1,88 @@
+// The files of a backup and of a data directory. A backup has those of a data directory and
+// BACKUP_DOCUMENT, which is written last: without it, the backup is incomplete.
+#ifndef SHOAL_NODE_CLI_BACKUP_BACKUP_FOLDER_H
+#define SHOAL_NODE_CLI_BACKUP_BACKUP_FOLDER_H
+
+#include <stdbool.h>
+#include "node/base/bytes.h"
+#include "node/base/hash.h"
+
+#define BACKUP_DOCUMENT  "backup.json"
+#define BACKUP_POOL      "pool" // the pool file
+#define BACKUP_CHAIN     "chain"
+#define BACKUP_STORE     BACKUP_CHAIN "/store.mdb"
+#define BACKUP_ACCOUNTS  "accounts.json"
+#define BACKUP_AUDIT     "audit.log"
+#define BACKUP_AUDIT_OLD "audit.log.1"
+// Only during a restore (replacement.h): its journal, and the endings of new and old files.
+#define BACKUP_JOURNAL  "restore.journal"
+#define BACKUP_STAGED   ".shoal-new"
+#define BACKUP_REPLACED ".shoal-old"
+
+#define BACKUP_ERROR_SIZE 1024
+#define BACKUP_PATH_SIZE  2048
+#define BACKUP_NAME_SIZE  224 // leaves room for an ending
+// Larger files in a data directory are the store, or not the node's, for example its log.
+#define BACKUP_SMALL_MAX (16u << 20)
+
+struct backup_file {
+    char name[BACKUP_NAME_SIZE]; // relative to the folder
+    uint64_t bytes;
+    struct hash256 sha256;
+};
+
+// A zeroed struct is empty.
+struct backup_files {
+    struct backup_file *items;
+    size_t count, capacity;
+};
+
+struct backup_file *backup_files_add(struct backup_files *files, const char *name);
+const struct backup_file *backup_files_find(const struct backup_files *files, const char *name);
+void backup_files_clear(struct backup_files *files);
+
+// The small files that a node writes to its data directory. NULL after the last one.
+const char *backup_node_file(size_t index);
+// True if a backup may have a file of this name.
+bool backup_is_file_name(const char *name);
+
+// If root runs the command, uses the rights of the folder's owner from now on: files get that
+// owner, and links lead only where the owner may go. Calls do not nest.
+void backup_use_rights_of(const char *folder);
+void backup_use_own_rights(void);
+
+// FOLDER/NAME
+void backup_path(const char *folder, const char *name, char out[BACKUP_PATH_SIZE]);
+bool backup_has(const char *folder, const char *name);
+// Writes "cannot VERB "FOLDER/NAME"" and the text of errno as the error. Returns false.
+bool backup_fail(const char *verb, const char *folder, const char *name,
+                 char error[BACKUP_ERROR_SIZE]);
+
+// The functions below use the rights of the folder's owner, and return false or -1 with an error.
+
+// Adds the names of keys, accounts and all other small files, except configuration and pool file.
+bool backup_list(const char *folder, struct backup_files *files, char error[BACKUP_ERROR_SIZE]);
+// Opens a regular file for reading.
+int backup_open(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE]);
+// Makes a new file that only the folder's owner can read.
+int backup_create(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE]);
+// Reads the file, and sets its size and hash.
+bool backup_measure(const char *folder, struct backup_file *file, char error[BACKUP_ERROR_SIZE]);
+// The same, and appends the content to the file `to`, which it syncs and closes.
+bool backup_copy(const char *folder, struct backup_file *file, int to,
+                 char error[BACKUP_ERROR_SIZE]);
+// Reads a small file. Initialises `out` in any case; release it with backup_wipe.
+bool backup_read(const char *folder, const char *name, struct buffer *out,
+                 char error[BACKUP_ERROR_SIZE]);
+void backup_wipe(struct buffer *text);
+// Writes a file that only the folder's owner can read. It appears complete or not at all.
+bool backup_write(const char *folder, const char *name, const struct buffer *text,
+                  char error[BACKUP_ERROR_SIZE]);
+// Makes the names in FOLDER/NAME durable.
+bool backup_sync(const char *folder, const char *name, char error[BACKUP_ERROR_SIZE]);
+
+// Removes all files of the folder and of its subfolders, and the subfolders.
+void backup_remove_files(const char *folder);
+bool backup_is_empty(const char *folder);
+
+#endif

@@ -1,0 +1,249 @@
+#include "node/cli/backup/replacement.h"
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "sharechain/store_lmdb_folder.h"
+
+// The journal has a line for each file: one of these characters, then the name.
+#define EXISTED '='
+#define CREATED '+'
+
+#define ACCOUNTS_LOCK "accounts.lock"
+
+static const char *const folders[] = {".", BACKUP_CHAIN};
+#define FOLDERS_COUNT (sizeof(folders) / sizeof(folders[0]))
+
+struct replacement {
+    const char *data;
+    struct lmdb_folder chain; // holds the lock of the store
+    int accounts_lock;
+    struct backup_files added, removed;
+};
+
+static void path_of(const char *data, const char *name, const char *ending,
+                    char out[BACKUP_PATH_SIZE])
+{
+    snprintf(out, BACKUP_PATH_SIZE, "%s/%s%s", data, name, ending);
+}
+
+// Changes the ending of a name, or deletes the file if `to` is NULL. Succeeds without the file.
+static bool move(const char *data, const char *name, const char *from, const char *to,
+                 char error[BACKUP_ERROR_SIZE])
+{
+    char from_path[BACKUP_PATH_SIZE], to_path[BACKUP_PATH_SIZE];
+    path_of(data, name, from, from_path);
+    path_of(data, name, to == NULL ? "" : to, to_path);
+    backup_use_rights_of(data);
+    bool is_moved = (to == NULL ? unlink(from_path) : rename(from_path, to_path)) == 0 ||
+                    errno == ENOENT ||
+                    backup_fail(to == NULL ? "delete" : "replace", data, name, error);
+    backup_use_own_rights();
+    return is_moved;
+}
+
+static bool move_all(const char *data, const struct backup_files *files, const char *from,
+                     const char *to, char error[BACKUP_ERROR_SIZE])
+{
+    for (size_t i = 0; i < files->count; i++) {
+        if (!move(data, files->items[i].name, from, to, error))
+            return false;
+    }
+    return true;
+}
+
+static bool sync_folders(const char *data, char error[BACKUP_ERROR_SIZE])
+{
+    for (size_t i = 0; i < FOLDERS_COUNT; i++) {
+        if (!backup_sync(data, folders[i], error))
+            return false;
+    }
+    return true;
+}
+
+static bool is_leftover(const char *name)
+{
+    const char *ending = strrchr(name, '.');
+    return ending != NULL &&
+           (strcmp(ending, BACKUP_STAGED) == 0 || strcmp(ending, BACKUP_REPLACED) == 0);
+}
+
+// Returns how many new and old versions of files remain.
+static size_t count_leftovers(const char *data, bool deletes)
+{
+    char path[BACKUP_PATH_SIZE];
+    size_t count = 0;
+    if (deletes)
+        backup_use_rights_of(data);
+    for (size_t i = 0; i < FOLDERS_COUNT; i++) {
+        backup_path(data, folders[i], path);
+        DIR *folder = opendir(path);
+        for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+            if (is_leftover(entry->d_name) &&
+                !(deletes && unlinkat(dirfd(folder), entry->d_name, 0) == 0))
+                count++;
+        }
+        if (folder != NULL)
+            closedir(folder);
+    }
+    backup_use_own_rights();
+    return count;
+}
+
+// The old files are needed until the removal of the journal is on disk.
+static bool delete_leftovers(const char *data, char error[BACKUP_ERROR_SIZE])
+{
+    if (!backup_sync(data, ".", error))
+        return false;
+    return count_leftovers(data, true) == 0 ? sync_folders(data, error)
+                                            : backup_fail("delete", data, "*.shoal-*", error);
+}
+
+// Can be repeated after an interruption.
+static bool undo(const char *data, char error[BACKUP_ERROR_SIZE])
+{
+    struct buffer journal;
+    bool is_undone = backup_read(data, BACKUP_JOURNAL, &journal, error);
+    for (size_t at = 0, end = 0; is_undone && end < journal.size; end++) {
+        char *line = (char *)journal.data + at;
+        if (journal.data[end] != '\n')
+            continue;
+        journal.data[end] = '\0';
+        at = end + 1;
+        if (line[0] == EXISTED && backup_is_file_name(line + 1))
+            is_undone = move(data, line + 1, BACKUP_REPLACED, "", error);
+        else if (line[0] == CREATED && backup_is_file_name(line + 1))
+            is_undone = move(data, line + 1, "", NULL, error);
+    }
+    buffer_clear(&journal);
+    return is_undone && sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", NULL, error);
+}
+
+static bool lock(struct replacement *replacement, char error[BACKUP_ERROR_SIZE])
+{
+    char path[BACKUP_PATH_SIZE];
+    backup_path(replacement->data, BACKUP_CHAIN, path);
+    if (!lmdb_folder_open(&replacement->chain, path, 0, error, BACKUP_ERROR_SIZE))
+        return false;
+    backup_path(replacement->data, ACCOUNTS_LOCK, path);
+    replacement->accounts_lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    return (replacement->accounts_lock >= 0 &&
+            flock(replacement->accounts_lock, LOCK_EX | LOCK_NB) == 0) ||
+           backup_fail("lock", replacement->data, ACCOUNTS_LOCK, error);
+}
+
+static void release(struct replacement *replacement)
+{
+    if (replacement->accounts_lock >= 0)
+        close(replacement->accounts_lock);
+    lmdb_folder_close(&replacement->chain);
+    backup_files_clear(&replacement->added);
+    backup_files_clear(&replacement->removed);
+    free(replacement);
+}
+
+struct replacement *replacement_open(const char *data, char error[BACKUP_ERROR_SIZE])
+{
+    struct replacement *replacement = memory_new(1, sizeof(*replacement));
+    replacement->data = data;
+    replacement->accounts_lock = -1;
+    backup_use_rights_of(data);
+    bool is_locked = lock(replacement, error);
+    backup_use_own_rights();
+    if (is_locked && (!backup_has(data, BACKUP_JOURNAL) || undo(data, error)) &&
+        delete_leftovers(data, error))
+        return replacement;
+    release(replacement);
+    return NULL;
+}
+
+int replacement_add(struct replacement *replacement, const char *name,
+                    char error[BACKUP_ERROR_SIZE])
+{
+    char staged[BACKUP_NAME_SIZE + sizeof(BACKUP_STAGED)];
+    snprintf(staged, sizeof(staged), "%s" BACKUP_STAGED, name);
+    backup_files_add(&replacement->added, name);
+    return backup_create(replacement->data, staged, error);
+}
+
+void replacement_remove(struct replacement *replacement, const char *name)
+{
+    backup_files_add(&replacement->removed, name);
+}
+
+static bool write_lines(const char *data, const struct backup_files *files, struct buffer *out,
+                        char error[BACKUP_ERROR_SIZE])
+{
+    for (size_t i = 0; i < files->count; i++) {
+        const char *name = files->items[i].name;
+        char path[BACKUP_PATH_SIZE];
+        struct stat status;
+        backup_path(data, name, path);
+        bool exists = lstat(path, &status) == 0;
+        if (exists)
+            errno = S_ISDIR(status.st_mode) ? EISDIR : 0;
+        if (errno != 0 && errno != ENOENT)
+            return backup_fail("replace", data, name, error);
+        write_format(out, "%c%s\n", exists ? EXISTED : CREATED, name);
+    }
+    return true;
+}
+
+static bool write_journal(const struct replacement *replacement, char error[BACKUP_ERROR_SIZE])
+{
+    const char *data = replacement->data;
+    struct buffer journal;
+    buffer_init(&journal, BACKUP_SMALL_MAX);
+    bool is_written = write_lines(data, &replacement->added, &journal, error) &&
+                      write_lines(data, &replacement->removed, &journal, error) &&
+                      backup_write(data, BACKUP_JOURNAL, &journal, error);
+    buffer_clear(&journal);
+    return is_written;
+}
+
+bool replacement_commit(struct replacement *replacement, char error[BACKUP_ERROR_SIZE])
+{
+    const char *data = replacement->data;
+    char ignored[BACKUP_ERROR_SIZE];
+    if (!write_journal(replacement, error))
+        return false;
+    if (sync_folders(data, error) &&
+        move_all(data, &replacement->added, "", BACKUP_REPLACED, error) &&
+        move_all(data, &replacement->removed, "", BACKUP_REPLACED, error) &&
+        sync_folders(data, error) &&
+        move_all(data, &replacement->added, BACKUP_STAGED, "", error) &&
+        sync_folders(data, error) && move(data, BACKUP_JOURNAL, "", NULL, error))
+        return true;
+    (void)undo(data, ignored); // if this fails, too, the next command tries again
+    return false;
+}
+
+void replacement_close(struct replacement *replacement)
+{
+    char ignored[BACKUP_ERROR_SIZE];
+    if (replacement == NULL)
+        return;
+    if (!backup_has(replacement->data, BACKUP_JOURNAL))
+        (void)delete_leftovers(replacement->data, ignored); // else the next command does it
+    release(replacement);
+}
+
+enum replacement_recovery replacement_recover(const char *data, char error[BACKUP_ERROR_SIZE])
+{
+    if (!backup_has(data, BACKUP_JOURNAL))
+        return REPLACEMENT_WHOLE;
+    replacement_close(replacement_open(data, error));
+    return backup_has(data, BACKUP_JOURNAL) ? REPLACEMENT_MIXED : REPLACEMENT_UNDONE;
+}
+
+void replacement_tidy(const char *data)
+{
+    char ignored[BACKUP_ERROR_SIZE];
+    if (count_leftovers(data, false) > 0)
+        replacement_close(replacement_open(data, ignored));
+}

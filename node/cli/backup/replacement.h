@@ -1,0 +1,39 @@
+// Replaces files of a data directory, all or none, also if the disk fails or the process is killed.
+//
+// 1. Each new file is written beside its place, as NAME.shoal-new. The directory itself is never
+//    renamed: it may be a mount point, and its store may be on another disk.
+// 2. A journal lists the names, and whether each exists.
+// 3. The old files become NAME.shoal-old, and the new ones take their names.
+// 4. The removal of the journal commits the change. Then the old files are deleted.
+//
+// A journal that remains makes the next command put the old files back. All steps use the rights of
+// the directory's owner. Functions return false, NULL or -1 with an error.
+#ifndef SHOAL_NODE_CLI_BACKUP_REPLACEMENT_H
+#define SHOAL_NODE_CLI_BACKUP_REPLACEMENT_H
+
+#include "node/cli/backup/backup_folder.h"
+
+struct replacement;
+
+// Locks store and accounts, which fails if a node runs. Borrows `data`.
+struct replacement *replacement_open(const char *data, char error[BACKUP_ERROR_SIZE]);
+// Returns a descriptor for the new content of a file. The caller writes, syncs and closes it.
+int replacement_add(struct replacement *replacement, const char *name,
+                    char error[BACKUP_ERROR_SIZE]);
+// The commit removes this file, if it exists.
+void replacement_remove(struct replacement *replacement, const char *name);
+bool replacement_commit(struct replacement *replacement, char error[BACKUP_ERROR_SIZE]);
+// Deletes the files that are no longer needed, and releases the locks. Accepts NULL.
+void replacement_close(struct replacement *replacement);
+
+enum replacement_recovery {
+    REPLACEMENT_WHOLE,  // no file has changed
+    REPLACEMENT_UNDONE, // the old files are back
+    REPLACEMENT_MIXED,  // with an error: the directory has old and new files, and must not be used
+};
+// Undoes a replacement that was interrupted between steps 2 and 4.
+enum replacement_recovery replacement_recover(const char *data, char error[BACKUP_ERROR_SIZE]);
+// Deletes the files that an interruption at another time has left, unless the directory is in use.
+void replacement_tidy(const char *data);
+
+#endif
