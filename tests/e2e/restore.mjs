@@ -1,4 +1,4 @@
-// Backup and restore with real processes: earlier releases, a full disk, and a restore that is killed.
+// Backup and restore with real processes: earlier releases, a full disk, a killed restore.
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, readdirSync, statSync, symlinkSync,
          writeFileSync } from 'node:fs';
@@ -44,7 +44,8 @@ async function earlierBackup(name) {
         document: 'backup', now: 1798237429, version: '0.1.0', schema: 1,
         pool: readPoolFile(pool).name,
         pool_id: /[0-9a-f]{64}/.exec((await shoal('pool', 'check', pool)).out)?.[0],
-        directory: '/var/backups/shoal', store_bytes: statSync(join(path, 'chain/store.mdb')).size }));
+        directory: '/var/backups/shoal',
+        store_bytes: statSync(join(path, 'chain/store.mdb')).size }));
     return path;
 }
 
@@ -83,7 +84,8 @@ async function judgeFullDisk() {
     writeFileSync(disk.filler, Buffer.alloc(1300 << 10)); // room for the small files only
     const before = contentOf(data);
     const full = await shoal('restore', backup, '--data', data, '--replace');
-    check('a restore to a full disk fails', full.code === 1 && /No space/.test(full.error), full.error);
+    check('a restore to a full disk fails',
+          full.code === 1 && /No space/.test(full.error), full.error);
     checkEqual('the data stays', contentOf(data), before);
     disk.empty();
     const { code, error } = await shoal('restore', backup, '--data', data, '--replace');
@@ -97,8 +99,9 @@ async function judgeKill() {
     const backup = await earlierBackup('killed'), data = fillData(folder('killed-data'));
     const key = () => readFileSync(join(data, 'identity.key'), 'hex');
     await runCommand('chmod', ['-R', 'go=', data]);
-    const before = { key: key(), content: contentOf(data) }, renames = '?rename,?renameat,?renameat2';
-    // The journal takes one rename, each of the eight old files one, then come the new files.
+    const before = { key: key(), content: contentOf(data) };
+    const renames = '?rename,?renameat,?renameat2';
+    // The journal takes one rename, each file to replace or remove one; the new files follow.
     const killed = await runCommand('strace', [
         '-o', '/dev/null', '-e', `trace=${renames}`, '-e', `inject=${renames}:signal=KILL:when=14`,
         join(BIN, 'shoal'), 'restore', backup, '--data', data, '--replace']);
@@ -111,7 +114,8 @@ async function judgeKill() {
                                  { data });
     node.launch();
     await waitFor('the node to run', WAIT_S, () => node.ask('status'));
-    check('the next start undoes it', node.process.log().includes('interrupted restore was undone') &&
+    check('the next start undoes it',
+          node.process.log().includes('interrupted restore was undone') &&
           key() === before.key && !/shoal-(new|old)|journal/.test(readdirSync(data).join()));
 }
 

@@ -46,7 +46,8 @@ async function upgrade(systemd, what) {
     install(systemd, readFileSync(SHOAL));
     const { code, error } = await command(systemd, 'upgrade');
     check(`${what}: the upgrade succeeds`, code === 0, error);
-    const node = String(JSON.parse((await command(systemd, 'status', '--json')).out).upgrade.process);
+    const status = JSON.parse((await command(systemd, 'status', '--json')).out);
+    const node = String(status.upgrade.process);
     check(`${what}: systemd follows the new process`,
           node !== before && node === await systemd.show('MainPID'));
 }
@@ -55,8 +56,8 @@ async function upgrade(systemd, what) {
 async function stop(systemd, what) {
     await systemd.run('systemctl', 'stop', 'shoal');
     const log = readFileSync(join(systemd.path, 'var/log/shoal'), 'utf8');
-    check(`${what}: the node stops in order`, /asking miners to reconnect[^]*node: stopped/.test(log),
-          log.slice(-400));
+    check(`${what}: the node stops in order`,
+          /asking miners to reconnect[^]*node: stopped/.test(log), log.slice(-400));
     checkEqual(`${what}: systemd reports no failure`, await systemd.show('Result'), 'success');
 }
 
@@ -93,10 +94,12 @@ await script('systemd', async () => {
     try {
         systemd.write('opt/command', readFileSync(SHOAL), 0o755);
         systemd.write('etc/shoal/shoal.conf', CONFIG);
-        systemd.write('etc/shoal/pool', readFileSync(join(TOP, 'tests/released/7ad9790/data/pool')));
+        systemd.write('etc/shoal/pool',
+                      readFileSync(join(TOP, 'tests/released/7ad9790/data/pool')));
         await systemd.start(SETTINGS);
         // First, because a release cannot open the data of this build.
-        await part('upgrade from a release', () => judgeRelease(systemd, process.env.SHOAL_RELEASED));
+        await part('upgrade from a release',
+                   () => judgeRelease(systemd, process.env.SHOAL_RELEASED));
         await part('upgrades', () => judgeUpgrades(systemd));
     } finally {
         await systemd.stop();

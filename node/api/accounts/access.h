@@ -42,6 +42,8 @@ struct access;
 // Reads the files, if they exist, and locks them. NULL with a sentence that names the file, the
 // problem and what to do. `env` is borrowed.
 struct access *access_open(const char *data, const struct env *env, char error[API_PROBLEM_SIZE]);
+// True if access_open accepts this content of accounts.json.
+bool access_file_is_valid(const struct buffer *text);
 void access_close(struct access *access); // NULL is allowed
 // The descriptor of the lock, for a process that continues this one.
 int access_lock(const struct access *access);

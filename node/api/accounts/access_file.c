@@ -194,6 +194,15 @@ bool access_book_decode(const char *path, const struct buffer *text, struct acce
     return is_right;
 }
 
+bool access_file_is_valid(const struct buffer *text)
+{
+    char ignored[API_PROBLEM_SIZE];
+    struct access_book *book = memory_new(1, sizeof(*book));
+    bool is_valid = access_book_decode("", text, book, ignored);
+    access_book_free(book);
+    return is_valid;
+}
+
 struct access_book *access_book_read(const char *path, char error[API_PROBLEM_SIZE])
 {
     char reason[PRIVATE_FILE_ERROR_SIZE];

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include "node/api/accounts/access_state.h"
+#include "node/api/accounts/access.h"
 #include "node/base/memory.h"
 #include "node/config/config.h"
 #include "node/io/net/tls.h"
@@ -104,11 +104,8 @@ static bool is_certificate(const struct unlisted_backup *backup, const struct bu
 
 static bool is_accounts(const struct unlisted_backup *backup, const struct buffer *text)
 {
-    char wrong[API_PROBLEM_SIZE];
-    struct access_book *book = memory_new(1, sizeof(*book));
-    bool is_good = access_book_decode(backup->folder, text, book, wrong);
-    access_book_free(book);
-    return is_good;
+    (void)backup;
+    return access_file_is_valid(text);
 }
 
 static bool has_whole_lines(const struct buffer *text)

@@ -1,6 +1,7 @@
 // A real systemd in namespaces of its own (systemd.sh), with the shipped unit. Needs root.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync,
+         writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { WAIT_S, waitFor } from './checks.mjs';
 import { Process, TOP, folder, runCommand } from './processes.mjs';
@@ -43,7 +44,8 @@ export class Systemd {
     makeCgroup() {
         if (!existsSync('/usr/lib/systemd/systemd'))
             return 'systemd is not installed';
-        if (spawnSync('unshare', [...NAMESPACES, 'mount', '-t', 'proc', 'proc', '/proc']).status !== 0)
+        const probe = spawnSync('unshare', [...NAMESPACES, 'mount', '-t', 'proc', 'proc', '/proc']);
+        if (probe.status !== 0)
             return 'namespaces cannot be created';
         try {
             this.cgroup = join(ownCgroup(), `shoal-e2e-${process.pid}`);
@@ -65,7 +67,8 @@ export class Systemd {
         const units = 'etc/systemd/system';
         for (const name of ['root', 'opt', 'var/lib', 'var/log', 'var/tmp'])
             mkdirSync(join(this.path, name), { recursive: true });
-        this.write('etc/passwd', `root:x:0:0::/:/bin/sh\nshoal:x:${USER_ID}:${USER_ID}::/:/bin/sh\n`);
+        this.write('etc/passwd',
+                   `root:x:0:0::/:/bin/sh\nshoal:x:${USER_ID}:${USER_ID}::/:/bin/sh\n`);
         this.write('etc/group', `root:x:0:\nshoal:x:${USER_ID}:\n`);
         this.write('etc/os-release', 'ID=debian\n');
         this.write('etc/machine-id', `${'5'.repeat(32)}\n`);
