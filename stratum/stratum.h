@@ -176,7 +176,8 @@ struct stratum_share {
     bool is_link;
     bool is_grain;
     // STRATUM_ACCEPTED, or the reason for which the share was refused. Refused shares are only
-    // reported if they are blocks of either chain, because submitting them can still succeed.
+    // reported if they are blocks of either chain, because submitting them can still succeed,
+    // or if their only fault is a bit of the work's version_fixed.
     enum stratum_verdict verdict;
 };
 

@@ -222,12 +222,12 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
 }
 
 static void answer_rejected(struct channel *channel, const struct answer *answer,
-                            enum stratum_verdict verdict)
+                            enum stratum_verdict verdict, bool is_excused)
 {
     const struct verdict_row *row = &rows[verdict];
     channel->session->dialect->rejected(channel, &answer->id, verdict);
     report_answered(channel->session, answer->mark);
-    if (row->is_offence)
+    if (row->is_offence && !is_excused)
         session_offend(channel->session, row->offence, STRATUM_CLOSE_INVALID_SHARES);
     if (verdict != STRATUM_BUSY)
         count_reject(channel);
@@ -238,7 +238,7 @@ void submit_reject(struct channel *channel, const struct submit *submit,
 {
     struct stratum_checked_share checked = {.verdict = verdict};
     count(channel->session->engine, channel, submit, &checked);
-    answer_rejected(channel, &submit->answer, verdict);
+    answer_rejected(channel, &submit->answer, verdict, false);
 }
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
@@ -344,6 +344,14 @@ static bool is_aux_block(const struct job *job, const struct hash256 *hash)
     return has_block && !u256_is_zero(target) && target_is_met(hash, target);
 }
 
+// True if the miner has rolled only version bits that it negotiated, but the work forbids some.
+static bool has_forbidden_bits(const struct channel *channel, const struct submit *submit)
+{
+    uint32_t rolled = submit->solution.version ^ submit->job->work->version;
+    return submit->verdict == STRATUM_VERSION_INVALID && channel != NULL &&
+           (rolled & ~channel->session->version_mask) == 0;
+}
+
 void submit_finish(struct stratum *stratum, struct channel *channel, struct submit *submit,
                    const struct hash256 *hash)
 {
@@ -362,7 +370,8 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         share.verdict = STRATUM_UNAUTHORIZED;
     uint64_t sequence = 0;
     bool is_good = share.verdict == STRATUM_ACCEPTED;
-    if (share.is_block || share.is_aux_block || (share.is_grain && is_good))
+    bool is_forbidden = difficulty > 0 && has_forbidden_bits(channel, submit);
+    if (share.is_block || share.is_aux_block || (share.is_grain && is_good) || is_forbidden)
         sequence = report_share(channel, submit, hash, &share);
     struct u256 reached = target_of_hash(hash);
     struct stratum_checked_share checked = {
@@ -380,7 +389,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, sequence);
     } else if (channel != NULL) {
-        answer_rejected(channel, &submit->answer, share.verdict);
+        answer_rejected(channel, &submit->answer, share.verdict, is_forbidden);
         watch_for_spoiler(channel, submit, hash);
         if (share.verdict == STRATUM_BUSY)
             replace_full_job(channel, job);

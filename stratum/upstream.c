@@ -117,32 +117,52 @@ void upstream_authorized(struct upstream *upstream)
     struct json_writer json;
     upstream_begin(upstream, &json, UPSTREAM_WISH, "mining.extranonce.subscribe");
     upstream_finish(upstream, &json);
-    if (upstream->job.id != 0)
-        upstream_announce(upstream, upstream->jobs[upstream->job.id % UPSTREAM_JOBS].name);
+    upstream_revise(upstream);
+}
+
+static void report_job(struct upstream *upstream)
+{
+    // Those of an earlier connection are worthless. public-pool repeats its last job as it was.
+    upstream->job.is_clean = upstream->job.is_clean || !upstream->has_started;
+    upstream->has_started = true;
+    upstream->settle_by = MONO_NEVER;
+    upstream->events.job(upstream->events.context, &upstream->job);
 }
 
 void upstream_announce(struct upstream *upstream, const char *name)
 {
     struct upstream_job *job = &upstream->job;
-    struct upstream_old_job old = {.extranonce2_size = job->extranonce2_size};
+    job->version_mask = upstream->version_mask;
+    struct upstream_old_job old = {.extranonce2_size = job->extranonce2_size,
+                                   .version = job->version,
+                                   .version_mask = job->version_mask};
     memcpy(old.name, name, strlen(name) + 1);
     upstream->jobs_count++;
     old.id = job->id = (uint64_t)upstream->options.number << 32 | (uint32_t)upstream->jobs_count;
-    if (job->is_clean)
-        memset(upstream->jobs, 0, sizeof(upstream->jobs));
     upstream->jobs[old.id % UPSTREAM_JOBS] = old;
     upstream->counts.difficulty = job->difficulty;
     if (!upstream->is_authorized)
         return;
     upstream->job_by = mono_after(upstream->now.mono, upstream->options.job_ms);
-    upstream->events.job(upstream->events.context, job);
+    bool is_settled = upstream->difficulty > 0 && upstream->rolling != UPSTREAM_ROLLING_ASKED;
+    if (upstream->has_started || is_settled)
+        report_job(upstream);
+    else
+        upstream->settle_by =
+            mono_min(upstream->settle_by, mono_after(upstream->now.mono, UPSTREAM_SETTLE_MS));
+}
+
+void upstream_revise(struct upstream *upstream)
+{
+    if (upstream->job.id == 0)
+        return;
+    upstream->job.is_clean = false; // shares under way stay valid
+    upstream_announce(upstream, upstream->jobs[upstream->job.id % UPSTREAM_JOBS].name);
 }
 
 const struct upstream_job *upstream_job(const struct upstream *upstream)
 {
-    bool has_job =
-        upstream->end == UPSTREAM_OPEN && upstream->is_authorized && upstream->job.id != 0;
-    return has_job ? &upstream->job : NULL;
+    return upstream->end == UPSTREAM_OPEN && upstream->has_started ? &upstream->job : NULL;
 }
 
 static void write_submit(struct upstream *upstream, const struct upstream_old_job *job,
@@ -155,25 +175,33 @@ static void write_submit(struct upstream *upstream, const struct upstream_old_jo
     json_write_hex(&json, NULL, share->extranonce2, job->extranonce2_size);
     write_hex32(&json, NULL, share->time);
     write_hex32(&json, NULL, share->nonce);
-    // BIP 310: only after the pool has granted version rolling.
-    if (upstream->version_mask != 0)
-        write_hex32(&json, NULL, share->version & upstream->version_mask);
+    // BIP 310: only after the pool has granted version rolling. A block is worth the attempt also
+    // with other bits.
+    uint32_t rolled = job->version_mask | (share->version ^ job->version);
+    if (rolled != 0)
+        write_hex32(&json, NULL, share->version & rolled);
     upstream_finish(upstream, &json);
+}
+
+static struct upstream_pending *pending_at(const struct upstream *upstream, size_t older)
+{
+    return &upstream->pending[ring_at(&upstream->pending_order, older, upstream->pending_capacity)];
 }
 
 bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now)
 {
     const struct upstream_old_job *job = &upstream->jobs[share->job % UPSTREAM_JOBS];
-    struct upstream_pending *pending =
-        &upstream->pending[upstream->submits_count % UPSTREAM_PENDING];
-    if (upstream_job(upstream) == NULL || share->job == 0 || job->id != share->job ||
-        pending->is_open)
+    struct ring *order = &upstream->pending_order;
+    if (order->count == UPSTREAM_PENDING)
+        upstream_fail(upstream, UPSTREAM_SILENT, "pool does not answer shares");
+    if (upstream_job(upstream) == NULL || share->job == 0 || job->id != share->job)
         return false;
     upstream->now = now;
-    *pending = (struct upstream_pending){.is_open = true,
-                                         .number = upstream->submits_count,
-                                         .token = share->token,
-                                         .sent = now.mono};
+    if (order->count == upstream->pending_capacity)
+        upstream->pending = ring_grow(order, upstream->pending, &upstream->pending_capacity,
+                                      sizeof(*upstream->pending));
+    upstream->pending[ring_push(order, upstream->pending_capacity)] =
+        (struct upstream_pending){.is_open = true, .token = share->token, .sent = now.mono};
     write_submit(upstream, job, share);
     upstream->submits_count++;
     upstream->counts.sent++;
@@ -181,35 +209,39 @@ bool upstream_submit(struct upstream *upstream, const struct upstream_share *sha
     return true;
 }
 
-static void count_rejected(struct upstream *upstream, const char *reason)
+void upstream_count_rejected(struct upstream *upstream, const char *reason, struct now now)
 {
     if (upstream->rejected_in_a_row++ == 0)
-        upstream->rejected_since = upstream->now.mono;
+        upstream->rejected_since = now.mono;
     if (upstream->rejected_in_a_row >= REJECTED_MAX &&
-        mono_is_due(mono_after(upstream->rejected_since, REJECTED_MS), upstream->now))
+        mono_is_due(mono_after(upstream->rejected_since, REJECTED_MS), now))
         upstream_fail(upstream, UPSTREAM_REJECTING, "pool rejects all shares: %s", reason);
 }
 
 void upstream_answer(struct upstream *upstream, uint64_t number, enum upstream_verdict verdict,
                      const char *reason)
 {
-    struct upstream_pending *pending = &upstream->pending[number % UPSTREAM_PENDING];
-    if (!pending->is_open || pending->number != number)
+    struct ring *order = &upstream->pending_order;
+    uint64_t oldest = upstream->submits_count - order->count;
+    if (number < oldest || number >= upstream->submits_count)
+        return;
+    struct upstream_pending *pending = pending_at(upstream, (size_t)(number - oldest));
+    if (!pending->is_open)
         return;
     struct upstream_counts *counts = &upstream->counts;
+    uint64_t token = pending->token;
     double latency = (double)(upstream->now.mono.ms - pending->sent.ms);
     bool is_first = counts->latency_ms == 0;
     counts->latency_ms += (latency - counts->latency_ms) * (is_first ? 1 : LATENCY_SHARE);
     counts->answers[verdict]++;
     pending->is_open = false;
-    while (upstream->oldest_pending < upstream->submits_count &&
-           !upstream->pending[upstream->oldest_pending % UPSTREAM_PENDING].is_open)
-        upstream->oldest_pending++;
-    upstream->events.answered(upstream->events.context, pending->token, verdict, reason);
+    while (order->count > 0 && !pending_at(upstream, 0)->is_open)
+        ring_pop(order, upstream->pending_capacity);
+    upstream->events.answered(upstream->events.context, token, verdict, reason);
     if (verdict == UPSTREAM_ACCEPTED)
         upstream->rejected_in_a_row = 0;
     else
-        count_rejected(upstream, reason);
+        upstream_count_rejected(upstream, reason, upstream->now);
 }
 
 void upstream_counts(const struct upstream *upstream, struct upstream_counts *counts)
@@ -219,18 +251,17 @@ void upstream_counts(const struct upstream *upstream, struct upstream_counts *co
 
 static struct mono_time share_answer_by(const struct upstream *upstream)
 {
-    const struct upstream_pending *oldest =
-        &upstream->pending[upstream->oldest_pending % UPSTREAM_PENDING];
-    return upstream->oldest_pending == upstream->submits_count
+    return upstream->pending_order.count == 0
                ? MONO_NEVER
-               : mono_after(oldest->sent, upstream->options.answer_ms);
+               : mono_after(pending_at(upstream, 0)->sent, upstream->options.answer_ms);
 }
 
 struct mono_time upstream_next_deadline(const struct upstream *upstream)
 {
     if (upstream->end != UPSTREAM_OPEN)
         return MONO_NEVER;
-    return mono_min(mono_min(upstream->answer_by, upstream->job_by), share_answer_by(upstream));
+    return mono_min(mono_min(upstream->answer_by, upstream->job_by),
+                    mono_min(upstream->settle_by, share_answer_by(upstream)));
 }
 
 void upstream_tick(struct upstream *upstream, struct now now)
@@ -243,6 +274,8 @@ void upstream_tick(struct upstream *upstream, struct now now)
     if (mono_is_due(upstream->job_by, now))
         upstream_fail(upstream, UPSTREAM_NO_JOB, "pool sends no %s",
                       upstream->job.id == 0 ? "job" : "new job");
+    if (upstream->end == UPSTREAM_OPEN && mono_is_due(upstream->settle_by, now))
+        report_job(upstream);
 }
 
 void upstream_receive(struct upstream *upstream, const void *bytes, size_t size, struct now now)
@@ -272,8 +305,8 @@ struct upstream *upstream_new(const struct upstream_events *events,
     upstream->events = *events;
     upstream->options = *options;
     upstream->now = now;
-    upstream->job_by = MONO_NEVER;
-    snprintf(upstream->host, sizeof(upstream->host), "%s", options->host);
+    upstream->job_by = upstream->settle_by = MONO_NEVER;
+    upstream->rolling = options->version_mask != 0 ? UPSTREAM_ROLLING_ASKED : UPSTREAM_ROLLING_OFF;
     snprintf(upstream->user, sizeof(upstream->user), "%s", options->user);
     snprintf(upstream->password, sizeof(upstream->password), "%s", options->password);
     snprintf(upstream->agent, sizeof(upstream->agent), "%s", options->agent);
@@ -297,5 +330,6 @@ void upstream_free(struct upstream *upstream)
     buffer_clear(&upstream->in);
     buffer_clear(&upstream->out);
     free(upstream->coinbase);
+    free(upstream->pending);
     free(upstream);
 }

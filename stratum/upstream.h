@@ -17,6 +17,8 @@
 #define UPSTREAM_EXTRANONCE_MAX 32    // bytes of each part
 #define UPSTREAM_COINBASE_MAX   65536 // the same
 #define UPSTREAM_REASON_SIZE    160
+// The first job waits so long for a difficulty and a version mask that the pool sends after it.
+#define UPSTREAM_SETTLE_MS 2000
 
 // A job of the pool. Its coinbase consists of before, extranonce1, extranonce2 and after; only
 // extranonce2 is free. All pointers are borrowed.
@@ -66,11 +68,11 @@ enum upstream_end {
     UPSTREAM_REFUSED,   // the pool refuses this user name
     UPSTREAM_REJECTING, // the pool rejects every share
     UPSTREAM_INVALID,   // the pool sent something that is not Stratum, or an unusable job
-    UPSTREAM_RECONNECT, // the pool asks to connect again
     UPSTREAM_MEMORY,
     // Found by the owner of the connection
     UPSTREAM_UNREACHABLE, // no connection, or a certificate that is not valid
     UPSTREAM_CLOSED,      // by the pool
+    UPSTREAM_RECONNECT,   // the pool asks too often to connect again
     UPSTREAM_ENDS_COUNT
 };
 const char *upstream_end_text(enum upstream_end end); // "silent"
@@ -85,6 +87,13 @@ enum upstream_verdict {
     UPSTREAM_VERDICTS_COUNT
 };
 
+// The pool's request to connect again (client.reconnect).
+struct upstream_reconnect {
+    const char *host; // printable ASCII; "": the same
+    uint16_t port;    // 0: the same
+    int64_t wait_ms;  // before the new connection
+};
+
 struct upstream_events {
     void *context;
     void (*send)(void *context, const void *bytes, size_t size);
@@ -94,12 +103,13 @@ struct upstream_events {
                      const char *reason);
     // A text of the pool for its miners, or a request that is not followed. Printable ASCII.
     void (*message)(void *context, const char *text);
+    // The connection stays usable until the caller or the pool closes it.
+    void (*reconnect)(void *context, const struct upstream_reconnect *request);
     // The last event. `reason` is for the log and contains the pool's own text, if there is one.
     void (*ended)(void *context, enum upstream_end end, const char *reason);
 };
 
 struct upstream_options {
-    const char *host; // of the pool: requests to connect to another one are refused
     const char *user;
     const char *password;
     const char *agent;     // "shoal/1.2"
@@ -122,9 +132,12 @@ struct mono_time upstream_next_deadline(const struct upstream *upstream);
 
 // The current job; NULL before the first and after the end.
 const struct upstream_job *upstream_job(const struct upstream *upstream);
-// False if the job is stale or unknown, or if too many shares wait for an answer: nothing is sent.
-// Else `answered` follows, unless the connection ends first.
+// Also sends a share of a job that a clean one has replaced: the pool decides whether it is stale.
+// False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
+// follows, unless the connection ends first.
 bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now);
+// Counts a share that the pool's rules forbid, and that is not sent, like one that it has rejected.
+void upstream_count_rejected(struct upstream *upstream, const char *reason, struct now now);
 
 struct upstream_counts {
     uint64_t sent;

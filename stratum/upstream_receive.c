@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "stratum/upstream_state.h"
@@ -11,6 +10,7 @@
 #define METHOD_SIZE    64
 #define DIFFICULTY_MAX 1e18
 #define NOTIFY_PARAMS  9
+#define WAIT_MAX_S     86400
 
 // Copies a text of the pool for the log: printable ASCII, cut to the capacity.
 static void copy_text(struct json_value value, char out[UPSTREAM_REASON_SIZE])
@@ -65,24 +65,38 @@ static bool read_number(struct json_value value, uint32_t *number)
     return true;
 }
 
-// The bits that the pool grants, of those that miners want.
+// Reads the bits that the pool grants, of those that miners want. Some pools omit leading zeros.
 static bool read_mask(const struct upstream *upstream, struct json_value value, uint32_t *mask)
 {
-    uint32_t granted;
-    bool is_valid = read_number(value, &granted);
-    if (is_valid)
-        *mask = granted & upstream->options.version_mask;
-    return is_valid;
+    char text[sizeof("1fffe000")];
+    if (!json_to_text(value, text, sizeof(text)) || text[0] == '\0' ||
+        text[strspn(text, "0123456789abcdefABCDEF")] != '\0')
+        return false;
+    *mask = (uint32_t)strtoul(text, NULL, 16) & upstream->options.version_mask;
+    return true;
+}
+
+// BIP 310: a mask is valid at once, also for the current job.
+static void set_rolling(struct upstream *upstream, enum upstream_rolling rolling, uint32_t mask)
+{
+    bool is_news = mask != upstream->version_mask || !upstream->has_started;
+    upstream->rolling = rolling;
+    upstream->version_mask = mask;
+    if (is_news)
+        upstream_revise(upstream);
 }
 
 static void on_configured(struct upstream *upstream, struct json_value message)
 {
     struct json_value result = json_get(message, "result");
     bool is_granted = false;
-    uint32_t mask;
-    if (json_to_bool(json_get(result, "version-rolling"), &is_granted) && is_granted &&
-        read_mask(upstream, json_get(result, "version-rolling.mask"), &mask))
-        upstream->version_mask = mask;
+    uint32_t mask = 0;
+    if (!json_to_bool(json_get(result, "version-rolling"), &is_granted) || !is_granted)
+        set_rolling(upstream, UPSTREAM_ROLLING_OFF, 0);
+    // A mining.set_version_mask that has overtaken this answer is the newer message.
+    else if (upstream->rolling == UPSTREAM_ROLLING_ASKED &&
+             read_mask(upstream, json_get(result, "version-rolling.mask"), &mask))
+        set_rolling(upstream, UPSTREAM_ROLLING_GRANTED, mask);
 }
 
 static bool read_extranonce(struct json_value first, struct upstream_extranonce *extranonce)
@@ -101,28 +115,44 @@ static bool read_extranonce(struct json_value first, struct upstream_extranonce 
     return hex_decode(text, size, extranonce->first, extranonce->first_size);
 }
 
+static void put_extranonce(struct upstream_job *job, const struct upstream_extranonce *extranonce)
+{
+    memcpy(job->extranonce1, extranonce->first, sizeof(job->extranonce1));
+    job->extranonce1_size = extranonce->first_size;
+    job->extranonce2_size = extranonce->second_size;
+}
+
 static void on_subscribed(struct upstream *upstream, struct json_value message)
 {
     char reason[UPSTREAM_REASON_SIZE];
     int64_t code;
+    struct upstream_extranonce extranonce = {.second_size = 0};
     struct json_value subscriptions = json_first(json_get(message, "result"));
-    if (upstream->extranonce.second_size != 0)
+    if (upstream->is_subscribed)
         return; // answered twice
     if (is_refused(message)) {
         read_error(message, &code, reason);
         upstream_fail(upstream, UPSTREAM_INVALID, "pool refuses the connection: %s", reason);
-    } else if (!read_extranonce(json_next(subscriptions), &upstream->extranonce)) {
-        upstream_fail(upstream, UPSTREAM_INVALID, "pool provides no usable extranonce");
-    } else {
-        upstream_authorize(upstream);
+        return;
     }
+    if (!read_extranonce(json_next(subscriptions), &extranonce)) {
+        upstream_fail(upstream, UPSTREAM_INVALID, "pool provides no usable extranonce");
+        return;
+    }
+    upstream->is_subscribed = true;
+    // A job or a newer extranonce may have overtaken this answer.
+    if (upstream->job.extranonce2_size == 0)
+        put_extranonce(&upstream->job, &extranonce);
+    if (upstream->extranonce.second_size == 0)
+        upstream->extranonce = extranonce;
+    upstream_authorize(upstream);
 }
 
 static void on_authorized(struct upstream *upstream, struct json_value message)
 {
     char reason[UPSTREAM_REASON_SIZE];
     int64_t code;
-    if (upstream->is_authorized || upstream->extranonce.second_size == 0)
+    if (upstream->is_authorized || !upstream->is_subscribed)
         return;
     if (!is_refused(message)) {
         upstream_authorized(upstream);
@@ -261,23 +291,13 @@ static void on_notify(struct upstream *upstream, struct json_value params)
     for (struct json_value each = json_first(params); json_exists(each) && count < NOTIFY_PARAMS;
          each = json_next(each))
         values[count++] = each;
-    if (upstream->extranonce.second_size == 0) {
-        upstream_fail(upstream, UPSTREAM_INVALID, "pool sent a job before the login");
-        return;
-    }
     const char *wrong = read_job(upstream, values, &job, name);
     if (wrong != NULL) {
         upstream_fail(upstream, UPSTREAM_INVALID, "pool sent a job with an invalid %s", wrong);
         return;
     }
-    // Those of an earlier connection are worthless. public-pool repeats its last job as it was.
-    job.is_clean = job.is_clean || upstream_job(upstream) == NULL;
-    const struct upstream_extranonce *extranonce = &upstream->extranonce;
-    memcpy(job.extranonce1, extranonce->first, sizeof(job.extranonce1));
-    job.extranonce1_size = extranonce->first_size;
-    job.extranonce2_size = extranonce->second_size;
+    put_extranonce(&job, &upstream->extranonce);
     job.difficulty = upstream->difficulty > 0 ? upstream->difficulty : 1;
-    job.version_mask = upstream->version_mask;
     upstream->job = job;
     upstream_announce(upstream, name);
 }
@@ -297,7 +317,7 @@ static void on_set_difficulty(struct upstream *upstream, struct json_value param
     if (!is_late)
         return;
     upstream->job.difficulty = difficulty;
-    upstream_announce(upstream, upstream->jobs[upstream->job.id % UPSTREAM_JOBS].name);
+    upstream_revise(upstream);
 }
 
 static void on_set_extranonce(struct upstream *upstream, struct json_value params)
@@ -308,8 +328,12 @@ static void on_set_extranonce(struct upstream *upstream, struct json_value param
 
 static void on_set_version_mask(struct upstream *upstream, struct json_value params)
 {
-    if (upstream->version_mask != 0 &&
-        !read_mask(upstream, json_first(params), &upstream->version_mask))
+    uint32_t mask;
+    if (upstream->rolling == UPSTREAM_ROLLING_OFF)
+        return;
+    if (read_mask(upstream, json_first(params), &mask))
+        set_rolling(upstream, UPSTREAM_ROLLING_GRANTED, mask);
+    else
         upstream_fail(upstream, UPSTREAM_INVALID, "pool set an invalid version mask");
 }
 
@@ -320,17 +344,37 @@ static void on_show_message(struct upstream *upstream, struct json_value params)
     upstream->events.message(upstream->events.context, text);
 }
 
-// The host is not followed elsewhere: an attacker on the network could redirect the miners.
+// Pools send a number as such or as text. One that is missing, null or "" is 0.
+static bool read_amount(struct json_value value, double max, double *amount)
+{
+    char text[24], *end = text;
+    *amount = 0;
+    if (json_to_text(value, text, sizeof(text))) {
+        *amount = strtod(text, &end);
+        if (*end != '\0')
+            return false;
+    } else if (json_is_present(value) && !json_to_double(value, amount)) {
+        return false;
+    }
+    return *amount >= 0 && *amount <= max;
+}
+
+// Host, port and seconds to wait; each is optional.
 static void on_reconnect(struct upstream *upstream, struct json_value params)
 {
-    char host[UPSTREAM_REASON_SIZE], text[UPSTREAM_REASON_SIZE + 48];
+    char host[UPSTREAM_REASON_SIZE];
+    double port, wait_s;
+    struct json_value second = json_next(json_first(params));
     copy_text(json_first(params), host);
-    if (host[0] == '\0' || strcasecmp(host, upstream->host) == 0) {
-        upstream_fail(upstream, UPSTREAM_RECONNECT, "pool asks to connect again");
+    if (!read_amount(second, UINT16_MAX, &port)) {
+        upstream->events.message(upstream->events.context,
+                                 "ignored a request to connect to an invalid port");
         return;
     }
-    snprintf(text, sizeof(text), "refused to connect to another host: %s", host);
-    upstream->events.message(upstream->events.context, text);
+    if (!read_amount(json_next(second), WAIT_MAX_S, &wait_s))
+        wait_s = 0;
+    const struct upstream_reconnect request = {host, (uint16_t)port, (int64_t)(wait_s * 1000)};
+    upstream->events.reconnect(upstream->events.context, &request);
 }
 
 // Answers a request of the pool, with its id as it is.

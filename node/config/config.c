@@ -306,21 +306,35 @@ static bool check_public(struct config_reader *reader)
                                       "other nodes use");
 }
 
+static bool has_unknown_placeholder(const char *pattern, bool is_password)
+{
+    static const char *const names[] = {UPSTREAM_ADDRESS, UPSTREAM_WORKER, UPSTREAM_AUX_ADDRESS,
+                                        UPSTREAM_OPTIONS};
+    for (const char *at = pattern; (at = strchr(at, '{')) != NULL; at++) {
+        bool is_known = false;
+        for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
+            is_known = is_known || strncmp(at, names[i], strlen(names[i])) == 0;
+        // A password may contain a brace of its own; only a word in braces is a misspelling.
+        size_t letters = strspn(at + 1, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_- ");
+        if (!is_known && (!is_password || (letters > 0 && at[1 + letters] == '}')))
+            return true;
+    }
+    return false;
+}
+
+#define UNKNOWN_PLACEHOLDER                                                                        \
+    "has unknown text in braces; only {address}, {worker}, {doge} and {options} are replaced"
+
 static bool check_upstream(struct config_reader *reader)
 {
     const char *user = reader->config->upstream_user;
     if (user[0] == '\0')
         return config_reader_fail(reader, "upstream-user: empty; must be a user name such as "
                                           "{address}.{worker}");
-    for (const char *at = user; (at = strchr(at, '{')) != NULL; at++) {
-        if (strncmp(at, UPSTREAM_USER_ADDRESS, sizeof(UPSTREAM_USER_ADDRESS) - 1) != 0 &&
-            strncmp(at, UPSTREAM_USER_WORKER, sizeof(UPSTREAM_USER_WORKER) - 1) != 0)
-            return config_reader_fail(reader,
-                                      "upstream-user: \"%s\" has unknown text in braces; only "
-                                      "{address} and {worker} are replaced",
-                                      user);
-    }
-    return true;
+    if (has_unknown_placeholder(user, false))
+        return config_reader_fail(reader, "upstream-user: \"%s\" " UNKNOWN_PLACEHOLDER, user);
+    return !has_unknown_placeholder(reader->config->upstream_password, true) ||
+           config_reader_fail(reader, "upstream-password: " UNKNOWN_PLACEHOLDER);
 }
 
 static bool read_layers(struct config_reader *reader, int argc, const char *const *argv)

@@ -19,10 +19,12 @@
 #define CONFIG_WARNINGS_MAX 4
 #define CONFIG_MESSAGE_SIZE 512
 #define CONFIG_ROWS_MAX     64
-// In upstream_user
-#define UPSTREAM_USER_ADDRESS "{address}"
-#define UPSTREAM_USER_WORKER  "{worker}"
-#define CONFIG_SETUP_FILE     "setup.conf" // in the data directory: answers of the first start
+// In upstream_user and upstream_password
+#define UPSTREAM_ADDRESS     "{address}"
+#define UPSTREAM_WORKER      "{worker}"
+#define UPSTREAM_AUX_ADDRESS "{doge}"
+#define UPSTREAM_OPTIONS     "{options}"
+#define CONFIG_SETUP_FILE    "setup.conf" // in the data directory: answers of the first start
 
 // The source of a value; later ones override earlier ones.
 enum config_layer {
@@ -94,6 +96,7 @@ struct config {
     bool stratum_public;                        // serve miners of other nodes
     struct config_list upstream_url;            // fall-back pools (pool_url.h), preferred first
     char upstream_user[256];                    // "{address}.{worker}"
+    char upstream_password[256];                // "": the miner's options
     uint32_t upstream_after_s, upstream_back_s; // without own work, with it again
     char http_listen[CONFIG_TEXT_SIZE];         // "" for no dashboard
     struct config_list http_host;               // host names of the dashboard

@@ -170,6 +170,12 @@ static const struct config_row rows[] = {
      .help = "User name at fall-back pools. {address} and {worker} stand for those of the miner. "
              "A pool with accounts needs your account name, and pays the account, not the miner",
      .reload = CONFIG_AT_ONCE},
+    {"upstream-password", "upstream", CONFIG_SECRET, FIELD(upstream_password), "", NO_RANGE,
+     .value_name = "TEXT", .range = "at most 255 characters",
+     .help = "Password at fall-back pools. {address}, {worker} and {doge} stand for those of the "
+             "miner, and {options} for its options doge=, solo and team. Empty: these options, or "
+             "x if it has none",
+     .reload = CONFIG_AT_ONCE},
     {"upstream-after", "upstream", CONFIG_COUNT, FIELD(upstream_after_s), "20", .min = 1,
      .max = 3600, .value_name = "SECONDS", .range = "1 to 3600",
      .help = "Time without own work after which miners get work of a fall-back pool",

@@ -36,7 +36,8 @@ struct miner_settings {
     double report;     // seconds between reports; 0: only at the end
     bool is_json;
     bool has_fixed_version;
-    uint32_t version_mask; // 0 with a fixed version
+    uint32_t version_mask;     // 0 with a fixed version
+    bool ignores_version_mask; // of mining.set_version_mask; set by tests
     bool wants_extranonce;
     double suggest_difficulty;
 };

@@ -174,7 +174,7 @@ static bool on_set_extranonce(struct miner_client *client, struct json_value par
 static bool on_set_version_mask(struct miner_client *client, struct json_value params)
 {
     uint32_t mask;
-    if (client->channels[0].version_mask == 0)
+    if (client->settings->version_mask == 0 || client->settings->ignores_version_mask)
         return true; // version rolling was not negotiated
     if (!read_mask(client, json_first(params), &mask))
         return client_fail(client, "pool set an invalid version mask");

@@ -63,6 +63,13 @@ static void on_message(void *context, const char *text)
     check_text(text);
 }
 
+static void on_reconnect(void *context, const struct upstream_reconnect *request)
+{
+    (void)context;
+    check_text(request->host);
+    assert(request->wait_ms >= 0);
+}
+
 static void on_ended(void *context, enum upstream_end end, const char *reason)
 {
     struct pool *pool = context;
@@ -73,14 +80,14 @@ static void on_ended(void *context, enum upstream_end end, const char *reason)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const char login[] = "{\"id\":2,\"result\":[[],\"08000002\",4],\"error\":null}\n"
+    static const char login[] = "{\"id\":1,\"result\":{\"version-rolling\":true}}\n"
+                                "{\"id\":2,\"result\":[[],\"08000002\",4],\"error\":null}\n"
                                 "{\"id\":3,\"result\":true,\"error\":null}\n";
     static const uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX];
     struct pool pool = {.job = 0};
-    const struct upstream_events events = {&pool,       on_send,    on_job,
-                                           on_answered, on_message, on_ended};
-    const struct upstream_options options = {"pool.example", "u",   "x",   "fuzz", 0x1fffe000, 1,
-                                             30000,          60000, 600000};
+    const struct upstream_events events = {&pool,      on_send,      on_job,  on_answered,
+                                           on_message, on_reconnect, on_ended};
+    const struct upstream_options options = {"u", "x", "fuzz", 0x1fffe000, 1, 30000, 60000, 600000};
     struct now now = {{1000}, {1700000000000}};
     size_t submitted = 0;
     struct upstream *upstream = upstream_new(&events, &options, now);
@@ -97,7 +104,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         const struct upstream_share share = {
             .job = pool.job, .extranonce2 = extranonce2, .token = 5};
         submitted += upstream_submit(upstream, &share, now) ? 1 : 0;
-        now.mono.ms += 100;
+        now.mono.ms += 500;
         upstream_tick(upstream, now);
     }
     assert(pool.answers <= submitted);

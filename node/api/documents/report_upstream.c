@@ -44,9 +44,27 @@ static const char *find_problem(const struct report_sources *sources, const stru
     return NULL;
 }
 
+// Why a pool does not suit miners that roll the version. The pool in use comes first.
+static const char *find_warning(const struct report_sources *sources, const struct feeds_view *view,
+                                char text[PROBLEM_SIZE])
+{
+    struct upstreams_view upstreams;
+    const struct upstreams_pool *found = NULL;
+    upstreams_view(feeds_upstreams(sources->feeds), &upstreams);
+    for (size_t i = 0; i < upstreams.pools_count && view->is_away; i++) {
+        const struct upstreams_pool *pool = &upstreams.pools[i];
+        if (pool->warning[0] != '\0' && (found == NULL || pool->is_current))
+            found = pool;
+    }
+    if (found == NULL)
+        return NULL;
+    snprintf(text, PROBLEM_SIZE, "%s: %s", found->url, found->warning);
+    return text;
+}
+
 struct upstream_row {
     struct feeds_view view;
-    const char *problem;
+    const char *problem, *warning;
     int64_t back_s;
 };
 
@@ -60,6 +78,9 @@ static const struct column upstream_columns[] = {
     COLUMN("problem", upstream_row, problem, TEXT,
            "Why no fall-back pool provides work; null: one does, or none is needed.",
            .null = IF_UNSET),
+    COLUMN("warning", upstream_row, warning, TEXT,
+           "Why a fall-back pool does not suit miners that roll the version; null: all do.",
+           .null = IF_UNSET),
     COLUMN("miners", upstream_row, view.miners, COUNT, "Miners that work for fall-back pools.",
            .metric = METRIC("shoal_miners_upstream", "Miners that work for a fall-back pool.")),
     COLUMN("back_s", upstream_row, back_s, INTEGER,
@@ -72,11 +93,12 @@ void report_put_upstream(struct sink *sink, const void *parent)
     (void)parent;
     const struct report_sources *sources = sink->context;
     struct upstream_row row;
-    char problem[PROBLEM_SIZE];
+    char problem[PROBLEM_SIZE], warning[PROBLEM_SIZE];
     feeds_view(sources->feeds, &row.view);
     if (!row.view.is_configured)
         return;
     row.problem = find_problem(sources, &row.view, problem);
+    row.warning = find_warning(sources, &row.view, warning);
     row.back_s = row.view.back_ms < 0 ? -1 : row.view.back_ms / 1000;
     SINK_PUT(sink, &row);
 }

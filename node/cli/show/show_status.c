@@ -29,6 +29,7 @@ static void show_miners_summary(struct json_value document, struct show_out *out
     if (show_get_bool(stratum, "is_paused") && !is_in_banner(document, stratum, "pause_reason"))
         show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
     show_problem_of(out, "fall-back", "no work from ", json_get(document, "upstream"), "problem");
+    show_problem_of(out, "fall-back", "", json_get(document, "upstream"), "warning");
     int64_t connected = show_get_number(stratum, "sessions"),
             mining = show_get_number(stratum, "sessions_authorized");
     if (mining > 0)

@@ -6,8 +6,10 @@ void choice_init(struct pool_choice *choice, size_t count, struct now now)
 {
     assert(count >= 1 && count <= CHOICE_POOLS_MAX);
     *choice = (struct pool_choice){.count = count, .since = now.mono};
-    for (size_t i = 0; i < count; i++)
+    for (size_t i = 0; i < count; i++) {
         choice->pools[i].healthy_since = MONO_NEVER;
+        choice->pools[i].failed_at.ms = INT64_MIN;
+    }
 }
 
 static void change(struct pool_choice *choice, size_t pool, struct now now)
@@ -45,9 +47,12 @@ void choice_worked(struct pool_choice *choice, size_t pool, struct now now)
         state->healthy_since = now.mono;
 }
 
-void choice_failed(struct pool_choice *choice, size_t pool, struct now now)
+void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time began, struct now now)
 {
     struct choice_pool *state = &choice->pools[pool];
+    if (began.ms <= state->failed_at.ms)
+        return;
+    state->failed_at = now.mono;
     state->failures++;
     int64_t wait_ms = backoff_after(state->failures, CHOICE_RETRY_MS, CHOICE_RETRY_MAX_MS);
     state->retry_at = mono_after(now.mono, wait_ms);

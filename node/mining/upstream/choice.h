@@ -28,6 +28,7 @@ struct choice_pool {
     struct mono_time retry_at;      // not used before; 0: it has not failed lately
     struct mono_time healthy_since; // MONO_NEVER: it does not work, or is unknown
     struct mono_time worked_at;     // last
+    struct mono_time failed_at;     // the same
     struct mono_time probe_at;
     unsigned failures; // in a row
     unsigned relapses; // returns that did not last
@@ -44,8 +45,9 @@ struct pool_choice {
 void choice_init(struct pool_choice *choice, size_t count, struct now now);
 // The pool provides work, to a miner or to a test.
 void choice_worked(struct pool_choice *choice, size_t pool, struct now now);
-// No connection to the pool provides work. May change the current pool.
-void choice_failed(struct pool_choice *choice, size_t pool, struct now now);
+// An attempt to use the pool, begun at `began`, has failed. May change the current pool. Attempts
+// that were under way at the pool's last failure belong to that one, and do not count again.
+void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time began, struct now now);
 // Returns to a better pool if it is time. True if the current pool has changed.
 bool choice_tick(struct pool_choice *choice, struct now now);
 struct mono_time choice_next_deadline(const struct pool_choice *choice);

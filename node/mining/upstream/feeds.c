@@ -79,7 +79,7 @@ static void warn_of_payment(struct feeds *feeds, uint64_t id)
     struct upstreams_feed_view view;
     struct pool_url pool;
     const char *wrong, *user = feeds->options.config->upstream_user;
-    if (strstr(user, UPSTREAM_USER_ADDRESS) == NULL ||
+    if (strstr(user, UPSTREAM_ADDRESS) == NULL ||
         !upstreams_feed_view(feeds->upstreams, id, &view) || view.is_paid_directly ||
         strcmp(view.url, feeds->warned) == 0 ||
         (pool_url_parse(view.url, &pool, &wrong) && pool.is_own_pool))
@@ -218,8 +218,8 @@ static void find_stranded(void *context, const struct stratum_session_view *view
     const struct upstreams_miner miner = {.address = address,
                                           .worker = view->worker,
                                           .payout = view->payout,
-                                          .aux_payout = view->aux_payout,
-                                          .solo_percent = view->solo_percent};
+                                          .options = view->options,
+                                          .version_mask = view->version_mask};
     group->items[group->count].session = view->session;
     group->items[group->count++].link = upstreams_open(group->feeds->upstreams, &miner);
 }

@@ -13,6 +13,7 @@ struct foreign_work {
     uint64_t job;
     struct u256 target;
     uint32_t time_max;
+    uint32_t version, version_mask;
     size_t extranonce2_size;
 };
 
@@ -33,6 +34,11 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX] = {0};
     struct header header;
     header_decode(share->header, &header);
+    if (share->verdict == STRATUM_VERSION_INVALID && !share->is_block) {
+        upstreams_report_rolled(context, work->upstream,
+                                (header.version ^ work->version) & ~work->version_mask);
+        return 0;
+    }
     size_t used = work->extranonce2_size < ROOM_MAX ? work->extranonce2_size : ROOM_MAX;
     memcpy(extranonce2, share->extranonce, used);
     const struct upstream_share found = {.job = work->job,
@@ -79,6 +85,8 @@ void foreign_work_set(struct stratum *stratum, const struct foreign_source *sour
         .job = job->id,
         .target = target_from_difficulty(job->difficulty, pow_algorithm(source->pow)),
         .time_max = job->time + TIME_AHEAD_MAX,
+        .version = job->version,
+        .version_mask = job->version_mask,
         .extranonce2_size = job->extranonce2_size};
     const struct stratum_work work = {.feed = source->feed,
                                       .prev = job->prev,

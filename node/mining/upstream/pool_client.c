@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "node/base/memory.h"
 #include "node/io/http/client_stream.h"
 #include "node/mining/upstream/upstreams.h"
@@ -11,7 +12,9 @@
 #define FIRST_JOB_MS 20000
 // Pools send a job every minute at least; a few old ones only with each block. After ten minutes,
 // the pool's own source of templates has probably failed.
-#define JOB_MS 600000
+#define JOB_MS     600000
+#define TEXT_SIZE  512
+#define SECRET_MIN 3 // a shorter password, such as "x", is part of ordinary words
 
 struct pool_client {
     struct pool_client_events events;
@@ -22,13 +25,15 @@ struct pool_client {
     struct client_stream *stream;
     struct upstream *upstream; // NULL until connected
     char host[CONFIG_HOST_SIZE];
-    char user[256], password[128];
-    uint32_t number, version_mask;
+    char user[256], password[512];
+    bool is_password_secret;
+    char refused_host[UPSTREAM_REASON_SIZE]; // to which the pool asked to connect; "": none
+    uint32_t number;
     bool is_busy;          // an event of the engine may be running
     bool is_closed;        // by the owner
     enum upstream_end end; // not reported yet, unless the client has ended
     bool has_ended;
-    char reason[256];
+    char reason[TEXT_SIZE];
 };
 
 static void free_client(struct pool_client *client)
@@ -39,12 +44,30 @@ static void free_client(struct pool_client *client)
     free(client);
 }
 
+// Copies a text that may quote the pool, and with it the password.
+static void copy_public(const struct pool_client *client, const char *text, char out[TEXT_SIZE])
+{
+    size_t size = client->is_password_secret ? strlen(client->password) : 0;
+    snprintf(out, TEXT_SIZE, "%s", text);
+    for (char *at = out; size >= SECRET_MIN && (at = strstr(at, client->password)) != NULL;
+         at += 3) {
+        memmove(at + 3, at + size, strlen(at + size) + 1);
+        memset(at, '*', 3);
+    }
+}
+
 static void set_end(struct pool_client *client, enum upstream_end end, const char *reason)
 {
     if (client->end != UPSTREAM_OPEN)
         return;
     client->end = end;
-    snprintf(client->reason, sizeof(client->reason), "%s", reason);
+    copy_public(client, reason, client->reason);
+    size_t size = strlen(client->reason);
+    if (client->refused_host[0] != '\0')
+        snprintf(client->reason + size, sizeof(client->reason) - size,
+                 "; the node refused its request to connect to another host, %s: add that host to "
+                 "upstream-url if you trust it",
+                 client->refused_host);
 }
 
 // After each call of the engine that is not made by the owner: does what its events could not do.
@@ -79,15 +102,46 @@ static void on_answered(void *context, uint64_t token, enum upstream_verdict ver
                         const char *reason)
 {
     struct pool_client *client = context;
+    char text[TEXT_SIZE];
+    copy_public(client, reason, text);
     if (!client->is_closed)
-        client->events.answered(client->context, token, verdict, reason);
+        client->events.answered(client->context, token, verdict, text);
 }
 
-static void on_message(void *context, const char *text)
+static void on_message(void *context, const char *message)
 {
     const struct pool_client *client = context;
+    char text[TEXT_SIZE];
+    copy_public(client, message, text);
     log_event(client->log, LOG_INFO, "upstream", "message of the pool",
               LOG_TEXT("host", client->host), LOG_TEXT("text", text));
+}
+
+// Letter case, the brackets of IPv6 and the dot at the end of a full name make no difference.
+static bool is_same_host(const char *named, const char *own)
+{
+    named += named[0] == '[';
+    size_t size = strlen(named), own_size = strlen(own);
+    size -= size > 0 && strchr("].", named[size - 1]) != NULL;
+    own_size -= own_size > 0 && own[own_size - 1] == '.';
+    return size == own_size && strncasecmp(named, own, size) == 0;
+}
+
+// Another host is refused: an attacker on the network could redirect the miners for good.
+static void on_reconnect(void *context, const struct upstream_reconnect *request)
+{
+    struct pool_client *client = context;
+    if (client->is_closed)
+        return;
+    if (request->host[0] == '\0' || is_same_host(request->host, client->host)) {
+        client->events.reconnect(client->context, request->port, request->wait_ms);
+        return;
+    }
+    log_event(client->log, client->refused_host[0] == '\0' ? LOG_WARN : LOG_DEBUG, "upstream",
+              "refused to connect to another host", LOG_TEXT("host", client->host),
+              LOG_TEXT("other_host", request->host),
+              LOG_TEXT("what_to_do", "add the other host to upstream-url if you trust it"));
+    snprintf(client->refused_host, sizeof(client->refused_host), "%s", request->host);
 }
 
 static void on_ended(void *context, enum upstream_end end, const char *reason)
@@ -99,6 +153,7 @@ static const struct upstream_events engine_events = {.send = on_send,
                                                      .job = on_job,
                                                      .answered = on_answered,
                                                      .message = on_message,
+                                                     .reconnect = on_reconnect,
                                                      .ended = on_ended};
 
 static void on_connected(void *context)
@@ -106,11 +161,10 @@ static void on_connected(void *context)
     struct pool_client *client = context;
     struct upstream_events events = engine_events;
     events.context = client;
-    const struct upstream_options options = {.host = client->host,
-                                             .user = client->user,
+    const struct upstream_options options = {.user = client->user,
                                              .password = client->password,
                                              .agent = UPSTREAMS_AGENT SHOAL_VERSION,
-                                             .version_mask = client->version_mask,
+                                             .version_mask = POOL_CLIENT_VERSION_MASK,
                                              .number = client->number,
                                              .answer_ms = ANSWER_MS,
                                              .first_job_ms = FIRST_JOB_MS,
@@ -158,7 +212,7 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
     client->loop = options->loop;
     client->log = options->log;
     client->number = options->number;
-    client->version_mask = options->version_mask;
+    client->is_password_secret = options->is_password_secret;
     snprintf(client->host, sizeof(client->host), "%s", options->pool->host);
     snprintf(client->user, sizeof(client->user), "%s", options->user);
     snprintf(client->password, sizeof(client->password), "%s", options->password);
@@ -188,15 +242,29 @@ const struct upstream_job *pool_client_job(const struct pool_client *client)
     return client->upstream == NULL ? NULL : upstream_job(client->upstream);
 }
 
+// After a call of the engine by the owner. The timer also reports an end that the call has caused.
+static void watch(struct pool_client *client)
+{
+    bool is_open = client->end == UPSTREAM_OPEN;
+    net_timer_start(client->timer, is_open ? upstream_next_deadline(client->upstream)
+                                           : net_loop_now(client->loop).mono);
+}
+
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share)
 {
-    struct now now = net_loop_now(client->loop);
-    if (client->upstream == NULL || !upstream_submit(client->upstream, share, now))
+    if (client->upstream == NULL)
         return false;
-    // Also reports an end that this call has caused.
-    struct mono_time deadline = upstream_next_deadline(client->upstream);
-    net_timer_start(client->timer, client->end == UPSTREAM_OPEN ? deadline : now.mono);
-    return true;
+    bool is_sent = upstream_submit(client->upstream, share, net_loop_now(client->loop));
+    watch(client);
+    return is_sent;
+}
+
+void pool_client_count_rejected(struct pool_client *client, const char *reason)
+{
+    if (client->upstream == NULL)
+        return;
+    upstream_count_rejected(client->upstream, reason, net_loop_now(client->loop));
+    watch(client);
 }
 
 void pool_client_counts(const struct pool_client *client, struct upstream_counts *counts)

@@ -8,6 +8,9 @@
 #include "node/io/net/loop.h"
 #include "stratum/upstream.h"
 
+// Asked of each pool: all 24 bits of BIP 323, which a miner of Stratum V2 may roll.
+#define POOL_CLIENT_VERSION_MASK 0x1fffffe0u
+
 struct pool_client;
 
 // Events never come from inside a call of these functions, and may close the client.
@@ -15,6 +18,9 @@ struct pool_client_events {
     void (*job)(void *context, const struct upstream_job *job);
     void (*answered)(void *context, uint64_t token, enum upstream_verdict verdict,
                      const char *reason);
+    // The pool asks for a new connection to its own host. `port` 0: the same. This connection stays
+    // usable meanwhile.
+    void (*reconnect)(void *context, uint16_t port, int64_t wait_ms);
     // The last event; the client still has to be closed.
     void (*ended)(void *context, enum upstream_end end, const char *reason);
 };
@@ -24,8 +30,8 @@ struct pool_client_options {
     struct log *log;
     const struct pool_url *pool;
     const char *user, *password;
-    uint32_t number; // of the connection (struct upstream_options)
-    uint32_t version_mask;
+    bool is_password_secret; // it is then removed from the pool's texts
+    uint32_t number;         // of the connection (struct upstream_options)
 };
 
 // Copies options and events. NULL if the thread that connects cannot start.
@@ -36,6 +42,7 @@ void pool_client_close(struct pool_client *client); // accepts NULL
 // As in stratum/upstream.h.
 const struct upstream_job *pool_client_job(const struct pool_client *client);
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);
+void pool_client_count_rejected(struct pool_client *client, const char *reason);
 void pool_client_counts(const struct pool_client *client, struct upstream_counts *counts);
 
 #endif

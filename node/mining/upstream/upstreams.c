@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/coin/address.h"
 #include "node/mining/upstream/upstreams_state.h"
 
 #define FEEDS_PER_ADDRESS 8   // pools disconnect many small connections from one address
@@ -13,55 +12,6 @@ static struct pool_feed *find_feed(const struct upstreams *upstreams, uint64_t i
 {
     struct pool_feed *feed = upstreams->feeds[id % FEEDS_MAX];
     return feed != NULL && feed->id == id ? feed : NULL;
-}
-
-// Appends a value in place of its name. Without a value, a separator before it is removed, too:
-// "{address}.{worker}" becomes "bc1q...".
-static void write_value(struct buffer *out, const char *value)
-{
-    if (value[0] == '\0' && out->size > 0 && strchr("._-+/", out->data[out->size - 1]) != NULL)
-        out->size--;
-    write_text(out, value);
-}
-
-// The user name at the pool; cut if it is too long.
-static void write_user(const char *pattern, const char *address, const char *worker,
-                       char user[USER_SIZE])
-{
-    struct buffer out;
-    buffer_init_fixed(&out, user, USER_SIZE - 1);
-    while (*pattern != '\0' && !out.failed) {
-        if (strncmp(pattern, UPSTREAM_USER_ADDRESS, sizeof(UPSTREAM_USER_ADDRESS) - 1) == 0) {
-            write_value(&out, address);
-            pattern += sizeof(UPSTREAM_USER_ADDRESS) - 1;
-        } else if (strncmp(pattern, UPSTREAM_USER_WORKER, sizeof(UPSTREAM_USER_WORKER) - 1) == 0) {
-            write_value(&out, worker);
-            pattern += sizeof(UPSTREAM_USER_WORKER) - 1;
-        } else {
-            write_u8(&out, (uint8_t)*pattern++);
-        }
-    }
-    user[out.size] = '\0';
-}
-
-// Nodes of the same pool pay the miner as this one does: they need its part of solo mining, and
-// with merged mining its other address.
-static void write_password(const struct upstreams *upstreams, const struct upstreams_miner *miner,
-                           char password[ADDRESS_SIZE])
-{
-    const struct aux_chain *chain = upstreams->options.aux_chain;
-    char address[ADDRESS_SIZE_MAX + 1];
-    bool has_address = chain != NULL && miner->aux_payout != NULL &&
-                       address_encode(&chain->params, miner->aux_payout, address);
-    struct buffer out;
-    buffer_init_fixed(&out, password, ADDRESS_SIZE - 1);
-    if (chain == NULL)
-        write_text(&out, "x");
-    else
-        write_format(&out, "%s=%s", chain->password_key, has_address ? address : "none");
-    if (miner->solo_percent > 0)
-        write_format(&out, ",solo=%u", miner->solo_percent);
-    password[out.size] = '\0';
 }
 
 static void read_config(struct upstreams *upstreams)
@@ -79,7 +29,9 @@ static void read_config(struct upstreams *upstreams)
         upstreams->has_own_pool = upstreams->has_own_pool || pool->url.is_own_pool;
         upstreams->pools_count++;
     }
-    snprintf(upstreams->user, sizeof(upstreams->user), "%s", config->upstream_user);
+    struct credentials *patterns = &upstreams->patterns;
+    snprintf(patterns->user, sizeof(patterns->user), "%s", config->upstream_user);
+    snprintf(patterns->password, sizeof(patterns->password), "%s", config->upstream_password);
     if (upstreams->pools_count > 0)
         choice_init(&upstreams->choice, upstreams->pools_count,
                     net_loop_now(upstreams->options.loop));
@@ -90,7 +42,8 @@ void upstreams_configure(struct upstreams *upstreams, const struct config *confi
     struct mono_time now = net_loop_now(upstreams->options.loop).mono;
     upstreams->options.config = config;
     bool is_same = config->upstream_url.count == upstreams->pools_count &&
-                   strcmp(config->upstream_user, upstreams->user) == 0;
+                   strcmp(config->upstream_user, upstreams->patterns.user) == 0 &&
+                   strcmp(config->upstream_password, upstreams->patterns.password) == 0;
     for (size_t i = 0; i < upstreams->pools_count && is_same; i++)
         is_same = strcmp(config->upstream_url.items[i], upstreams->pools[i].text) == 0;
     if (is_same)
@@ -101,16 +54,20 @@ void upstreams_configure(struct upstreams *upstreams, const struct config *confi
             connections_close(upstreams->feeds[i]);
     }
     read_config(upstreams);
+    bool names_addresses = upstreams->has_own_pool ||
+                           strstr(upstreams->patterns.user, UPSTREAM_ADDRESS) != NULL ||
+                           strstr(upstreams->patterns.password, UPSTREAM_ADDRESS) != NULL;
     for (size_t i = 0; i < FEEDS_MAX; i++) {
         struct pool_feed *feed = upstreams->feeds[i];
         if (feed == NULL)
             continue;
         // A new name could pay one miner for the work of all. They lose this feed, and no other
         // miner gets it.
-        if (feed->is_mixed)
-            feed->address[0] = feed->worker[0] = '\0';
-        write_user(upstreams->user, feed->address, feed->worker, feed->user);
-        feed->refusing = feed->is_mixed ? UINT32_MAX : 0;
+        bool is_void = feed->is_mixed && (names_addresses || feed->miner.address[0] == '\0');
+        if (is_void)
+            feed->miner.address[0] = feed->miner.worker[0] = '\0';
+        credentials_write(&upstreams->patterns, &feed->miner, &feed->login);
+        feed->refusing = is_void ? UINT32_MAX : 0;
         feed->refusing_until = MONO_NEVER;
         feed->idle_since = feed->wait_until = now;
         snprintf(feed->reason, sizeof(feed->reason), "the configuration has changed");
@@ -135,19 +92,23 @@ static size_t room_of(const struct upstreams *upstreams, const struct pool_feed 
 }
 
 // A feed that one more miner can share; NULL if it needs one of its own.
-static struct pool_feed *find_shared(const struct upstreams *upstreams, const char *address,
-                                     const char *user, const char *password)
+static struct pool_feed *find_shared(const struct upstreams *upstreams,
+                                     const struct credentials_miner *miner,
+                                     const struct credentials *login, bool is_rolling)
 {
     struct pool_feed *emptiest = NULL;
     size_t count = 0; // of the address
     for (size_t i = 0; i < FEEDS_MAX; i++) {
         struct pool_feed *feed = upstreams->feeds[i];
-        if (feed == NULL || feed->address[0] == '\0' || strcmp(feed->password, password) != 0)
+        if (feed == NULL || feed->miner.address[0] == '\0' ||
+            strcmp(feed->miner.options, miner->options) != 0 ||
+            (feed->version_mask != 0) != is_rolling)
             continue;
         bool has_room = feed->miners < room_of(upstreams, feed);
-        bool is_same_address = strcmp(feed->address, address) == 0;
-        if (has_room && strcmp(feed->user, user) == 0 &&
-            (is_same_address || !upstreams->has_own_pool))
+        bool is_same_address = strcmp(feed->miner.address, miner->address) == 0;
+        bool is_same_login = strcmp(feed->login.user, login->user) == 0 &&
+                             strcmp(feed->login.password, login->password) == 0;
+        if (has_room && is_same_login && (is_same_address || !upstreams->has_own_pool))
             return feed;
         if (!is_same_address)
             continue;
@@ -175,15 +136,17 @@ static bool add_feed(struct upstreams *upstreams, struct pool_feed *feed)
 
 uint64_t upstreams_open(struct upstreams *upstreams, const struct upstreams_miner *miner)
 {
-    char user[USER_SIZE], password[ADDRESS_SIZE];
+    struct credentials_miner values;
+    struct credentials login;
     if (upstreams->pools_count == 0)
         return 0;
-    write_user(upstreams->user, miner->address, miner->worker, user);
-    write_password(upstreams, miner, password);
-    struct pool_feed *feed = find_shared(upstreams, miner->address, user, password);
+    credentials_read_miner(&values, miner, upstreams->options.aux_chain);
+    credentials_write(&upstreams->patterns, &values, &login);
+    struct pool_feed *feed = find_shared(upstreams, &values, &login, miner->version_mask != 0);
     if (feed != NULL) {
         feed->miners++;
-        feed->is_mixed = feed->is_mixed || strcmp(feed->address, miner->address) != 0;
+        feed->version_mask |= miner->version_mask;
+        feed->is_mixed = feed->is_mixed || strcmp(feed->miner.address, values.address) != 0;
         return feed->id;
     }
     feed = memory_new(1, sizeof(*feed));
@@ -194,12 +157,9 @@ uint64_t upstreams_open(struct upstreams *upstreams, const struct upstreams_mine
     feed->miners = 1;
     feed->payout = *miner->payout;
     feed->idle_since = net_loop_now(upstreams->options.loop).mono;
-    snprintf(feed->address, sizeof(feed->address), "%s", miner->address);
-    snprintf(feed->worker, sizeof(feed->worker), "%s", miner->worker);
-    memcpy(feed->user, user, sizeof(user));
-    write_user(UPSTREAM_USER_ADDRESS "." UPSTREAM_USER_WORKER, miner->address, miner->worker,
-               feed->own_user);
-    memcpy(feed->password, password, sizeof(password));
+    feed->miner = values;
+    feed->login = login;
+    feed->version_mask = miner->version_mask;
     connections_wake(upstreams);
     return feed->id;
 }
@@ -236,6 +196,33 @@ bool upstreams_submit(struct upstreams *upstreams, uint64_t id, const struct ups
     return true;
 }
 
+void upstreams_report_rolled(struct upstreams *upstreams, uint64_t id, uint32_t bits)
+{
+    struct pool_feed *feed = find_feed(upstreams, id);
+    if (feed == NULL)
+        return;
+    feed->rolled |= bits;
+    connections_wake(upstreams);
+    struct pool_connection *connection = feed->current;
+    if (connection == NULL || (bits & ~connection->version_mask) == 0)
+        return; // a share of an earlier job
+    struct pool_state *pool = &upstreams->pools[connection->pool];
+    rolling_warn(connection);
+    pool->answers[UPSTREAM_OTHER]++;
+    pool_client_count_rejected(connection->client, pool->warning);
+}
+
+// The chosen pool, unless all miners need another one.
+static size_t pool_in_use(const struct upstreams *upstreams)
+{
+    size_t chosen = upstreams->choice.current;
+    for (size_t i = 0; i < upstreams->pools_count; i++) {
+        if (upstreams->pools[chosen].connections == 0 && upstreams->pools[i].connections > 0)
+            return i;
+    }
+    return chosen;
+}
+
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view)
 {
     *view = (struct upstreams_view){.state = upstreams->state,
@@ -245,8 +232,9 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
     for (size_t i = 0; i < upstreams->pools_count; i++) {
         const struct pool_state *pool = &upstreams->pools[i];
         view->pools[i] = (struct upstreams_pool){.url = pool->text,
-                                                 .is_current = i == upstreams->choice.current,
+                                                 .is_current = i == pool_in_use(upstreams),
                                                  .error = pool->error,
+                                                 .warning = pool->warning,
                                                  .connections = pool->connections,
                                                  .sent = pool->sent,
                                                  .latency_ms = pool->latency_ms,
@@ -264,7 +252,7 @@ bool upstreams_feed_view(const struct upstreams *upstreams, uint64_t id,
     const struct upstream_job *job = upstreams_job(upstreams, id);
     *view = (struct upstreams_feed_view){
         .url = feed->current == NULL ? "" : upstreams->pools[feed->current->pool].text,
-        .user = feed->user,
+        .user = feed->login.user,
         .difficulty = job == NULL ? 0 : job->difficulty,
         .is_paid_directly = feed->is_paid_directly};
     return true;

@@ -19,6 +19,7 @@
 #include "node/coin/script.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
+#include "stratum/miner_options.h"
 #include "stratum/upstream.h"
 
 // User agent of nodes. Give them no work of other pools: it could come from themselves.
@@ -64,12 +65,11 @@ struct upstreams_miner {
     const char *address;         // as the miner wrote it
     const char *worker;          // "" if none
     const struct script *payout; // of the address, to check the coinbase of solo pools
-    // On the auxiliary chain, for other nodes of the same pool; NULL: none.
-    const struct script *aux_payout;
-    unsigned solo_percent; // for these nodes, too
+    struct miner_options options;
+    uint32_t version_mask; // bits that it may roll; 0: it does not roll
 };
 // Returns the feed for one more miner; 0 without a configured pool or above a limit. Miners with
-// the same user name at the pool share a feed as long as its extranonce has room
+// the same login and options share a feed as long as its extranonce has room
 // (upstream_shared_size), and so do those of one address that has many names. Call upstreams_close
 // once for each miner.
 uint64_t upstreams_open(struct upstreams *upstreams, const struct upstreams_miner *miner);
@@ -80,6 +80,9 @@ const struct upstream_job *upstreams_job(const struct upstreams *upstreams, uint
 // Submits a share that reaches the job's difficulty. False if its job is stale or of an earlier
 // connection; `answered` then does not follow.
 bool upstreams_submit(struct upstreams *upstreams, uint64_t id, const struct upstream_share *share);
+// A miner of the feed has rolled these version bits although its job forbade that. The share counts
+// as rejected by the pool, and the feed changes to a pool that grants the bits, if one works.
+void upstreams_report_rolled(struct upstreams *upstreams, uint64_t id, uint32_t bits);
 
 enum upstreams_state {
     UPSTREAMS_OFF,        // no pool configured, or no feed open
@@ -92,6 +95,7 @@ struct upstreams_pool {
     const char *url;
     bool is_current;
     const char *error;    // of the last failure since it worked; "" if none
+    const char *warning;  // why its version mask does not suit some miners; "" if it suits all
     uint64_t connections; // with a job
     uint64_t sent;        // shares, since the start of the node
     uint64_t answers[UPSTREAM_VERDICTS_COUNT];

@@ -27,6 +27,7 @@ struct rig {
     char reason[UPSTREAM_REASON_SIZE]; // of the last answer or the end
     unsigned answers;
     char message[UPSTREAM_REASON_SIZE + 64];
+    char reconnect[UPSTREAM_REASON_SIZE + 64]; // "HOST PORT WAIT"
     enum upstream_end end;
     unsigned ends;
 };
@@ -66,6 +67,13 @@ static void on_message(void *context, const char *text)
     snprintf(rig->message, sizeof(rig->message), "%s", text);
 }
 
+static void on_reconnect(void *context, const struct upstream_reconnect *request)
+{
+    struct rig *rig = context;
+    snprintf(rig->reconnect, sizeof(rig->reconnect), "%s %u %lld", request->host,
+             (unsigned)request->port, (long long)request->wait_ms);
+}
+
 static void on_ended(void *context, enum upstream_end end, const char *reason)
 {
     struct rig *rig = context;
@@ -82,9 +90,9 @@ static int set_up(void **state)
                                            .job = on_job,
                                            .answered = on_answered,
                                            .message = on_message,
+                                           .reconnect = on_reconnect,
                                            .ended = on_ended};
-    const struct upstream_options options = {.host = "pool.example",
-                                             .user = "bc1qme.rig",
+    const struct upstream_options options = {.user = "bc1qme.rig",
                                              .password = "x",
                                              .agent = "shoal/1",
                                              .version_mask = 0x1fffe000,
@@ -130,8 +138,10 @@ static void pass(struct rig *rig, int64_t ms)
     "\"error\":null}"
 #define SUBSCRIBED                                                                                 \
     "{\"id\":2,\"result\":[[[\"mining.notify\",\"ae\"]],\"08000002\",8],\"error\":null}"
-#define AUTHORIZED       "{\"id\":3,\"result\":true,\"error\":null}"
-#define DIFFICULTY(text) "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[" text "]}"
+#define AUTHORIZED             "{\"id\":3,\"result\":true,\"error\":null}"
+#define DIFFICULTY(text)       NOTICE("mining.set_difficulty", text)
+#define NOTICE(method, params) "{\"id\":null,\"method\":\"" method "\",\"params\":[" params "]}"
+#define MASK(text)             NOTICE("mining.set_version_mask", "\"" text "\"")
 // A job with this id and flag for new blocks.
 #define NOTIFY(id, is_clean)                                                                       \
     "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"" id "\","                            \
@@ -154,7 +164,7 @@ static bool submit(struct rig *rig, uint64_t token)
                                          .extranonce2 = (const uint8_t *)"\1\2\3\4\5\6\7\10",
                                          .time = 0x504e86ba,
                                          .nonce = 0xb2957c02,
-                                         .version = 0x20004000,
+                                         .version = 0x20000000 | (0x4000 & rig->job.version_mask),
                                          .token = token};
     return upstream_submit(rig->upstream, &share, rig->now);
 }
@@ -258,8 +268,8 @@ static void first_job_of_a_connection_replaces_all_earlier_ones(void **state)
 static void job_before_the_login_is_kept_until_then(void **state)
 {
     struct rig *rig = *state;
-    receive(rig, SUBSCRIBED);
     receive(rig, DIFFICULTY("512") "\n" NOTIFY("1", "true"));
+    receive(rig, CONFIGURED "\n" SUBSCRIBED);
     assert_int_equal(rig->jobs, 0);
     assert_null(upstream_job(rig->upstream));
     receive(rig, AUTHORIZED);
@@ -267,7 +277,49 @@ static void job_before_the_login_is_kept_until_then(void **state)
     assert_int_equal(upstream_job(rig->upstream)->id, rig->job.id);
     clear_sent(rig);
     assert_true(submit(rig, 1));
-    assert_sent(rig, "[\"bc1qme.rig\",\"1\",");
+    assert_sent(rig, "[\"bc1qme.rig\",\"1\",\"0102030405060708\",");
+    assert_memory_equal(rig->job.extranonce1, "\10\0\0\2", 4);
+    assert_int_equal(rig->job.version_mask, 0x1fffe000);
+    assert_true(rig->job.difficulty == 512);
+}
+
+static void terms_that_overtake_the_answers_are_kept(void **state)
+{
+    struct rig *rig = *state;
+    receive(rig, NOTICE("mining.set_extranonce", "\"aabb\",4") "\n" MASK("ffe000"));
+    receive(rig, NOTIFY("1", "false") "\n" DIFFICULTY("512"));
+    receive(rig, SUBSCRIBED "\n" CONFIGURED "\n" AUTHORIZED);
+    assert_int_equal(rig->jobs, 1);
+    assert_true(rig->job.is_clean && rig->job.difficulty == 512);
+    assert_int_equal(rig->job.extranonce1_size, 2);
+    assert_int_equal(rig->job.extranonce2_size, 4);
+    assert_int_equal(rig->job.version_mask, 0x00ffe000);
+}
+
+static void first_job_waits_for_the_version_mask(void **state)
+{
+    struct rig *rig = *state;
+    receive(rig, SUBSCRIBED "\n" AUTHORIZED "\n" DIFFICULTY("512") "\n" NOTIFY("1", "true"));
+    pass(rig, UPSTREAM_SETTLE_MS - 1);
+    assert_null(upstream_job(rig->upstream));
+    receive(rig, CONFIGURED);
+    assert_int_equal(rig->jobs, 1);
+    assert_int_equal(rig->job.version_mask, 0x1fffe000);
+}
+
+static void later_terms_apply_to_the_current_job(void **state)
+{
+    struct rig *rig = *state;
+    receive(rig, SUBSCRIBED "\n" AUTHORIZED "\n" NOTIFY("1", "true"));
+    pass(rig, UPSTREAM_SETTLE_MS);
+    assert_true(rig->jobs == 1 && rig->job.difficulty == 1 && rig->job.version_mask == 0);
+    receive(rig, DIFFICULTY("5000") "\n" CONFIGURED);
+    assert_true(rig->job.difficulty == 5000 && rig->job.version_mask == 0x1fffe000);
+    receive(rig, MASK("00000000"));
+    assert_int_equal(rig->job.version_mask, 0);
+    receive(rig, MASK("ffffffff"));
+    assert_int_equal(rig->job.version_mask, 0x1fffe000);
+    assert_false(rig->job.is_clean);
 }
 
 static void new_difficulty_is_valid_from_the_next_job_on(void **state)
@@ -280,18 +332,6 @@ static void new_difficulty_is_valid_from_the_next_job_on(void **state)
     assert_true(upstream_job(rig->upstream)->difficulty == 1000);
     receive(rig, NOTIFY("2", "false"));
     assert_true(rig->job.difficulty == 5000);
-}
-
-static void first_difficulty_is_also_for_the_job_before_it(void **state)
-{
-    struct rig *rig = *state;
-    receive(rig, SUBSCRIBED);
-    receive(rig, AUTHORIZED);
-    receive(rig, NOTIFY("1", "true"));
-    receive(rig, DIFFICULTY("5000"));
-    assert_int_equal(rig->jobs, 2);
-    assert_true(rig->job.difficulty == 5000);
-    assert_true(submit(rig, 1));
 }
 
 static void new_extranonce_is_valid_from_the_next_job_on(void **state)
@@ -369,8 +409,7 @@ static void version_bits_are_sent_only_if_granted(void **state)
     struct rig *rig = *state;
     receive(rig, "{\"id\":1,\"result\":null,\"error\":[20,\"Method not found\",null]}");
     receive(rig, SUBSCRIBED);
-    receive(rig, AUTHORIZED);
-    receive(rig, NOTIFY("1", "true"));
+    receive(rig, AUTHORIZED "\n" DIFFICULTY("1") "\n" NOTIFY("1", "true"));
     assert_int_equal(rig->job.version_mask, 0);
     assert_true(submit(rig, 1));
     assert_sent(rig, "\"b2957c02\"]}\n");
@@ -406,18 +445,17 @@ static void reasons_of_rejections_are_recognised(void **state)
     }
 }
 
-static void share_of_an_earlier_block_is_not_submitted(void **state)
+static void share_under_way_at_a_new_block_is_submitted(void **state)
 {
     struct rig *rig = *state;
     log_in(rig);
     receive(rig, NOTIFY("1", "true"));
     uint64_t first = rig->job.id;
-    receive(rig, NOTIFY("2", "false"));
+    receive(rig, NOTIFY("2", "true"));
     rig->job.id = first;
     assert_true(submit(rig, 1));
-    receive(rig, NOTIFY("3", "true"));
-    assert_int_not_equal(rig->job.id, first);
-    rig->job.id = first;
+    assert_sent(rig, "[\"bc1qme.rig\",\"1\",");
+    rig->job.id = first + 2;
     assert_false(submit(rig, 2));
 }
 
@@ -459,24 +497,34 @@ static void shares_without_answer_are_limited(void **state)
     unsigned sent = 0;
     log_in(rig);
     receive(rig, NOTIFY("1", "true"));
-    while (sent < 10000 && submit(rig, sent)) {
+    while (sent < 100000 && submit(rig, sent)) {
         sent++;
         clear_sent(rig);
     }
-    assert_int_equal(sent, 256);
-    receive(rig, "{\"id\":100,\"result\":true,\"error\":null}");
-    assert_true(submit(rig, sent));
+    assert_int_equal(sent, 65536);
+    assert_int_equal(rig->end, UPSTREAM_SILENT);
 }
 
-static void pool_cannot_send_the_miners_elsewhere(void **state)
+static void request_to_connect_again_is_read_in_each_form(void **state)
 {
+    static const char *const cases[][2] = {
+        {NOTICE("client.reconnect", ""), " 0 0"},
+        {"{\"id\":4,\"method\":\"client.reconnect\"}", " 0 0"},
+        {NOTICE("client.reconnect", "\"a.example\",3334"), "a.example 3334 0"},
+        {NOTICE("client.reconnect", "\"a.example\",\"3334\",\"5\""), "a.example 3334 5000"},
+        {NOTICE("client.reconnect", "null,3334.0,0.5"), " 3334 500"},
+        {NOTICE("client.reconnect", "\"\",\"\",-1"), " 0 0"},
+        {NOTICE("client.reconnect", "\"\",65536"), ""},
+        {NOTICE("client.reconnect", "\"\",\"http\""), ""},
+    };
     struct rig *rig = *state;
-    log_in(rig);
-    receive(rig, "{\"id\":null,\"method\":\"client.reconnect\",\"params\":[\"evil.example\",1]}");
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        rig->reconnect[0] = '\0';
+        receive(rig, cases[i][0]);
+        assert_string_equal(rig->reconnect, cases[i][1]);
+    }
+    assert_non_null(strstr(rig->message, "invalid port"));
     assert_int_equal(rig->end, UPSTREAM_OPEN);
-    assert_non_null(strstr(rig->message, "evil.example"));
-    receive(rig, "{\"id\":null,\"method\":\"client.reconnect\",\"params\":[]}");
-    assert_int_equal(rig->end, UPSTREAM_RECONNECT);
 }
 
 static void requests_of_the_pool_are_answered(void **state)
@@ -505,7 +553,9 @@ int main(void)
         TEST(first_job_of_a_connection_replaces_all_earlier_ones),
         TEST(job_before_the_login_is_kept_until_then),
         TEST(new_difficulty_is_valid_from_the_next_job_on),
-        TEST(first_difficulty_is_also_for_the_job_before_it),
+        TEST(terms_that_overtake_the_answers_are_kept),
+        TEST(first_job_waits_for_the_version_mask),
+        TEST(later_terms_apply_to_the_current_job),
         TEST(new_extranonce_is_valid_from_the_next_job_on),
         TEST(invalid_job_ends_the_connection),
         TEST(pool_without_a_first_job_is_given_up),
@@ -513,11 +563,11 @@ int main(void)
         TEST(share_is_submitted_and_answered),
         TEST(version_bits_are_sent_only_if_granted),
         TEST(reasons_of_rejections_are_recognised),
-        TEST(share_of_an_earlier_block_is_not_submitted),
+        TEST(share_under_way_at_a_new_block_is_submitted),
         TEST(pool_that_rejects_every_share_is_given_up),
         TEST(pool_that_does_not_answer_shares_is_given_up),
         TEST(shares_without_answer_are_limited),
-        TEST(pool_cannot_send_the_miners_elsewhere),
+        TEST(request_to_connect_again_is_read_in_each_form),
         TEST(requests_of_the_pool_are_answered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

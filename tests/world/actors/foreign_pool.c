@@ -31,6 +31,10 @@ struct foreign_job {
     uint32_t number; // 0: none
     uint32_t time;
     double difficulty;
+    struct hash256 prev;
+    uint32_t extranonce1;
+    size_t extranonce2_size;
+    bool is_stale;
 };
 
 struct foreign_session {
@@ -40,15 +44,17 @@ struct foreign_session {
     struct buffer input;
     uint32_t extranonce1;
     size_t extranonce2_size;
-    uint32_t version_mask;
+    uint32_t version_mask, wanted_mask;
+    bool is_side;
     char user[USER_SIZE]; // empty before the login
+    char password[USER_SIZE];
     size_t jobs_sent;
     struct foreign_job jobs[JOBS_KEPT]; // by number
 };
 
 struct foreign_share {
     struct hash256 hash;
-    const char *user;
+    const char *user, *password; // NULL: it was rejected
 };
 
 struct foreign_pool {
@@ -56,13 +62,14 @@ struct foreign_pool {
     struct net_loop *loop;
     const char *url;
     struct foreign_settings settings;
-    struct net_listener *listener; // NULL while stopped
+    struct net_listener *listeners[2]; // NULL while stopped
     struct net_timer *timer;
     struct foreign_session *sessions;
     struct hash256 tip;
     uint32_t jobs_count;
     struct foreign_counts counts;
-    struct foreign_share accepted[SHARES_MAX];
+    struct foreign_share received[SHARES_MAX];
+    size_t received_count;
 };
 
 __attribute__((format(printf, 2, 3))) static void send_line(struct foreign_session *session,
@@ -89,32 +96,46 @@ static void send_error(struct foreign_session *session, uint64_t id, const char 
     send_line(session, "{\"id\":%" PRIu64 ",\"result\":null,\"error\":[%s,null]}", id, error);
 }
 
-static void write_coinbase1(const struct foreign_session *session, uint32_t job,
-                            char out[LINE_SIZE])
+static void send_notice(struct foreign_session *session, const char *method, const char *params)
 {
-    snprintf(out, LINE_SIZE, COINBASE_HEAD "%02zx03a08601%08" PRIx32,
-             12 + session->extranonce2_size, job);
+    send_line(session, "{\"id\":null,\"method\":\"%s\",\"params\":%s}", method, params);
+}
+
+static void write_coinbase1(const struct foreign_job *job, char out[LINE_SIZE])
+{
+    snprintf(out, LINE_SIZE, COINBASE_HEAD "%02zx03a08601%08" PRIx32, 12 + job->extranonce2_size,
+             job->number);
+}
+
+static bool is_served(const struct foreign_session *session)
+{
+    const struct foreign_settings *settings = &session->pool->settings;
+    return session->user[0] != '\0' && settings->fault != FOREIGN_HANGS &&
+           settings->fault != FOREIGN_SILENT &&
+           (settings->fault != FOREIGN_STALE || session->jobs_sent == 0) &&
+           (settings->reconnect == NULL || session->is_side);
 }
 
 static void send_job(struct foreign_session *session, bool is_clean)
 {
     struct foreign_pool *pool = session->pool;
-    enum foreign_fault fault = pool->settings.fault;
-    if (session->user[0] == '\0' || fault == FOREIGN_HANGS || fault == FOREIGN_SILENT ||
-        (fault == FOREIGN_STALE && session->jobs_sent > 0))
+    if (!is_served(session))
         return;
     const struct foreign_job job = {.number = ++pool->jobs_count,
                                     .time = (uint32_t)wall_seconds(net_loop_now(pool->loop).wall),
-                                    .difficulty = pool->settings.difficulty};
-    if (is_clean)
-        memset(session->jobs, 0, sizeof session->jobs);
+                                    .difficulty = pool->settings.difficulty,
+                                    .prev = pool->tip,
+                                    .extranonce1 = session->extranonce1,
+                                    .extranonce2_size = session->extranonce2_size};
+    for (size_t i = 0; i < JOBS_KEPT && is_clean; i++)
+        session->jobs[i].is_stale = true;
     session->jobs[job.number % JOBS_KEPT] = job;
     session->jobs_sent++;
 
     char prev[65], coinbase1[LINE_SIZE];
     for (size_t i = 0; i < 32; i++) // each word is reversed
         hex_encode(&pool->tip.bytes[i ^ 3], 1, prev + 2 * i);
-    write_coinbase1(session, job.number, coinbase1);
+    write_coinbase1(&job, coinbase1);
     send_line(session, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[%.17g]}",
               job.difficulty);
     send_line(session,
@@ -147,28 +168,54 @@ static uint32_t number_of(const char *hex)
     return (uint32_t)strtoul(hex, NULL, 16);
 }
 
-static struct hash256 hash_share(const struct foreign_session *session,
-                                 const struct foreign_params *share)
+static struct hash256 hash_share(const struct foreign_job *job, const struct foreign_params *share)
 {
     char coinbase1[LINE_SIZE], hex[2 * LINE_SIZE];
     uint8_t coinbase[LINE_SIZE], bytes[HEADER_SIZE];
     struct hash256 pair[2], hash;
-    write_coinbase1(session, number_of(share->texts[SUBMIT_JOB]), coinbase1);
+    write_coinbase1(job, coinbase1);
     size_t size = (size_t)snprintf(hex, sizeof hex, "%s%08" PRIx32 "%s" COINBASE_TAIL, coinbase1,
-                                   session->extranonce1, share->texts[SUBMIT_EXTRANONCE2]);
+                                   job->extranonce1, share->texts[SUBMIT_EXTRANONCE2]);
     assert_true(hex_decode(hex, size, coinbase, size / 2));
     sha256d(coinbase, size / 2, &pair[0]);
     assert_true(hash_from_hex(&pair[1], BRANCH));
-    struct header header = {
-        .version = VERSION | (number_of(share->texts[SUBMIT_VERSION]) & session->version_mask),
-        .prev = session->pool->tip,
-        .time = number_of(share->texts[SUBMIT_TIME]),
-        .bits = BITS,
-        .nonce = number_of(share->texts[SUBMIT_NONCE])};
+    struct header header = {.version = VERSION | number_of(share->texts[SUBMIT_VERSION]),
+                            .prev = job->prev,
+                            .time = number_of(share->texts[SUBMIT_TIME]),
+                            .bits = BITS,
+                            .nonce = number_of(share->texts[SUBMIT_NONCE])};
     sha256d(pair, sizeof pair, &header.merkle_root);
     header_encode(&header, bytes);
     sha256d(bytes, sizeof bytes, &hash);
     return hash;
+}
+
+static const struct foreign_share *find_share(const struct foreign_pool *pool,
+                                              const struct hash256 *hash)
+{
+    for (size_t i = 0; i < pool->received_count; i++) {
+        if (hash_equal(&pool->received[i].hash, hash))
+            return &pool->received[i];
+    }
+    return NULL;
+}
+
+static const char *find_error(const struct foreign_session *session, const struct foreign_job *job,
+                              const struct foreign_params *share, const struct hash256 *hash)
+{
+    struct u256 target = target_from_difficulty(job->difficulty, pow_algorithm(POW_SHA256D));
+    if (session->pool->settings.fault == FOREIGN_REJECTS)
+        return "20,\"Rejected\"";
+    if (strcmp(share->texts[SUBMIT_USER], session->user) != 0)
+        return "24,\"Worker mismatch\"";
+    if (job->is_stale || !hash_equal(&job->prev, &session->pool->tip))
+        return "21,\"Stale\"";
+    if (number_of(share->texts[SUBMIT_TIME]) - job->time > 7200)
+        return "20,\"Time out of range\"";
+    if ((share->count > SUBMIT_VERSION) != (session->version_mask != 0) ||
+        (number_of(share->texts[SUBMIT_VERSION]) & ~session->version_mask) != 0)
+        return "20,\"Version rolling was not negotiated\"";
+    return target_is_met(hash, &target) ? NULL : "23,\"Low difficulty\"";
 }
 
 // Credits a valid share and returns NULL; returns the error for any other.
@@ -177,30 +224,22 @@ static const char *judge(struct foreign_session *session, const struct foreign_p
     struct foreign_pool *pool = session->pool;
     uint32_t number = number_of(share->texts[SUBMIT_JOB]);
     const struct foreign_job *job = &session->jobs[number % JOBS_KEPT];
-    if (pool->settings.fault == FOREIGN_REJECTS)
-        return "20,\"Rejected\"";
-    if (strcmp(share->texts[SUBMIT_USER], session->user) != 0)
-        return "24,\"Worker mismatch\"";
     if (number == 0 || job->number != number)
         return "21,\"Job not found\"";
-    if (strlen(share->texts[SUBMIT_EXTRANONCE2]) != 2 * session->extranonce2_size)
+    if (strlen(share->texts[SUBMIT_EXTRANONCE2]) != 2 * job->extranonce2_size)
         return "20,\"Invalid extranonce2\"";
-    if (number_of(share->texts[SUBMIT_TIME]) - job->time > 7200)
-        return "20,\"Time out of range\"";
-    if ((share->count > SUBMIT_VERSION) != (session->version_mask != 0))
-        return "20,\"Version rolling was not negotiated\"";
-    struct hash256 hash = hash_share(session, share);
-    struct u256 target = target_from_difficulty(job->difficulty, pow_algorithm(POW_SHA256D));
-    if (!target_is_met(&hash, &target))
-        return "23,\"Low difficulty\"";
-    for (size_t i = 0; i < pool->counts.accepted; i++) {
-        if (hash_equal(&pool->accepted[i].hash, &hash))
-            return "22,\"Duplicate share\"";
+    struct foreign_share received = {.hash = hash_share(job, share)};
+    if (find_share(pool, &received.hash) != NULL)
+        return "22,\"Duplicate share\"";
+    const char *error = find_error(session, job, share, &received.hash);
+    if (error == NULL) {
+        received.user = world_text(pool->world, "%s", session->user);
+        received.password = world_text(pool->world, "%s", session->password);
+        pool->counts.accepted++;
     }
-    assert_true(pool->counts.accepted < SHARES_MAX);
-    pool->accepted[pool->counts.accepted++] =
-        (struct foreign_share){hash, world_text(pool->world, "%s", session->user)};
-    return NULL;
+    assert_true(pool->received_count < SHARES_MAX);
+    pool->received[pool->received_count++] = received;
+    return error;
 }
 
 static void submit(struct foreign_session *session, uint64_t id, const struct foreign_params *share)
@@ -215,17 +254,28 @@ static void submit(struct foreign_session *session, uint64_t id, const struct fo
         send_result(session, id, "true");
 }
 
-static void authorize(struct foreign_session *session, uint64_t id, const char *user)
+static void authorize(struct foreign_session *session, uint64_t id,
+                      const struct foreign_params *login)
 {
-    enum foreign_fault fault = session->pool->settings.fault;
-    if (fault == FOREIGN_REFUSES) {
+    struct foreign_pool *pool = session->pool;
+    const struct foreign_settings *settings = &pool->settings;
+    if (settings->fault == FOREIGN_REFUSES) {
         send_error(session, id, "24,\"Unknown user\"");
         return;
     }
+    if (settings->password != NULL && strcmp(login->texts[1], settings->password) != 0) {
+        send_error(session, id,
+                   world_text(pool->world, "24,\"Wrong password %s\"", login->texts[1]));
+        return;
+    }
     send_result(session, id, "true");
-    snprintf(session->user, sizeof session->user, "%s", user);
+    memcpy(session->user, login->texts[0], USER_SIZE);
+    memcpy(session->password, login->texts[1], USER_SIZE);
+    pool->counts.side_logins += session->is_side;
+    if (settings->reconnect != NULL && !session->is_side)
+        send_notice(session, "client.reconnect", settings->reconnect);
     send_job(session, true);
-    if (fault == FOREIGN_CLOSES)
+    if (settings->fault == FOREIGN_CLOSES)
         net_connection_close(session->connection);
 }
 
@@ -233,7 +283,8 @@ static void configure(struct foreign_session *session, uint64_t id, struct json_
 {
     char text[LINE_SIZE] = "";
     json_to_text(json_get(wishes, "version-rolling.mask"), text, sizeof text);
-    session->version_mask = session->pool->settings.version_mask & number_of(text);
+    session->wanted_mask = number_of(text);
+    session->version_mask = session->pool->settings.version_mask & session->wanted_mask;
     snprintf(text, sizeof text,
              "{\"version-rolling\":true,\"version-rolling.mask\":\"%08" PRIx32 "\"}",
              session->version_mask);
@@ -258,12 +309,14 @@ static void handle(struct foreign_session *session, struct json_value request)
     assert_true(json_to_u64(json_get(request, "id"), &id));
     for (struct json_value v = first; json_exists(v) && params.count < PARAMS_MAX; v = json_next(v))
         json_to_text(v, params.texts[params.count++], USER_SIZE);
+    if (json_text_equals(method, "mining.configure") && session->pool->settings.ignores_configure)
+        return;
     if (json_text_equals(method, "mining.configure") && session->pool->settings.version_mask != 0)
         configure(session, id, json_next(first));
     else if (json_text_equals(method, "mining.subscribe"))
         subscribe(session, id);
     else if (json_text_equals(method, "mining.authorize"))
-        authorize(session, id, params.texts[0]);
+        authorize(session, id, &params);
     else if (json_text_equals(method, "mining.submit"))
         submit(session, id, &params);
     else
@@ -316,6 +369,44 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &events, session);
 }
 
+static void on_side_accepted(void *context, struct net_connection *connection)
+{
+    struct foreign_pool *pool = context;
+    on_accepted(pool, connection);
+    pool->sessions->is_side = true;
+}
+
+void foreign_pool_send_reconnect(struct foreign_pool *pool, const char *params)
+{
+    for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next)
+        send_notice(each, "client.reconnect", params);
+}
+
+void foreign_pool_change_extranonce(struct foreign_pool *pool)
+{
+    for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next) {
+        if (!is_served(each))
+            continue;
+        each->extranonce1 = (uint32_t)env_random_u64(world_env(pool->world));
+        each->extranonce2_size = pool->settings.extranonce2_size;
+        send_notice(each, "mining.set_extranonce",
+                    world_text(pool->world, "[\"%08" PRIx32 "\",%zu]", each->extranonce1,
+                               each->extranonce2_size));
+        send_job(each, true);
+    }
+}
+
+void foreign_pool_change_version_mask(struct foreign_pool *pool)
+{
+    for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next) {
+        if (each->wanted_mask == 0)
+            continue;
+        each->version_mask = pool->settings.version_mask & each->wanted_mask;
+        send_notice(each, "mining.set_version_mask",
+                    world_text(pool->world, "[\"%08" PRIx32 "\"]", each->version_mask));
+    }
+}
+
 void foreign_pool_send_job(struct foreign_pool *pool, bool is_new_block)
 {
     if (is_new_block)
@@ -334,14 +425,16 @@ static void on_timer(void *context, struct now now)
 void foreign_pool_start(struct foreign_pool *pool)
 {
     char error[NET_ERROR_SIZE];
-    const struct net_listen_options options = {.address =
-                                                   world_text(pool->world, "0.0.0.0:%d", PORT),
-                                               .accepted = on_accepted,
-                                               .context = pool,
-                                               .log = world_env(pool->world)->log};
-    pool->listener = net_listener_open(pool->loop, &options, error);
-    if (pool->listener == NULL)
-        fail_msg("%s", error);
+    for (size_t i = 0; i < 2; i++) {
+        const struct net_listen_options options = {
+            .address = world_text(pool->world, "0.0.0.0:%d", i == 0 ? PORT : FOREIGN_SIDE_PORT),
+            .accepted = i == 0 ? on_accepted : on_side_accepted,
+            .context = pool,
+            .log = world_env(pool->world)->log};
+        pool->listeners[i] = net_listener_open(pool->loop, &options, error);
+        if (pool->listeners[i] == NULL)
+            fail_msg("%s", error);
+    }
     net_timer_start(pool->timer, mono_after(net_loop_now(pool->loop).mono, JOB_MS));
 }
 
@@ -351,9 +444,10 @@ void foreign_pool_stop(struct foreign_pool *pool)
         net_connection_reset(pool->sessions->connection);
         unlist_session(pool->sessions);
     }
-    if (pool->listener != NULL)
-        net_listener_close(pool->listener);
-    pool->listener = NULL;
+    for (size_t i = 0; i < 2 && pool->listeners[i] != NULL; i++) {
+        net_listener_close(pool->listeners[i]);
+        pool->listeners[i] = NULL;
+    }
     net_timer_stop(pool->timer);
 }
 
@@ -398,9 +492,20 @@ struct foreign_counts foreign_pool_counts(const struct foreign_pool *pool)
 size_t foreign_pool_credited(const struct foreign_pool *pool, const char *user)
 {
     size_t count = 0;
-    for (size_t i = 0; i < pool->counts.accepted; i++)
-        count += strcmp(pool->accepted[i].user, user) == 0;
+    for (size_t i = 0; i < pool->received_count; i++)
+        count += pool->received[i].user != NULL && strcmp(pool->received[i].user, user) == 0;
     return count;
+}
+
+bool foreign_pool_has_received(const struct foreign_pool *pool, const struct hash256 *hash)
+{
+    return find_share(pool, hash) != NULL;
+}
+
+const char *foreign_pool_password_of(const struct foreign_pool *pool, const struct hash256 *hash)
+{
+    const struct foreign_share *share = find_share(pool, hash);
+    return share != NULL ? share->password : NULL;
 }
 
 const char *foreign_pool_tip(const struct foreign_pool *pool)

@@ -4,6 +4,7 @@
 #ifndef SHOAL_TESTS_WORLD_ACTORS_FOREIGN_POOL_H
 #define SHOAL_TESTS_WORLD_ACTORS_FOREIGN_POOL_H
 
+#include "node/base/hash.h"
 #include "tests/world/world.h"
 
 // 65536 hashes of SHA-256d, so that a header with a wrong field practically never passes.
@@ -18,7 +19,10 @@ enum foreign_fault {
     FOREIGN_CLOSES,  // ends each connection after its first job
     FOREIGN_REJECTS, // rejects every share
     FOREIGN_MUTE,    // does not answer shares
+    FOREIGN_FAULTS_COUNT
 };
+
+#define FOREIGN_SIDE_PORT 3334 // it also listens there
 
 // A test may change these at any time. They apply from the pool's next message on.
 struct foreign_settings {
@@ -26,11 +30,17 @@ struct foreign_settings {
     double difficulty;
     size_t extranonce2_size; // 8
     uint32_t version_mask;   // 1fffe000; 0: no version rolling
+    bool ignores_configure;  // does not answer mining.configure
+    const char *password;    // that it demands; NULL: any
+    // The parameters of a client.reconnect that follows each login, in place of the job, except on
+    // the side port; NULL: none.
+    const char *reconnect;
 };
 
 struct foreign_counts {
     size_t connections; // since its creation
     size_t open;
+    size_t side_logins; // on the side port
     size_t accepted;
     size_t rejected;
 };
@@ -46,10 +56,20 @@ void foreign_pool_stop(struct foreign_pool *pool);
 void foreign_pool_start(struct foreign_pool *pool);
 // Sends a job now. After a new block, earlier jobs are stale.
 void foreign_pool_send_job(struct foreign_pool *pool, bool is_new_block);
+// Sends client.reconnect with these parameters, such as "[]". The connections stay open.
+void foreign_pool_send_reconnect(struct foreign_pool *pool, const char *params);
+// Gives each connection a new extranonce1 and the settings' extranonce2_size, and a clean job.
+void foreign_pool_change_extranonce(struct foreign_pool *pool);
+// Sends the settings' version mask to the connections that have asked for one.
+void foreign_pool_change_version_mask(struct foreign_pool *pool);
 
 struct foreign_counts foreign_pool_counts(const struct foreign_pool *pool);
 // Accepted shares of one user.
 size_t foreign_pool_credited(const struct foreign_pool *pool, const char *user);
+// True if a share with this hash has arrived, whatever the answer was.
+bool foreign_pool_has_received(const struct foreign_pool *pool, const struct hash256 *hash);
+// The password of the login with which it accepted this share; NULL if it did not accept it.
+const char *foreign_pool_password_of(const struct foreign_pool *pool, const struct hash256 *hash);
 // The block that its jobs build on, for rig_works_on. Each pool has other blocks.
 const char *foreign_pool_tip(const struct foreign_pool *pool);
 

@@ -168,6 +168,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     struct world *world = shoal_world(node);
     const struct pool *pool = shoal_pool(node);
     const char *worker = options->name + strcspn(options->name, ".");
+    uint32_t version_mask = options->version_mask != 0 ? options->version_mask : 0x1fffe000;
     struct rig *rig = memory_new(1, sizeof *rig);
     rig->world = world;
     rig->node = node;
@@ -190,7 +191,8 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .connections = 1,
         .channels = 1,
         .is_extended = options->protocol == RIG_V2_EXTENDED,
-        .version_mask = 0x1fffe000,
+        .version_mask = options->has_fixed_version ? 0 : version_mask,
+        .ignores_version_mask = options->ignores_version_mask,
         .wants_extranonce = true};
     rig->config = (struct client_config){.settings = &rig->settings,
                                          .env = world_env(world),

@@ -27,7 +27,10 @@ struct rig_options {
     enum rig_protocol protocol;
     const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
     const char *agent;
-    const char *host; // NULL: "rigs"
+    const char *host;          // NULL: "rigs"
+    uint32_t version_mask;     // bits that it rolls; 0: 1fffe000
+    bool has_fixed_version;    // it rolls none
+    bool ignores_version_mask; // of mining.set_version_mask, as much firmware does
 };
 
 struct rig;

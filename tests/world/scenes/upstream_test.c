@@ -124,6 +124,7 @@ WORLD_TEST(pool_with_a_short_extranonce_and_a_fixed_version_accepts_the_shares)
     struct two_pools pools = begin_with_two_pools(world);
     foreign_pool_settings(pools.first)->extranonce2_size = 4;
     foreign_pool_settings(pools.first)->version_mask = 0;
+    foreign_pool_stop(pools.second);
     await_job(&pools.scene, pools.first, MINUTE);
     assert_share_is_credited(pools.scene.rig, pools.first);
 }

@@ -115,9 +115,12 @@ static void user_at_fall_back_pools_is_checked(void **state)
     assert_true(READ(fixture, REQUIRED, "--upstream-user", "{worker}-{address}"));
     assert_true(READ(fixture, REQUIRED, "--upstream-user", "me.rig"));
     assert_false(READ(fixture, REQUIRED, "--upstream-user", "{adress}.{worker}"));
-    assert_says(fixture, "only {address} and {worker} are replaced");
+    assert_says(fixture, "only {address}, {worker}, {doge} and {options} are replaced");
     assert_false(READ(fixture, REQUIRED, "--upstream-user", ""));
     assert_says(fixture, "upstream-user: empty");
+    assert_true(READ(fixture, REQUIRED, "--upstream-password", "a{7}{,doge={doge},{options}"));
+    assert_false(READ(fixture, REQUIRED, "--upstream-password", "hunter2,{dodge}"));
+    assert_says(fixture, "upstream-password: has unknown text in braces");
 }
 
 static void password_that_breaks_a_url_is_told_and_not_shown(void **state)

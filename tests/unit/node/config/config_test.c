@@ -146,6 +146,7 @@ static const char *const other_values[][2] = {
     {"stratum-public", "1"},
     {"upstream-url", "solo.example.org:3333"},
     {"upstream-user", "me"},
+    {"upstream-password", "d=8,{options}"},
     {"upstream-after", "60"},
     {"upstream-back", "60"},
     {"http-listen", "127.0.0.1:1"},

@@ -23,7 +23,7 @@ static struct rig make_rig(size_t pools)
 
 static void fail_pool(struct rig *rig, size_t pool)
 {
-    choice_failed(&rig->choice, pool, rig->now);
+    choice_failed(&rig->choice, pool, rig->now.mono, rig->now);
 }
 
 // Lets the time pass from deadline to deadline. A better pool answers its tests if it is in `up`.
@@ -41,7 +41,7 @@ static unsigned pass(struct rig *rig, int64_t ms, uint32_t up)
             if ((up >> pool & 1) != 0)
                 choice_worked(&rig->choice, pool, rig->now);
             else
-                choice_failed(&rig->choice, pool, rig->now);
+                fail_pool(rig, pool);
         }
     }
     rig->now.mono.ms = end_ms;

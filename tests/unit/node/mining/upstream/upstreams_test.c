@@ -82,6 +82,7 @@ static void on_mock_received(void *context, struct net_connection *connection, c
     snprintf(mock->received + used, sizeof(mock->received) - used, "%s", text);
     if (strstr(text, "mining.subscribe") != NULL) {
         char answer[128];
+        reply(mock, connection, LINE("{\"id\":1,\"result\":null,\"error\":\"No rolling\"}"));
         snprintf(answer, sizeof(answer),
                  LINE("{\"id\":2,\"result\":[[],\"0%u\",%u],\"error\":null}"),
                  (unsigned)(mock - mock->world->mocks), mock->extranonce2_size);
@@ -253,11 +254,11 @@ static uint64_t open_miner(struct world *world, const char *address, const char 
     const struct script payout = {
         .size = 22,
         .bytes = {0, 0x14, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20}};
-    const struct upstreams_miner miner = {.address = address,
-                                          .worker = worker,
-                                          .payout = &payout,
-                                          .aux_payout = &world->aux_payout,
-                                          .solo_percent = world->solo_percent};
+    const struct upstreams_miner miner = {
+        .address = address,
+        .worker = worker,
+        .payout = &payout,
+        .options = {.aux = world->aux_payout, .solo_percent = (uint8_t)world->solo_percent}};
     uint64_t feed = upstreams_open(world->upstreams, &miner);
     assert_int_not_equal(feed, 0);
     return feed;
@@ -503,7 +504,7 @@ static void own_pool_is_used_if_a_node_serves_miners(void **state)
     run_until(world, has_two_jobs);
     assert_int_equal(upstreams_job(world->upstreams, feed)->extranonce1[0], 2);
     assert_non_null(strstr(world->mocks[2].received, "[\"bc1qme.rig\",\"doge=D"));
-    assert_non_null(strstr(world->mocks[1].received, "[\"bc1qme.rig\",\"x\"]"));
+    assert_non_null(strstr(world->mocks[1].received, "[\"bc1qme.rig\",\"doge=none\"]"));
 }
 
 static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **state)

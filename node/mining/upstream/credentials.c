@@ -1,0 +1,75 @@
+#include "node/mining/upstream/credentials.h"
+#include <stdio.h>
+#include <string.h>
+#include "node/coin/address.h"
+
+void credentials_read_miner(struct credentials_miner *out, const struct upstreams_miner *miner,
+                            const struct aux_chain *chain)
+{
+    char address[ADDRESS_SIZE_MAX + 1];
+    // Difficulties are left out: they are for the miner's connection to this node.
+    const struct miner_options passed = {.aux = miner->options.aux,
+                                         .solo_percent = miner->options.solo_percent,
+                                         .team = miner->options.team};
+    bool has_address = chain != NULL && passed.aux.size > 0 &&
+                       address_encode(&chain->params, &passed.aux, address);
+    snprintf(out->address, sizeof(out->address), "%s", miner->address);
+    snprintf(out->worker, sizeof(out->worker), "%s", miner->worker);
+    snprintf(out->aux_address, sizeof(out->aux_address), "%s", has_address ? address : "");
+    struct buffer options;
+    buffer_init_fixed(&options, out->options, sizeof(out->options) - 1);
+    miner_options_write(&passed, chain, &options);
+    out->options[options.size] = '\0';
+}
+
+// The value of the placeholder with which the pattern begins; NULL if it begins with none.
+static const char *find_value(const char *pattern, const struct credentials_miner *miner)
+{
+    const struct {
+        const char *name, *value;
+    } values[] = {{UPSTREAM_ADDRESS, miner->address},
+                  {UPSTREAM_WORKER, miner->worker},
+                  {UPSTREAM_AUX_ADDRESS, miner->aux_address},
+                  {UPSTREAM_OPTIONS, miner->options}};
+    for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
+        if (strncmp(pattern, values[i].name, strlen(values[i].name)) == 0)
+            return values[i].value;
+    }
+    return NULL;
+}
+
+// Without a value, a separator before the placeholder is removed, too: "{address}.{worker}" becomes
+// "bc1q...". "doge={doge}" becomes "doge=none".
+static void expand(const char *pattern, const struct credentials_miner *miner, char *text,
+                   size_t capacity)
+{
+    struct buffer out;
+    buffer_init_fixed(&out, text, capacity - 1);
+    for (; *pattern != '\0' && !out.failed; pattern++) {
+        const char *value = find_value(pattern, miner);
+        if (value == NULL) {
+            write_u8(&out, (uint8_t)*pattern);
+            continue;
+        }
+        bool is_missing = value[0] == '\0' && out.size > 0;
+        if (is_missing && text[out.size - 1] == '=')
+            value = "none";
+        else if (is_missing && strchr("._-+/,", text[out.size - 1]) != NULL)
+            out.size--;
+        write_text(&out, value);
+        pattern = strchr(pattern, '}');
+    }
+    text[out.size] = '\0';
+}
+
+void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
+                       struct credentials *login)
+{
+    bool has_password = patterns != NULL && patterns->password[0] != '\0';
+    expand(patterns != NULL ? patterns->user : UPSTREAM_ADDRESS "." UPSTREAM_WORKER, miner,
+           login->user, sizeof(login->user));
+    expand(has_password ? patterns->password : UPSTREAM_OPTIONS, miner, login->password,
+           sizeof(login->password));
+    if (login->password[0] == '\0') // some pools refuse an empty one
+        snprintf(login->password, sizeof(login->password), "x");
+}

@@ -1,0 +1,31 @@
+// User name and password of a miner at a fall-back pool, from the patterns of the configuration
+// (upstream-user, upstream-password). No I/O.
+#ifndef SHOAL_NODE_MINING_UPSTREAM_CREDENTIALS_H
+#define SHOAL_NODE_MINING_UPSTREAM_CREDENTIALS_H
+
+#include "node/mining/upstream/upstreams.h"
+
+#define CREDENTIALS_PART_SIZE 128
+
+// The values of the placeholders; each may be "".
+struct credentials_miner {
+    char address[CREDENTIALS_PART_SIZE];
+    char worker[CREDENTIALS_PART_SIZE];
+    char aux_address[CREDENTIALS_PART_SIZE];
+    char options[MINER_OPTIONS_TEXT_SIZE]; // that decide how it is paid, as a password
+};
+
+struct credentials {
+    char user[256];
+    char password[512];
+};
+
+// `chain` is the auxiliary chain of the pool; NULL: no merged mining.
+void credentials_read_miner(struct credentials_miner *out, const struct upstreams_miner *miner,
+                            const struct aux_chain *chain);
+// Replaces the placeholders, and cuts a result that is too long. An empty password pattern stands
+// for the miner's options. `patterns` NULL: the login at a node of the same pool.
+void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
+                       struct credentials *login);
+
+#endif

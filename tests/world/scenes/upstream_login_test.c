@@ -1,0 +1,311 @@
+// What a node and a fall-back pool agree on before the first share: port, password, version mask.
+#include <string.h>
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/scene.h"
+
+#define FAILED "fall-back pool failed"
+
+struct stage {
+    struct world *world;
+    struct shoal *node;
+    struct foreign_pool *first, *second;
+    struct foreign_settings *settings; // of the first
+};
+
+// A started node whose daemon is down, with two fall-back pools.
+static struct stage begin(struct world *world)
+{
+    struct scene scene = scene_prepare(world);
+    struct stage stage = {.world = world,
+                          .node = scene.node,
+                          .first = foreign_pool_new(world, "first"),
+                          .second = foreign_pool_new(world, "second")};
+    stage.settings = foreign_pool_settings(stage.first);
+    coin_daemon_stop(scene.daemon);
+    shoal_configure(stage.node, "upstream-url = %s\nupstream-url = %s",
+                    foreign_pool_url(stage.first), foreign_pool_url(stage.second));
+    shoal_start(stage.node);
+    return stage;
+}
+
+static struct rig *connect_rig(struct shoal *node, struct rig_options options)
+{
+    options.name = options.name != NULL ? options.name : "ana.rig";
+    struct rig *rig = rig_new(node, &options);
+    assert_true(rig_connect(rig));
+    return rig;
+}
+
+static struct rig *connect_plain(const struct stage *stage)
+{
+    return connect_rig(stage->node, (struct rig_options){0});
+}
+
+// Returns the password under which the pool credits a share of the miner.
+static const char *assert_mines_for(struct world *world, struct rig *rig, struct foreign_pool *pool)
+{
+    world_until(world, rig_works_on(rig, foreign_pool_tip(pool)), MINUTE);
+    struct rig_share share = rig_find(rig, SHARE_FOREIGN);
+    assert_string_equal(rig_send(rig, &share), "accepted");
+    const char *password = foreign_pool_password_of(pool, &share.hit.hash);
+    assert_non_null(password);
+    return password;
+}
+
+static const char *status_text(const struct stage *stage, const char *path)
+{
+    return text_at(shoal_ask(stage->node, "status"), path);
+}
+
+WORLD_TEST(one_silence_counts_once_for_many_miners)
+{
+    struct stage stage = begin(world);
+    struct rig *rigs[8];
+    foreign_pool_stop(stage.second);
+    stage.settings->fault = FOREIGN_HANGS;
+    for (size_t i = 0; i < 8; i++)
+        rigs[i] = connect_rig(stage.node,
+                              (struct rig_options){.name = world_text(world, "ana.rig%zu", i)});
+    world_until(world, shoal_logged(stage.node, FAILED) > 0, MINUTE);
+    stage.settings->fault = FOREIGN_WORKS;
+    world_advance(world, 17 * SECOND);
+    for (size_t i = 0; i < 8; i++)
+        assert_true(rig_works_on(rigs[i], foreign_pool_tip(stage.first)));
+}
+
+// Each connection that fails is replaced, so that some always have a job.
+WORLD_TEST(pool_that_answers_no_share_is_left_also_with_many_miners)
+{
+    struct stage stage = begin(world);
+    struct rig *idle = connect_rig(stage.node, (struct rig_options){.name = "ben.idle"});
+    struct rig *rig = connect_plain(&stage);
+    stage.settings->fault = FOREIGN_MUTE;
+    for (int i = 0; i < 2; i++) {
+        assert_mines_for(world, rig, stage.first);
+        world_advance(world, 40 * SECOND);
+    }
+    assert_mines_for(world, rig, stage.second);
+    assert_mines_for(world, idle, stage.second);
+}
+
+WORLD_TEST(request_for_another_port_is_followed_after_its_wait)
+{
+    struct stage stage = begin(world);
+    stage.settings->reconnect = "[\"FIRST.\",\"3334\",8]";
+    struct rig *rig = connect_plain(&stage);
+    world_until(world, foreign_pool_counts(stage.first).connections == 1, MINUTE);
+    world_advance(world, 7 * SECOND);
+    assert_int_equal(foreign_pool_counts(stage.first).side_logins, 0);
+    assert_mines_for(world, rig, stage.first);
+
+    // Without parameters, the port stays. The old connection serves until the new one does.
+    for (size_t logins = 2; logins < 10; logins++) {
+        foreign_pool_send_reconnect(stage.first, "[]");
+        world_advance(world, 20 * SECOND);
+        assert_int_equal(foreign_pool_counts(stage.first).side_logins, logins);
+    }
+    assert_mines_for(world, rig, stage.first);
+    foreign_pool_send_reconnect(stage.first, "[\"\",3334,20]");
+    world_advance(world, 10 * SECOND);
+    assert_mines_for(world, rig, stage.first);
+    assert_int_equal(shoal_logged(stage.node, FAILED), 0);
+    assert_int_equal(foreign_pool_counts(stage.second).connections, 0);
+}
+
+WORLD_TEST(miners_return_to_a_pool_that_sends_each_login_to_another_port)
+{
+    struct stage stage = begin(world);
+    stage.settings->reconnect = "[\"first\",3334]";
+    foreign_pool_stop(stage.first);
+    struct rig *rig = connect_plain(&stage);
+    assert_mines_for(world, rig, stage.second);
+    foreign_pool_start(stage.first);
+    world_advance(world, 6 * MINUTE);
+    assert_mines_for(world, rig, stage.first);
+}
+
+WORLD_TEST(loop_of_requests_to_connect_again_is_a_failure)
+{
+    struct stage stage = begin(world);
+    stage.settings->reconnect = "[]";
+    assert_mines_for(world, connect_plain(&stage), stage.second);
+    assert_int_equal(foreign_pool_counts(stage.first).connections, 6);
+    assert_int_equal(shoal_logged(stage.node, "in a loop"), 1);
+}
+
+WORLD_TEST(request_for_another_host_is_refused_with_the_reason)
+{
+    struct stage stage = begin(world);
+    struct foreign_pool *third = foreign_pool_new(world, "third");
+    stage.settings->reconnect = "[\"third\",3333]";
+    foreign_pool_stop(stage.second);
+    connect_plain(&stage);
+    world_until(world, shoal_logged(stage.node, FAILED) > 0, MINUTE);
+    assert_contains(status_text(&stage, "upstream.problem"), "another host, third");
+    assert_int_equal(foreign_pool_counts(third).connections, 0);
+}
+
+static void assert_only_rolling_miners_leave(const struct stage *stage)
+{
+    struct rig *fixed = connect_rig(stage->node, (struct rig_options){.has_fixed_version = true});
+    struct rig *rolling = connect_plain(stage);
+    struct rig *v2 = connect_rig(
+        stage->node, (struct rig_options){.name = "ben.rig", .protocol = RIG_V2_STANDARD});
+    assert_mines_for(stage->world, fixed, stage->first);
+    assert_mines_for(stage->world, rolling, stage->second);
+    assert_mines_for(stage->world, v2, stage->second);
+    assert_int_equal(shoal_logged(stage->node, "pool does not grant version rolling"), 1);
+    assert_contains(status_text(stage, "upstream.warning"), "first:3333: pool does not grant");
+}
+
+WORLD_TEST(pool_that_refuses_version_rolling_gets_only_miners_that_do_not_roll)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0;
+    assert_only_rolling_miners_leave(&stage);
+}
+
+WORLD_TEST(pool_that_ignores_version_rolling_gets_only_miners_that_do_not_roll)
+{
+    struct stage stage = begin(world);
+    stage.settings->ignores_configure = true;
+    assert_only_rolling_miners_leave(&stage);
+}
+
+static void await_rejection(const struct stage *stage, struct rig *rig)
+{
+    world_until(stage->world, rig_works_on(rig, foreign_pool_tip(stage->first)), MINUTE);
+    for (int i = 0;; i++) {
+        struct rig_share share = rig_find_difficulty(rig, rig_difficulty(rig));
+        assert_in_range(i, 0, 100);
+        if (strcmp(rig_send(rig, &share), "accepted") != 0)
+            return;
+    }
+}
+
+WORLD_TEST(smaller_version_mask_suits_only_miners_that_keep_to_it)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0x1fff0000;
+    struct rig *obeying = connect_plain(&stage);
+    struct rig *stubborn = connect_rig(
+        stage.node, (struct rig_options){.name = "ben.rig", .ignores_version_mask = true});
+    await_rejection(&stage, stubborn);
+    assert_mines_for(world, stubborn, stage.second);
+    assert_mines_for(world, obeying, stage.first);
+    assert_contains(status_text(&stage, "upstream.warning"), "only with mask 1fff0000");
+}
+
+WORLD_TEST(miner_that_rolls_24_bits_gets_the_pool_that_grants_them)
+{
+    struct stage stage = begin(world);
+    foreign_pool_settings(stage.second)->version_mask = UINT32_MAX;
+    struct rig *rig = connect_rig(
+        stage.node, (struct rig_options){.protocol = RIG_V2_EXTENDED, .version_mask = 0x1fffffe0});
+    await_rejection(&stage, rig);
+    assert_mines_for(world, rig, stage.second);
+    assert_contains(status_text(&stage, "upstream.pool"), "second");
+}
+
+WORLD_TEST(miners_follow_a_pool_that_withdraws_and_grants_version_rolling)
+{
+    struct stage stage = begin(world);
+    struct rig *rig = connect_plain(&stage);
+    assert_mines_for(world, rig, stage.first);
+    stage.settings->version_mask = 0;
+    foreign_pool_change_version_mask(stage.first);
+    assert_mines_for(world, rig, stage.second);
+    stage.settings->version_mask = 0x1fffe000;
+    world_advance(world, 11 * MINUTE);
+    assert_mines_for(world, rig, stage.first);
+    assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.warning")));
+}
+
+WORLD_TEST(pool_without_version_rolling_serves_while_no_other_one_works)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0;
+    foreign_pool_stop(stage.second);
+    struct rig *rig = connect_plain(&stage);
+    assert_mines_for(world, rig, stage.first);
+    assert_contains(status_text(&stage, "upstream.warning"), "version rolling");
+    foreign_pool_start(stage.second);
+    assert_mines_for(world, rig, stage.second);
+}
+
+WORLD_TEST(shares_with_forbidden_version_bits_count_against_the_pool_and_not_the_miner)
+{
+    struct stage stage = begin(world);
+    stage.settings->version_mask = 0;
+    foreign_pool_stop(stage.second);
+    struct rig *rig = connect_rig(stage.node, (struct rig_options){.ignores_version_mask = true});
+    for (int i = 0; i < 250; i++) {
+        await_rejection(&stage, rig);
+        world_advance(world, 150);
+    }
+    assert_true(rig_is_connected(rig));
+    assert_int_equal(shoal_logged(stage.node, "rejects all shares: pool does not grant version"),
+                     1);
+}
+
+WORLD_TEST(each_miner_logs_in_with_its_own_options)
+{
+    static const char *const passwords[][2] = {
+        {"x", "x"}, {"solo", "solo=100"}, {"team=reef,solo=20", "solo=20,team=reef"}};
+    struct stage stage = begin(world);
+    shoal_configure(stage.node, "upstream-user = account");
+    shoal_reload(stage.node);
+    for (size_t i = 0; i < 3; i++) {
+        struct rig *rig =
+            connect_rig(stage.node, (struct rig_options){.password = passwords[i][0]});
+        assert_string_equal(assert_mines_for(world, rig, stage.first), passwords[i][1]);
+    }
+}
+
+WORLD_TEST(configured_password_is_reloaded_and_never_shown)
+{
+    struct stage stage = begin(world);
+    foreign_pool_stop(stage.second);
+    stage.settings->password = "swordfish,rig,doge=none";
+    shoal_configure(stage.node, "upstream-user = account\nupstream-password = hunter2");
+    shoal_reload(stage.node);
+    struct rig *ana = connect_plain(&stage);
+    struct rig *ben = connect_rig(stage.node, (struct rig_options){.name = "ben.rig"});
+    world_until(world, shoal_logged(stage.node, FAILED) > 0, MINUTE);
+    assert_contains(status_text(&stage, "upstream.problem"), "Wrong password ***");
+
+    shoal_configure(stage.node, "upstream-password = swordfish,{worker},doge={doge}");
+    shoal_reload(stage.node);
+    assert_mines_for(world, ana, stage.first);
+    assert_mines_for(world, ben, stage.first);
+    assert_int_equal(shoal_logged(stage.node, "hunter2") + shoal_logged(stage.node, "swordfish"),
+                     0);
+}
+
+static void assert_other_node_gets_the_options(struct world *world, const char *configuration)
+{
+    struct scene scene = scene_prepare_merged(world);
+    struct shoal *server = scene.node, *guest = scene_add_node(&scene, "guest");
+    shoal_configure(server, "stratum-public = 1");
+    shoal_start(server);
+    scene_await_work(server);
+    shoal_configure(guest, "daemon = http://127.0.0.1:1\n%s", configuration);
+    shoal_seed(guest, server);
+    shoal_start(guest);
+    struct rig *rig = connect_rig(guest, (struct rig_options){.password = "solo=20,team=reef"});
+    world_until(world, rig_has_job(rig), 5 * MINUTE);
+    struct json_value miner = value_at(shoal_ask(server, "miners"), "miners.0");
+    assert_string_equal(text_at(miner, "aux_address"), rig_aux_address(rig));
+    assert_int_equal(integer_at(miner, "solo_percent"), 20);
+    assert_string_equal(text_at(miner, "team"), "reef");
+}
+
+WORLD_TEST(node_named_by_its_url_gets_the_options)
+{
+    assert_other_node_gets_the_options(world, "upstream-url = node:3333");
+}
+
+WORLD_TEST(node_of_the_own_pool_gets_the_options_in_place_of_the_password)
+{
+    assert_other_node_gets_the_options(world, "upstream-url = pool\nupstream-password = hunter2");
+}
