@@ -54,6 +54,8 @@ void channel_clear(struct channel *channel)
         engine_release_job(channel->session->engine, channel->jobs[i]);
     feed_release(channel->feed);
     names_clear(&channel->users);
+    free(channel->ignored_options);
+    channel->ignored_options = NULL;
 }
 
 double channel_hashrate(const struct channel *channel)

@@ -105,11 +105,11 @@ struct channel {
     bool is_early;                          // jobs of this pool have it in the scriptSig
     bool rolls_seven;      // in jobs of this pool, see extranonce2_size in miner_kind.h
     struct user_name user; // first authorized name; size 0 before
-    struct names users;    // all authorized ones
     struct payee payee;
-    struct team team;     // of the first user name
-    uint8_t solo_percent; // part of the time in which it works for itself; of the first user name
-    char ignored_options[MINER_OPTIONS_IGNORED_SIZE];
+    struct team team;      // of the first user name
+    uint8_t solo_percent;  // part of the time in which it works for itself; of the first user name
+    struct names users;    // all authorized ones
+    char *ignored_options; // of all of them; NULL: none
 
     struct job *jobs[LIMIT_SESSION_JOBS]; // newest first
     size_t jobs_count;
@@ -157,11 +157,13 @@ struct session {
     bool takes_extranonce; // mining.set_extranonce can change it
     bool is_closed;
     bool is_failing_over; // refused, and closed in a moment; see failover_begin
+    bool is_orphan;       // the connection has ended; received lines are still processed
     uint8_t junk_lines;
     enum stratum_close close_reason;
 
     const struct dialect *dialect;
     enum session_protocol protocol;
+    uint32_t hashes_pending;
     struct v2_session *v2;     // NULL for others
     struct withheld *withheld; // NULL: none
     uint8_t resume_key[SESSION_RESUME_KEY_SIZE];
@@ -187,9 +189,7 @@ struct session {
                   // paused
     size_t unread_size;
     size_t unread_at;
-    bool is_orphan; // the connection has ended; received lines are still processed
-    size_t queued;  // bytes in the transport's queue
-    uint32_t hashes_pending;
+    size_t queued; // bytes in the transport's queue
     struct token_bucket lines;
 };
 

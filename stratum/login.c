@@ -1,19 +1,12 @@
-// Reads and checks what a miner says about itself. Its user name is the payout address, optionally
-// followed by a dot and a worker name.
-#include <math.h>
+// Checks the credentials of a miner against the pool's chains, and applies them to its channel.
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/log.h"
+#include "node/base/memory.h"
 #include "node/coin/address_typed.h"
 #include "stratum/login.h"
-
-// The address of the auxiliary chain, as written; "" if there is none.
-static const char *login_aux(const struct login *login)
-{
-    return login->wishes.aux[0] != '\0' ? login->wishes.aux : login->options.aux;
-}
+#include "stratum/option_text.h"
 
 static const struct chain_params *aux_params(const struct channel *channel)
 {
@@ -40,8 +33,8 @@ static bool has_address(const struct channel *channel, const struct user_name *n
 static void record(struct channel *channel, const struct login *login, const char *why)
 {
     struct stratum *stratum = channel->session->engine;
-    const struct user_name *name = &login->name;
-    const char *aux = login_aux(login);
+    const struct user_name *name = &login->credentials.name;
+    const char *aux = login->credentials.aux;
     bool is_secret = address_typed_is_secret(name->text, name->address_size);
     struct stratum_refused_device device = device_describe(channel, why);
     snprintf(device.user, sizeof(device.user), "%s", is_secret ? "(a private key)" : name->text);
@@ -53,11 +46,6 @@ static void record(struct channel *channel, const struct login *login, const cha
               LOG_TEXT("why", why));
     if (!session_has_miner(channel->session))
         failover_begin(channel->session, name->text);
-}
-
-static struct solo_wish wanted_solo(const struct login *login)
-{
-    return login->options.solo.is_given ? login->options.solo : login->wishes.solo;
 }
 
 // An address with the hash of the payout address was probably converted. It usually wraps a segwit
@@ -76,7 +64,7 @@ static bool is_converted(const struct payee *payee)
 static bool read_aux(const struct channel *channel, struct login *login, char why[ADDRESS_WHY_SIZE])
 {
     const struct chain_params *params = aux_params(channel);
-    const char *text = login_aux(login);
+    const char *text = login->credentials.aux;
     if (params == NULL || strcasecmp(text, "none") == 0)
         return true;
     if (text[0] == '\0' && channel->is_authorized) {
@@ -112,7 +100,7 @@ static bool is_own_aux(const struct channel *channel, const char *text)
     return script_equal(&aux, &channel->payee.aux);
 }
 
-void login_count_user(struct channel *channel, const struct user_name *name)
+static void count_user(struct channel *channel, const struct user_name *name)
 {
     names_add(&channel->users, name, channel->session->engine->duplicates_seed);
 }
@@ -120,14 +108,15 @@ void login_count_user(struct channel *channel, const struct user_name *name)
 const struct user_name *login_find_user(const struct channel *channel,
                                         const struct line_value *text, struct user_name *other)
 {
-    struct user_wishes wishes;
+    struct credentials credentials;
     struct script payout;
     const struct user_name *user = &channel->user;
     if (!channel->is_authorized)
         return NULL;
-    if (!user_name_parse(text, aux_params(channel), other, &wishes) ||
-        !is_own_aux(channel, wishes.aux))
+    credentials_parse_name(text, channel->session->engine->config.aux_chain, &credentials);
+    if (!is_own_aux(channel, credentials.aux))
         return NULL;
+    *other = credentials.name;
     bool is_same_text = other->address_size == user->address_size &&
                         memcmp(other->text, user->text, user->address_size) == 0;
     if (!is_same_text &&
@@ -137,75 +126,148 @@ const struct user_name *login_find_user(const struct channel *channel,
     return other->worker_at < other->size ? other : user;
 }
 
-// An invalid team name is ignored; the miner is accepted without a team.
-static void set_team(struct channel *channel, const struct user_wishes *wishes,
-                     const struct password_options *options)
+static void report_ignored(struct channel *channel, const struct credentials *credentials)
 {
-    bool has_option = options->team.name[0] != '\0' || options->has_bad_team;
-    channel->team = has_option ? options->team : wishes->team;
-    if (!wishes->has_bad_team && !options->has_bad_team)
-        return;
-    log_event(channel->session->engine->env->log, LOG_INFO, "stratum", "invalid team name ignored",
-              LOG_TEXT("address", channel->session->peer.text),
-              LOG_TEXT("user", channel->user.text),
-              LOG_TEXT("where", options->has_bad_team ? "password" : "user name"),
-              LOG_TEXT("rule", TEAM_NAME_RULE));
+    struct log *log = channel->session->engine->env->log;
+    const char *peer = channel->session->peer.text;
+    if (credentials->bad_team_in != NULL)
+        log_event(log, LOG_INFO, "stratum", "invalid team name ignored", LOG_TEXT("address", peer),
+                  LOG_TEXT("user", channel->user.text), LOG_TEXT("where", credentials->bad_team_in),
+                  LOG_TEXT("rule", TEAM_NAME_RULE));
+    else if (credentials->ignored[0] != '\0')
+        log_event(log, LOG_DEBUG, "stratum", "options ignored", LOG_TEXT("address", peer),
+                  LOG_TEXT("user", channel->user.text), LOG_TEXT("options", credentials->ignored));
 }
 
-static void set_wishes(struct channel *channel, const struct login *login)
+// The list is allocated on demand, because most miners have none.
+static void add_ignored(struct channel *channel, const char *entries)
 {
-    const struct password_options *options = &login->options;
-    set_team(channel, &login->wishes, options);
-    channel->solo_percent = wanted_solo(login).percent;
-    channel->wishes.fixed = options->fixed > 0 ? options->fixed : login->wishes.difficulty;
+    if (entries[0] == '\0')
+        return;
+    if (channel->ignored_options == NULL)
+        channel->ignored_options = memory_new(MINER_OPTIONS_IGNORED_SIZE, 1);
+    credentials_add_ignored(channel->ignored_options, entries);
+}
+
+static void set_options(struct channel *channel, const struct credentials *credentials)
+{
+    const struct miner_options *options = &credentials->options;
+    channel->team = options->team;
+    channel->solo_percent = options->solo_percent;
+    channel->wishes.fixed = options->fixed;
     channel->wishes.start = options->start;
     if (options->min > 0)
         channel->wishes.min = options->min;
+    add_ignored(channel, credentials->ignored);
+    report_ignored(channel, credentials);
+}
+
+// The messages repeat nothing of the password: they are logged and shown on public pages.
+static void explain_fault(const struct channel *channel, enum credentials_fault fault,
+                          char message[LOGIN_MESSAGE_SIZE])
+{
+    struct buffer out;
+    buffer_init_fixed(&out, message, LOGIN_MESSAGE_SIZE - 1);
+    switch (fault) {
+    case CREDENTIALS_OK:
+        break;
+    case CREDENTIALS_TOO_LONG:
+        write_format(&out, "Invalid user name or password: shorten it to %d bytes",
+                     OPTION_TEXT_MAX);
+        break;
+    case CREDENTIALS_UNCLEAR_SOLO:
+        write_text(&out,
+                   "Invalid option solo: write solo to mine solo, or a percentage of the time "
+                   "from 1 to 100, as in solo=20. To mine for the pool, remove the option");
+        break;
+    case CREDENTIALS_TWO_MODES:
+        write_text(&out, "Invalid options: they name two modes. Write only one of solo, solo=20 "
+                         "and m=pool");
+        break;
+    case CREDENTIALS_SECOND_ADDRESS:
+        write_text(&out, "Invalid option: it has an address that would not be paid. Begin the "
+                         "user name with the payout address");
+        if (aux_key(channel) != NULL)
+            write_format(&out, ", write %s=ADDRESS once", aux_key(channel));
+        write_text(&out, ", and remove other addresses");
+        break;
+    }
+    message[out.size] = '\0';
 }
 
 bool login_read(struct channel *channel, const struct line_value *name,
                 const struct line_value *password, struct login *login,
                 char message[LOGIN_MESSAGE_SIZE])
 {
+    const struct stratum_config *config = &channel->session->engine->config;
+    struct credentials *credentials = &login->credentials;
     char why[ADDRESS_WHY_SIZE];
     memset(login, 0, sizeof(*login));
-    bool is_named = user_name_parse(name, aux_params(channel), &login->name, &login->wishes);
-    password_parse(password, aux_key(channel), &login->options);
-    if (!is_named || !has_address(channel, &login->name, &login->payee.payout)) {
-        address_typed_explain(channel->session->engine->config.chain, login->name.text, why);
+    credentials_parse(name, password, config->aux_chain, credentials);
+    if (!has_address(channel, &credentials->name, &login->payee.payout)) {
+        address_typed_explain(config->chain, credentials->name.text, why);
         snprintf(message, LOGIN_MESSAGE_SIZE,
                  "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why);
         record(channel, login, why);
         return false;
     }
-    if (!read_aux(channel, login, why)) {
+    if (credentials->fault != CREDENTIALS_OK)
+        explain_fault(channel, credentials->fault, message);
+    else if (!read_aux(channel, login, why))
         snprintf(message, LOGIN_MESSAGE_SIZE, "Invalid %s address: %s", aux_params(channel)->name,
                  why);
-        record(channel, login, message);
-        return false;
-    }
-    if (wanted_solo(login).is_bad) {
-        snprintf(message, LOGIN_MESSAGE_SIZE,
-                 "Invalid option solo: write solo to mine solo, or a percentage of the time from 1 "
-                 "to 100, as in solo=20");
-        record(channel, login, message);
-        return false;
-    }
-    return true;
+    else
+        return true;
+    record(channel, login, message);
+    return false;
 }
 
 bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id)
 {
     if (channel->is_resumed && !payee_equal(&channel->payee, &login->payee))
         channel->is_resumed = false; // the rate of another miner is not useful here
-    channel->user = login->name;
+    channel->user = login->credentials.name;
     channel->payee = login->payee;
-    set_wishes(channel, login);
+    set_options(channel, &login->credentials);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
     channel->is_authorized = true;
-    login_count_user(channel, &login->name);
+    count_user(channel, &channel->user);
     return true;
+}
+
+// Lists the options of a further worker that differ from those of its connection.
+static void ignore_further(struct channel *channel, const struct miner_options *wanted)
+{
+    const struct difficulty_wishes *wishes = &channel->wishes;
+    struct miner_options other = {.fixed = wanted->fixed != wishes->fixed ? wanted->fixed : 0,
+                                  .start = wanted->start != wishes->start ? wanted->start : 0,
+                                  .min = wanted->min != wishes->min ? wanted->min : 0};
+    char text[MINER_OPTIONS_TEXT_SIZE];
+    struct buffer out;
+    if (strcmp(wanted->team.name, channel->team.name) != 0)
+        other.team = wanted->team;
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    miner_options_write(&other, NULL, &out);
+    text[out.size] = '\0';
+    if (strcmp(text, "x") != 0)
+        add_ignored(channel, text);
+}
+
+const char *login_add_worker(struct channel *channel, const struct login *login)
+{
+    const struct credentials *credentials = &login->credentials;
+    if (!payee_equal(&channel->payee, &login->payee))
+        return "Connection in use for another address: open a second connection";
+    if (credentials->has_mode && credentials->options.solo_percent != channel->solo_percent) {
+        const char *why = "Connection in use with another option solo: open a second connection";
+        record(channel, login, why);
+        return why;
+    }
+    add_ignored(channel, credentials->ignored);
+    ignore_further(channel, &credentials->options);
+    count_user(channel, &credentials->name);
+    return NULL;
 }
 
 void login_begin(struct channel *channel)

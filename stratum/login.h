@@ -3,19 +3,19 @@
 #define SHOAL_STRATUM_LOGIN_H
 
 #include "node/coin/address_typed.h"
+#include "stratum/credentials.h"
 #include "stratum/engine.h"
 
 #define LOGIN_MESSAGE_SIZE (ADDRESS_WHY_SIZE + 80)
 
 struct login {
-    struct user_name name;
-    struct user_wishes wishes;
-    struct password_options options;
+    struct credentials credentials;
     struct payee payee;
 };
 
-// Returns false if the login names no valid payout address. Then `message` tells the miner why, the
-// refusal is recorded, and a connection without another miner will be closed.
+// Returns false if the login has no valid payout address, or an option that may change who is paid
+// and cannot be obeyed. Then `message` tells the miner why, the refusal is recorded, and a
+// connection without another miner will be closed. `password` is NULL in Stratum V2.
 bool login_read(struct channel *channel, const struct line_value *name,
                 const struct line_value *password, struct login *login,
                 char message[LOGIN_MESSAGE_SIZE]);
@@ -23,8 +23,9 @@ bool login_read(struct channel *channel, const struct line_value *name,
 // answer the request, then call login_begin: miners take the first message for the answer.
 bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id);
 void login_begin(struct channel *channel);
-// Counts a further worker of the channel. A proxy with hundreds of them may send more shares.
-void login_count_user(struct channel *channel, const struct user_name *name);
+// Adds a further worker to an authorized channel; a proxy with hundreds of them may send more
+// shares. Returns NULL, or the message for a worker that wants to be paid in another way.
+const char *login_add_worker(struct channel *channel, const struct login *login);
 // The user name for a share. Every worker of the channel's address is accepted, authorized or not.
 // Returns NULL for another address. `other` stores the name if it is not the channel's own.
 const struct user_name *login_find_user(const struct channel *channel,

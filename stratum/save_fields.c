@@ -1,5 +1,6 @@
 #include "stratum/save_fields.h"
 
+#include <string.h>
 #include "node/base/memory.h"
 
 void saved_outline_fields(struct codec *codec, struct saved_outline *outline)
@@ -120,6 +121,16 @@ static void users_field(struct codec *codec, struct names *users, uint64_t seed)
     codec_end(&list);
 }
 
+static void ignored_options_field(struct codec *codec, struct channel *channel)
+{
+    char text[MINER_OPTIONS_IGNORED_SIZE] = "";
+    if (channel->ignored_options != NULL)
+        memcpy(text, channel->ignored_options, sizeof(text));
+    codec_text(codec, "ignored_options", text, sizeof(text));
+    if (codec_is_reading(codec) && text[0] != '\0')
+        channel->ignored_options = memory_copy(text, sizeof(text));
+}
+
 static void vardiff_fields(struct codec *codec, struct vardiff *vardiff)
 {
     codec_double(codec, "vardiff.difficulty", &vardiff->difficulty);
@@ -166,8 +177,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     payee_fields(codec, &channel->payee);
     codec_text(codec, "team.name", channel->team.name, sizeof(channel->team.name));
     codec_u8(codec, "solo_percent", &channel->solo_percent);
-    codec_text(codec, "ignored_options", channel->ignored_options,
-               sizeof(channel->ignored_options));
+    ignored_options_field(codec, channel);
     codec_double(codec, "wishes.fixed", &channel->wishes.fixed);
     codec_double(codec, "wishes.start", &channel->wishes.start);
     codec_double(codec, "wishes.min", &channel->wishes.min);

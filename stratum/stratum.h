@@ -185,6 +185,7 @@ struct stratum_share {
 struct stratum_checked_share {
     uint64_t session;
     const char *worker;          // the part behind the address; "" if none
+    const char *ignored_options; // of all workers of the session; NULL: none
     const struct script *payout; // NULL if not authorized, or if the session has closed
     enum stratum_verdict verdict;
     double difficulty; // the difficulty credited; for a refused share that of its job; 0: unknown

@@ -212,6 +212,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
     if (channel != NULL) {
         const struct user_name *user = submit->user != NULL ? submit->user : &channel->user;
         checked->worker = user->text + user->worker_at;
+        checked->ignored_options = channel->ignored_options;
         checked->payout = channel->is_authorized ? &channel->payee.payout : NULL;
         checked->session = channel->id;
         channel->shares[checked->verdict]++;

@@ -1,16 +1,14 @@
-// Parses user names and passwords of miners: address[.worker][@team][+difficulty], and the password
-// options d= diff= md= sd= team= doge= solo=. Spaces and quotes around them are removed, and
-// characters written as %40 are decoded.
+// The name of a miner, address[.worker], and the set of names on a connection. credentials.h
+// separates the name from the options.
 #ifndef SHOAL_STRATUM_USER_NAME_H
 #define SHOAL_STRATUM_USER_NAME_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/team.h"
+#include "node/base/plain_text.h"
 #include "node/coin/address.h"
 #include "node/base/limits.h"
-#include "stratum/line.h"
 
 // A name as it is shown, logged and stored. It is UTF-8 with visible characters only; of ASCII it
 // has only A-Z a-z 0-9 . _ : ~ @ = - so that it is safe in any text. Other ASCII becomes '-'.
@@ -25,41 +23,17 @@ struct user_name {
     char text[LIMIT_USER_NAME + 1];
 };
 
-// The option solo: the part of its time in which a miner works only for itself.
-struct solo_wish {
-    bool is_given;
-    bool is_bad; // a value is given that is no whole percentage
-    uint8_t percent;
-};
+// Reads a name without options; "address/worker" becomes "address.worker". With an auxiliary chain,
+// it can begin with an address of each chain, in either order: "address,address.worker". `aux` is
+// NULL without one. Returns the worker name as typed.
+struct text_span user_name_read(struct text_span typed, const struct chain_params *aux,
+                                struct user_name *name, char aux_address[ADDRESS_SIZE_MAX + 1]);
 
-// Options in a user name.
-struct user_wishes {
-    double difficulty;     // of a "+number", or 0
-    struct solo_wish solo; // of "+solo"
-    struct team team;      // after the last '@', which some miners write as %40
-    bool has_bad_team;     // the text after '@' is not a valid team and remains part of the name
-    char aux[ADDRESS_SIZE_MAX + 1]; // the address of the auxiliary chain, as typed; "" if none
-};
-// Parses a user name. "address/worker" becomes "address.worker". Options are not part of the name.
-// With an auxiliary chain, the name can begin with an address of each chain, in either order:
-// "address,address.worker". `aux` is NULL without one. Returns false if the value is not a string
-// or is empty.
-bool user_name_parse(const struct line_value *value, const struct chain_params *aux,
-                     struct user_name *name, struct user_wishes *wishes);
+#define USER_NAME_SLACK (3 * UTF8_SIZE_MAX) // one character in hex, as in =E2=80=AE
+// Appends up to size_max bytes of a text in the safe form of a name; `out` needs room for
+// USER_NAME_SLACK more. A longer text is truncated and ends with a hash.
+void user_name_write_safe(struct text_span typed, size_t size_max, struct buffer *out);
 
-struct password_options {
-    double fixed;                   // d= or diff=
-    double start;                   // sd=
-    double min;                     // md=
-    struct team team;               // team=
-    bool has_bad_team;              // team= has an invalid name
-    struct solo_wish solo;          // solo or solo=
-    char aux[ADDRESS_SIZE_MAX + 1]; // on the auxiliary chain, as typed; "" if none
-};
-// Ignores unknown options and invalid values, except of solo: "x" is the most common password.
-// aux_key: the password_key of the auxiliary chain; NULL without one.
-void password_parse(const struct line_value *value, const char *aux_key,
-                    struct password_options *options);
 // True if the difficulty is finite, positive and within a sane range.
 bool difficulty_is_sane(double difficulty);
 

@@ -342,12 +342,12 @@ static void method_authorize(struct session *session, const struct line *line)
             reply_result(session_out(session), &line->id, "true");
             login_begin(channel);
         }
-    } else if (payee_equal(&channel->payee, &login.payee)) {
-        login_count_user(channel, &login.name);
-        reply_result(session_out(session), &line->id, "true");
     } else {
-        reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED,
-                    "Connection in use for another address: open a second connection");
+        const char *refusal = login_add_worker(channel, &login);
+        if (refusal == NULL)
+            reply_result(session_out(session), &line->id, "true");
+        else
+            reply_error(session_out(session), &line->id, "false", REPLY_UNAUTHORIZED, refusal);
     }
     failover_release(session);
 }

@@ -141,20 +141,16 @@ static bool log_in(struct channel *channel, const struct v2_open_channel *open)
 {
     const struct stratum *stratum = channel->session->engine;
     const struct v2_bytes *identity = &open->user_identity;
-    const char *text = identity->data;
-    const char *plus = identity->size > 0 ? memchr(text, '+', identity->size) : NULL;
-    size_t rest = plus != NULL ? identity->size - (size_t)(plus - text) : 0;
-    bool has_options = rest > 0 && memchr(plus, '=', rest) != NULL;
     struct line_value name = {.kind = LINE_TEXT,
-                              .text = text,
-                              .size = (uint32_t)(identity->size - (has_options ? rest : 0))};
-    struct line_value options = {.kind = has_options ? LINE_TEXT : LINE_ABSENT,
-                                 .text = has_options ? plus + 1 : NULL,
-                                 .size = (uint32_t)(has_options ? rest - 1 : 0)};
+                              .text = identity->size > 0 ? identity->data : "",
+                              .size = (uint32_t)identity->size};
     struct login login;
     char reason[LOGIN_MESSAGE_SIZE];
-    if (!login_read(channel, &name, &options, &login, reason)) {
-        v2_channel_write_error(channel->session, open->request_id, "unknown-user");
+    if (!login_read(channel, &name, NULL, &login, reason)) {
+        // The code is free text, and the only way to tell the miner about a bad option.
+        bool is_option = login.payee.payout.size > 0 && login.credentials.fault != CREDENTIALS_OK;
+        v2_channel_write_error(channel->session, open->request_id,
+                               is_option ? reason : "unknown-user");
         return false;
     }
     double shares = stratum->config.shares_per_minute / 60;

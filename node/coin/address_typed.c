@@ -63,9 +63,7 @@ static size_t scheme_size(const char *text, size_t size)
     return 0;
 }
 
-// Reads the next character and its size. Fullwidth forms, as typed with a Chinese or Japanese input
-// method, count as ASCII, invalid UTF-8 as U+FFFD.
-static size_t next_character(const char *text, size_t size, uint32_t *code)
+size_t address_typed_character(const char *text, size_t size, uint32_t *code)
 {
     size_t used = utf8_read(text, size, code);
     if (used == 0)
@@ -90,7 +88,7 @@ static size_t skip_wrapping(const char *text, size_t size)
     size_t at = 0, used = 0;
     do {
         at += used;
-        used = at < size ? next_character(text + at, size - at, &code) : 0;
+        used = at < size ? address_typed_character(text + at, size - at, &code) : 0;
     } while (used > 0 && is_wrapping(code));
     return at;
 }
@@ -124,12 +122,12 @@ void address_typed_read(const char *text, size_t size, struct address_typed *typ
             add_character(typed, (uint8_t)text[at++]);
             continue;
         }
-        at += next_character(text + at, size - at, &code);
+        at += address_typed_character(text + at, size - at, &code);
         char separator = separator_of(code);
         if (utf8_is_blank(code)) {
             at += skip_wrapping(text + at, size - at);
             if (at < size)
-                next_character(text + at, size - at, &next);
+                address_typed_character(text + at, size - at, &next);
             bool is_whole = typed->size >= SHORTEST_ADDRESS && !is_grouped;
             separator = is_whole && separator_of(next) == '\0' ? '.' : '\0';
             is_grouped = true;

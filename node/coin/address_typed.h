@@ -21,6 +21,10 @@ struct address_typed {
 // count as ASCII. The address ends at ".", "_", "/" or "@", or at a blank after a complete address.
 void address_typed_read(const char *text, size_t size, struct address_typed *typed);
 
+// Reads the next character and returns its size. Fullwidth forms, as typed with a Chinese or
+// Japanese input method, count as ASCII, invalid UTF-8 as U+FFFD.
+size_t address_typed_character(const char *text, size_t size, uint32_t *code);
+
 // Explains why the address at the start of this text cannot be paid on this chain, and which ones
 // can. ASCII without quotes, usable in a JSON string.
 void address_typed_explain(const struct chain_params *params, const char *text,

@@ -23,7 +23,7 @@ function rowsOfV1({ host, port }) {
             'connection; the certificate is self-signed unless http-tls-cert is set'],
         ['User or worker', 'ADDRESS.bitaxe', 'ADDRESS is your payout address; the name after the ' +
             'dot is your choice'],
-        ['Password', 'x', 'any value works'],
+        ['Password', 'x', 'or options, separated by commas: solo, solo=20, team=NAME, d=1024'],
     ];
 }
 
@@ -32,7 +32,7 @@ function rowsOfV2({ host, port, key }) {
     return [
         ['Host', host.replace(/^\[|\]$/g, '')],
         ['Port', String(port)],
-        ['User or worker', 'ADDRESS.bitaxe', 'as above'],
+        ['User or worker', 'ADDRESS.bitaxe', 'as above; options follow the name: ADDRESS.bitaxe+solo'],
         ['Authority public key', key, 'proves to the miner that it is connected to this node'],
         ['Channel type', 'Standard', 'on a Bitaxe: accepts any number of payouts'],
         ['Or as a URL', `stratum2+tcp://${host}:${port}/${key}`, 'for miners without these fields'],

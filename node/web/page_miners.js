@@ -8,7 +8,7 @@ import { hasRole } from './roles.js';
 import { hashrateCell, makeCard, makeLookup, payeeCell, setLead, showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, count, counted, difficulty, duration, hashrate, sentence } from './units.js';
-import { fillWorkers, makeWorkers, removalDeed, soloWords } from './workers.js';
+import { fillWorkers, ignoredWords, makeWorkers, removalDeed, soloWords } from './workers.js';
 
 const ADDRESSES = 'addresses?limit=25';
 const CONNECTIONS = 'miners?limit=25';
@@ -57,7 +57,8 @@ function workerCell(miner) {
 function deviceCell(miner) {
     const isKnown = miner.device !== 'unknown';
     const agent = miner.user_agent === '' ? 'no user agent' : miner.user_agent;
-    return isKnown ? { main: miner.device, note: agent } : { main: agent, note: miner.peer ?? '' };
+    const note = [isKnown ? agent : miner.peer, ignoredWords(miner)].filter(Boolean).join('; ');
+    return { main: isKnown ? miner.device : agent, note };
 }
 
 /** @param {Miner & Now} miner @returns {Cell} */

@@ -8,7 +8,7 @@ import { fillFigures, makeCard, makeFigures, minerLink, showProblem, troubleOf }
 import { hasRole } from './roles.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, count, difficulty, duration, hashrate } from './units.js';
-import { STATES, hashrateNow, makeRemoval, removalDeed } from './workers.js';
+import { STATES, hashrateNow, ignoredWords, makeRemoval, removalDeed } from './workers.js';
 
 /** @param {string} parameter - "ADDRESS/NAME". @returns {{ address: string, name: string }} */
 function worked(parameter) {
@@ -36,11 +36,13 @@ function connectionsOf(parameter) {
  * @param {number} now
  * @returns {Sentence} The status sentence; the node's alarm comes first.
  */
-function verdictOf(documents, { state, state_since: since }, now) {
+function verdictOf(documents, worker, now) {
+    const { state, state_since: since } = worker;
     const { tone, advice } = STATES[state];
     const trouble = troubleOf(documents);
     const words = state.charAt(0).toUpperCase() + state.slice(1);
-    const text = `${words} for ${duration(now - since)}.${advice === '' ? '' : ` ${advice}`}`;
+    const text = [`${words} for ${duration(now - since)}.`, advice, ignoredWords(worker)]
+        .filter(Boolean).join(' ');
     return trouble === null ? { tone, text } : { tone: trouble.tone, text: `${trouble.text} ${text}` };
 }
 

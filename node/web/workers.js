@@ -12,6 +12,14 @@ export function soloWords({ solo_percent: part = 0 }) {
     return part === 0 ? '' : part === 100 ? 'solo' : `solo ${count(part)} %`;
 }
 
+/**
+ * @param {{ ignored_options?: string | null }} miner - Or a worker.
+ * @returns {string} "Ignored options: c=..."; empty if all have an effect.
+ */
+export function ignoredWords({ ignored_options: options = null }) {
+    return options === null ? '' : `Ignored options: ${options}`;
+}
+
 /** @type {Record<Api['WorkerState'], { tone: Tone, advice: string }>} */
 export const STATES = {
     away: { tone: 'bad', advice: 'Check its power and network.' },
@@ -95,13 +103,15 @@ export function removalDeed(onDone) {
 }
 
 /** @param {Record<string, string>} line */
-function* lineOf({ name, state, tone, since, device, rate, age, exact }) {
+function* lineOf({ name, state, tone, since, device, rate, age, exact, ignored }) {
     yield make('span', { class: 'worker-name' }, name || 'unnamed');
     yield make('span', { class: 'worker-state', 'data-tone': tone }, state,
                make('span', { class: 'worker-since' }, since));
     yield make('span', { class: 'worker-device' }, device);
     yield make('span', { class: 'worker-rate' }, rate);
     yield make('span', { class: 'worker-age', title: exact }, age);
+    if (ignored !== '')
+        yield make('span', { class: 'worker-ignored' }, ignored);
 }
 
 /**
@@ -132,7 +142,7 @@ function fillLine(line, worker, { now, mayAct }) {
         name, state, tone, since: isTroubled(worker) ? ` ${shortAge(worker.state_since, now)}` : '',
         device: [worker.device, soloWords(worker)].filter(Boolean).join(', '),
         rate: hashrate(hashrateNow(worker)), age: shortAge(last, now),
-        exact: last === null ? '' : exactTime(last) }, lineOf);
+        exact: last === null ? '' : exactTime(last), ignored: ignoredWords(worker) }, lineOf);
     if (details.open)
         rebuild(body, { rows: detailsOf(worker, now), advice, address: worker.address ?? '', name,
                         canRemove: mayAct && !worker.is_online }, bodyOf);

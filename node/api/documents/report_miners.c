@@ -24,6 +24,7 @@ static const struct column session_columns[] = {
     COLUMN("solo_percent", connection_row, view.solo_percent, COUNT,
            "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
            .head = "mode"),
+    COLUMN_IGNORED_OPTIONS(connection_row, view.ignored_options),
     COLUMN("upstream", connection_row, upstream, TEXT,
            "Fall-back pool that it works for now; null: this node.", .null = IF_UNSET,
            .head = "works for"),

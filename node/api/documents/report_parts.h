@@ -56,6 +56,11 @@ extern const struct report_document report_status_document, report_miners_docume
 // The column "team" of a text that is empty without one.
 #define COLUMN_TEAM(row, member) \
     COLUMN("team", row, member, TEXT, "Team that the miner named; null: none.", .null = IF_ZERO)
+#define COLUMN_IGNORED_OPTIONS(row, member) \
+    COLUMN("ignored_options", row, member, TEXT, \
+           "Options of its user name or password that have no effect, separated by commas; " \
+           "null: none. Values of unknown keys and other words of the password are left out.", \
+           .null = IF_ZERO, .head = "ignored options")
 // The columns "workers_away", "workers_silent" and "workers_low" of a struct worker_counts. `whose`
 // continues their sentences.
 #define COLUMNS_IDLE(row, counts, whose) \

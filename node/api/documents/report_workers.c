@@ -17,6 +17,7 @@ static const struct column facts_columns[] = {
     COLUMN("solo_percent", worker_facts, solo_percent, COUNT,
            "Percentage of its time in which it mines solo; 0: always for the pool.", .max = 100,
            .head = "mode"),
+    COLUMN_IGNORED_OPTIONS(worker_facts, ignored_options),
 };
 static const struct schema facts_schema = SCHEMA(worker_facts, facts_columns);
 

@@ -163,6 +163,13 @@ size_t miner_book_remove(struct miner_book *book, const struct script *payout, c
     return removed;
 }
 
+static void set_ignored_options(struct worker *worker, const char *options)
+{
+    char *kept = worker->facts.ignored_options;
+    if (options != NULL && strcmp(kept, options) != 0)
+        snprintf(kept, sizeof(worker->facts.ignored_options), "%s", options);
+}
+
 void miner_book_connected(struct miner_book *book, const struct stratum_session_view *session,
                           struct now now)
 {
@@ -192,6 +199,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     snprintf(worker->facts.device, sizeof(worker->facts.device), "%s", session->kind);
     team_from_text(session->team, strlen(session->team), &worker->facts.team);
     worker->facts.solo_percent = (uint8_t)session->solo_percent;
+    set_ignored_options(worker, session->ignored_options);
     worker_arrive(book, worker, session->address, now);
 }
 
@@ -259,6 +267,7 @@ static void worker_add(struct worker *worker, const struct stratum_checked_share
     if (is_good && worker_is_silent(worker, now))
         worker_begin(worker, now);
     tally_add(&worker->tally, checked, hashes, now);
+    set_ignored_options(worker, checked->ignored_options); // further workers of a proxy add some
     histories_add(worker->histories, is_good ? hashes : 0, now);
     worker->is_changed = worker->has_new_history = true;
     if (checked->verdict != STRATUM_BUSY) // the fault of this node

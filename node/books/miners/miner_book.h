@@ -91,8 +91,9 @@ const char *worker_state_text(enum worker_state state);
 struct worker_facts {
     // Of its last connection.
     char device[MINER_KIND_SIZE];
-    struct team team;     // its name is "" for none
-    uint8_t solo_percent; // not saved
+    struct team team;                                 // its name is "" for none
+    uint8_t solo_percent;                             // not saved
+    char ignored_options[MINER_OPTIONS_IGNORED_SIZE]; // not saved
 };
 
 struct worker_view {

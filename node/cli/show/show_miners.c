@@ -59,6 +59,14 @@ static bool has_away(struct json_value miners)
     return json_exists(v);
 }
 
+static bool has_ignored_options(struct json_value miners)
+{
+    struct json_value v = json_first(miners);
+    while (json_exists(v) && !json_is_present(json_get(v, "ignored_options")))
+        v = json_next(v);
+    return json_exists(v);
+}
+
 // Conditional columns are last, so that the position of the others does not depend on the pool.
 static const struct show_cell miners_layout[] = {
     {.member = "user", .fit = "="},
@@ -75,6 +83,7 @@ static const struct show_cell miners_layout[] = {
     {.member = "aux_address", .fit = "~=", .if_null = "none", .is_shown = has_aux},
     {.member = "solo_percent", .fit = "<", .add = show_add_mode, .is_shown = show_has_solo},
     {.member = "upstream", .if_null = "this node", .is_shown = has_away},
+    {.member = "ignored_options", .if_null = "-", .is_shown = has_ignored_options},
     {.member = NULL},
 };
 
@@ -149,6 +158,7 @@ static const struct show_cell workers_layout[] = {
      .add = show_add_payee,
      .is_shown = has_addresses},
     {.member = "solo_percent", .fit = "<", .add = show_add_mode, .is_shown = show_has_solo},
+    {.member = "ignored_options", .if_null = "-", .is_shown = has_ignored_options},
     {.member = NULL},
 };
 

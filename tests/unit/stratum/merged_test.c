@@ -207,7 +207,7 @@ static void user_name_may_have_both_addresses_in_either_order(void **state)
     assert_accepted(&scene, "%L,%D.rig", "x", &scene.script);
     assert_accepted(&scene, "%D,%L.rig", "x", &scene.script);
     assert_accepted(&scene, " %L , %D .rig", "x", &scene.script);
-    assert_accepted(&scene, "%L,%D", "doge=%O", &scene.script);
+    assert_accepted(&scene, "%L,%D", "doge=%D", &scene.script);
     assert_accepted(&scene, "%L,none.rig", "x", &none);
     rig_free(scene.rig);
 }

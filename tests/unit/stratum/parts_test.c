@@ -8,12 +8,12 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/json.h"
+#include "stratum/credentials.h"
 #include "stratum/job.h"
 #include "stratum/miner_kind.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/stratum.h"
-#include "stratum/user_name.h"
 
 static uint64_t next_random(uint64_t *seed)
 {
@@ -171,16 +171,23 @@ static struct line_value text_value(const char *text)
                                .has_escapes = strchr(text, '\\') != NULL};
 }
 
+static struct credentials read_fields(const char *user, const char *password)
+{
+    struct credentials credentials;
+    struct line_value values[] = {text_value(user), text_value(password)};
+    credentials_parse(&values[0], &values[1], NULL, &credentials);
+    assert_int_equal(credentials.fault, CREDENTIALS_OK);
+    return credentials;
+}
+
 static void assert_name(const char *written, const char *text, size_t address_size, double wanted)
 {
-    struct user_name name;
-    struct user_wishes wishes;
-    struct line_value value = text_value(written);
-    assert_true(user_name_parse(&value, NULL, &name, &wishes));
+    struct credentials credentials = read_fields(written, "");
+    struct user_name name = credentials.name;
     assert_string_equal(name.text, text);
     assert_int_equal(name.size, strlen(text));
     assert_int_equal(name.address_size, address_size);
-    assert_true(wishes.difficulty == wanted);
+    assert_true(credentials.options.fixed == wanted);
 }
 
 static void user_names_are_cut_into_address_worker_and_difficulty(void **state)
@@ -210,12 +217,10 @@ static void user_names_are_cut_into_address_worker_and_difficulty(void **state)
 
 static void assert_team(const char *written, const char *text, const char *team, bool is_bad)
 {
-    struct user_name name;
-    struct user_wishes wishes;
-    struct line_value value = text_value(written);
-    assert_true(user_name_parse(&value, NULL, &name, &wishes));
-    assert_string_equal(wishes.team.name, team);
-    assert_int_equal(wishes.has_bad_team, is_bad);
+    struct credentials credentials = read_fields(written, "");
+    struct user_name name = credentials.name;
+    assert_string_equal(credentials.options.team.name, team);
+    assert_int_equal(credentials.bad_team_in != NULL, is_bad);
     assert_string_equal(name.text, text);
     assert_int_equal(name.address_size, 4);
 }
@@ -226,6 +231,7 @@ static void team_is_told_behind_the_name_and_is_no_part_of_it(void **state)
     assert_team("addr", "addr", "", false);
     assert_team("addr@red", "addr", "red", false);
     assert_team("addr.rig@red", "addr.rig", "red", false);
+    assert_team("addr@red.rig", "addr.rig", "red", false);
     assert_team("addr.rig@Red-7", "addr.rig", "red-7", false);
     assert_team("addr.rig%40red", "addr.rig", "red", false);
     assert_team("addr.me@home@red", "addr.me@home", "red", false);
@@ -243,7 +249,7 @@ static void what_is_no_team_is_none_and_spoils_neither_name_nor_address(void **s
     (void)state;
     assert_team("addr@", "addr@", "", true);
     assert_team("addr.rig@", "addr.rig@", "", true);
-    assert_team("addr.me@example.com", "addr.me@example.com", "", true);
+    assert_team("addr.me@example.com", "addr.me@example.com", "", false);
     assert_team("addr.rig@abcdefghijkl", "addr.rig@abcdefghijkl", "", true);
     assert_team("addr.rig@<b>", "addr.rig@-b-", "", true);
     assert_team("addr.rig@a\\u0022b", "addr.rig@a-b", "", true);
@@ -251,17 +257,13 @@ static void what_is_no_team_is_none_and_spoils_neither_name_nor_address(void **s
     assert_team("addr.rig@a\\tb", "addr.rig@a=09b", "", true);
     assert_team("addr.rig@a b", "addr.rig@a-b", "", true);
     assert_team("addr@r\xc3\xb6t", "addr@r\xc3\xb6t", "", true);
-    assert_team("addr@red.rig", "addr@red.rig", "", true);
     assert_team("addr.rig@red_1", "addr.rig@red_1", "", true);
     assert_team("addr.rig@_", "addr.rig@_", "", true);
 }
 
 static struct user_name parse(const char *text)
 {
-    struct user_name name;
-    struct user_wishes wishes;
-    struct line_value value = text_value(text);
-    assert_true(user_name_parse(&value, NULL, &name, &wishes));
+    struct user_name name = read_fields(text, "").name;
     assert_int_equal(strlen(name.text), name.size);
     assert_true(json_text_is_plain(name.text, name.size));
     return name;
@@ -331,19 +333,16 @@ static void long_worker_names_end_with_a_whole_character_and_stay_different(void
 static void name_that_is_no_text_is_refused(void **state)
 {
     (void)state;
-    struct user_name name;
-    struct user_wishes wishes;
+    struct credentials credentials;
     struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
-    assert_false(user_name_parse(&number, NULL, &name, &wishes));
-    struct line_value blank = text_value(" \u200b ");
-    assert_false(user_name_parse(&blank, NULL, &name, &wishes));
+    credentials_parse(&number, &number, NULL, &credentials);
+    assert_int_equal(credentials.name.size, 0);
+    assert_int_equal(read_fields(" \u200b ", "").name.size, 0);
 }
 
 static void assert_password(const char *text, double fixed, double start, double min)
 {
-    struct password_options options;
-    struct line_value value = text_value(text);
-    password_parse(&value, NULL, &options);
+    struct miner_options options = read_fields("addr", text).options;
     assert_true(options.fixed == fixed);
     assert_true(options.start == start);
     assert_true(options.min == min);
@@ -367,19 +366,13 @@ static void password_options_are_found_between_any_separators(void **state)
     assert_password("\\u0022d=5\\u0022", 5, 0, 0);
     assert_password("'d=5;sd=\u201c6\u201d'", 5, 6, 0);
     assert_password("d\u00a0=\u00a05", 5, 0, 0);
-    struct password_options options;
-    struct line_value null = {.kind = LINE_NULL, .text = "null", .size = 4};
-    password_parse(&null, NULL, &options);
-    assert_true(options.fixed <= 0);
 }
 
 static void assert_password_team(const char *text, const char *team, bool is_bad)
 {
-    struct password_options options;
-    struct line_value value = text_value(text);
-    password_parse(&value, NULL, &options);
-    assert_string_equal(options.team.name, team);
-    assert_int_equal(options.has_bad_team, is_bad);
+    struct credentials credentials = read_fields("addr", text);
+    assert_string_equal(credentials.options.team.name, team);
+    assert_int_equal(credentials.bad_team_in != NULL, is_bad);
 }
 
 static void team_may_be_told_in_the_password(void **state)

@@ -12,7 +12,7 @@
 #define HOUR_MS 3600000
 #define REFUSAL                                                                                    \
     "Invalid option solo: write solo to mine solo, or a percentage of the time from 1 to 100, as " \
-    "in solo=20"
+    "in solo=20. To mine for the pool, remove the option"
 
 // Subscribes and authorizes. Returns the answer and the first job.
 static const char *log_in(struct rig *rig, uint64_t session, const char *user, const char *password)
@@ -63,7 +63,6 @@ static void password_or_user_name_names_the_solo_part(void **state)
         {"solo\u00a0=\u00a020", 20},
         {"x;solo=1;md=1", 1},
         {"solomon", 0},
-        {"team=solo", 0},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         assert_part(RIG_ADDRESS ".rig", cases[i].password, cases[i].percent);
@@ -80,7 +79,7 @@ static void mistake_in_the_solo_part_is_refused_with_its_cause(void **state)
 {
     (void)state;
     static const char *const passwords[] = {"solo=0.2", "solo=0,2", "solo=",          "solo=101",
-                                            "solo=-20", "solo=yes", "solo=20x",       "solo:20",
+                                            "solo=-20", "solo=yes", "solo=20x",       "solo:x",
                                             "solo20",   "solo=0",   "solo=4294967316"};
     for (size_t i = 0; i < sizeof(passwords) / sizeof(passwords[0]); i++) {
         struct rig *rig = rig_calm();

@@ -181,6 +181,19 @@ static void status_begins_with_problems_miners_and_earnings(void **state)
     assert_null(strstr(shown.text, "earnings"));
 }
 
+static void tables_have_the_ignored_options_if_there_are_any(void **state)
+{
+    (void)state;
+    struct shown shown;
+    assert_shows("miners", "{\"miners\":[{\"user\":\"a\",\"ignored_options\":\"c=...\"}]}",
+                 "c=...");
+    assert_shows("workers", "{\"workers\":[{\"name\":\"a\",\"ignored_options\":\"c=...\"}]}",
+                 "c=...");
+    assert_true(show("miners", "{\"miners\":[{\"user\":\"b\",\"ignored_options\":null}]}", 0, false,
+                     &shown));
+    assert_null(strstr(shown.text, "ignored"));
+}
+
 static void tables_have_a_mode_if_a_miner_works_solo(void **state)
 {
     (void)state;
@@ -416,6 +429,7 @@ int main(void)
         cmocka_unit_test(figures_have_their_units),
         cmocka_unit_test(status_is_said_in_words),
         cmocka_unit_test(status_begins_with_problems_miners_and_earnings),
+        cmocka_unit_test(tables_have_the_ignored_options_if_there_are_any),
         cmocka_unit_test(tables_have_a_mode_if_a_miner_works_solo),
         cmocka_unit_test(coins_of_the_auxiliary_chain_are_shown_beside_the_own),
         cmocka_unit_test(workers_that_do_not_mine_are_shown_on_a_usual_terminal),

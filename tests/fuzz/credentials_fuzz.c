@@ -1,0 +1,73 @@
+// Any bytes as user name and password, separated by a line end: what pages show is safe text, an
+// appended "solo" is never lost, and the canonical text reads back as the same options.
+#include <assert.h>
+#include <string.h>
+#include "node/base/json.h"
+#include "stratum/credentials.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static struct line_value text_of(const void *text, size_t size)
+{
+    return (struct line_value){.kind = LINE_TEXT, .text = text, .size = (uint32_t)size};
+}
+
+static void check_shown(const char *text)
+{
+    assert(json_text_is_plain(text, strlen(text)));
+    assert(strpbrk(text, "<>&'") == NULL);
+}
+
+static void check_canonical(const struct miner_options *options)
+{
+    char text[MINER_OPTIONS_TEXT_SIZE];
+    struct buffer out;
+    struct credentials again;
+    buffer_init_fixed(&out, text, sizeof(text));
+    miner_options_write(options, NULL, &out);
+    struct line_value user = text_of("a", 1), password = text_of(text, out.size);
+    credentials_parse(&user, &password, NULL, &again);
+    assert(again.fault == CREDENTIALS_OK && again.ignored[0] == '\0');
+    assert(again.options.solo_percent == options->solo_percent);
+    assert(strcmp(again.options.team.name, options->team.name) == 0);
+    assert(again.options.fixed == options->fixed && again.options.start == options->start &&
+           again.options.min == options->min);
+}
+
+static void check_solo(const struct line_value *field, const struct aux_chain *aux)
+{
+    struct buffer text;
+    struct credentials read;
+    char bytes[2048];
+    buffer_init_fixed(&text, bytes, sizeof(bytes));
+    write_u8(&text, 'a');
+    write_bytes(&text, field->text, field->size < 2000 ? field->size : 2000);
+    write_text(&text, ",solo");
+    struct line_value value = text_of(bytes, text.size), user = text_of("a", 1);
+    credentials_parse(&value, NULL, aux, &read);
+    assert(read.fault != CREDENTIALS_OK || read.options.solo_percent > 0);
+    credentials_parse(&user, &value, aux, &read);
+    assert(read.fault != CREDENTIALS_OK || read.options.solo_percent > 0);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    if (size == 0)
+        return 0;
+    const uint8_t *end = memchr(data, '\n', size);
+    size_t first = end != NULL ? (size_t)(end - data) : size;
+    struct line_value user = text_of(data, first), password = text_of(data + first, size - first);
+    const struct aux_chain *chains[] = {NULL, aux_chain_by_name("dogecoin")};
+    for (size_t i = 0; i < 2; i++) {
+        struct credentials login, share;
+        credentials_parse(&user, &password, chains[i], &login);
+        credentials_parse_name(&user, chains[i], &share);
+        assert(strcmp(login.name.text, share.name.text) == 0);
+        check_shown(login.name.text);
+        check_shown(login.ignored);
+        if (login.fault == CREDENTIALS_OK)
+            check_canonical(&login.options);
+        check_solo(&user, chains[i]);
+    }
+    return 0;
+}
