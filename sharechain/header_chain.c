@@ -7,8 +7,9 @@
 #include "node/coin/pow/target.h"
 #include "sharechain/header_state.h"
 
-#define RETARGET_PERIOD 2016
-#define TIME_WARP_MAX_S 600
+#define RETARGET_PERIOD   2016
+#define TIME_WARP_BIP54_S 7200
+#define TIME_WARP_BIP94_S 600
 
 const struct hash256 header_pow_checked = {{0}};
 
@@ -203,14 +204,31 @@ uint32_t header_chain_required_bits(const struct header_chain *chain,
     abort();
 }
 
+// The earliest time of the first or last header of a period; 0 for other headers. BIP 54's limits
+// apply before its activation, too: a later time is valid either way.
+static int64_t period_time_min(const struct chain_params *params, const struct header_node *parent)
+{
+    int64_t period = params->bip54_period, height = parent->height + 1;
+    if (period == 0)
+        return 0;
+    if (height % period == 0) {
+        bool has_bip94 = params->bits_rule == BITS_RETARGET_TESTNET4;
+        return (int64_t)parent->time - (has_bip94 ? TIME_WARP_BIP94_S : TIME_WARP_BIP54_S);
+    }
+    if (height % period != period - 1)
+        return 0;
+    if (period == RETARGET_PERIOD)
+        return parent->period_time;
+    const struct header_node *first = header_node_ancestor(parent, height - (period - 1));
+    return first == NULL ? 0 : first->time;
+}
+
 uint32_t header_chain_time_min(const struct header_chain *chain, const struct header_node *parent)
 {
     uint32_t least = 1 + (is_median_unknown(chain->pool, parent) ? median_time_bound(parent)
                                                                  : parent->median_time);
-    bool has_limit = chain->pool->chain->bits_rule == BITS_RETARGET_TESTNET4 &&
-                     (parent->height + 1) % RETARGET_PERIOD == 0;
-    return has_limit && parent->time > least + TIME_WARP_MAX_S ? parent->time - TIME_WARP_MAX_S
-                                                               : least;
+    int64_t of_period = period_time_min(chain->pool->chain, parent);
+    return of_period > least ? (uint32_t)of_period : least;
 }
 
 uint32_t header_chain_plain_bits(const struct header_chain *chain, const struct header_node *node)

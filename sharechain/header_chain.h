@@ -114,8 +114,9 @@ const struct header_node *header_node_ancestor(const struct header_node *node, i
 // The bits required of a child of parent with this time (rules of the coin, section 1).
 uint32_t header_chain_required_bits(const struct header_chain *chain,
                                     const struct header_node *parent, uint32_t time);
-// The earliest time of a child that coin daemons accept: after the median time of 11 headers and,
-// if the child begins a period of testnet4, at most ten minutes before its parent (BIP 94).
+// The earliest time of a child that coin daemons accept: after the median time of 11 headers. On
+// Bitcoin's chains, the first header of a period is at most two hours before its parent (BIP 54;
+// testnet4: ten minutes, BIP 94), and the last one is not before the first (BIP 54).
 uint32_t header_chain_time_min(const struct header_chain *chain, const struct header_node *parent);
 // The bits that determine the window of an epoch with this tip (b in section 8): those at its
 // height rounded down to a multiple of 2016.

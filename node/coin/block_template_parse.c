@@ -277,7 +277,8 @@ static bool rule_is(const struct rule *rule, const char *name)
 
 static bool rule_is_known(const struct rule *rule)
 {
-    static const char *const known[] = {"csv", "segwit", "taproot", "mweb", "testdummy"};
+    static const char *const known[] = {"csv",  "segwit",    "taproot",
+                                        "mweb", "testdummy", "consensuscleanup"};
     for (size_t i = 0; i < sizeof known / sizeof known[0]; i++) {
         if (rule_is(rule, known[i]))
             return true;

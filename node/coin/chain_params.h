@@ -44,6 +44,8 @@ struct chain_params {
     bool retarget_reaches_before; // Litecoin: a retarget measures from one block earlier
     // Litecoin: halves the target near the limit, where the product would need 257 bits
     bool retarget_halves_first;
+    // Blocks of a period in the time limits of BIP 54; 0: the chain does not plan that soft fork
+    uint16_t bip54_period;
     uint8_t p2pkh_version;
     uint8_t p2sh_versions[2]; // both are accepted, the first is written; equal if there is only one
     uint8_t secret_version;   // of private keys (WIF), which are never logged
@@ -54,7 +56,11 @@ struct chain_params {
     const char *daemon_name;       // "bitcoind"; its data directory is then ~/.bitcoin
     const char *daemon_folder;     // of this chain in that directory: "testnet4"; NULL: none
     const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled
-    uint16_t rpc_port;             // default port of the daemon's RPC
+    bool daemon_has_cookie_perms;  // its newer releases have the option rpccookieperms
+    bool daemon_has_one_prevblk;   // it also answers "bad-prevblk" if it lacks the parent block
+    // The oldest release that enforces all consensus rules, as "version" of getnetworkinfo; 0: any
+    uint32_t daemon_version_min;
+    uint16_t rpc_port; // default port of the daemon's RPC
     // Accepted values of "chain" in getblockchaininfo, terminated by NULL.
     const char *rpc_chain_names[4];
 };

@@ -361,8 +361,7 @@ static struct mint *make_mint(struct node_work *work)
 static bool template_agrees(const struct node_work *work, const struct mint *mint)
 {
     const struct block_template *block_template = work->block_template;
-    return mint->height == block_template->height && mint->header_bits == block_template->bits &&
-           mint->header_time_min <= block_template->time;
+    return mint->height == block_template->height && mint->header_bits == block_template->bits;
 }
 
 // On testnet4 a template expires 20 minutes after the last block, when the minimum difficulty

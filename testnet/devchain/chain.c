@@ -12,6 +12,7 @@
 
 #define MEDIAN_BLOCKS    11
 #define FUTURE_MAX       7200 // in seconds
+#define TIME_WARP_MAX    7200 // BIP 54, in seconds
 #define VERSION_MIN      4    // BIP 34, 66 and 65 are active from block 1
 #define GENESIS_SIZE_MAX (1u << 20)
 #define AUX_REWARD       (10000 * UINT64_C(100000000)) // of Dogecoin from block 600000 on
@@ -52,6 +53,34 @@ int64_t chain_median_time(const struct block_entry *entry)
         times[at] = entry->block.header.time;
     }
     return times[count / 2];
+}
+
+// BIP 54: the earliest time of the first or last block of a period; 0 for other blocks.
+static int64_t period_time_min(const struct chain *chain, const struct block_entry *parent)
+{
+    int64_t period = chain->options.params->bip54_period, height = parent->height + 1;
+    if (chain->options.bip54 != BIP54_ACTIVE)
+        return 0;
+    if (height % period == 0)
+        return (int64_t)parent->block.header.time - TIME_WARP_MAX;
+    if (height % period != period - 1)
+        return 0;
+    const struct block_entry *first = parent;
+    while (first->height % period != 0)
+        first = first->parent;
+    return first->block.header.time;
+}
+
+int64_t chain_time_min(const struct chain *chain, const struct block_entry *parent)
+{
+    int64_t after_median = chain_median_time(parent) + 1;
+    int64_t of_period = period_time_min(chain, parent);
+    return of_period > after_median ? of_period : after_median;
+}
+
+enum bip54_state chain_bip54(const struct chain *chain)
+{
+    return chain->options.bip54;
 }
 
 const struct block_entry *chain_fork(const struct block_entry *a, const struct block_entry *b)
@@ -173,6 +202,10 @@ static enum block_verdict check_header(const struct chain *chain, const struct b
         return VERDICT_BITS;
     if (header->time <= chain_median_time(parent))
         return VERDICT_TIME_TOO_OLD;
+    if (header->time < period_time_min(chain, parent)) {
+        bool is_first = (parent->height + 1) % chain->options.params->bip54_period == 0;
+        return is_first ? VERDICT_TIME_WARP : VERDICT_TIME_NEGATIVE;
+    }
     if (!attempt->is_stored && header->time > wall_seconds(attempt->now) + FUTURE_MAX)
         return VERDICT_TIME_TOO_NEW;
     uint32_t mask = block->kind == BLOCK_AUX ? AUXPOW_BASE_VERSION_MASK : UINT32_MAX;
@@ -189,8 +222,20 @@ static bool has_height(const struct block *block, int64_t height)
            memcmp(input.script, push, size) == 0;
 }
 
+// BIP 54: the coinbase is locked until its block.
+static enum block_verdict check_coinbase_lock(const struct tx_view *coinbase, int64_t height)
+{
+    struct reader locktime = reader_init(coinbase->bytes + coinbase->summary.size - 4, 4);
+    struct tx_inputs walk = tx_inputs_begin(coinbase);
+    struct tx_input input;
+    if (read_u32(&locktime) != height - 1)
+        return VERDICT_COINBASE_LOCKTIME;
+    bool is_locked = tx_inputs_next(&walk, &input) && input.sequence != UINT32_MAX;
+    return is_locked ? VERDICT_OK : VERDICT_COINBASE_SEQUENCE;
+}
+
 // bitcoind's ContextualCheckBlock.
-static enum block_verdict check_in_place(const struct block *block,
+static enum block_verdict check_in_place(const struct chain *chain, const struct block *block,
                                          const struct block_entry *parent)
 {
     int64_t median_time = chain_median_time(parent);
@@ -200,7 +245,10 @@ static enum block_verdict check_in_place(const struct block *block,
     }
     if (!has_height(block, parent->height + 1))
         return VERDICT_COINBASE_HEIGHT;
-    return block_check_witness(block);
+    enum block_verdict verdict = VERDICT_OK;
+    if (chain->options.bip54 == BIP54_ACTIVE)
+        verdict = check_coinbase_lock(&block->txs[0], parent->height + 1);
+    return verdict != VERDICT_OK ? verdict : block_check_witness(block);
 }
 
 // In bitcoind's order, so that a block with several faults is refused for the same reason.
@@ -221,7 +269,7 @@ static enum block_verdict check(const struct chain *chain, const struct block *b
     if (parent->is_invalid)
         return VERDICT_PREV_INVALID;
     verdict = check_header(chain, block, parent, attempt);
-    return verdict != VERDICT_OK ? verdict : check_in_place(block, parent);
+    return verdict != VERDICT_OK ? verdict : check_in_place(chain, block, parent);
 }
 
 // Creates an entry with its own copy of the bytes; it is not in the chain yet.

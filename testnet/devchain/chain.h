@@ -24,11 +24,19 @@ struct block_entry {
     bool is_invalid;       // this block or an ancestor cannot be connected
 };
 
+// State of the soft fork "consensus cleanup".
+enum bip54_state {
+    BIP54_OFF,
+    BIP54_STARTED, // miners signal for it
+    BIP54_ACTIVE,  // the limits of times and the rules of the coinbase are checked
+};
+
 struct chain_options {
     const struct chain_params *params;
     enum block_kind kind;
     uint32_t bits;         // canonical
     uint32_t genesis_time; // s
+    enum bip54_state bip54;
     // Stores a valid block before it is connected; false on failure. NULL: blocks are not stored.
     bool (*store)(void *context, const uint8_t *bytes, size_t size);
     void *store_context;
@@ -57,6 +65,7 @@ const struct chain_params *chain_params(const struct chain *chain);
 bool chain_is_aux(const struct chain *chain);
 // What the coinbase of a block at this height can pay in addition to the fees, in satoshi.
 uint64_t chain_reward(const struct chain *chain, int64_t height);
+enum bip54_state chain_bip54(const struct chain *chain);
 uint32_t chain_bits(const struct chain *chain);
 const struct coins *chain_coins(const struct chain *chain);
 const struct block_entry *chain_tip(const struct chain *chain);
@@ -69,6 +78,8 @@ const struct block_entry *chain_find(const struct chain *chain, const struct has
 uint64_t chain_size(const struct chain *chain);
 // Median time of this block and the ten before it; a child must have a later time.
 int64_t chain_median_time(const struct block_entry *entry);
+// The earliest valid time of a child of this block.
+int64_t chain_time_min(const struct chain *chain, const struct block_entry *parent);
 // The last common block of two branches.
 const struct block_entry *chain_fork(const struct block_entry *a, const struct block_entry *b);
 

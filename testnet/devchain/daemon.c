@@ -72,6 +72,7 @@ struct daemon *daemon_new(const struct env *env, const struct daemon_options *op
                                   .kind = options->kind,
                                   .bits = options->bits,
                                   .genesis_time = options->genesis_time,
+                                  .bip54 = options->bip54,
                                   .store = keep,
                                   .store_context = daemon};
     daemon->chain = chain_new(env, &chain);

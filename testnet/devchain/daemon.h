@@ -20,6 +20,8 @@ struct daemon_options {
     enum block_kind kind;
     uint32_t bits;
     uint32_t genesis_time;
+    enum bip54_state bip54;
+    uint32_t version;      // in getnetworkinfo; 0: that of devchain
     double spacing;        // target time between blocks, for the rate of transactions
     uint64_t transactions; // target number per block
     const char *directory; // where blocks are stored; NULL: in memory

@@ -67,7 +67,8 @@ void rpc_getblockchaininfo(struct rpc_call *call)
     const struct block_entry *tip = chain_tip(chain);
     struct json_writer *out = &call->result;
     json_begin_object(out, NULL);
-    json_write_text(out, "chain", call->is_spoiled ? "main" : chain_params(chain)->name);
+    json_write_text(out, "chain",
+                    call->is_spoiled ? "main" : chain_params(chain)->rpc_chain_names[0]);
     json_write_i64(out, "blocks", tip->height);
     json_write_i64(out, "headers", tip->height);
     rpc_write_hash(out, "bestblockhash", &tip->block.id);

@@ -129,8 +129,9 @@ void rpc_devfault(struct rpc_call *call)
 void rpc_getnetworkinfo(struct rpc_call *call)
 {
     struct json_writer *out = &call->result;
+    uint32_t version = call->daemon->options.version;
     json_begin_object(out, NULL);
-    json_write_u64(out, "version", 10000);
+    json_write_u64(out, "version", version > 0 ? version : 10000);
     json_write_text(out, "subversion", "/devchain:" SHOAL_VERSION "/");
     json_write_u64(out, "connections", 0);
     json_write_bool(out, "networkactive", false);

@@ -6,6 +6,8 @@
 
 #define LONGPOLL_TXS_MS 10000 // new transactions end a long poll after this time at the earliest
 #define HASH_DIGITS     64
+#define BIP54_RULE      "consensuscleanup"
+#define BIP54_BIT       3
 
 // BIP 22: waits until the tip differs from the one in the id. After LONGPOLL_TXS_MS, new
 // transactions also end the wait.
@@ -23,11 +25,11 @@ static bool must_wait(const struct rpc_call *call, struct json_value request)
     return !(has_other_txs && is_over);
 }
 
-static bool has_segwit_rule(struct json_value request)
+static bool has_rule(struct json_value request, const char *name)
 {
     struct json_value rules = json_get(request, "rules");
     for (struct json_value v = json_first(rules); json_exists(v); v = json_next(v)) {
-        if (json_text_equals(v, "segwit"))
+        if (json_text_equals(v, name))
             return true;
     }
     return false;
@@ -109,11 +111,13 @@ static void write_template(struct rpc_call *call, const struct template *templat
         memset(prev.bytes, 0x5a, 28); // an unknown hash
     json_begin_object(out, NULL);
     static const char *const capabilities[] = {"proposal"};
-    static const char *const rules[] = {"csv", "!segwit", "taproot"};
+    static const char *const rules[] = {"csv", "!segwit", "taproot", "!" BIP54_RULE};
     write_text_array(out, "capabilities", capabilities, 1);
     json_write_u64(out, "version", template->version);
-    write_text_array(out, "rules", rules, template->has_segwit ? 3 : 0);
+    write_text_array(out, "rules", rules, template->has_bip54 ? 4 : template->has_segwit ? 3 : 0);
     json_begin_object(out, "vbavailable");
+    if (chain_bip54(call->daemon->chain) == BIP54_STARTED)
+        json_write_u64(out, "!" BIP54_RULE, BIP54_BIT);
     json_end_object(out);
     json_write_u64(out, "vbrequired", 0);
     rpc_write_hash(out, "previousblockhash", &prev);
@@ -181,10 +185,16 @@ void rpc_getblocktemplate(struct rpc_call *call)
         rpc_fail(call, RPC_INVALID_PARAMETER, "Invalid mode");
         return;
     }
-    if (!chain_is_aux(call->daemon->chain) && !has_segwit_rule(request)) {
+    if (!chain_is_aux(call->daemon->chain) && !has_rule(request, "segwit")) {
         rpc_fail(call, RPC_INVALID_PARAMETER,
                  "getblocktemplate must be called with the segwit rule set "
                  "(call with {\"rules\": [\"segwit\"]})");
+        return;
+    }
+    enum bip54_state bip54 = chain_bip54(call->daemon->chain);
+    if (bip54 == BIP54_ACTIVE && !has_rule(request, BIP54_RULE)) {
+        rpc_fail(call, RPC_INVALID_PARAMETER,
+                 "Support for '" BIP54_RULE "' rule requires explicit client support");
         return;
     }
     if (must_wait(call, request)) {
@@ -193,6 +203,8 @@ void rpc_getblocktemplate(struct rpc_call *call)
     }
     struct template template;
     template_build(call->daemon->chain, call->daemon->mempool, call->now.wall, &template);
+    if (bip54 == BIP54_STARTED && has_rule(request, BIP54_RULE))
+        template.version |= 1u << BIP54_BIT;
     write_template(call, &template);
     template_clear(&template);
 }
@@ -217,6 +229,6 @@ void rpc_getmininginfo(struct rpc_call *call)
     json_write_double(out, "difficulty", rpc_difficulty(chain_bits(chain)));
     rpc_write_target(out, "target", chain_bits(chain));
     json_write_u64(out, "pooledtx", mempool_count(call->daemon->mempool));
-    json_write_text(out, "chain", chain_params(chain)->name);
+    json_write_text(out, "chain", chain_params(chain)->rpc_chain_names[0]);
     json_end_object(out);
 }

@@ -25,6 +25,7 @@ struct devchain_options {
     double spacing;
     uint64_t genesis_time;
     uint64_t transactions;
+    const char *bip54;
     const char *fault;
     bool print_anchor;
     bool log_json;
@@ -39,6 +40,8 @@ static const struct option options[] = {
     {"aux", OPTION_FLAG, FIELD(aux),
      .help = "auxiliary chain for merged mining with the rules and RPC of Dogecoin (scrypt, chain\n"
              "devchain-aux)"},
+    {"bip54", OPTION_CHOICE, FIELD(bip54), .choices = "off|started|active", .fallback = "off",
+     .help = "state of the soft fork BIP 54; not with --scrypt or --aux"},
     {"bits", OPTION_TEXT, FIELD(bits), .value_name = "HEX",
      .help = "difficulty of all blocks in compact form, such as 1e0fffff; 207fffff is the easiest"},
     {"hashrate", OPTION_COUNT, FIELD(hashrate), .min = 1, .max = 1000000000000000, .fallback = "1M",
@@ -94,6 +97,7 @@ static const struct chain_params aux_params = {
     .p2sh_versions = {0xc4, 0xc4},
     .bech32_prefix = "",
     .rpc_port = 20643,
+    .rpc_chain_names = {"devchain-aux"},
 };
 
 // Writes the error and returns false, so that a check can return the result.
@@ -182,6 +186,9 @@ static bool check(const struct devchain_options *typed, struct devchain_settings
                              : chain_params_by_name(typed->scrypt ? "devchain-scrypt" : "devchain"),
         .kind = typed->aux ? BLOCK_AUX : BLOCK_SEGWIT,
         .genesis_time = (uint32_t)typed->genesis_time,
+        .bip54 = strcmp(typed->bip54, "active") == 0    ? BIP54_ACTIVE
+                 : strcmp(typed->bip54, "started") == 0 ? BIP54_STARTED
+                                                        : BIP54_OFF,
         .spacing = typed->spacing,
         .transactions = typed->transactions,
         .directory = typed->data};
@@ -191,6 +198,8 @@ static bool check(const struct devchain_options *typed, struct devchain_settings
     fault_from_text(typed->fault, &settings->fault);
     if (!(typed->spacing >= 0.001))
         return fail(error, "--spacing: must be at least 0.001 seconds");
+    if (settings->daemon.bip54 != BIP54_OFF && settings->daemon.params->bip54_period == 0)
+        return fail(error, "--bip54: only the chain devchain has it; remove --scrypt and --aux");
     if (!read_bits(typed, settings, error))
         return false;
     return typed->print_anchor || read_login(typed, settings, error);

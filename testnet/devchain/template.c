@@ -69,11 +69,12 @@ static void commit(struct template *template)
 static void begin(const struct chain *chain, const struct block_entry *parent, struct wall_time now,
                   struct template *template)
 {
-    int64_t min_time = chain_median_time(parent) + 1;
+    int64_t min_time = chain_time_min(chain, parent);
     int64_t time = wall_seconds(now) > min_time ? wall_seconds(now) : min_time;
     *template = (struct template){.parent = parent,
                                   .height = parent->height + 1,
                                   .has_segwit = !chain_is_aux(chain),
+                                  .has_bip54 = chain_bip54(chain) == BIP54_ACTIVE,
                                   .version = chain_is_aux(chain) ? VERSION_AUX : VERSION,
                                   .bits = chain_bits(chain),
                                   .min_time = (uint32_t)min_time,
@@ -131,7 +132,7 @@ static void write_coinbase(const struct template *template, const struct env *en
     write_bytes(out, push, push_size);
     write_u8(out, sizeof extranonce);
     write_bytes(out, extranonce, sizeof extranonce);
-    write_u32(out, 0xffffffff);
+    write_u32(out, template->has_bip54 ? 0xfffffffe : 0xffffffff);
     write_varint(out, template->has_segwit ? 2 : 1);
     write_u64(out, template->coinbase_value);
     write_varint(out, options->script_size);
@@ -144,7 +145,7 @@ static void write_coinbase(const struct template *template, const struct env *en
         write_bytes(out, "\x01\x20", 2);
         write_bytes(out, zeros, sizeof zeros);
     }
-    write_u32(out, 0);
+    write_u32(out, template->has_bip54 ? (uint32_t) template->height - 1 : 0);
 }
 
 // Tries nonces, then later times.

@@ -22,6 +22,7 @@ struct template
     const struct block_entry *parent;
     int64_t height;
     bool has_segwit;
+    bool has_bip54;
     uint32_t version;
     uint32_t bits;
     uint32_t min_time;

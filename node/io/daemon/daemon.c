@@ -424,6 +424,9 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
         json_write_text(writer, NULL, "segwit");
     if (client->params->has_mweb)
         json_write_text(writer, NULL, "mweb");
+    // Without it, a daemon does not signal for BIP 54, and gives no template once that is active.
+    if (client->params->bip54_period > 0)
+        json_write_text(writer, NULL, "consensuscleanup");
     json_end_array(writer);
 }
 

@@ -166,6 +166,34 @@ static void version_3_has_no_median_near_the_anchor_but_a_time_for_daemons(void 
     close_chain(&f);
 }
 
+// BIP 54. The first header of the second period is dated two weeks ahead.
+static void assert_time_limits(const char *chain, uint32_t bits, size_t period, bool has_limits)
+{
+    struct fixture f;
+    open_chain(&f, chain, PERIOD, bits);
+    const struct header_node *node = extend_by(&f, header_chain_anchor(f.chain), period - 2, 1);
+    uint32_t late = node->time + 14 * 86400;
+    node = extend(&f, node, late);
+    assert_int_equal(header_chain_time_min(f.chain, node),
+                     has_limits ? late - 7200 : node->median_time + 1);
+
+    node = extend(&f, extend(&f, node, late), late - 86400);
+    node = extend_by(&f, node, period - 4, 1);
+    assert_int_equal(header_chain_time_min(f.chain, node), node->median_time + 1);
+    node = extend_by(&f, node, 1, 1);
+    assert_int_equal(header_chain_time_min(f.chain, node),
+                     has_limits ? late : node->median_time + 1);
+    close_chain(&f);
+}
+
+static void first_and_last_header_of_a_period_have_time_limits_on_bitcoins_chains(void **state)
+{
+    (void)state;
+    assert_time_limits("bitcoin", 0x1c123456, PERIOD, true);
+    assert_time_limits("regtest", 0x207fffff, 144, true);
+    assert_time_limits("litecoin-regtest", 0x207fffff, PERIOD, false);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -176,6 +204,7 @@ int main(void)
         cmocka_unit_test(testnet4_block_after_twenty_minutes_may_be_easy),
         cmocka_unit_test(testnet4_exceptions_end_with_their_period),
         cmocka_unit_test(testnet4_retarget_scales_the_first_bits_of_the_period),
+        cmocka_unit_test(first_and_last_header_of_a_period_have_time_limits_on_bitcoins_chains),
         cmocka_unit_test(test_chains_never_change_their_bits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -13,6 +13,7 @@
 
 #define SHA256D_LINK_BITS 0x2000ffffu // 256 hashes
 #define SCRYPT_LINK_BITS  0x2007ffffu // 32
+#define EASIEST_BITS      0x207fffffu // 2
 
 struct coin_daemon {
     struct world *world;
@@ -127,19 +128,40 @@ static struct daemon_options options_for(const char *chain)
     return options;
 }
 
-struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain)
+static struct coin_daemon *make(struct world *world, const char *name,
+                                const struct daemon_options *options)
 {
     char error[STORE_ERROR_SIZE];
-    const struct daemon_options options = options_for(chain);
     struct host *host = world_host(world, name);
     struct coin_daemon *daemon = memory_new(1, sizeof *daemon);
     daemon->world = world;
     daemon->loop = host_loop(host);
     daemon->url = world_text(world, "http://%s:%d/", host_ip(host), COIN_DAEMON_PORT);
-    daemon->core = daemon_new(world_env(world), &options, net_loop_now(daemon->loop), error);
+    daemon->core = daemon_new(world_env(world), options, net_loop_now(daemon->loop), error);
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);
     return daemon;
+}
+
+struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain)
+{
+    const struct daemon_options options = options_for(chain);
+    return make(world, name, &options);
+}
+
+struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
+                                          enum bip54_state state)
+{
+    struct daemon_options options = options_for("devchain");
+    options.bits = EASIEST_BITS;
+    options.bip54 = state;
+    options.transactions = 0;
+    return make(world, name, &options);
+}
+
+void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version)
+{
+    daemon->core->options.version = version;
 }
 
 void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b)
@@ -218,6 +240,8 @@ struct coin_block coin_daemon_block(const struct coin_daemon *daemon, int64_t he
     hash_to_display(&block->id, id);
     struct coin_block view = {.height = height,
                               .id = world_text(daemon->world, "%s", id),
+                              .version = block->header.version,
+                              .time = block->header.time,
                               .transactions = block->txs_count};
     struct tx_outputs walk = tx_outputs_begin(&block->txs[0]);
     for (struct tx_output output; tx_outputs_next(&walk, &output);) {

@@ -4,6 +4,7 @@
 #define SHOAL_TESTS_WORLD_ACTORS_COIN_DAEMON_H
 
 #include "sharechain/pool.h"
+#include "testnet/devchain/chain.h"
 #include "testnet/devchain/fault.h"
 #include "tests/world/world.h"
 
@@ -16,9 +17,15 @@
 
 struct coin_daemon;
 
-// A running daemon with only block 0. `chain` is "devchain", "devchain-scrypt" or "devchain-aux".
-// All daemons of a chain have the same block 0.
+// A running daemon with only block 0. `chain` is "devchain", "devchain-scrypt" or "devchain-aux",
+// or "litecoin" for a daemon that reports Litecoin's main chain. All daemons of a chain have the
+// same block 0.
 struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain);
+// A daemon of "devchain" on which every second hash is a block, so that whole periods are cheap.
+struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
+                                          enum bip54_state state);
+// The member "version" of its getnetworkinfo.
+void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
 // From now on, the two exchange their blocks at once while both run.
 void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b);
 const char *coin_daemon_url(const struct coin_daemon *daemon);
@@ -42,10 +49,11 @@ void coin_daemon_reorganise(struct coin_daemon *daemon, unsigned count);
 // A block of the best chain. Texts last as long as the world.
 struct coin_block {
     int64_t height;
-    const char *id;      // as the API shows it
-    size_t transactions; // with the coinbase
-    size_t payouts;      // outputs of the coinbase with an amount
-    int64_t value_sats;  // their sum
+    const char *id;         // as the API shows it
+    uint32_t version, time; // of the header
+    size_t transactions;    // with the coinbase
+    size_t payouts;         // outputs of the coinbase with an amount
+    int64_t value_sats;     // their sum
 };
 
 int64_t coin_daemon_height(const struct coin_daemon *daemon);
