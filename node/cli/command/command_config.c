@@ -1,27 +1,35 @@
 // `shoal config`: reads the configuration as `shoal node` does and prints all values.
 #include <errno.h>
 #include <stdio.h>
-#include <string.h>
 #include <unistd.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/pool/pool_file.h"
 #include "node/config/config.h"
 #include "node/cli/setup/setup.h"
+#include "node/io/daemon/cookie.h"
+
+// params: of the daemon; NULL if not known.
+static void warn_of_cookie(const char *key, const char *path, const struct chain_params *params)
+{
+    char problem[DAEMON_ERROR_SIZE];
+    if (path[0] == '\0' || access(path, R_OK) == 0)
+        return;
+    cookie_describe_unread(params, path, errno, problem);
+    fprintf(stderr, "shoal: warning: %s: %s\n", key, problem);
+}
 
 // Only warnings: these files may be created later.
 static void warn_of_files(const struct config *config)
 {
     struct pool pool;
     char error[POOL_FILE_ERROR_SIZE];
-    const char *cookie = config->daemon.cookie;
-    if (!pool_file_read(config->pool, &pool, error))
+    bool has_pool = pool_file_read(config->pool, &pool, error);
+    if (!has_pool)
         fprintf(stderr, "shoal: warning: pool: %s\n", error);
-    if (cookie[0] != '\0' && access(cookie, R_OK) != 0)
-        fprintf(stderr,
-                "shoal: warning: daemon-cookie: cannot read \"%s\": %s; start the daemon and give "
-                "this user read access\n",
-                cookie, strerror(errno));
+    warn_of_cookie("daemon-cookie", config->daemon.cookie, has_pool ? pool.chain : NULL);
+    warn_of_cookie("aux-daemon-cookie", config->aux_daemon.cookie,
+                   has_pool && pool.aux_chain != NULL ? &pool.aux_chain->params : NULL);
 }
 
 int command_config(struct command_line *line)

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define COIN_WORD_SIZE 32
+
 static bool is_usual_port(const struct chain_params *chain, const char *url)
 {
     char port[8];
@@ -21,13 +23,34 @@ bool setup_daemon_check(const struct pool_daemon *daemon, const struct chain_par
     return is_good;
 }
 
+// The word in the names of the daemon's directories: "bitcoin" for bitcoind.
+static void coin_word(const struct chain_params *chain, char word[COIN_WORD_SIZE])
+{
+    snprintf(word, COIN_WORD_SIZE, "%.*s", (int)strlen(chain->daemon_name) - 1, chain->daemon_name);
+}
+
+// The chain that the port suggests, or else the path of the cookie file; NULL: none.
+static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
+{
+    const struct chain_params *chain;
+    for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
+        if (is_usual_port(chain, daemon->url))
+            return chain;
+    }
+    for (size_t i = 0; daemon->cookie_file != NULL && (chain = chain_params_row(i)) != NULL; i++) {
+        char word[COIN_WORD_SIZE];
+        coin_word(chain, word);
+        if (strstr(daemon->cookie_file, word) != NULL)
+            return chain;
+    }
+    return NULL;
+}
+
 // Several coins call their chain "main". Bitcoin's comes first: litecoind refuses its rules. The
-// usual port decides for a daemon that still downloads the chain.
+// guess decides for a daemon that still downloads the chain, and selects the advice in an error.
 bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *found)
 {
-    const struct chain_params *chain, *usual = NULL;
-    for (size_t i = 0; usual == NULL && (chain = chain_params_row(i)) != NULL; i++)
-        usual = is_usual_port(chain, daemon->url) ? chain : NULL;
+    const struct chain_params *chain, *usual = guess_chain(daemon);
     if (usual != NULL && setup_daemon_check(daemon, usual, found))
         return true;
     struct setup_daemon first = *found; // its error fits best
@@ -46,9 +69,9 @@ bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *
 // The i-th usual place of the cookie file. False past the end.
 static bool cookie_place(const struct chain_params *chain, size_t i, char path[CONFIG_TEXT_SIZE])
 {
-    char coin[32], folder[32] = "";
+    char coin[COIN_WORD_SIZE], folder[32] = "";
     const char *home = getenv("HOME");
-    snprintf(coin, sizeof(coin), "%.*s", (int)strlen(chain->daemon_name) - 1, chain->daemon_name);
+    coin_word(chain, coin);
     if (chain->daemon_folder != NULL)
         snprintf(folder, sizeof(folder), "%s/", chain->daemon_folder);
     switch (i) {

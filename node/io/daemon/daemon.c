@@ -1,12 +1,8 @@
 #include "node/io/daemon/daemon.h"
 #include <assert.h>
-#include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
-#include "node/base/plain_text.h"
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 
@@ -209,66 +205,10 @@ static bool send_call(struct daemon_call *call)
     return call->exchange != NULL;
 }
 
-#define FILE_SIZE_MAX 384
-
-// One line "user:password", which the daemon writes at each start. Read on another thread, because
-// the file may be on a disk that does not respond.
-struct cookie {
-    char path[COOKIE_PATH_SIZE];
-    const char *daemon_name; // for the error
-    // Filled in by cookie_read.
-    char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
-    char error[DAEMON_ERROR_SIZE]; // empty: the file was read
-};
-
-static bool take_line(struct cookie *cookie, struct text_span text)
+static void read_cookie(void *data, struct net_call *call)
 {
-    struct text_span line = plain_text_trim(plain_text_line(&text));
-    const char *colon = memchr(line.at, ':', line.size);
-    size_t user_size = colon == NULL ? 0 : (size_t)(colon - line.at);
-    size_t password_size = colon == NULL ? 0 : line.size - user_size - 1;
-    if (colon == NULL || user_size >= HTTP_SECRET_SIZE || password_size >= HTTP_SECRET_SIZE)
-        return false;
-    snprintf(cookie->user, sizeof(cookie->user), "%.*s", (int)user_size, line.at);
-    snprintf(cookie->password, sizeof(cookie->password), "%.*s", (int)password_size, colon + 1);
-    return true;
-}
-
-static ssize_t read_file(const char *path, char bytes[FILE_SIZE_MAX])
-{
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t size = file >= 0 ? read(file, bytes, FILE_SIZE_MAX) : -1;
-    int reason = errno;
-    if (file >= 0)
-        close(file);
-    errno = reason;
-    return size;
-}
-
-static void cookie_read(void *data, struct net_call *call)
-{
-    struct cookie *cookie = data;
     (void)call;
-    char bytes[FILE_SIZE_MAX], text[2 * FILE_SIZE_MAX];
-    ssize_t size = read_file(cookie->path, bytes);
-    if (size < 0) {
-        const char *remedy = errno == EACCES || errno == EPERM
-                                 ? "allow this user to read it with rpccookieperms=group of"
-                                 : "correct the path or start";
-        snprintf(cookie->error, DAEMON_ERROR_SIZE, "cannot read the cookie file %.150s (%s): %s %s",
-                 cookie->path, strerror(errno), remedy, cookie->daemon_name);
-        return;
-    }
-    struct buffer plain;
-    buffer_init_fixed(&plain, text, sizeof(text) - 1);
-    plain_text_decode(bytes, (size_t)size, &plain);
-    if (!take_line(cookie, (struct text_span){text, plain.size}))
-        snprintf(cookie->error, DAEMON_ERROR_SIZE,
-                 "cookie file %.150s does not contain user:password: check that it is the one that "
-                 "%s writes",
-                 cookie->path, cookie->daemon_name);
-    explicit_bzero(bytes, sizeof(bytes));
-    explicit_bzero(text, sizeof(text));
+    cookie_read(data);
 }
 
 static void cookie_free(void *data)
@@ -350,8 +290,8 @@ static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SI
     if (!client->is_reading) {
         struct cookie *cookie = memory_new(1, sizeof(*cookie));
         memcpy(cookie->path, client->cookie_file, sizeof(cookie->path));
-        cookie->daemon_name = client->params->daemon_name;
-        const struct net_task task = {.run = cookie_read,
+        cookie->params = client->params;
+        const struct net_task task = {.run = read_cookie,
                                       .done = on_cookie,
                                       .free_data = cookie_free,
                                       .context = client,

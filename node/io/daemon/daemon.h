@@ -5,11 +5,10 @@
 
 #include <sys/queue.h>
 #include "node/io/daemon/backend.h"
+#include "node/io/daemon/cookie.h"
 #include "node/io/daemon/rpc.h"
 #include "node/io/net/lane.h"
 #include "node/io/http/http_client.h"
-
-#define COOKIE_PATH_SIZE 512
 
 struct daemon_client {
     struct http_client *http;

@@ -63,7 +63,7 @@ static void values_in_force_are_printed(void **state)
     assert_null(strstr(said.error, "daemon-cookie"));
     what.argv = ARGV("--pool", "p", "--daemon", "http://a", "--daemon-cookie", "/nowhere/c");
     assert_int_equal(run(&what, &said), EXIT_OK);
-    assert_non_null(strstr(said.error, "daemon-cookie: cannot read \"/nowhere/c\""));
+    assert_non_null(strstr(said.error, "daemon-cookie: cannot read the cookie file /nowhere/c"));
     what.argv = ARGV("--pool", "p");
     assert_fails(&what, EXIT_MISUSED, "daemon: missing");
 }

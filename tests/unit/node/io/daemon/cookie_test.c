@@ -1,0 +1,57 @@
+// The advice about a cookie file that cannot be read names only options that the daemon has.
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/io/daemon/cookie.h"
+
+static bool advises(const struct chain_params *params, int reason, const char *text)
+{
+    char path[COOKIE_PATH_SIZE] = "", error[DAEMON_ERROR_SIZE];
+    memset(path, 'x', sizeof(path) - 1); // the advice must fit behind the longest path
+    cookie_describe_unread(params, path, reason, error);
+    return strstr(error, text) != NULL;
+}
+
+static void only_bitcoind_can_share_its_cookie_with_a_group(void **state)
+{
+    (void)state;
+    const struct chain_params *params;
+    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++)
+        assert_int_equal(advises(params, EACCES, "rpccookieperms=group (from Bitcoin Core 28)"),
+                         strcmp(params->daemon_name, "bitcoind") == 0);
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++)
+        assert_false(advises(&aux_chain_row(i)->params, EACCES, "rpccookieperms"));
+    assert_false(advises(NULL, EACCES, "rpccookieperms"));
+}
+
+static void password_is_advised_for_a_cookie_of_another_user(void **state)
+{
+    (void)state;
+    assert_true(advises(chain_params_by_name("bitcoin"), EACCES, "rpcpassword, for bitcoind"));
+    assert_true(advises(chain_params_by_name("litecoin"), EACCES,
+                        "set rpcauth, or rpcuser and rpcpassword, for litecoind"));
+    assert_true(
+        advises(&aux_chain_by_name("dogecoin")->params, EPERM, "rpcpassword, for dogecoind"));
+    assert_false(advises(chain_params_by_name("devchain"), EACCES, "rpcauth"));
+}
+
+static void missing_cookie_may_mean_that_the_daemon_has_a_password(void **state)
+{
+    (void)state;
+    assert_true(advises(chain_params_by_name("litecoin"), ENOENT,
+                        "start litecoind; if it has an rpcpassword it writes no cookie file"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_bitcoind_can_share_its_cookie_with_a_group),
+        cmocka_unit_test(password_is_advised_for_a_cookie_of_another_user),
+        cmocka_unit_test(missing_cookie_may_mean_that_the_daemon_has_a_password),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
