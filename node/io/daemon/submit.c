@@ -122,7 +122,7 @@ static void try_later(struct delivery *delivery, const char *error)
 }
 
 // Maps the reasons of BIP 22 and of the individual daemons to results.
-static const struct word *find_word(const char *reason)
+static const struct word *find_word(const struct chain_params *params, const char *reason)
 {
     static const char parent_unknown[] =
         "it does not have the parent block yet; check its log if this persists";
@@ -137,6 +137,9 @@ static const struct word *find_word(const char *reason)
         {"time-too-new", false, BLOCK_UNREACHABLE,
          "correct the clock of the daemon's machine and of this one"},
     };
+    static const struct word bad_parent = {"bad-prevblk", false, BLOCK_UNREACHABLE, parent_unknown};
+    if (params->daemon_has_one_prevblk && strcmp(reason, bad_parent.text) == 0)
+        return &bad_parent;
     for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++) {
         size_t size = strlen(words[i].text) + (words[i].is_prefix ? 0 : 1);
         if (strncmp(reason, words[i].text, size) == 0)
@@ -147,13 +150,13 @@ static const struct word *find_word(const char *reason)
 
 static void read_reason(struct delivery *delivery, const char *reason)
 {
-    const struct word *word = find_word(reason);
+    const struct backend *backend = delivery->submission->backend;
+    const struct word *word = find_word(backend->config.params, reason);
     if (word == NULL || word->passing == NULL) {
         settle(delivery, word != NULL ? word->fate : BLOCK_REJECTED, reason);
         return;
     }
     char error[DAEMON_ERROR_SIZE];
-    const struct backend *backend = delivery->submission->backend;
     snprintf(error, sizeof(error), "%s answered %s: %s",
              backend->daemons[daemon_index(delivery)].client.shown, word->text, word->passing);
     delivery->last_answer = word;
@@ -161,7 +164,7 @@ static void read_reason(struct delivery *delivery, const char *reason)
 }
 
 // bcoin and btcd prefix reasons with "rejected: ". For bcoin a bad parent is an unknown one; for
-// other daemons it is an invalid one, and the block can never become valid.
+// bitcoind it is an invalid one, and the block can never become valid.
 static const char *common_word(const char *reason)
 {
     static const char prefix[] = "rejected: ";
