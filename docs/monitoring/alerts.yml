@@ -27,6 +27,22 @@ groups:
           summary: "Node {{ $labels.instance }} has no working coin daemon"
           description: "Miners are disconnected after a minute. Run `shoal daemons` for the reason."
 
+      - alert: ShoalNoAuxDaemon
+        expr: max without (daemon) (shoal_aux_daemon_ready) == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} has no working daemon of the auxiliary chain"
+          description: "Miners lose their income from that chain. Run `shoal daemons` for the reason."
+
+      - alert: ShoalDaemonTooOld
+        expr: shoal_daemons_too_old > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A coin daemon of node {{ $labels.instance }} is too old"
+          description: "The network may reject its blocks. Run `shoal daemons` for the version, and upgrade the daemon."
+
       - alert: ShoalDaemonDown
         expr: shoal_daemon_ready == 0
         for: 2m

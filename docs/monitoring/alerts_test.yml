@@ -48,6 +48,34 @@ tests:
         eval_time: 7m
         exp_samples: [{value: 1}]
 
+  - name: both auxiliary daemons down
+    interval: 1m
+    input_series:
+      - series: 'shoal_aux_daemon_ready{daemon="1",instance="a:1",job="shoal"}'
+        values: 0x15
+      - series: 'shoal_aux_daemon_ready{daemon="2",instance="a:1",job="shoal"}'
+        values: 1x5 0x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalNoAuxDaemon",alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalNoAuxDaemon",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{value: 1}]
+
+  - name: a daemon that is too old
+    interval: 1m
+    input_series:
+      - series: 'shoal_daemons_too_old{instance="a:1",job="shoal"}'
+        values: 0x5 1x10
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalDaemonTooOld",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count(ALERTS{alertname="ShoalDaemonTooOld",alertstate="firing"})
+        eval_time: 9m
+        exp_samples: [{value: 1}]
+
   - name: one of two daemons down
     interval: 1m
     input_series:

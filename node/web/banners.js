@@ -29,13 +29,36 @@ function meaningOfLoss({ daemons, upstream }) {
             ' Miners keep their current work for up to a minute.';
 }
 
-/** @param {Api['Status']} status @param {Api['Daemons']} daemons */
-function daemonAlarms(status, daemons) {
-    return daemons.daemons.filter((daemon) => ['down', 'wrong_chain'].includes(daemon.state))
+/** @param {Api['Status']} status */
+function meaningOfAuxLoss({ aux_daemons: daemons }) {
+    if (daemons?.has_work !== true)
+        return ' Miners earn nothing on that chain.';
+    return daemons.ready > 0 ? ' Another daemon supplies the work.' :
+        ' For up to ten minutes, miners work on its last block, which is soon outdated.';
+}
+
+/**
+ * @param {Api['Daemons']['daemons']} daemons - Of one chain.
+ * @param {string} subject - One of them, at the beginning of a sentence.
+ * @param {string} meaning - What their loss means for miners.
+ * @returns {Banner[]}
+ */
+function daemonAlarms(daemons, subject, meaning) {
+    return daemons.filter((daemon) => ['down', 'wrong chain'].includes(daemon.state))
         .map((daemon) => ({
-            title: daemon.state === 'down' ? 'A coin daemon is not reachable' :
-                'A coin daemon is on the wrong chain',
-            text: `${sentence(daemon.error ?? daemon.url)}${meaningOfLoss(status)}` }));
+            title: subject +
+                (daemon.state === 'down' ? ' is not reachable' : ' is on the wrong chain'),
+            text: `${sentence(daemon.error ?? daemon.url)}${meaning}` }));
+}
+
+/**
+ * A daemon that is too old, if a worse problem takes the node's own banner.
+ * @param {Api['Status']} status
+ * @returns {Banner[]}
+ */
+function versionAlarms({ banner, daemons: { warning } }) {
+    return warning === null || banner?.code === 'daemon_version' ? [] :
+        [{ tone: 'warn', title: 'A coin daemon is too old', text: sentence(warning) }];
 }
 
 /** @param {Api['Status']} status @param {Api['Daemons']} daemons */
@@ -66,11 +89,12 @@ function pauseAlarm(status) {
  * The banner of the status document, unless another banner covers the same problem.
  * @param {Api['Status']} status
  * @param {boolean} hasDaemonAlarm
+ * @param {boolean} hasAuxAlarm
  * @returns {Banner[]}
  */
-function ownBanner(status, hasDaemonAlarm) {
+function ownBanner(status, hasDaemonAlarm, hasAuxAlarm) {
     const { banner, daemons } = status;
-    if (banner === null || isAboutPause(status) ||
+    if (banner === null || isAboutPause(status) || (banner.code === 'aux_daemon' && hasAuxAlarm) ||
         (/^No coin daemon[^.]*\.$/.test(banner.text) && daemons.ready === 0 && hasDaemonAlarm))
         return [];
     return [{ tone: banner.level === 'error' ? 'bad' : 'warn', title: banner.text,
@@ -88,9 +112,12 @@ export function alarmsOf({ isLost, status, daemons }) {
     if (status === null || daemons === null ||
         (status.banner === null && isStarting(status, daemons)))
         return [];
-    const lost = daemonAlarms(status, daemons);
+    const lost = daemonAlarms(daemons.daemons, 'A coin daemon', meaningOfLoss(status));
+    const auxLost = daemonAlarms(daemons.aux_daemons ?? [], 'A daemon of the auxiliary chain',
+                                 meaningOfAuxLoss(status));
     return [...(status.stratum.is_paused ? [pauseAlarm(status)] : []),
-            ...ownBanner(status, lost.length > 0), ...lost];
+            ...ownBanner(status, lost.length > 0, auxLost.length > 0), ...lost, ...auxLost,
+            ...versionAlarms(status)];
 }
 
 /**

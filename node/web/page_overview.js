@@ -134,7 +134,8 @@ function auxFigures({ job, pool }, blocks, now) {
         { label: titleOf(pool.aux_chain, 'next block'),
           value: next ? AUX_MONEY.roughly(Number(next.value_sats)) : 'no work yet',
           note: next === null ? '' : height === null ? 'this node has no daemon for it' :
-              `block ${count(height)}, ${payeesOf(next)}` },
+              next.is_stale ? `outdated: no daemon confirms block ${count(height)}` :
+                  `block ${count(height)}, ${payeesOf(next)}` },
         { label: titleOf(pool.aux_chain, 'found here'), value: count(blocks?.aux?.total ?? 0),
           note: last ? `last one ${ago(last.found_at, now)}` : 'by miners of this node' },
     ];
@@ -162,19 +163,20 @@ const DAEMON_WORDS = {
     ready: ['ok', 'ready'],
     checking: ['idle', 'connecting'],
     syncing: ['warn', 'still syncing with its network'],
-    wrong_chain: ['bad', 'on the wrong chain'],
+    'wrong chain': ['bad', 'on the wrong chain'],
     down: ['bad', 'not working'],
 };
 
-/** @param {Daemon} daemon @returns {Fact} */
-function daemonRow(daemon) {
+/** @param {Daemon} daemon @param {string} label @returns {Fact} */
+function daemonRow(daemon, label) {
     const [tone, words] = DAEMON_WORDS[daemon.state] ?? ['warn', daemon.state];
     const took = daemon.latency_ms < SLOW_MS ? '' : `, after ${latency(daemon.latency_ms)}`;
     const answered = daemon.answered_ms_ago < 0 ? 'has not answered yet' :
         `answered ${since(daemon.answered_ms_ago)}${took}`;
     const isInUse = daemon.is_active && tone === 'ok';
-    return { label: 'Coin daemon', tone, words: isInUse ? `${words}, in use` : words,
-             note: `${daemon.url} ${answered}`, problem: daemon.error ?? '' };
+    return { label, tone: tone === 'ok' && daemon.warning !== null ? 'warn' : tone,
+             words: isInUse ? `${words}, in use` : words, note: `${daemon.url} ${answered}`,
+             problem: daemon.error ?? daemon.warning ?? '' };
 }
 
 /** @param {Api['Status']} status @param {Daemon[]} all @returns {Fact} */
@@ -183,8 +185,9 @@ function templateRow({ daemons, job }, all) {
         return { label: 'Block template', tone: 'idle', words: 'none yet' };
     if (!daemons.has_work)
         return { label: 'Block template', tone: 'bad', words: 'none that is current' };
-    return { label: 'Block template', tone: 'ok',
-             words: `for block ${count(daemons.template_height)}`,
+    const block = `for block ${count(daemons.template_height)}`;
+    return { label: 'Block template', tone: daemons.is_failing ? 'bad' : 'ok',
+             words: daemons.is_failing ? `outdated, ${block}` : block,
              note: `received ${since(daemons.template_age_ms)}, checked ` +
                    `${since(daemons.confirmed_ms_ago)}` };
 }
@@ -296,7 +299,9 @@ function diskRow({ store }) {
 function healthRows(documents, now) {
     const { status, daemons } = documents;
     const all = daemons?.daemons ?? [];
-    return [...all.map(daemonRow), templateRow(status, all), workRow(status),
+    return [...all.map((daemon) => daemonRow(daemon, 'Coin daemon')),
+            ...(daemons?.aux_daemons ?? []).map((daemon) => daemonRow(daemon, 'Auxiliary daemon')),
+            templateRow(status, all), workRow(status),
             ...idleRows(documents), chainRow(status, now), ...auxRows(status), networkRow(status),
             diskRow(status)];
 }

@@ -443,12 +443,18 @@ static bool meets_fault(const struct fake_daemon *daemon, struct json_value call
 static void handle_call(struct fake_daemon *daemon, struct fake_http_exchange *exchange,
                         struct json_value root)
 {
+    struct fake_daemon_settings *settings = &daemon->settings;
     int64_t height = daemon->height;
     if (meets_fault(daemon, root)) {
         fake_http_misbehave(exchange, daemon->settings.fault);
         return;
     }
-    if (json_is_array(root)) {
+    if (settings->recorded_method != NULL &&
+        json_text_equals(json_get(root, "method"), settings->recorded_method)) {
+        settings->recorded_calls++;
+        fake_http_answer(exchange, settings->recorded_status, settings->recorded_body,
+                         strlen(settings->recorded_body));
+    } else if (json_is_array(root)) {
         answer_batch(daemon, exchange, root);
     } else if (should_wait(daemon, root) && daemon->longpolls_count < LONGPOLLS_MAX) {
         daemon->calls[4].count++;

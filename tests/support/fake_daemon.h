@@ -39,6 +39,10 @@ struct fake_daemon_settings {
     bool submit_extends;       // an accepted block becomes the tip
     int64_t submit_delay_ms;   // delay of the answer to submitblock, like a slow connection
     int64_t template_delay_ms; // the same for getblocktemplate without long-poll
+    // A method that is answered with this HTTP status and body, and the number of its calls.
+    const char *recorded_method, *recorded_body;
+    int recorded_status;
+    size_t recorded_calls;
 };
 
 #define FAKE_METHODS 7

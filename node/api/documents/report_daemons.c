@@ -1,27 +1,31 @@
 // The document "daemons", and its summary in the document "status".
 #include "node/api/documents/report_parts.h"
 
-size_t report_daemons_ready(const struct backend_view *view)
+bool report_daemons_fail(const struct node_daemons *daemons)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < view->daemons_count; i++)
-        count += view->daemons[i].state == DAEMON_READY ? 1 : 0;
-    return count;
+    struct backend_view view;
+    backend_get_view(daemons->backend, &view);
+    return view.is_failing;
 }
 
 struct daemons_summary {
     struct backend_view view;
-    size_t ready;
-    const char *active;
+    const char *active, *warning;
 };
 
-static const struct column daemons_summary_columns[] = {
+static const struct column summary_columns[] = {
     COLUMN("configured", daemons_summary, view.daemons_count, COUNT, NULL),
-    COLUMN("ready", daemons_summary, ready, COUNT, "Daemons that are synced and answer."),
+    COLUMN("ready", daemons_summary, view.ready_count, COUNT,
+           "Daemons that are synced and answer."),
+    COLUMN("is_failing", daemons_summary, view.is_failing, BOOL,
+           "True if every daemon has failed."),
     COLUMN("active", daemons_summary, active, TEXT,
            "URL of the daemon whose templates are in use; null: none.", .null = IF_UNSET),
+    COLUMN("warning", daemons_summary, warning, TEXT,
+           "Why a daemon is too old for its chain, and what to do; null: none is.",
+           .null = IF_UNSET),
     COLUMN("has_work", daemons_summary, view.has_work, BOOL,
-           "True if a template is in use and its chain tip is confirmed."),
+           "True if a template is in use. With `is_failing`, it may be outdated."),
     COLUMN("template_height", daemons_summary, view.template_height, INTEGER,
            "Height of the block that it proposes; -1: no template."),
     COLUMN("template_age_ms", daemons_summary, view.template_age_ms, INTEGER,
@@ -29,25 +33,40 @@ static const struct column daemons_summary_columns[] = {
     COLUMN("confirmed_ms_ago", daemons_summary, view.confirmed_ms_ago, INTEGER,
            "Time since a daemon confirmed the chain tip; -1: never.", .unit = UNIT_MS),
     COLUMN("submissions_open", daemons_summary, view.submissions_count, COUNT,
-           "Submitted blocks without an answer, counted per daemon.",
-           .metric = METRIC("shoal_block_submissions_open",
-                            "Block submissions without an answer, counted per block and daemon.")),
+           "Submitted blocks without an answer, counted per daemon."),
 };
 const struct schema report_daemons_summary_schema =
-    SCHEMA(daemons_summary, daemons_summary_columns);
+    SCHEMA(daemons_summary, summary_columns, .name = "DaemonsSummary",
+           .doc = "The daemons of one chain together.");
+
+static void put_summary(struct sink *sink, const struct node_daemons *daemons)
+{
+    struct daemons_summary row = {.active = NULL};
+    if (daemons->backend == NULL)
+        return;
+    backend_get_view(daemons->backend, &row.view);
+    for (size_t i = 0; i < row.view.daemons_count; i++) {
+        const struct daemon_view *daemon = &row.view.daemons[i];
+        if (daemon->is_active)
+            row.active = daemon->url;
+        if (row.warning == NULL && daemon->warning[0] != '\0')
+            row.warning = daemon->warning;
+    }
+    SINK_PUT(sink, &row);
+}
 
 void report_put_daemons_summary(struct sink *sink, const void *parent)
 {
-    (void)parent;
     const struct report_sources *sources = sink->context;
-    struct daemons_summary row = {.active = NULL};
-    backend_get_view(sources->daemons->backend, &row.view);
-    row.ready = report_daemons_ready(&row.view);
-    for (size_t i = 0; i < row.view.daemons_count; i++) {
-        if (row.view.daemons[i].is_active)
-            row.active = row.view.daemons[i].url;
-    }
-    SINK_PUT(sink, &row);
+    (void)parent;
+    put_summary(sink, sources->daemons);
+}
+
+void report_put_aux_daemons_summary(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    (void)parent;
+    put_summary(sink, sources->aux_daemons);
 }
 
 struct daemon_row {
@@ -87,6 +106,9 @@ static const struct column daemon_columns[] = {
            .metric = METRIC_SERIES("shoal_daemon_failures_total", "daemon", NULL,
                                    "Failed calls to the daemon.")),
     COLUMN("error", daemon_row, view.error, TEXT, "Problem and solution; null: none.",
+           .null = IF_ZERO),
+    COLUMN("warning", daemon_row, view.warning, TEXT,
+           "Why the daemon is too old for its chain, and what to do; null: it is not.",
            .null = IF_ZERO),
 };
 static const struct schema daemon_schema = SCHEMA(daemon_row, daemon_columns);
@@ -136,8 +158,7 @@ static void put_daemons(const struct report_sources *sources, struct report_call
     (void)call;
     struct daemons_page page = {.has_aux = sources->aux_daemons->backend != NULL};
     backend_get_view(sources->daemons->backend, &page.own);
-    if (page.has_aux)
-        backend_get_view(sources->aux_daemons->backend, &page.aux);
+    backend_get_view(sources->aux_daemons->backend, &page.aux);
     SINK_PUT(sink, &page);
 }
 

@@ -77,13 +77,15 @@ static double expected_s(const struct report_sources *sources, uint32_t bits)
 struct aux_job_row {
     uint64_t height, value_sats;
     size_t outputs;
-    bool is_solo;
+    bool is_solo, is_stale;
     double expected_s;
 };
 
 static const struct column aux_job_columns[] = {
     COLUMN("height", aux_job_row, height, COUNT,
            "Height of the block; null: this node has no auxiliary daemon.", .null = IF_ZERO),
+    COLUMN("is_stale", aux_job_row, is_stale, BOOL,
+           "True if the block may be outdated, because all auxiliary daemons have failed."),
     COLUMN("value_sats", aux_job_row, value_sats, SATS, NULL),
     COLUMN("outputs", aux_job_row, outputs, COUNT, "Number of payouts.", .min = 1),
     COLUMN("is_solo", aux_job_row, is_solo, BOOL,
@@ -102,6 +104,7 @@ static void put_aux_job(struct sink *sink, const void *parent)
         return;
     struct aux_job_row row = {
         .height = mint->aux_work.height,
+        .is_stale = mint->aux_work.height > 0 && report_daemons_fail(sources->aux_daemons),
         .value_sats = mint->aux_work.value,
         .outputs = mint->is_aux_solo ? 1 : payout_plan_count(mint->aux_plan),
         .is_solo = mint->is_aux_solo,
@@ -116,7 +119,7 @@ struct job_row {
     uint64_t value_sats;
     uint32_t link_height;
     size_t grains, outputs;
-    bool is_solo, is_detached;
+    bool is_stale, is_solo, is_detached;
     bool has_blocks_left;
     int64_t solo_blocks_left;
     char explanation[320];
@@ -126,6 +129,8 @@ struct job_row {
 static const struct column job_columns[] = {
     COLUMN("height", job_row, height, COUNT, "Height of the coin block."),
     COLUMN("prev", job_row, prev, BLOCK_ID, "Hash of the coin block before it."),
+    COLUMN("is_stale", job_row, is_stale, BOOL,
+           "True if the block may be outdated, because all coin daemons have failed."),
     COLUMN("value_sats", job_row, value_sats, SATS, "Value of the coinbase: subsidy and fees."),
     COLUMN("link_height", job_row, link_height, COUNT,
            "Height of the link that the work can become."),
@@ -159,6 +164,7 @@ void report_put_job(struct sink *sink, const void *parent)
     struct job_row row = {
         .height = mint->height,
         .prev = mint->prev,
+        .is_stale = report_daemons_fail(sources->daemons),
         .value_sats = mint->coinbase_value,
         .link_height = mint->info.link_height,
         .grains = mint->grains_count,

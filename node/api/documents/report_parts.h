@@ -146,9 +146,9 @@ extern const struct schema report_banner_schema, report_job_schema, report_incom
     report_daemons_summary_schema, report_network_schema, report_stratum_schema,
     report_upstream_schema;
 column_source report_put_banner, report_put_job, report_put_income, report_put_daemons_summary,
-    report_put_network, report_put_stratum, report_put_upstream;
-// The number of daemons that can supply work.
-size_t report_daemons_ready(const struct backend_view *view);
+    report_put_aux_daemons_summary, report_put_network, report_put_stratum, report_put_upstream;
+// True if daemons of this chain are configured, and all have failed.
+bool report_daemons_fail(const struct node_daemons *daemons);
 
 struct report_upgrade {
     const char *state, *problem, *before;

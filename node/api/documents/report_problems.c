@@ -32,32 +32,41 @@ static const char *daemons_advice(const struct backend_view *view)
     return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
 }
 
-// While the first template is requested, missing work is not a problem.
-static bool is_starting(const struct report_sources *sources, const struct backend_view *view)
+static const char *aux_effect(const struct report_sources *sources)
 {
-    bool is_checking = false;
-    for (size_t i = 0; i < view->daemons_count; i++)
-        is_checking = is_checking || view->daemons[i].state == DAEMON_CHECKING;
-    return is_checking && sources->work->block_template == NULL;
+    if (sources->merged->block_template != NULL)
+        return "For up to ten minutes, miners work on its last block, which is soon outdated.";
+    return sources->config->aux_required
+               ? "Miners with an address on that chain switch to their backup pool."
+               : "Miners earn the pool's own coin only.";
 }
 
-// Found late, because the pool's own coin is mined all the same.
+// Daemons that are slow at the start count, too, once miners get work without their template.
 static void find_aux_daemons(const struct report_sources *sources, const struct problem_list *list)
 {
-    if (sources->aux_daemons->backend == NULL || sources->merged->block_template != NULL ||
-        merged_is_awaited(sources->merged))
+    struct backend_view view;
+    char advice[DAEMON_ERROR_SIZE + 96];
+    backend_get_view(sources->aux_daemons->backend, &view);
+    bool is_late = view.daemons_count > 0 && !view.has_work && !merged_is_awaited(sources->merged);
+    if (!view.is_failing && !is_late)
         return;
-    struct report_problem problem = {
-        .code = "aux_daemon",
-        .level = sources->config->aux_required ? "error" : "warning",
-        .text = "no daemon of the auxiliary chain has a template",
-        .advice = sources->config->aux_required
-                      ? "Miners with an address on that chain switch to their backup pool. Run "
-                        "\"shoal daemons\" to see the problem."
-                      : "Miners earn the pool's own coin only. Run \"shoal daemons\" to see the "
-                        "problem.",
-    };
-    add_problem(list, &problem);
+    const char *cause = daemons_advice(&view);
+    snprintf(advice, sizeof(advice), "%s%s %s", cause, cause[strlen(cause) - 1] == '.' ? "" : ".",
+             aux_effect(sources));
+    add_problem(list, &(struct report_problem){
+                          "aux_daemon", sources->config->aux_required ? "error" : "warning",
+                          "no daemon of the auxiliary chain is ready", advice, false});
+}
+
+static void find_old_daemon(const struct backend_view *view, const struct problem_list *list)
+{
+    size_t i = 0;
+    while (i < view->daemons_count && view->daemons[i].warning[0] == '\0')
+        i++;
+    if (i < view->daemons_count)
+        add_problem(list, &(struct report_problem){"daemon_version", "warning",
+                                                   "a coin daemon is too old",
+                                                   view->daemons[i].warning, false});
 }
 
 static void find_store(const struct report_sources *sources, const struct problem_list *list)
@@ -113,7 +122,8 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     struct stratum_totals totals;
     const char *drained = work_drain_reason(sources->work);
     backend_get_view(sources->daemons->backend, &daemons);
-    bool has_begun = !is_starting(sources, &daemons);
+    // While the first template is requested, missing work is not a problem.
+    bool has_begun = !daemons.is_checking || sources->work->block_template != NULL;
     stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
     if (sources->core->is_stopping)
         add_problem(&list, &(struct report_problem){"stopping", "warning", "the node is stopping",
@@ -123,24 +133,25 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
     struct report_problem wrong_clock = {"clock", "error", clock.text, clock_advice(&clock), false};
     if (clock.is_refused)
         add_problem(&list, &wrong_clock);
-    if (has_begun && report_daemons_ready(&daemons) == 0)
+    if (daemons.is_failing)
         add_problem(&list, &(struct report_problem){"daemon", "error", "no coin daemon is ready",
                                                     daemons_advice(&daemons), false});
     if (clock.ahead_s != 0 && !clock.is_refused)
         add_problem(&list, &wrong_clock);
+    if (has_begun)
+        find_aux_daemons(sources, &list);
     if (drained != NULL)
         add_problem(&list,
                     &(struct report_problem){
                         "drained", "warning", drained,
                         "Run \"shoal undrain\" or restart the node to serve miners again.", true});
     find_network(sources, &list);
-    if (has_begun)
-        find_aux_daemons(sources, &list);
     find_upstream(sources, &list);
     if (totals.is_paused && has_begun)
         add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
                                                     report_pause_effect(sources),
                                                     drained != NULL || sources->core->is_stopping});
+    find_old_daemon(&daemons, &list);
     if (miner_book_is_full(sources->miner_book, net_loop_now(sources->loop)))
         add_problem(&list,
                     &(struct report_problem){
@@ -151,6 +162,7 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
 }
 
 static const struct column banner_columns[] = {
+    COLUMN("code", report_problem, code, TEXT, "Kind of the problem, as in notifications."),
     COLUMN("level", report_problem, level, TEXT,
            "\"error\" if miners or payouts are affected, otherwise \"warning\".",
            .words = "warning error"),

@@ -225,6 +225,8 @@ static const struct column status_columns[] = {
            .omit = UNLESS(status_page, pool.has_aux)),
     NESTED_BY("daemons", report_put_daemons_summary, report_daemons_summary_schema,
               "Coin daemons together; the document `daemons` has each."),
+    NESTED_BY("aux_daemons", report_put_aux_daemons_summary, report_daemons_summary_schema,
+              "The same for the auxiliary chain; absent if none is configured.", .omit = IF_UNSET),
     NESTED_BY("network", report_put_network, report_network_schema,
               "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
     NESTED("store", status_page, store, store_schema, "Database of the node."),

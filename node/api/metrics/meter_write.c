@@ -102,6 +102,15 @@ static void write_template(const struct meter *meter, const struct backend_view 
                   is_behind ? (double)(now_ms - work->stale_since.ms) / 1e3 : 0);
 }
 
+static void write_ready(const struct backend_view *view, const char *name, const char *help,
+                        struct metrics_text *text)
+{
+    metrics_begin(text, name, help, "daemon");
+    for (size_t i = 0; i < view->daemons_count; i++)
+        metrics_add(text, (const char[]){(char)('1' + i), '\0'},
+                    view->daemons[i].state == DAEMON_READY ? 1 : 0);
+}
+
 static void write_daemons(const struct backend_view *view, struct metrics_text *text)
 {
     static const char *const states[] = {[DAEMON_CHECKING] = "checking",
@@ -109,18 +118,22 @@ static void write_daemons(const struct backend_view *view, struct metrics_text *
                                          [DAEMON_SYNCING] = "syncing",
                                          [DAEMON_WRONG_CHAIN] = "wrong_chain",
                                          [DAEMON_DOWN] = "down"};
-    unsigned by_state[DAEMON_DOWN + 1] = {0};
-    for (size_t i = 0; i < view->daemons_count; i++)
+    unsigned by_state[DAEMON_DOWN + 1] = {0}, too_old = 0;
+    for (size_t i = 0; i < view->daemons_count; i++) {
         by_state[view->daemons[i].state]++;
+        too_old += view->daemons[i].warning[0] != '\0' ? 1 : 0;
+    }
     metrics_begin(text, "shoal_daemons", "Coin daemons by state.", "state");
     for (unsigned i = 0; i <= DAEMON_DOWN; i++)
         metrics_add(text, states[i], by_state[i]);
-    metrics_begin(text, "shoal_daemon_ready",
-                  "1 if the daemon can supply work; numbered in the order of the configuration.",
-                  "daemon");
-    for (size_t i = 0; i < view->daemons_count; i++)
-        metrics_add(text, (const char[]){(char)('1' + i), '\0'},
-                    view->daemons[i].state == DAEMON_READY ? 1 : 0);
+    write_ready(view, "shoal_daemon_ready",
+                "1 if the daemon can supply work; numbered in the order of the configuration.",
+                text);
+    metrics_write(text, "shoal_daemons_too_old",
+                  "Coin daemons that lack consensus rules of their chain.", too_old);
+    metrics_write(text, "shoal_block_submissions_open",
+                  "Block submissions without an answer, counted per block and daemon.",
+                  (double)view->submissions_count);
 }
 
 // Found blocks of one coin by fate, and accepted ones by state.
@@ -171,21 +184,25 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
          "Accepted ones by their current place in the auxiliary chain."}};
     const struct block_template *newest = sources->merged->block_template;
     const struct mint *mint = sources->work->mint;
-    struct backend_view view = {.daemons_count = 0};
-    if (sources->aux_daemons->backend != NULL)
-        backend_get_view(sources->aux_daemons->backend, &view);
+    struct backend_view view;
+    backend_get_view(sources->aux_daemons->backend, &view);
     metrics_write(text, "shoal_aux_template_height",
                   "Height of the next block of the auxiliary chain; NaN without a template.",
                   newest == NULL ? NAN : (double)newest->height);
     metrics_write(text, "shoal_aux_template_value_sats",
                   "Value of that block in base units; NaN without a template.",
                   newest == NULL ? NAN : (double)newest->coinbase_value);
+    metrics_write(text, "shoal_aux_template_age_seconds",
+                  "Time since its template was requested; NaN without a template.",
+                  view.has_work ? (double)view.template_age_ms / 1e3 : NAN);
     metrics_write(text, "shoal_aux_payouts", "Payouts of that block; NaN without work.",
                   mint == NULL        ? NAN
                   : mint->is_aux_solo ? 1
                                       : (double)payout_plan_count(mint->aux_plan));
     metrics_write(text, "shoal_aux_daemons_ready", "Auxiliary daemons that can supply work.",
-                  (double)report_daemons_ready(&view));
+                  (double)view.ready_count);
+    write_ready(&view, "shoal_aux_daemon_ready", "1 if the auxiliary daemon can supply work.",
+                text);
     metrics_write(text, "shoal_aux_blocks_found_total",
                   "Auxiliary blocks found by this node's miners, also before a restart.",
                   (double)blocks_count(sources->aux_blocks, false));

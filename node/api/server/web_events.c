@@ -26,6 +26,12 @@ struct event_stream {
     struct api_identity who;
 };
 
+// The last reported states of the daemons of one chain.
+struct sent_daemons {
+    enum daemon_state states[LIMIT_DAEMONS];
+    size_t count;
+};
+
 struct web_events {
     struct node_dashboard *dashboard;
     struct http_server *server; // NULL before web_events_serve
@@ -36,8 +42,7 @@ struct web_events {
     struct net_timer *access_timer;
     // The server can refuse a stream after this, so there can be as many as connections.
     struct event_stream streams[HTTP_CONNECTIONS_MAX];
-    enum daemon_state daemons[LIMIT_DAEMONS]; // last reported states
-    bool has_daemons;
+    struct sent_daemons daemons, aux_daemons;
 };
 
 static struct now time_of(const struct web_events *events)
@@ -50,24 +55,27 @@ void web_events_apply(struct web_events *events, const struct event *event)
     web_event_send(events->events, events->dashboard->sources, event);
 }
 
-static void send_daemons(struct web_events *events, const struct backend_view *view)
+static void send_daemons(struct web_events *events, const struct backend_view *view,
+                         struct sent_daemons *sent)
 {
     for (size_t i = 0; i < view->daemons_count; i++) {
         const struct daemon_view *daemon = &view->daemons[i];
-        if (events->has_daemons && events->daemons[i] == daemon->state)
+        if (i < sent->count && sent->states[i] == daemon->state)
             continue;
-        events->daemons[i] = daemon->state;
+        sent->states[i] = daemon->state;
         web_event_send_daemon(events->events, events->dashboard->sources, daemon);
     }
-    events->has_daemons = true;
+    sent->count = view->daemons_count;
 }
 
 static void on_timer(void *context, struct now now)
 {
     struct web_events *events = context;
     struct backend_view view;
+    backend_get_view(events->dashboard->sources->aux_daemons->backend, &view);
+    send_daemons(events, &view, &events->aux_daemons);
     backend_get_view(events->dashboard->sources->daemons->backend, &view);
-    send_daemons(events, &view);
+    send_daemons(events, &view, &events->daemons);
     web_event_send_status(events->events, events->dashboard->sources, &view);
     net_timer_start(events->timer, mono_after(now.mono, STATUS_MS));
 }

@@ -11,7 +11,7 @@
 #include "node/api/server/web_files.h"
 #include "node/api/server/web_public_pool.h"
 #include "node/api/metrics/meter.h"
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_parts.h"
 #include "stratum/stratum.h"
 
 #define WORKERS_LIFE_MS 1000
@@ -148,6 +148,12 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
     write_format(reply->text, "not ready: %s\n", reason);
 }
 
+// Only the code: any client may read the health, and the texts contain addresses.
+static void write_problem(void *context, const struct report_problem *problem)
+{
+    json_write_text(context, NULL, problem->code);
+}
+
 static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)
 {
     struct json_writer writer;
@@ -163,6 +169,9 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
     json_begin_array(&writer, "reasons");
     if (reason != NULL)
         json_write_text(&writer, NULL, reason);
+    json_end_array(&writer);
+    json_begin_array(&writer, "problems");
+    report_each_problem(dashboard->sources, write_problem, &writer);
     json_end_array(&writer);
     json_end_object(&writer);
 }

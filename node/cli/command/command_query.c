@@ -165,15 +165,23 @@ static struct show_coins read_coins(struct node_client *client)
     return coins;
 }
 
-// A negative answer: an unknown block, or with --check a node that serves no miners.
+// Miners that work for a fall-back pool count as served; the document then has no job.
+static bool fails_check(struct json_value status)
+{
+    bool is_paused = true, is_stale = false, is_aux_failing = false;
+    json_to_bool(json_get(json_get(status, "stratum"), "is_paused"), &is_paused);
+    json_to_bool(json_get(json_get(status, "job"), "is_stale"), &is_stale);
+    json_to_bool(json_get(json_get(status, "aux_daemons"), "is_failing"), &is_aux_failing);
+    return is_paused || is_stale || is_aux_failing;
+}
+
+// A negative answer: an unknown block, or with --check a node that fails the check.
 static bool is_negative(const struct command_line *line, struct json_value document)
 {
-    bool is_paused = true;
     if (strcmp(line->command->name, "block") == 0)
         return json_is_null(json_get(document, "found")) &&
                json_is_null(json_get(document, "outputs"));
-    json_to_bool(json_get(json_get(document, "stratum"), "is_paused"), &is_paused);
-    return command_line_has(line, "check") && is_paused;
+    return command_line_has(line, "check") && fails_check(document);
 }
 
 static int print_document(const struct command_line *line, struct node_client *client)

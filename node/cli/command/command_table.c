@@ -13,7 +13,10 @@ static const struct command_option restore_options[] = {
 };
 
 static const struct command_option status_options[] = {
-    {"check", NULL, "exit with status 1 if the node does not serve miners", false},
+    {"check", NULL,
+     "exit with status 1 if the node does not serve miners, or has no daemon for a chain that they "
+     "mine",
+     false},
     {"json", NULL, "print the whole document as JSON", false},
     {0},
 };

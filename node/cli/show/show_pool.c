@@ -29,8 +29,10 @@ static void add_daemons(struct show_list *list, const struct show_rows *rows)
 // Not in the table, which would cut them off.
 static void show_daemon_problems(struct json_value daemons, struct show_out *out)
 {
-    for (struct json_value v = json_first(daemons); json_exists(v); v = json_next(v))
+    for (struct json_value v = json_first(daemons); json_exists(v); v = json_next(v)) {
         show_problem_of(out, "problem", "", v, "error");
+        show_problem_of(out, "warning", "", v, "warning");
+    }
 }
 
 void show_daemons(struct json_value document, struct show_out *out)

@@ -1,5 +1,6 @@
 // The document "status" as text for terminals: problems, miners and earnings come first.
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include "node/cli/show/show_parts.h"
@@ -60,11 +61,22 @@ static void show_earnings(struct json_value document, struct show_out *out)
               has_aux ? out->aux_coin : "", rate);
 }
 
+// Shows a block that miners still work on, although its daemons have failed. False for any other.
+static bool show_if_stale(struct json_value job, const char *label, struct show_out *out)
+{
+    bool is_stale = show_get_bool(job, "is_stale");
+    if (is_stale)
+        show_line(out, label,
+                  "outdated: miners still work on block %" PRId64 ", which no daemon confirms",
+                  show_get_number(job, "height"));
+    return is_stale;
+}
+
 // The block of the auxiliary chain that the same work can find.
 static void show_aux_job(struct json_value aux, struct show_out *out)
 {
     struct show_out aux_out = show_for_aux(out);
-    if (!json_is_object(aux))
+    if (!json_is_object(aux) || show_if_stale(aux, "aux block", out))
         return;
     if (json_is_present(json_get(aux, "height")))
         show_line(out, "aux block", "%" PRId64 ", %s", show_get_number(aux, "height"),
@@ -90,9 +102,10 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
 {
     struct json_value job = json_get(document, "job"), found = json_get(document, "found");
     if (json_is_object(job)) {
-        show_line(out, "next block", "%" PRId64 ", %s, %s for the next link",
-                  show_get_number(job, "height"), show_get_amount(job, "value_sats", out).value,
-                  show_get_count(job, "grains", "grain").value);
+        if (!show_if_stale(job, "next block", out))
+            show_line(out, "next block", "%" PRId64 ", %s, %s for the next link",
+                      show_get_number(job, "height"), show_get_amount(job, "value_sats", out).value,
+                      show_get_count(job, "grains", "grain").value);
         show_line(out, "", "%s", show_get_text(job, "explanation").value);
         show_aux_job(json_get(job, "aux"), out);
     } else {
@@ -107,12 +120,28 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
                   show_get_count(found, "solo_blocks", "block").value);
 }
 
-static void show_daemons_summary(struct json_value daemons, struct show_out *out)
+static void show_daemon_in_use(struct json_value daemons, const char *label, const char *before,
+                               struct show_out *out)
 {
     struct show_text active = show_get_text(daemons, "active");
-    show_line(out, "daemons", "%" PRId64 " of %" PRId64 " ready; %s%s",
-              show_get_number(daemons, "ready"), show_get_number(daemons, "configured"),
-              active.value[0] != '\0' ? "using " : "none in use", active.value);
+    bool is_used = active.value[0] != '\0' && !show_get_bool(daemons, "is_failing");
+    show_line(out, label, "%s%s%s", before, is_used ? "using " : "none in use",
+              is_used ? active.value : "");
+}
+
+// Counts the daemons of both chains.
+static void show_daemons_summary(struct json_value document, struct show_out *out)
+{
+    struct json_value own = json_get(document, "daemons"), aux = json_get(document, "aux_daemons");
+    char count[64];
+    snprintf(count, sizeof(count), "%" PRId64 " of %" PRId64 " ready; ",
+             show_get_number(own, "ready") + show_get_number(aux, "ready"),
+             show_get_number(own, "configured") + show_get_number(aux, "configured"));
+    show_daemon_in_use(own, "daemons", count, out);
+    if (json_is_object(aux))
+        show_daemon_in_use(aux, "", "auxiliary chain: ", out);
+    if (!json_text_equals(json_get(json_get(document, "banner"), "code"), "daemon_version"))
+        show_problem_of(out, "", "", own, "warning");
 }
 
 static void show_nodes(struct json_value document, struct show_out *out)
@@ -155,7 +184,7 @@ void show_overview(struct json_value document, struct show_out *out)
     show_miners_summary(document, out);
     show_earnings(document, out);
     show_blocks_summary(document, out);
-    show_daemons_summary(json_get(document, "daemons"), out);
+    show_daemons_summary(document, out);
     show_nodes(document, out);
     show_pool(document, out);
 }

@@ -11,42 +11,6 @@
 #define COINBASE_WEIGHT_DEFAULT 40000
 #define COINBASE_SIGOPS_DEFAULT 1000
 
-const char *block_fate_text(enum block_fate fate)
-{
-    switch (fate) {
-    case BLOCK_ACCEPTED:
-        return "accepted";
-    case BLOCK_KNOWN:
-        return "already known";
-    case BLOCK_INCONCLUSIVE:
-        return "good, but not on the best chain";
-    case BLOCK_STALE:
-        return "stale";
-    case BLOCK_REJECTED:
-        return "rejected";
-    case BLOCK_UNREACHABLE:
-        return "not delivered";
-    }
-    return "";
-}
-
-const char *daemon_state_text(enum daemon_state state)
-{
-    switch (state) {
-    case DAEMON_CHECKING:
-        return "checking";
-    case DAEMON_READY:
-        return "ready";
-    case DAEMON_SYNCING:
-        return "syncing";
-    case DAEMON_WRONG_CHAIN:
-        return "wrong chain";
-    case DAEMON_DOWN:
-        return "down";
-    }
-    return "";
-}
-
 int64_t backend_back_off(struct backend *backend, int64_t *backoff_ms)
 {
     const struct backend_config *config = &backend->config;
@@ -265,6 +229,7 @@ static bool init_daemon(struct backend *backend, size_t i, char error[BACKEND_ER
     daemon->can_wait = true;
     daemon->is_unasked = true;
     call_slot_init(&daemon->probe);
+    call_slot_init(&daemon->version_call);
     return true;
 }
 
@@ -339,6 +304,7 @@ void backend_free(struct backend *backend)
     many_clear(&backend->watch.many);
     for (size_t i = 0; i < LIMIT_DAEMONS; i++) {
         call_slot_clear(&backend->daemons[i].probe);
+        call_slot_clear(&backend->daemons[i].version_call);
         daemon_client_clear(&backend->daemons[i].client);
     }
     http_client_free(backend->http);
@@ -366,8 +332,10 @@ void backend_take_over(struct backend *backend, struct backend *old)
     }
     backend_leave_active(old);
     templates_clear(old);
-    for (size_t i = 0; i < old->config.daemons_count; i++)
+    for (size_t i = 0; i < old->config.daemons_count; i++) {
         call_slot_clear(&old->daemons[i].probe);
+        call_slot_clear(&old->daemons[i].version_call);
+    }
     old->is_left = true;
     backend_wake(old);
 }
@@ -388,38 +356,4 @@ void backend_set_watch(struct backend *backend, int64_t poll_ms, int64_t unsafe_
     templates->confirmed_at = now;
     if (templates->poll_at.ms != MONO_NEVER.ms)
         templates->poll_at = now;
-}
-
-static int64_t age_ms(struct mono_time since, struct now now)
-{
-    return since.ms == MONO_NEVER.ms ? -1 : now.mono.ms - since.ms;
-}
-
-static void view_daemon(const struct coin_daemon *daemon, struct now now, struct daemon_view *view)
-{
-    snprintf(view->url, sizeof(view->url), "%s", daemon->client.shown);
-    view->state = daemon->state;
-    view->is_active = daemon->backend->active == daemon->index;
-    view->has_longpoll = daemon->has_longpoll && daemon->longpoll_free_at.ms != MONO_NEVER.ms;
-    view->height = daemon->height;
-    view->tip = daemon->tip;
-    view->latency_ms = daemon->latency_ms;
-    view->answered_ms_ago = age_ms(daemon->answered_at, now);
-    view->failures_count = daemon->failures_count;
-    memcpy(view->error, daemon->error, sizeof(view->error));
-}
-
-void backend_get_view(struct backend *backend, struct backend_view *view)
-{
-    struct now now = net_loop_now(backend->loop);
-    const struct templates_state *templates = &backend->templates;
-    memset(view, 0, sizeof(*view));
-    view->daemons_count = backend->config.daemons_count;
-    for (size_t i = 0; i < view->daemons_count; i++)
-        view_daemon(&backend->daemons[i], now, &view->daemons[i]);
-    view->has_work = templates->current != NULL;
-    view->template_height = view->has_work ? templates->current->height : -1;
-    view->template_age_ms = view->has_work ? age_ms(templates->asked_at, now) : -1;
-    view->confirmed_ms_ago = view->has_work ? age_ms(templates->confirmed_at, now) : -1;
-    view->submissions_count = submit_pending_count(backend);
 }

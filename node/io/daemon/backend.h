@@ -173,18 +173,23 @@ struct daemon_view {
     int64_t latency_ms;      // of the last small call; -1 unknown
     int64_t answered_ms_ago; // -1: never
     uint64_t failures_count;
-    char error[DAEMON_ERROR_SIZE]; // what is wrong and what to do; empty if nothing is
+    char error[DAEMON_ERROR_SIZE];   // what is wrong and what to do; empty if nothing is
+    char warning[DAEMON_ERROR_SIZE]; // why it is too old and what to do; empty if it is not
 };
 
 struct backend_view {
     struct daemon_view daemons[LIMIT_DAEMONS];
     size_t daemons_count;
-    bool has_work;            // a template is in use and its tip is confirmed
+    size_t ready_count;
+    bool is_checking; // a daemon has not answered yet
+    bool is_failing;  // every daemon has failed: a template that is still in use may be outdated
+    bool has_work;    // a template is in use and its tip is confirmed
     int64_t template_height;  // -1 without a template
     int64_t template_age_ms;  // since it was requested
     int64_t confirmed_ms_ago; // since its tip was confirmed; -1: never
     size_t submissions_count; // pairs of block and daemon without a result
 };
+// backend may be NULL: the view then has no daemons and is all zero.
 void backend_get_view(struct backend *backend, struct backend_view *view);
 
 #endif

@@ -33,6 +33,7 @@ struct coin_daemon {
     char error[DAEMON_ERROR_SIZE];  // the current problem; empty if there is none
     char logged[DAEMON_ERROR_SIZE]; // the problem that was logged last
     bool is_template_fault;         // the error is cleared only by a valid template
+    enum daemon_state fault_state;  // the state that this error has caused
     struct call_slot probe;
     struct mono_time probe_at;
     int64_t backoff_ms;
@@ -48,6 +49,9 @@ struct coin_daemon {
     int64_t latency_ms;
     struct mono_time answered_at; // MONO_NEVER: never
     struct mono_time served_at;   // when the last answered call was sent, long-polls excluded
+    struct call_slot version_call;
+    struct mono_time version_at; // no request before this time
+    uint32_t version;            // of getnetworkinfo; 0: unknown
     bool has_batch;
     bool has_longpoll;
     bool has_retried_longpoll; // after it was given up
@@ -196,6 +200,11 @@ void coin_daemon_answered(struct coin_daemon *daemon, const struct call_slot *sl
 void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answer *answer,
                             bool is_template_fault);
 void coin_daemon_sent_template(struct coin_daemon *daemon); // a valid template arrived
+
+// version.c
+void version_request(struct coin_daemon *daemon, struct now now); // after a successful probe
+// Empty unless the daemon is too old.
+void version_describe(const struct coin_daemon *daemon, char warning[DAEMON_ERROR_SIZE]);
 
 // templates.c
 void templates_begin_session(struct backend *backend);

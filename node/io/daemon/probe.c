@@ -39,6 +39,9 @@ void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const
     daemon->state = state;
     daemon->failures_count++;
     daemon->is_template_fault = is_template_fault;
+    daemon->fault_state = state;
+    if (!is_template_fault)
+        daemon->version_at.ms = 0; // it may restart with another configuration
     daemon->is_behind = false;
     daemon->behind_since = MONO_NEVER;
     daemon->has_batch = true; // try batches again: the daemon may have been replaced
@@ -194,6 +197,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         clear_error(daemon);
     check_behind(daemon, now);
     daemon->probe_at = mono_after(now.mono, daemon->backend->config.probe_ms);
+    version_request(daemon, now);
     backend_wake(daemon->backend);
 }
 

@@ -84,8 +84,9 @@ async function emptyOf(prometheus, expressions) {
 // The series used by the expressions, and those that are missing.
 async function missingOf(prometheus, expressions) {
     const selectors = new Set(expressions.flatMap((expression) => expression.match(METRIC) ?? []));
-    // A worker has one state at a time.
-    const asked = [...selectors].map((selector) => selector.replace(/(?<=_worker_state){.*/, ''));
+    // This pool has no auxiliary chain, and a worker has one state at a time.
+    const asked = [...selectors].filter((selector) => !selector.startsWith('shoal_aux_'))
+        .map((selector) => selector.replace(/(?<=_worker_state){.*/, ''));
     return { count: selectors.size, missing: await emptyOf(prometheus, asked) };
 }
 

@@ -459,9 +459,8 @@ static void daemons_are_told_without_their_secrets(void **state)
     struct node_fixture *fixture = *state;
     struct answer answer;
     ask(&fixture->node, &answer, "{\"command\":\"daemons\"}");
-    write_u8(&answer.text, '\0');
-    assert_null(strstr((const char *)answer.text.data, "secret"));
     assert_text_has(json_first(json_get(answer.root, "daemons")), "url", "127.0.0.1:1");
+    assert_null(memmem(answer.text.data, answer.text.size, "secret", strlen("secret")));
     answer_clear(&answer);
 }
 

@@ -1,0 +1,84 @@
+// Requests the version of a daemon, on chains whose older daemons lack consensus rules. An old
+// daemon stays in use: its blocks are valid unless a transaction violates one of those rules.
+//
+// The request follows each probe, because the node does not notice every restart of a daemon. A
+// failed request does not count against the daemon.
+#include <stdio.h>
+#include "node/io/daemon/internal.h"
+
+// A daemon logs each call that its rpcwhitelist denies.
+#define AFTER_REFUSAL_MS 3600000
+#define VERSION_SIZE     24
+
+static const char method[] = "getnetworkinfo";
+
+// Up to 0.21 a release has four parts, of which the last is omitted if it is 0: 210201 is 0.21.2.1.
+// Later releases have three: 240001 is 24.0.1.
+static void write_version(uint32_t version, char out[VERSION_SIZE])
+{
+    unsigned first = version / 10000, second = version / 100 % 100, third = version % 100;
+    if (first > 21)
+        snprintf(out, VERSION_SIZE, "%u.%u.%u", first, second, third);
+    else if (third == 0)
+        snprintf(out, VERSION_SIZE, "0.%u.%u", first, second);
+    else
+        snprintf(out, VERSION_SIZE, "0.%u.%u.%u", first, second, third);
+}
+
+void version_describe(const struct coin_daemon *daemon, char warning[DAEMON_ERROR_SIZE])
+{
+    const struct chain_params *params = daemon->backend->config.params;
+    char own[VERSION_SIZE], least[VERSION_SIZE];
+    warning[0] = '\0';
+    if (daemon->version == 0 || daemon->version >= params->daemon_version_min)
+        return;
+    write_version(daemon->version, own);
+    write_version(params->daemon_version_min, least);
+    snprintf(warning, DAEMON_ERROR_SIZE,
+             "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules, so "
+             "the network may reject its blocks; upgrade to %s or later",
+             params->daemon_name, daemon->client.shown, own, least);
+}
+
+// 0 if the daemon lacks the method or denies it.
+static uint32_t read_version(const struct coin_daemon *daemon, const struct daemon_answer *answer)
+{
+    char error[DAEMON_ERROR_SIZE];
+    struct rpc_reply reply;
+    uint64_t version = 0;
+    if (answer->body == NULL)
+        return 0;
+    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, error);
+    bool is_read = json != NULL && json_to_u64(json_get(reply.result, "version"), &version);
+    json_free(json);
+    return is_read && version <= UINT32_MAX ? (uint32_t)version : 0;
+}
+
+static void on_version(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    const struct backend *backend = daemon->backend;
+    char warning[DAEMON_ERROR_SIZE];
+    if (answer->body == NULL && answer->status != 403)
+        return; // the next probe shows whether the daemon is down
+    uint32_t version = read_version(daemon, answer);
+    if (version == 0)
+        daemon->version_at = mono_after(net_loop_now(backend->loop).mono, AFTER_REFUSAL_MS);
+    if (version == daemon->version)
+        return;
+    daemon->version = version;
+    version_describe(daemon, warning);
+    if (warning[0] != '\0')
+        log_event(backend->env->log, LOG_WARN, "backend", "coin daemon is too old",
+                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning));
+}
+
+void version_request(struct coin_daemon *daemon, struct now now)
+{
+    const struct backend_config *config = &daemon->backend->config;
+    if (config->params->daemon_version_min == 0 || !mono_is_due(daemon->version_at, now) ||
+        daemon_call_is_pending(&daemon->version_call.call))
+        return;
+    call_slot_begin(&daemon->version_call, method);
+    call_slot_send(&daemon->version_call, daemon, config->request_timeout_ms, on_version, false);
+}

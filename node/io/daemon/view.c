@@ -1,0 +1,91 @@
+// The state of the backend as documents, metrics and logs show it.
+#include <stdio.h>
+#include <string.h>
+#include "node/io/daemon/internal.h"
+
+const char *block_fate_text(enum block_fate fate)
+{
+    switch (fate) {
+    case BLOCK_ACCEPTED:
+        return "accepted";
+    case BLOCK_KNOWN:
+        return "already known";
+    case BLOCK_INCONCLUSIVE:
+        return "good, but not on the best chain";
+    case BLOCK_STALE:
+        return "stale";
+    case BLOCK_REJECTED:
+        return "rejected";
+    case BLOCK_UNREACHABLE:
+        return "not delivered";
+    }
+    return "";
+}
+
+const char *daemon_state_text(enum daemon_state state)
+{
+    switch (state) {
+    case DAEMON_CHECKING:
+        return "checking";
+    case DAEMON_READY:
+        return "ready";
+    case DAEMON_SYNCING:
+        return "syncing";
+    case DAEMON_WRONG_CHAIN:
+        return "wrong chain";
+    case DAEMON_DOWN:
+        return "down";
+    }
+    return "";
+}
+
+static int64_t age_ms(struct mono_time since, struct now now)
+{
+    return since.ms == MONO_NEVER.ms ? -1 : now.mono.ms - since.ms;
+}
+
+// A daemon that answers probes, but fails to send templates, is tried again and again while no
+// other one works. It is shown as failed during these tries, too.
+static enum daemon_state shown_state(const struct coin_daemon *daemon)
+{
+    size_t active = daemon->backend->active;
+    bool is_tried = daemon->state == DAEMON_READY && daemon->is_template_fault &&
+                    (active == daemon->index || active == NO_DAEMON);
+    return is_tried ? daemon->fault_state : daemon->state;
+}
+
+static void view_daemon(const struct coin_daemon *daemon, struct now now, struct daemon_view *view)
+{
+    snprintf(view->url, sizeof(view->url), "%s", daemon->client.shown);
+    view->state = shown_state(daemon);
+    view->is_active = daemon->backend->active == daemon->index;
+    view->has_longpoll = daemon->has_longpoll && daemon->longpoll_free_at.ms != MONO_NEVER.ms;
+    view->height = daemon->height;
+    view->tip = daemon->tip;
+    view->latency_ms = daemon->latency_ms;
+    view->answered_ms_ago = age_ms(daemon->answered_at, now);
+    view->failures_count = daemon->failures_count;
+    memcpy(view->error, daemon->error, sizeof(view->error));
+    version_describe(daemon, view->warning);
+}
+
+void backend_get_view(struct backend *backend, struct backend_view *view)
+{
+    memset(view, 0, sizeof(*view));
+    if (backend == NULL)
+        return;
+    struct now now = net_loop_now(backend->loop);
+    const struct templates_state *templates = &backend->templates;
+    view->daemons_count = backend->config.daemons_count;
+    for (size_t i = 0; i < view->daemons_count; i++) {
+        view_daemon(&backend->daemons[i], now, &view->daemons[i]);
+        view->ready_count += view->daemons[i].state == DAEMON_READY ? 1 : 0;
+        view->is_checking = view->is_checking || view->daemons[i].state == DAEMON_CHECKING;
+    }
+    view->is_failing = view->ready_count == 0 && !view->is_checking;
+    view->has_work = templates->current != NULL;
+    view->template_height = view->has_work ? templates->current->height : -1;
+    view->template_age_ms = view->has_work ? age_ms(templates->asked_at, now) : -1;
+    view->confirmed_ms_ago = view->has_work ? age_ms(templates->confirmed_at, now) : -1;
+    view->submissions_count = submit_pending_count(backend);
+}

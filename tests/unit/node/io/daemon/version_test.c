@@ -1,0 +1,128 @@
+// The version of a daemon: the warning about an old one, and daemons that do not report theirs.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "tests/unit/node/io/daemon/harness.h"
+
+// Recorded from Debian's litecoind 0.21.2.1 with -uacomment=hello, without the list of networks.
+static const char debian[] =
+    "{\"result\":{\"version\":210201,\"subversion\":\"/LitecoinCore:0.21.2.1(hello)/\","
+    "\"protocolversion\":70016,\"localservices\":\"0000000001000409\",\"localservicesnames\":"
+    "[\"NETWORK\",\"WITNESS\",\"NETWORK_LIMITED\",\"MWEB\"],\"localrelay\":true,\"timeoffset\":0,"
+    "\"networkactive\":true,\"connections\":0,\"connections_in\":0,\"connections_out\":0,"
+    "\"relayfee\":0.00001000,\"incrementalfee\":0.00001000,\"localaddresses\":[],"
+    "\"warnings\":\"\"},\"error\":null,\"id\":1}";
+
+#define ANSWER(version) "{\"result\":{\"version\":" #version "},\"error\":null,\"id\":1}"
+
+static struct fake_daemon_settings *answer_with(struct world *world, int status, const char *body)
+{
+    struct fake_daemon_settings *settings = fake_daemon_settings(world->daemons[0]);
+    settings->chain = world->config.params->rpc_chain_names[0];
+    settings->recorded_method = "getnetworkinfo";
+    settings->recorded_status = status;
+    settings->recorded_body = body;
+    settings->recorded_calls = 0;
+    return settings;
+}
+
+static struct fake_daemon_settings *begin(struct world *world, const char *chain, int status,
+                                          const char *body)
+{
+    world_init(world, 1);
+    world->config.params = chain_params_by_name(chain);
+    struct fake_daemon_settings *settings = answer_with(world, status, body);
+    world_start(world);
+    world_run_until(world, has_work);
+    return settings;
+}
+
+// The second call follows the answer to the first.
+static bool has_answered(struct world *world)
+{
+    return fake_daemon_settings(world->daemons[0])->recorded_calls >= 2;
+}
+
+static bool has_probed_often(struct world *world)
+{
+    return fake_daemon_calls(world->daemons[0], "getblockchaininfo") >= 4;
+}
+
+static bool has_warning(struct world *world)
+{
+    return world_daemon_view(world, 0).warning[0] != '\0';
+}
+
+static bool is_down(struct world *world)
+{
+    return world_daemon_view(world, 0).state == DAEMON_DOWN;
+}
+
+static void only_releases_without_the_newest_rule_get_a_warning(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *answer, *warning;
+    } cases[] = {
+        {debian, "has version 0.21.2.1, which is too old"},
+        {ANSWER(210400), "has version 0.21.4, which"},
+        {ANSWER(210506), "upgrade to 0.21.5.7 or later"},
+        {ANSWER(210507), NULL},
+        {ANSWER(240001), NULL},
+    };
+    struct world world;
+    begin(&world, "litecoin", 200, debian);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        answer_with(&world, 200, cases[i].answer);
+        world_run_until(&world, has_answered);
+        struct daemon_view view = world_daemon_view(&world, 0);
+        assert_int_equal(view.state, DAEMON_READY);
+        if (cases[i].warning == NULL)
+            assert_string_equal(view.warning, "");
+        else
+            assert_non_null(strstr(view.warning, cases[i].warning));
+    }
+    assert_int_equal(world_log_count(&world, "coin daemon is too old"), 3);
+    world_clear(&world);
+}
+
+static void daemon_of_a_test_chain_is_not_asked(void **state)
+{
+    (void)state;
+    struct world world;
+    const struct fake_daemon_settings *settings = begin(&world, "litecoin-regtest", 200, debian);
+    world_run_until(&world, has_probed_often);
+    assert_int_equal(settings->recorded_calls, 0);
+    world_clear(&world);
+}
+
+static void daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart(void **state)
+{
+    (void)state;
+    struct world world;
+    const struct fake_daemon_settings *settings = begin(&world, "litecoin", 403, "");
+    world_run_until(&world, has_probed_often);
+    assert_int_equal(settings->recorded_calls, 1);
+    assert_int_equal(world_daemon_view(&world, 0).failures_count, 0);
+    assert_false(has_warning(&world));
+
+    world_kill(&world, 0);
+    world_run_until(&world, is_down);
+    world_revive(&world, 0, 10, 0);
+    answer_with(&world, 200, debian);
+    world_run_until(&world, has_warning);
+    world_clear(&world);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_releases_without_the_newest_rule_get_a_warning),
+        cmocka_unit_test(daemon_of_a_test_chain_is_not_asked),
+        cmocka_unit_test(daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
