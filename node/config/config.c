@@ -1,5 +1,6 @@
 #include "node/config/config.h"
 #include <assert.h>
+#include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -129,6 +130,17 @@ static bool read_variable(struct config_reader *reader, const struct config_row 
     return value == NULL || config_reader_set(reader, row, text_span_of(value), where);
 }
 
+// TLS clients read this file only when they connect, which may be months later.
+static void check_certificates(struct config_reader *reader)
+{
+    const char *path = getenv("SSL_CERT_FILE");
+    if (path != NULL && path[0] != '\0' && access(path, R_OK) != 0)
+        config_reader_warn(reader,
+                           "environment variable SSL_CERT_FILE: cannot read \"%.256s\": %s; its "
+                           "certificates are not trusted",
+                           path, strerror(errno));
+}
+
 static bool read_environment(struct config_reader *reader)
 {
     reader->layer = CONFIG_LAYER_ENVIRONMENT;
@@ -138,6 +150,7 @@ static bool read_environment(struct config_reader *reader)
             (row->old_name != NULL && !read_variable(reader, row, row->old_name)))
             return false;
     }
+    check_certificates(reader);
     // Only a warning: unlike a flag, the variable may belong to another program.
     for (char **entry = environ; *entry != NULL; entry++) {
         const char *equals = strchr(*entry, '=');

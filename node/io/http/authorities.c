@@ -1,13 +1,20 @@
 #include "node/io/http/authorities.h"
 #include <curl/curl.h>
+#include <dirent.h>
+#include <limits.h>
+#include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include "node/io/net/lane.h"
 #include "node/base/memory.h"
 
-#define WAIT_MS 5000
-#define LIFE_MS (24 * 3600 * 1000)
+#define OWN_FILE    "SSL_CERT_FILE"
+#define OWN_FOLDERS "SSL_CERT_DIR" // separated by colons
+#define WAIT_MS     5000
+#define LIFE_MS     (24 * 3600 * 1000)
 
 // As in libcurl 7.88 and 8.14 (lib/vtls/openssl.c), so that the same certificates are accepted:
 // also a listed one that no listed authority has signed.
@@ -21,20 +28,77 @@ struct authorities {
     X509_STORE *store; // NULL: not read yet, or libcurl reads them itself
     struct mono_time due;
     bool is_reading;
+    const char *unreadable; // as load_own returns it
 };
 
 // Owned by the thread.
 struct authorities_read {
     const char *path; // constant text; NULL if libcurl does not use OpenSSL
     X509_STORE *store;
+    const char *unreadable;
 };
+
+static bool has_openssl(void)
+{
+    const char *library = curl_version_info(CURLVERSION_NOW)->ssl_version;
+    return library != NULL && strncmp(library, "OpenSSL/", 8) == 0;
+}
+
+// Reads PEM or DER. False if the file has no certificate.
+static bool load_file(X509_STORE *store, const char *path)
+{
+    X509_LOOKUP *lookup = X509_STORE_add_lookup(store, X509_LOOKUP_file());
+    bool is_loaded =
+        lookup != NULL && (X509_LOOKUP_load_file(lookup, path, X509_FILETYPE_PEM) > 0 ||
+                           X509_LOOKUP_load_file(lookup, path, X509_FILETYPE_ASN1) > 0);
+    ERR_clear_error(); // libcurl would take these errors for its own
+    return is_loaded;
+}
+
+// Reads all files now. OpenSSL would read them during a handshake, and only under hashed names.
+static bool load_folder(X509_STORE *store, const char *name, size_t name_size)
+{
+    char path[PATH_MAX];
+    bool is_loaded = false;
+    snprintf(path, sizeof(path), "%.*s", (int)name_size, name);
+    DIR *folder = opendir(path);
+    if (folder == NULL)
+        return false;
+    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+        struct stat status;
+        int size = snprintf(path, sizeof(path), "%.*s/%s", (int)name_size, name, entry->d_name);
+        if (size < (int)sizeof(path) && stat(path, &status) == 0 && S_ISREG(status.st_mode))
+            is_loaded = load_file(store, path) || is_loaded;
+    }
+    closedir(folder);
+    return is_loaded;
+}
+
+// Adds the operator's certificates. Returns the name of a variable that leads to none, or NULL.
+static const char *load_own(X509_STORE *store)
+{
+    const char *file = getenv(OWN_FILE), *folders = getenv(OWN_FOLDERS);
+    bool has_folder = folders == NULL || folders[0] == '\0';
+    while (folders != NULL && folders[0] != '\0') {
+        size_t size = strcspn(folders, ":");
+        has_folder = load_folder(store, folders, size) || has_folder;
+        folders += size + (folders[size] == ':');
+    }
+    if (file != NULL && file[0] != '\0' && !load_file(store, file))
+        return OWN_FILE;
+    return has_folder ? NULL : OWN_FOLDERS;
+}
 
 static void run(void *data, struct net_call *call)
 {
     struct authorities_read *reading = data;
     (void)call;
     reading->store = X509_STORE_new();
-    if (reading->store != NULL && X509_STORE_load_file(reading->store, reading->path) == 1 &&
+    if (reading->store == NULL)
+        return;
+    (void)load_file(reading->store, reading->path); // a container may have only own certificates
+    reading->unreadable = load_own(reading->store);
+    if (sk_X509_OBJECT_num(X509_STORE_get0_objects(reading->store)) > 0 &&
         X509_STORE_set_flags(reading->store, FLAGS) == 1)
         return;
     X509_STORE_free(reading->store);
@@ -53,6 +117,8 @@ static void done(void *context, void *data)
     struct authorities_read *reading = data;
     authorities->is_reading = false;
     authorities->due = mono_after(net_loop_now(authorities->loop).mono, LIFE_MS);
+    if (reading != NULL)
+        authorities->unreadable = reading->unreadable;
     if (reading != NULL && reading->store != NULL) {
         X509_STORE_free(authorities->store);
         authorities->store = reading->store;
@@ -87,9 +153,8 @@ bool authorities_are_ready(struct authorities *authorities)
         return !authorities->is_reading;
     struct authorities_read *reading = memory_new(1, sizeof(*reading));
     // The file that libcurl would read.
-    const curl_version_info_data *info = curl_version_info(CURLVERSION_NOW);
-    if (info->ssl_version != NULL && strncmp(info->ssl_version, "OpenSSL/", 8) == 0)
-        reading->path = info->cainfo;
+    if (has_openssl())
+        reading->path = curl_version_info(CURLVERSION_NOW)->cainfo;
     const struct net_task task = {.run = run,
                                   .done = done,
                                   .free_data = free_reading,
@@ -124,4 +189,44 @@ void authorities_use(struct authorities *authorities, void *easy)
     curl_easy_setopt(easy, CURLOPT_CA_CACHE_TIMEOUT, 0L);
     curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
     curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+}
+
+static CURLcode on_thread_tls(CURL *easy, void *context, void *data)
+{
+    (void)easy;
+    (void)data;
+    load_own(SSL_CTX_get_cert_store(context)); // libcurl adds those of the system
+    return CURLE_OK;
+}
+
+void authorities_use_on_thread(void *easy)
+{
+    if (has_openssl())
+        curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_thread_tls);
+}
+
+static const char *find_unreadable(void)
+{
+    X509_STORE *store = X509_STORE_new();
+    const char *variable = store != NULL ? load_own(store) : NULL;
+    X509_STORE_free(store);
+    return variable;
+}
+
+void authorities_advise(const struct authorities *authorities, char *text, size_t capacity)
+{
+    const char *variable = authorities != NULL ? authorities->unreadable : find_unreadable();
+    size_t size = strlen(text);
+    char *end = text + size;
+    // libcurl has one error code for all of these.
+    if (strstr(text, "subject name") != NULL)
+        snprintf(end, capacity - size, "; use a host name or address that the certificate names");
+    else if (strstr(text, "expired") != NULL || strstr(text, "not yet valid") != NULL)
+        snprintf(end, capacity - size, "; check the clock, or have the certificate renewed");
+    else if (variable != NULL)
+        snprintf(end, capacity - size, "; cannot read a certificate from %s=%s", variable,
+                 getenv(variable));
+    else
+        snprintf(end, capacity - size,
+                 "; to trust it, set " OWN_FILE " to a file with the certificate");
 }

@@ -1,7 +1,9 @@
-// Certificates of the authorities that this machine trusts, for the HTTP client. libcurl would read
-// and parse them for each connection, which takes 20 ms of the event loop, or as long as the disk
-// hangs. Here a thread reads them: before the first connection, after a refused certificate, and
-// once a day.
+// The certificates that TLS clients trust: those of the system's authorities, and the operator's
+// own ones, which the environment variables SSL_CERT_FILE and SSL_CERT_DIR name.
+//
+// libcurl would read and parse them for each connection, which takes 20 ms, or as long as the disk
+// hangs. For clients on the event loop, a thread reads them: before the first connection, after a
+// refused certificate, and once a day.
 #ifndef SHOAL_NODE_IO_HTTP_AUTHORITIES_H
 #define SHOAL_NODE_IO_HTTP_AUTHORITIES_H
 
@@ -18,5 +20,10 @@ bool authorities_are_ready(struct authorities *authorities);
 void authorities_doubt(struct authorities *authorities);
 // For a request of libcurl (CURL *) that has not started; must outlive it.
 void authorities_use(struct authorities *authorities, void *easy);
+// The same for a request that runs on a thread of its own, and reads the certificates there.
+void authorities_use_on_thread(void *easy);
+// Appends the remedy to libcurl's text for a refused certificate. `authorities` is NULL after
+// authorities_use_on_thread; the call then reads the disk.
+void authorities_advise(const struct authorities *authorities, char *text, size_t capacity);
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include "node/io/http/authorities.h"
 #include "node/io/net/lane.h"
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
@@ -48,6 +49,7 @@ static bool set_options(struct stream_dial *dial, const struct client_stream_opt
     CURL *easy = dial->easy;
     char url[320];
     bool is_ipv6 = strchr(options->host, ':') != NULL;
+    authorities_use_on_thread(easy);
     // With CONNECT_ONLY, libcurl sends no request.
     snprintf(url, sizeof(url), "%s://%s%.256s%s:%u", options->is_encrypted ? "https" : "http",
              is_ipv6 ? "[" : "", options->host, is_ipv6 ? "]" : "", (unsigned)options->port);
@@ -81,6 +83,8 @@ static void run(void *data, struct net_call *call)
     struct stream_dial *dial = data;
     (void)call;
     dial->result = curl_easy_perform(dial->easy);
+    if (dial->result == CURLE_PEER_FAILED_VERIFICATION)
+        authorities_advise(NULL, dial->detail, sizeof(dial->detail));
 }
 
 static const char *error_text(const struct stream_dial *dial, CURLcode code)

@@ -26,7 +26,7 @@ struct client_stream_events {
 struct client_stream_options {
     const char *host; // a name or an IP address, IPv6 without brackets
     uint16_t port;
-    bool is_encrypted;  // TLS; the certificate must be valid for the host
+    bool is_encrypted;  // TLS; the certificate must be valid for the host (authorities.h)
     int64_t timeout_ms; // for all until `connected`
 };
 

@@ -2,6 +2,7 @@
 #include <curl/curl.h>
 #include <stdio.h>
 #include <string.h>
+#include "node/io/http/authorities.h"
 
 struct transfer {
     const struct mail *mail;
@@ -76,6 +77,7 @@ static bool set_all(CURL *easy, struct transfer *transfer, struct curl_slist *to
     curl_easy_setopt(easy, CURLOPT_XFERINFODATA, transfer);
     curl_easy_setopt(easy, CURLOPT_NOPROGRESS, 0L);
     curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L); // other threads run
+    authorities_use_on_thread(easy);
     return to != NULL && curl_easy_setopt(easy, CURLOPT_URL, mail->url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "smtp,smtps") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
@@ -101,6 +103,8 @@ bool mail_send(const struct mail *mail, char answer[MAIL_ANSWER_SIZE], int *stat
         curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &code);
     }
     *status = (int)code;
+    if (result == CURLE_PEER_FAILED_VERIFICATION)
+        authorities_advise(NULL, detail, sizeof(detail));
     // The line of a server that refuses says more than libcurl does.
     if (result != CURLE_OK && (code < 400 || answer[0] == '\0'))
         snprintf(answer, MAIL_ANSWER_SIZE, "%s",

@@ -132,6 +132,16 @@ static void variables_and_flags_lose_their_quotes_too(void **state)
     assert_int_equal(fixture->config.stratum_connections, 7);
 }
 
+static void unreadable_file_of_certificates_is_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    setenv("SSL_CERT_FILE", "/nowhere/own.pem", 1);
+    bool is_read = READ(fixture, "--pool", "p", "--daemon", "http://a");
+    unsetenv("SSL_CERT_FILE");
+    assert_true(is_read);
+    assert_non_null(strstr(fixture->config.warnings.items[0], "\"/nowhere/own.pem\": No such"));
+}
+
 static void file_that_cannot_be_read_is_named(void **state)
 {
     struct fixture *fixture = *state;
@@ -181,6 +191,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(file_means_the_same_however_it_is_typed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(file_in_utf16_is_read, set_up, tear_down),
         cmocka_unit_test_setup_teardown(variables_and_flags_lose_their_quotes_too, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(unreadable_file_of_certificates_is_a_warning, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(file_that_cannot_be_read_is_named, set_up, tear_down),
         cmocka_unit_test_setup_teardown(file_larger_than_any_configuration_is_refused, set_up,

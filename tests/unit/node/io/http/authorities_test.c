@@ -27,6 +27,7 @@ struct world {
     struct secure_server *server;
     struct http_client *client;
     enum http_result result;
+    char detail[256];
 };
 
 static struct world *world(void)
@@ -90,6 +91,8 @@ static int set_up(void **state)
     struct world *w = world();
     *w = (struct world){.path = "/tmp/shoal-authorities-XXXXXX", .thread = pthread_self()};
     close(mkstemp(w->path));
+    unsetenv("SSL_CERT_FILE");
+    unsetenv("SSL_CERT_DIR");
     w->loop = net_loop_new();
     w->guard = net_timer_new(w->loop, on_guard, NULL);
     net_timer_start(w->guard, mono_after(net_loop_now(w->loop).mono, GUARD_MS));
@@ -115,6 +118,7 @@ static void answered(void *context, const struct http_answer *answer)
 {
     struct world *w = context;
     w->result = answer->result;
+    snprintf(w->detail, sizeof(w->detail), "%s", answer->detail);
     net_loop_stop(w->loop);
 }
 
@@ -156,6 +160,27 @@ static void authority_that_was_missing_is_found_after_its_installation(void **st
     assert_int_equal(w->opened_by_loop, 0);
 }
 
+static void own_file_is_trusted_once_it_can_be_read(void **state)
+{
+    struct world *w = *state;
+    char own[sizeof(w->path) + 8];
+    snprintf(own, sizeof(own), "%s.own", w->path);
+    setenv("SSL_CERT_FILE", own, 1);
+    assert_int_equal(ask(w), HTTP_OK); // by the system's file
+    http_client_free(w->client);
+    w->client = http_client_new(w->loop);
+    char aside[sizeof(own)];
+    snprintf(aside, sizeof(aside), "%s.aside", w->path);
+    assert_int_equal(rename(w->path, aside), 0);
+    assert_int_equal(ask(w), HTTP_TLS_FAILED);
+    assert_non_null(strstr(w->detail, own));
+    assert_int_equal(rename(aside, own), 0);
+    enum http_result result = ask(w);
+    unlink(own);
+    assert_int_equal(result, HTTP_OK);
+    assert_int_equal(w->opened_by_loop, 0);
+}
+
 static void cancelled_request_does_not_wait_for_certificates(void **state)
 {
     struct world *w = *state;
@@ -176,6 +201,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         AUTHORITIES_TEST(certificates_are_not_read_by_the_loop),
         AUTHORITIES_TEST(authority_that_was_missing_is_found_after_its_installation),
+        AUTHORITIES_TEST(own_file_is_trusted_once_it_can_be_read),
         AUTHORITIES_TEST(cancelled_request_does_not_wait_for_certificates),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,5 @@
 // Outbound connections to a server on the same loop, with and without TLS.
 #include "node/io/http/client_stream.h"
-#include <curl/curl.h>
-#include <dlfcn.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -14,9 +12,8 @@
 #include "node/io/net/tcp.h"
 #include "node/io/net/tls_stream.h"
 
-#define GUARD_MS          60000
-#define TIMEOUT_MS        30000
-#define TRUSTED_PATH_SIZE 64
+#define GUARD_MS   60000
+#define TIMEOUT_MS 30000
 
 struct world {
     struct net_loop *loop;
@@ -34,27 +31,6 @@ struct world {
     size_t received_size;
     char reason[256];
 };
-
-// The certificate that the client trusts besides those of the system; "" for none.
-static char *trusted_path(void)
-{
-    static char path[TRUSTED_PATH_SIZE];
-    return path;
-}
-
-typedef CURLcode perform(CURL *);
-
-// Replaces the function of libcurl.
-CURLcode curl_easy_perform(CURL *curl)
-{
-    union {
-        void *symbol;
-        perform *call;
-    } real = {.symbol = dlsym(RTLD_NEXT, "curl_easy_perform")};
-    if (trusted_path()[0] != '\0')
-        curl_easy_setopt(curl, CURLOPT_CAINFO, trusted_path());
-    return real.call(curl);
-}
 
 static void on_server_received(void *context, struct net_connection *connection,
                                const uint8_t *data, size_t size)
@@ -108,6 +84,8 @@ static void on_refused(void *context, const struct net_connection *connection,
 static void add_tls(struct world *world)
 {
     struct buffer pem;
+    tls_server_free(world->tls);
+    tls_identity_unref(world->identity);
     buffer_init(&pem, 65536);
     assert_true(tls_self_signed_write(&pem));
     world->identity = tls_identity_parse(&pem);
@@ -176,7 +154,8 @@ static int set_up(void **state)
     const struct net_listen_options options = {
         .address = "127.0.0.1:0", .accepted = on_accepted, .context = world, .log = world->log};
     world->listener = net_listener_open(world->loop, &options, error);
-    trusted_path()[0] = '\0';
+    unsetenv("SSL_CERT_FILE");
+    unsetenv("SSL_CERT_DIR");
     *state = world;
     return world->listener == NULL;
 }
@@ -219,23 +198,58 @@ static void unknown_certificate_is_refused(void **state)
     net_loop_run(world->loop);
     assert_int_equal(world->connected, 0);
     assert_int_equal(world->closed, 1);
-    assert_non_null(strstr(world->reason, "certificate"));
+    assert_non_null(strstr(world->reason, "self-signed certificate; to trust it"));
+    assert_non_null(strstr(world->reason, "SSL_CERT_FILE"));
 }
 
-static void trusted_certificate_is_accepted(void **state)
+// Writes the certificates of two nodes, which have the same subject. The server has the second one.
+static void write_certificates(struct world *world, const char *path)
+{
+    FILE *file = fopen(path, "w");
+    assert_non_null(file);
+    for (int i = 0; i < 2; i++) {
+        add_tls(world);
+        fputs(tls_identity_certificate(world->identity), file);
+    }
+    fclose(file);
+}
+
+static void assert_trusted_through(struct world *world, const char *variable, bool is_folder)
+{
+    char folder[] = "/tmp/shoal-trusted-XXXXXX", path[64], list[64];
+    assert_non_null(mkdtemp(folder));
+    snprintf(path, sizeof(path), "%s/nodes.pem", folder);
+    snprintf(list, sizeof(list), "%s/missing:%s", folder, folder);
+    write_certificates(world, path);
+    setenv(variable, is_folder ? list : path, 1);
+    connect_to(world, "127.0.0.1", net_listener_port(world->listener));
+    net_loop_run(world->loop);
+    unlink(path);
+    rmdir(folder);
+    assert_string_equal(world->reason, "");
+    assert_string_equal(world->received, "hello pool");
+}
+
+static void certificate_in_the_own_file_is_accepted(void **state)
+{
+    assert_trusted_through(*state, "SSL_CERT_FILE", false);
+}
+
+static void certificate_in_an_own_folder_is_accepted(void **state)
+{
+    assert_trusted_through(*state, "SSL_CERT_DIR", true);
+}
+
+static void unreadable_own_file_is_named(void **state)
 {
     struct world *world = *state;
     add_tls(world);
-    snprintf(trusted_path(), TRUSTED_PATH_SIZE, "/tmp/shoal-trusted-XXXXXX");
-    int descriptor = mkstemp(trusted_path());
-    const char *certificate = tls_identity_certificate(world->identity);
-    assert_int_equal(write(descriptor, certificate, strlen(certificate)), strlen(certificate));
-    close(descriptor);
+    setenv("SSL_CERT_FILE", "/missing/nodes.pem", 1);
     connect_to(world, "127.0.0.1", net_listener_port(world->listener));
     net_loop_run(world->loop);
-    unlink(trusted_path());
-    assert_string_equal(world->reason, "");
-    assert_string_equal(world->received, "hello pool");
+    assert_int_equal(world->connected, 0);
+    assert_non_null(
+        strstr(world->reason, "cannot read a certificate from SSL_CERT_FILE=/missing/"));
 }
 
 static void closed_port_is_reported(void **state)
@@ -294,7 +308,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(bytes_go_both_ways),
         TEST(unknown_certificate_is_refused),
-        TEST(trusted_certificate_is_accepted),
+        TEST(certificate_in_the_own_file_is_accepted),
+        TEST(certificate_in_an_own_folder_is_accepted),
+        TEST(unreadable_own_file_is_named),
         TEST(closed_port_is_reported),
         TEST(stream_can_be_closed_while_connecting),
         TEST(server_that_reads_nothing_is_left),
