@@ -35,7 +35,7 @@ struct credentials {
 // set a difficulty, a team or a percentage, the password has priority.
 void credentials_parse(const struct line_value *user, const struct line_value *password,
                        const struct aux_chain *aux, struct credentials *credentials);
-// Sets only `name` and `aux`, for the user name of a share.
+// The same for the user name of a share, without the check of the worker name.
 void credentials_parse_name(const struct line_value *user, const struct aux_chain *aux,
                             struct credentials *credentials);
 

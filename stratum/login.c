@@ -72,10 +72,12 @@ static bool read_aux(const struct channel *channel, struct login *login, char wh
         return true;
     }
     if (text[0] == '\0') {
+        bool has_password = channel->v2 == NULL;
         snprintf(why, ADDRESS_WHY_SIZE,
-                 "none given; add %s=ADDRESS to the password, with an address that begins with "
+                 "none given; add %s%s=ADDRESS to the %s, with an address that begins with "
                  "%s, or %s=none to give these coins up",
-                 aux_key(channel), params->address_beginnings, aux_key(channel));
+                 has_password ? "" : "+", aux_key(channel), has_password ? "password" : "user name",
+                 params->address_beginnings, aux_key(channel));
         return channel->session->engine->config.is_aux_optional;
     }
     if (address_decode(params, text, strlen(text), &login->payee.aux) != ADDRESS_OK) {
@@ -105,8 +107,18 @@ static void count_user(struct channel *channel, const struct user_name *name)
     names_add(&channel->users, name, channel->session->engine->duplicates_seed);
 }
 
-const struct user_name *login_find_user(const struct channel *channel,
-                                        const struct line_value *text, struct user_name *other)
+// The list is allocated on demand, because most miners have none.
+static void add_ignored(struct channel *channel, const char *entries)
+{
+    if (entries[0] == '\0')
+        return;
+    if (channel->ignored_options == NULL)
+        channel->ignored_options = memory_new(MINER_OPTIONS_IGNORED_SIZE, 1);
+    credentials_add_ignored(channel->ignored_options, entries);
+}
+
+const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
+                                        struct user_name *other)
 {
     struct credentials credentials;
     struct script payout;
@@ -122,6 +134,8 @@ const struct user_name *login_find_user(const struct channel *channel,
     if (!is_same_text &&
         (!has_address(channel, other, &payout) || !script_equal(&payout, &channel->payee.payout)))
         return NULL;
+    if (credentials.options.solo_percent > 0 && channel->solo_percent == 0)
+        add_ignored(channel, "(solo of a further worker)");
     // Some firmware omits the worker name in submits.
     return other->worker_at < other->size ? other : user;
 }
@@ -137,16 +151,6 @@ static void report_ignored(struct channel *channel, const struct credentials *cr
     else if (credentials->ignored[0] != '\0')
         log_event(log, LOG_DEBUG, "stratum", "options ignored", LOG_TEXT("address", peer),
                   LOG_TEXT("user", channel->user.text), LOG_TEXT("options", credentials->ignored));
-}
-
-// The list is allocated on demand, because most miners have none.
-static void add_ignored(struct channel *channel, const char *entries)
-{
-    if (entries[0] == '\0')
-        return;
-    if (channel->ignored_options == NULL)
-        channel->ignored_options = memory_new(MINER_OPTIONS_IGNORED_SIZE, 1);
-    credentials_add_ignored(channel->ignored_options, entries);
 }
 
 static void set_options(struct channel *channel, const struct credentials *credentials)

@@ -28,7 +28,8 @@ void login_begin(struct channel *channel);
 const char *login_add_worker(struct channel *channel, const struct login *login);
 // The user name for a share. Every worker of the channel's address is accepted, authorized or not.
 // Returns NULL for another address. `other` stores the name if it is not the channel's own.
-const struct user_name *login_find_user(const struct channel *channel,
-                                        const struct line_value *text, struct user_name *other);
+// The work is done, so another mode in the name is only listed as ignored.
+const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
+                                        struct user_name *other);
 
 #endif

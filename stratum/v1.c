@@ -115,7 +115,7 @@ static bool parse_extranonce2(const struct line_value *value, uint8_t *extranonc
 }
 
 // Parameters: user, job, extranonce2, ntime, nonce[, version bits].
-static enum stratum_verdict submit_parse(const struct channel *channel, const struct line *line,
+static enum stratum_verdict submit_parse(struct channel *channel, const struct line *line,
                                          struct submit *submit, struct user_name *other)
 {
     const struct line_value *params = line->params;

@@ -148,9 +148,9 @@ static bool log_in(struct channel *channel, const struct v2_open_channel *open)
     char reason[LOGIN_MESSAGE_SIZE];
     if (!login_read(channel, &name, NULL, &login, reason)) {
         // The code is free text, and the only way to tell the miner about a bad option.
-        bool is_option = login.payee.payout.size > 0 && login.credentials.fault != CREDENTIALS_OK;
+        reason[UINT8_MAX] = '\0';
         v2_channel_write_error(channel->session, open->request_id,
-                               is_option ? reason : "unknown-user");
+                               login.payee.payout.size > 0 ? reason : "unknown-user");
         return false;
     }
     double shares = stratum->config.shares_per_minute / 60;

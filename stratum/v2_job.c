@@ -305,8 +305,8 @@ static bool find_worker(const struct v2_bytes *fields, struct v2_bytes *name)
     return false;
 }
 
-static const struct user_name *find_user(const struct channel *channel,
-                                         const struct v2_message *message, struct user_name *other)
+static const struct user_name *find_user(struct channel *channel, const struct v2_message *message,
+                                         struct user_name *other)
 {
     const struct user_name *user = &channel->user;
     struct v2_bytes worker;
@@ -324,8 +324,8 @@ static const struct user_name *find_user(const struct channel *channel,
     return found != NULL ? found : user;
 }
 
-static enum stratum_verdict read_share(const struct channel *channel,
-                                       const struct v2_message *message, struct submit *submit)
+static enum stratum_verdict read_share(struct channel *channel, const struct v2_message *message,
+                                       struct submit *submit)
 {
     const struct v2_submit *share = &message->submit;
     struct job_solution *solution = &submit->solution;

@@ -281,6 +281,28 @@ static void further_worker_of_a_connection_cannot_have_another_mode(void **state
     rig_free(rig);
 }
 
+static void solo_that_is_only_in_the_name_of_a_share_is_listed(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    snprintf(miner.user, sizeof(miner.user), ME ".b+solo");
+    assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
+    assert_string_equal(rig->judged.ignored_options, "(solo of a further worker)");
+    rig_free(rig);
+}
+
+static void device_without_a_password_is_told_where_to_write_its_second_address(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_new("regtest");
+    rig->config.aux_chain = aux_chain_by_name("dogecoin");
+    rig_start(rig);
+    expect(over_v2(rig, ME),
+           "Invalid dogecoin address: none given; add +doge=ADDRESS to the user name", ME, "V2");
+    rig_free(rig);
+}
+
 static const char *pick(struct random *random, const char *const *texts, size_t count)
 {
     return texts[random_below(random, count)];
@@ -399,6 +421,8 @@ int main(void)
         cmocka_unit_test(password_has_priority_unless_the_payee_is_in_doubt),
         cmocka_unit_test(secret_in_the_password_is_not_published),
         cmocka_unit_test(further_worker_of_a_connection_cannot_have_another_mode),
+        cmocka_unit_test(solo_that_is_only_in_the_name_of_a_share_is_listed),
+        cmocka_unit_test(device_without_a_password_is_told_where_to_write_its_second_address),
         cmocka_unit_test(any_order_and_spelling_gives_the_same_options),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
