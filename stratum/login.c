@@ -1,4 +1,5 @@
-// Checks the credentials of a miner against the pool's chains, and applies them to its channel.
+// Checks the user name and password of a miner against the pool's chains, and applies them to its
+// channel.
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
@@ -33,8 +34,8 @@ static bool has_address(const struct channel *channel, const struct user_name *n
 static void record(struct channel *channel, const struct login *login, const char *why)
 {
     struct stratum *stratum = channel->session->engine;
-    const struct user_name *name = &login->credentials.name;
-    const char *aux = login->credentials.aux;
+    const struct user_name *name = &login->fields.name;
+    const char *aux = login->fields.aux;
     bool is_secret = address_typed_is_secret(name->text, name->address_size);
     struct stratum_refused_device device = device_describe(channel, why);
     snprintf(device.user, sizeof(device.user), "%s", is_secret ? "(a private key)" : name->text);
@@ -64,7 +65,7 @@ static bool is_converted(const struct payee *payee)
 static bool read_aux(const struct channel *channel, struct login *login, char why[ADDRESS_WHY_SIZE])
 {
     const struct chain_params *params = aux_params(channel);
-    const char *text = login->credentials.aux;
+    const char *text = login->fields.aux;
     if (params == NULL || strcasecmp(text, "none") == 0)
         return true;
     if (text[0] == '\0' && channel->is_authorized) {
@@ -114,81 +115,81 @@ static void add_ignored(struct channel *channel, const char *entries)
         return;
     if (channel->ignored_options == NULL)
         channel->ignored_options = memory_new(MINER_OPTIONS_IGNORED_SIZE, 1);
-    credentials_add_ignored(channel->ignored_options, entries);
+    login_fields_add_ignored(channel->ignored_options, entries);
 }
 
 const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
                                         struct user_name *other)
 {
-    struct credentials credentials;
+    struct login_fields fields;
     struct script payout;
     const struct user_name *user = &channel->user;
     if (!channel->is_authorized)
         return NULL;
-    credentials_parse_name(text, channel->session->engine->config.aux_chain, &credentials);
-    if (!is_own_aux(channel, credentials.aux))
+    login_fields_parse_name(text, channel->session->engine->config.aux_chain, &fields);
+    if (!is_own_aux(channel, fields.aux))
         return NULL;
-    *other = credentials.name;
+    *other = fields.name;
     bool is_same_text = other->address_size == user->address_size &&
                         memcmp(other->text, user->text, user->address_size) == 0;
     if (!is_same_text &&
         (!has_address(channel, other, &payout) || !script_equal(&payout, &channel->payee.payout)))
         return NULL;
-    if (credentials.options.solo_percent > 0 && channel->solo_percent == 0)
+    if (fields.options.solo_percent > 0 && channel->solo_percent == 0)
         add_ignored(channel, "(solo of a further worker)");
     // Some firmware omits the worker name in submits.
     return other->worker_at < other->size ? other : user;
 }
 
-static void report_ignored(struct channel *channel, const struct credentials *credentials)
+static void report_ignored(struct channel *channel, const struct login_fields *fields)
 {
     struct log *log = channel->session->engine->env->log;
     const char *peer = channel->session->peer.text;
-    if (credentials->bad_team_in != NULL)
+    if (fields->bad_team_in != NULL)
         log_event(log, LOG_INFO, "stratum", "invalid team name ignored", LOG_TEXT("address", peer),
-                  LOG_TEXT("user", channel->user.text), LOG_TEXT("where", credentials->bad_team_in),
+                  LOG_TEXT("user", channel->user.text), LOG_TEXT("where", fields->bad_team_in),
                   LOG_TEXT("rule", TEAM_NAME_RULE));
-    else if (credentials->ignored[0] != '\0')
+    else if (fields->ignored[0] != '\0')
         log_event(log, LOG_DEBUG, "stratum", "options ignored", LOG_TEXT("address", peer),
-                  LOG_TEXT("user", channel->user.text), LOG_TEXT("options", credentials->ignored));
+                  LOG_TEXT("user", channel->user.text), LOG_TEXT("options", fields->ignored));
 }
 
-static void set_options(struct channel *channel, const struct credentials *credentials)
+static void set_options(struct channel *channel, const struct login_fields *fields)
 {
-    const struct miner_options *options = &credentials->options;
+    const struct miner_options *options = &fields->options;
     channel->team = options->team;
     channel->solo_percent = options->solo_percent;
     channel->wishes.fixed = options->fixed;
     channel->wishes.start = options->start;
     if (options->min > 0)
         channel->wishes.min = options->min;
-    add_ignored(channel, credentials->ignored);
-    report_ignored(channel, credentials);
+    add_ignored(channel, fields->ignored);
+    report_ignored(channel, fields);
 }
 
 // The messages repeat nothing of the password: they are logged and shown on public pages.
-static void explain_fault(const struct channel *channel, enum credentials_fault fault,
+static void explain_fault(const struct channel *channel, enum login_fields_fault fault,
                           char message[LOGIN_MESSAGE_SIZE])
 {
     struct buffer out;
     buffer_init_fixed(&out, message, LOGIN_MESSAGE_SIZE - 1);
     switch (fault) {
-    case CREDENTIALS_OK:
+    case LOGIN_FIELDS_OK:
         break;
-    case CREDENTIALS_TOO_LONG:
+    case LOGIN_FIELDS_TOO_LONG:
         write_format(&out, "Invalid user name or password: shorten it to %d bytes",
                      OPTION_TEXT_MAX);
         break;
-    case CREDENTIALS_UNCLEAR_SOLO:
+    case LOGIN_FIELDS_UNCLEAR_SOLO:
         write_text(&out,
                    "Invalid option solo: write solo to mine solo, or a percentage of the time "
                    "from 1 to 100, as in solo=20. To mine for the pool, remove the option");
         break;
-    case CREDENTIALS_TWO_MODES:
+    case LOGIN_FIELDS_TWO_MODES:
         write_text(&out, "Invalid options: they name two modes. Write only one of solo, solo=20 "
                          "and m=pool");
         break;
-    case CREDENTIALS_SECOND_ADDRESS:
+    case LOGIN_FIELDS_SECOND_ADDRESS:
         write_text(&out, "Invalid option: it has an address that would not be paid. Begin the "
                          "user name with the payout address");
         if (aux_key(channel) != NULL)
@@ -204,19 +205,19 @@ bool login_read(struct channel *channel, const struct line_value *name,
                 char message[LOGIN_MESSAGE_SIZE])
 {
     const struct stratum_config *config = &channel->session->engine->config;
-    struct credentials *credentials = &login->credentials;
+    struct login_fields *fields = &login->fields;
     char why[ADDRESS_WHY_SIZE];
     memset(login, 0, sizeof(*login));
-    credentials_parse(name, password, config->aux_chain, credentials);
-    if (!has_address(channel, &credentials->name, &login->payee.payout)) {
-        address_typed_explain(config->chain, credentials->name.text, why);
+    login_fields_parse(name, password, config->aux_chain, fields);
+    if (!has_address(channel, &fields->name, &login->payee.payout)) {
+        address_typed_explain(config->chain, fields->name.text, why);
         snprintf(message, LOGIN_MESSAGE_SIZE,
                  "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why);
         record(channel, login, why);
         return false;
     }
-    if (credentials->fault != CREDENTIALS_OK)
-        explain_fault(channel, credentials->fault, message);
+    if (fields->fault != LOGIN_FIELDS_OK)
+        explain_fault(channel, fields->fault, message);
     else if (!read_aux(channel, login, why))
         snprintf(message, LOGIN_MESSAGE_SIZE, "Invalid %s address: %s", aux_params(channel)->name,
                  why);
@@ -230,9 +231,9 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
 {
     if (channel->is_resumed && !payee_equal(&channel->payee, &login->payee))
         channel->is_resumed = false; // the rate of another miner is not useful here
-    channel->user = login->credentials.name;
+    channel->user = login->fields.name;
     channel->payee = login->payee;
-    set_options(channel, &login->credentials);
+    set_options(channel, &login->fields);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
     channel->is_authorized = true;
@@ -260,17 +261,17 @@ static void ignore_further(struct channel *channel, const struct miner_options *
 
 const char *login_add_worker(struct channel *channel, const struct login *login)
 {
-    const struct credentials *credentials = &login->credentials;
+    const struct login_fields *fields = &login->fields;
     if (!payee_equal(&channel->payee, &login->payee))
         return "Connection in use for another address: open a second connection";
-    if (credentials->has_mode && credentials->options.solo_percent != channel->solo_percent) {
+    if (fields->has_mode && fields->options.solo_percent != channel->solo_percent) {
         const char *why = "Connection in use with another option solo: open a second connection";
         record(channel, login, why);
         return why;
     }
-    add_ignored(channel, credentials->ignored);
-    ignore_further(channel, &credentials->options);
-    count_user(channel, &credentials->name);
+    add_ignored(channel, fields->ignored);
+    ignore_further(channel, &fields->options);
+    count_user(channel, &fields->name);
     return NULL;
 }
 

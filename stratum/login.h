@@ -3,13 +3,13 @@
 #define SHOAL_STRATUM_LOGIN_H
 
 #include "node/coin/address_typed.h"
-#include "stratum/credentials.h"
+#include "stratum/login_fields.h"
 #include "stratum/engine.h"
 
 #define LOGIN_MESSAGE_SIZE (ADDRESS_WHY_SIZE + 80)
 
 struct login {
-    struct credentials credentials;
+    struct login_fields fields;
     struct payee payee;
 };
 

@@ -1,5 +1,5 @@
 // Splits a user name or password into items, whatever the keyboard, firmware or proxy has made of
-// it. What an item means is up to credentials.c.
+// it. What an item means is up to login_fields.c.
 #ifndef SHOAL_STRATUM_OPTION_TEXT_H
 #define SHOAL_STRATUM_OPTION_TEXT_H
 

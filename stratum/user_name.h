@@ -1,4 +1,4 @@
-// The name of a miner, address[.worker], and the set of names on a connection. credentials.h
+// The name of a miner, address[.worker], and the set of names on a connection. login_fields.h
 // separates the name from the options.
 #ifndef SHOAL_STRATUM_USER_NAME_H
 #define SHOAL_STRATUM_USER_NAME_H

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "stratum/credentials.h"
+#include "stratum/login_fields.h"
 #include "tests/sim/random.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -358,12 +358,12 @@ static void write_option(struct random *random, size_t which, struct miner_optio
 static void assert_parsed(const char *user, const char *password,
                           const struct miner_options *wanted, const char *name)
 {
-    struct credentials read;
+    struct login_fields read;
     struct line_value values[] = {{LINE_TEXT, (uint32_t)strlen(user), user, false},
                                   {LINE_TEXT, (uint32_t)strlen(password), password, false}};
-    credentials_parse(&values[0], &values[1], aux_chain_by_name("dogecoin"), &read);
+    login_fields_parse(&values[0], &values[1], aux_chain_by_name("dogecoin"), &read);
     const struct miner_options *options = &read.options;
-    if (read.fault != CREDENTIALS_OK || strcmp(read.name.text, name) != 0 ||
+    if (read.fault != LOGIN_FIELDS_OK || strcmp(read.name.text, name) != 0 ||
         options->fixed != wanted->fixed || options->start != wanted->start ||
         options->min != wanted->min || options->solo_percent != wanted->solo_percent ||
         strcmp(options->team.name, wanted->team.name) != 0 ||

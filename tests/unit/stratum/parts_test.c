@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/json.h"
-#include "stratum/credentials.h"
+#include "stratum/login_fields.h"
 #include "stratum/job.h"
 #include "stratum/miner_kind.h"
 #include "stratum/rate.h"
@@ -171,23 +171,23 @@ static struct line_value text_value(const char *text)
                                .has_escapes = strchr(text, '\\') != NULL};
 }
 
-static struct credentials read_fields(const char *user, const char *password)
+static struct login_fields read_fields(const char *user, const char *password)
 {
-    struct credentials credentials;
+    struct login_fields fields;
     struct line_value values[] = {text_value(user), text_value(password)};
-    credentials_parse(&values[0], &values[1], NULL, &credentials);
-    assert_int_equal(credentials.fault, CREDENTIALS_OK);
-    return credentials;
+    login_fields_parse(&values[0], &values[1], NULL, &fields);
+    assert_int_equal(fields.fault, LOGIN_FIELDS_OK);
+    return fields;
 }
 
 static void assert_name(const char *written, const char *text, size_t address_size, double wanted)
 {
-    struct credentials credentials = read_fields(written, "");
-    struct user_name name = credentials.name;
+    struct login_fields fields = read_fields(written, "");
+    struct user_name name = fields.name;
     assert_string_equal(name.text, text);
     assert_int_equal(name.size, strlen(text));
     assert_int_equal(name.address_size, address_size);
-    assert_true(credentials.options.fixed == wanted);
+    assert_true(fields.options.fixed == wanted);
 }
 
 static void user_names_are_cut_into_address_worker_and_difficulty(void **state)
@@ -217,10 +217,10 @@ static void user_names_are_cut_into_address_worker_and_difficulty(void **state)
 
 static void assert_team(const char *written, const char *text, const char *team, bool is_bad)
 {
-    struct credentials credentials = read_fields(written, "");
-    struct user_name name = credentials.name;
-    assert_string_equal(credentials.options.team.name, team);
-    assert_int_equal(credentials.bad_team_in != NULL, is_bad);
+    struct login_fields fields = read_fields(written, "");
+    struct user_name name = fields.name;
+    assert_string_equal(fields.options.team.name, team);
+    assert_int_equal(fields.bad_team_in != NULL, is_bad);
     assert_string_equal(name.text, text);
     assert_int_equal(name.address_size, 4);
 }
@@ -333,10 +333,10 @@ static void long_worker_names_end_with_a_whole_character_and_stay_different(void
 static void name_that_is_no_text_is_refused(void **state)
 {
     (void)state;
-    struct credentials credentials;
+    struct login_fields fields;
     struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
-    credentials_parse(&number, &number, NULL, &credentials);
-    assert_int_equal(credentials.name.size, 0);
+    login_fields_parse(&number, &number, NULL, &fields);
+    assert_int_equal(fields.name.size, 0);
     assert_int_equal(read_fields(" \u200b ", "").name.size, 0);
 }
 
@@ -370,9 +370,9 @@ static void password_options_are_found_between_any_separators(void **state)
 
 static void assert_password_team(const char *text, const char *team, bool is_bad)
 {
-    struct credentials credentials = read_fields("addr", text);
-    assert_string_equal(credentials.options.team.name, team);
-    assert_int_equal(credentials.bad_team_in != NULL, is_bad);
+    struct login_fields fields = read_fields("addr", text);
+    assert_string_equal(fields.options.team.name, team);
+    assert_int_equal(fields.bad_team_in != NULL, is_bad);
 }
 
 static void team_may_be_told_in_the_password(void **state)

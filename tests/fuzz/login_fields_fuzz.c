@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 #include "node/base/json.h"
-#include "stratum/credentials.h"
+#include "stratum/login_fields.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -22,12 +22,12 @@ static void check_canonical(const struct miner_options *options)
 {
     char text[MINER_OPTIONS_TEXT_SIZE];
     struct buffer out;
-    struct credentials again;
+    struct login_fields again;
     buffer_init_fixed(&out, text, sizeof(text));
     miner_options_write(options, NULL, &out);
     struct line_value user = text_of("a", 1), password = text_of(text, out.size);
-    credentials_parse(&user, &password, NULL, &again);
-    assert(again.fault == CREDENTIALS_OK && again.ignored[0] == '\0');
+    login_fields_parse(&user, &password, NULL, &again);
+    assert(again.fault == LOGIN_FIELDS_OK && again.ignored[0] == '\0');
     assert(again.options.solo_percent == options->solo_percent);
     assert(strcmp(again.options.team.name, options->team.name) == 0);
     assert(again.options.fixed == options->fixed && again.options.start == options->start &&
@@ -37,17 +37,17 @@ static void check_canonical(const struct miner_options *options)
 static void check_solo(const struct line_value *field, const struct aux_chain *aux)
 {
     struct buffer text;
-    struct credentials read;
+    struct login_fields read;
     char bytes[2048];
     buffer_init_fixed(&text, bytes, sizeof(bytes));
     write_u8(&text, 'a');
     write_bytes(&text, field->text, field->size < 2000 ? field->size : 2000);
     write_text(&text, ",solo");
     struct line_value value = text_of(bytes, text.size), user = text_of("a", 1);
-    credentials_parse(&value, NULL, aux, &read);
-    assert(read.fault != CREDENTIALS_OK || read.options.solo_percent > 0);
-    credentials_parse(&user, &value, aux, &read);
-    assert(read.fault != CREDENTIALS_OK || read.options.solo_percent > 0);
+    login_fields_parse(&value, NULL, aux, &read);
+    assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
+    login_fields_parse(&user, &value, aux, &read);
+    assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -59,13 +59,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct line_value user = text_of(data, first), password = text_of(data + first, size - first);
     const struct aux_chain *chains[] = {NULL, aux_chain_by_name("dogecoin")};
     for (size_t i = 0; i < 2; i++) {
-        struct credentials login, share;
-        credentials_parse(&user, &password, chains[i], &login);
-        credentials_parse_name(&user, chains[i], &share);
+        struct login_fields login, share;
+        login_fields_parse(&user, &password, chains[i], &login);
+        login_fields_parse_name(&user, chains[i], &share);
         assert(strcmp(login.name.text, share.name.text) == 0);
         check_shown(login.name.text);
         check_shown(login.ignored);
-        if (login.fault == CREDENTIALS_OK)
+        if (login.fault == LOGIN_FIELDS_OK)
             check_canonical(&login.options);
         check_solo(&user, chains[i]);
     }

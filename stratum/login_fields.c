@@ -1,4 +1,4 @@
-#include "stratum/credentials.h"
+#include "stratum/login_fields.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -22,7 +22,7 @@ struct mode {
 
 struct parser {
     const struct aux_chain *aux;
-    struct credentials *out;
+    struct login_fields *out;
     // Of the field that is being read.
     bool is_password;
     struct mode mode;
@@ -42,7 +42,7 @@ static bool has_entry(const char *list, const char *entry, size_t size)
     return false;
 }
 
-void credentials_add_ignored(char list[MINER_OPTIONS_IGNORED_SIZE], const char *entries)
+void login_fields_add_ignored(char list[MINER_OPTIONS_IGNORED_SIZE], const char *entries)
 {
     static const char more[] = "...";
     for (const char *at = entries; *at != '\0'; at += strspn(at, ", ")) {
@@ -69,19 +69,19 @@ static void list_ignored(struct parser *parser, struct text_span word,
                              SHOWN_SIZE_MAX, &out);
     }
     entry[out.size] = '\0';
-    credentials_add_ignored(parser->out->ignored, entry);
+    login_fields_add_ignored(parser->out->ignored, entry);
 }
 
 static void list_replaced(struct parser *parser, const char *key, double number)
 {
     char entry[ENTRY_SIZE];
     snprintf(entry, sizeof(entry), "%s=%.10g", key, number);
-    credentials_add_ignored(parser->out->ignored, entry);
+    login_fields_add_ignored(parser->out->ignored, entry);
 }
 
-static void fail(struct parser *parser, enum credentials_fault fault)
+static void fail(struct parser *parser, enum login_fields_fault fault)
 {
-    if (parser->out->fault == CREDENTIALS_OK)
+    if (parser->out->fault == LOGIN_FIELDS_OK)
         parser->out->fault = fault;
 }
 
@@ -89,9 +89,9 @@ static void fail(struct parser *parser, enum credentials_fault fault)
 static void check_unused(struct parser *parser, struct text_span text)
 {
     if (option_guess_has_address(text))
-        fail(parser, CREDENTIALS_SECOND_ADDRESS);
+        fail(parser, LOGIN_FIELDS_SECOND_ADDRESS);
     else if (option_guess_has_solo(text))
-        fail(parser, CREDENTIALS_UNCLEAR_SOLO);
+        fail(parser, LOGIN_FIELDS_UNCLEAR_SOLO);
 }
 
 static enum key key_of(const struct aux_chain *aux, const struct option_item *item)
@@ -187,7 +187,7 @@ static bool read_solo(struct parser *parser, const struct option_item *item)
     if (percent < 1 || percent > 100 || end != value.size)
         return false;
     if (parser->mode.percent != 0 && parser->mode.percent != percent)
-        fail(parser, CREDENTIALS_TWO_MODES);
+        fail(parser, LOGIN_FIELDS_TWO_MODES);
     parser->mode.percent = (uint8_t)percent;
     return true;
 }
@@ -202,7 +202,7 @@ static bool read_mode(struct parser *parser, struct text_span value)
     parser->mode.is_solo |= is_solo;
     parser->mode.is_pool |= is_pool;
     if (!is_solo && !is_pool)
-        fail(parser, CREDENTIALS_UNCLEAR_SOLO);
+        fail(parser, LOGIN_FIELDS_UNCLEAR_SOLO);
     return true;
 }
 
@@ -219,7 +219,7 @@ static bool read_aux(struct parser *parser, struct text_span value)
     if (aux[0] == '\0')
         memcpy(aux, address.text, sizeof(address.text));
     else if (!is_same)
-        fail(parser, CREDENTIALS_SECOND_ADDRESS);
+        fail(parser, LOGIN_FIELDS_SECOND_ADDRESS);
     return true;
 }
 
@@ -293,7 +293,7 @@ static bool ignore_item(struct parser *parser, const struct option_item *item)
     struct text_span hidden = text_span_of("...");
     check_unused(parser, item->body);
     if (option_guess_is_near_solo(item->key) && !parser->follows_secret)
-        fail(parser, CREDENTIALS_UNCLEAR_SOLO);
+        fail(parser, LOGIN_FIELDS_UNCLEAR_SOLO);
     if (key_of(parser->aux, item) != KEY_UNKNOWN) {
         list_ignored(parser, item->key, &item->value);
     } else if (is_pair(item)) {
@@ -313,14 +313,14 @@ static bool ignore_item(struct parser *parser, const struct option_item *item)
 // Applies the mode of a field to that of the fields before.
 static void set_mode(struct parser *parser)
 {
-    struct credentials *out = parser->out;
+    struct login_fields *out = parser->out;
     struct mode mode = parser->mode;
     uint8_t before = out->options.solo_percent;
     uint8_t percent = !mode.is_solo ? 0 : mode.percent > 0 ? mode.percent : 100;
     if (!mode.is_solo && !mode.is_pool)
         return;
     if ((mode.is_solo && mode.is_pool) || (out->has_mode && (before > 0) != mode.is_solo))
-        fail(parser, CREDENTIALS_TWO_MODES);
+        fail(parser, LOGIN_FIELDS_TWO_MODES);
     if (before > 0 && before != percent)
         list_replaced(parser, "solo", before);
     out->has_mode = true;
@@ -341,11 +341,11 @@ static void read_options(struct parser *parser, const struct option_text *text, 
             check_unused(parser, item.suffix);
             parser->has_secret |= memchr(item.suffix.at, '=', item.suffix.size) != NULL;
         } else if (option_text_is(item.suffix, ".solo") && !parser->mode.is_solo) {
-            fail(parser, CREDENTIALS_UNCLEAR_SOLO);
+            fail(parser, LOGIN_FIELDS_UNCLEAR_SOLO);
         }
     }
     if (parser->has_secret && parser->has_option)
-        credentials_add_ignored(parser->out->ignored, "(a word of the password)");
+        login_fields_add_ignored(parser->out->ignored, "(a word of the password)");
     set_mode(parser);
 }
 
@@ -359,7 +359,7 @@ static bool is_option(const struct aux_chain *aux, const struct option_item *ite
 }
 
 // The parts of a user name, as offsets.
-struct layout {
+struct name_parts {
     size_t begin;   // of the address
     size_t comma;   // of the separators before a second address; NOWHERE if there is none
     size_t second;  // of that address
@@ -368,14 +368,14 @@ struct layout {
 };
 
 // True if this item is in the place of the second address of "ADDRESS,ADDRESS.rig".
-static bool is_second_address(const struct option_text *text, const struct layout *layout,
+static bool is_second_address(const struct option_text *text, const struct name_parts *parts,
                               const struct aux_chain *aux, const struct option_item *item)
 {
     struct address_typed address;
     if (aux == NULL || !item->has_comma || item->has_plus || item->has_at ||
-        layout->comma != NOWHERE)
+        parts->comma != NOWHERE)
         return false;
-    address_typed_read(text->plain + layout->begin, item->begin - layout->begin, &address);
+    address_typed_read(text->plain + parts->begin, item->begin - parts->begin, &address);
     if (address.separator != '\0')
         return false;
     if (key_of(aux, item) != KEY_UNKNOWN)
@@ -386,20 +386,20 @@ static bool is_second_address(const struct option_text *text, const struct layou
 
 // Options begin at a '+' or at the first item that is an option. Worker names can contain the other
 // separators: "rack 1,left", "me@example.com".
-static struct layout find_layout(const struct option_text *text, const struct aux_chain *aux)
+static struct name_parts find_parts(const struct option_text *text, const struct aux_chain *aux)
 {
     bool has_prefix = strncasecmp(text->plain, SOLO_PREFIX, strlen(SOLO_PREFIX)) == 0;
-    struct layout layout = {
+    struct name_parts parts = {
         .begin = has_prefix ? strlen(SOLO_PREFIX) : 0, .comma = NOWHERE, .at_sign = NOWHERE};
-    struct option_item item = {.end = layout.begin};
+    struct option_item item = {.end = parts.begin};
     size_t team = NOWHERE;  // the previous item, if it is a team
     size_t first = NOWHERE; // where options begin if a later item is one
     bool is_found = false;
     (void)option_text_next(text, &item);
     while (option_text_next(text, &item) && !item.has_plus) {
-        if (is_second_address(text, &layout, aux, &item)) {
-            layout.comma = item.begin;
-            layout.second = (size_t)(item.body.at - text->plain);
+        if (is_second_address(text, &parts, aux, &item)) {
+            parts.comma = item.begin;
+            parts.second = (size_t)(item.body.at - text->plain);
             continue;
         }
         is_found = is_option(aux, &item) || (team != NOWHERE && item.has_comma);
@@ -409,14 +409,14 @@ static struct layout find_layout(const struct option_text *text, const struct au
             first = item.begin;
         team = is_team(&item) ? item.begin : NOWHERE;
         if (item.has_at)
-            layout.at_sign = option_guess_is_domain(item.suffix) ? NOWHERE : item.begin;
+            parts.at_sign = option_guess_is_domain(item.suffix) ? NOWHERE : item.begin;
     }
     if (is_found)
-        layout.options = first != NOWHERE ? first : item.begin;
+        parts.options = first != NOWHERE ? first : item.begin;
     else
-        layout.options = team != NOWHERE ? team : item.has_plus ? item.begin : text->size;
-    layout.at_sign = layout.at_sign < layout.options ? layout.at_sign : NOWHERE;
-    return layout;
+        parts.options = team != NOWHERE ? team : item.has_plus ? item.begin : text->size;
+    parts.at_sign = parts.at_sign < parts.options ? parts.at_sign : NOWHERE;
+    return parts;
 }
 
 static void write_typed(const struct option_text *text, size_t begin, size_t end,
@@ -429,17 +429,16 @@ static void write_typed(const struct option_text *text, size_t begin, size_t end
 // Joins the name before the options with what proxies have appended to them. `joined` has the size
 // of a typed text. Returns the worker name in it.
 static struct text_span read_name(struct parser *parser, const struct option_text *text,
-                                  const struct layout *layout, char *joined)
+                                  const struct name_parts *parts, char *joined)
 {
     struct buffer out;
-    struct option_item item = {.end = layout->options};
+    struct option_item item = {.end = parts->options};
     buffer_init_fixed(&out, joined, sizeof(text->typed));
-    if (layout->comma != NOWHERE) {
-        write_typed(text, layout->begin, layout->comma, &out);
+    if (parts->comma != NOWHERE) {
+        write_typed(text, parts->begin, parts->comma, &out);
         write_u8(&out, ',');
     }
-    write_typed(text, layout->comma != NOWHERE ? layout->second : layout->begin, layout->options,
-                &out);
+    write_typed(text, parts->comma != NOWHERE ? parts->second : parts->begin, parts->options, &out);
     while (option_text_next(text, &item)) {
         if (item.suffix.size > 1 && (!item.has_at || !option_guess_is_domain(item.suffix)))
             write_typed(text, item.end - item.suffix.size, item.end, &out);
@@ -458,13 +457,13 @@ static void check_worker(struct parser *parser, struct text_span worker)
         has_sign |= worker.at[i] != '\0' && strchr("=:/#&|?", worker.at[i]) != NULL;
     if (option_guess_has_address(worker)) {
         if (has_sign)
-            fail(parser, CREDENTIALS_SECOND_ADDRESS);
+            fail(parser, LOGIN_FIELDS_SECOND_ADDRESS);
         else if (parser->out->aux[0] == '\0')
-            credentials_add_ignored(parser->out->ignored, "(an address as worker name)");
+            login_fields_add_ignored(parser->out->ignored, "(an address as worker name)");
     } else if (option_guess_has_solo(worker) && !parser->out->has_mode) {
         if (has_sign)
-            fail(parser, CREDENTIALS_UNCLEAR_SOLO);
-        credentials_add_ignored(parser->out->ignored, "(solo as worker name)");
+            fail(parser, LOGIN_FIELDS_UNCLEAR_SOLO);
+        login_fields_add_ignored(parser->out->ignored, "(solo as worker name)");
     }
 }
 
@@ -473,44 +472,44 @@ static struct text_span read_user(struct parser *parser, const struct option_tex
                                   char *joined)
 {
     memset(parser->out, 0, sizeof(*parser->out));
-    struct layout layout = find_layout(text, parser->aux);
-    struct text_span worker = read_name(parser, text, &layout, joined);
-    if (layout.at_sign != NOWHERE) {
-        struct option_item item = {.end = layout.at_sign};
+    struct name_parts parts = find_parts(text, parser->aux);
+    struct text_span worker = read_name(parser, text, &parts, joined);
+    if (parts.at_sign != NOWHERE) {
+        struct option_item item = {.end = parts.at_sign};
         (void)option_text_next(text, &item);
         struct text_span team = {item.whole.at,
-                                 (size_t)(text->plain + layout.options - item.whole.at)};
+                                 (size_t)(text->plain + parts.options - item.whole.at)};
         parser->out->bad_team_in = "user name";
         list_ignored(parser, text_span_of("team"), &team);
     }
-    parser->mode.is_solo = layout.begin > 0;
-    read_options(parser, text, layout.options);
+    parser->mode.is_solo = parts.begin > 0;
+    read_options(parser, text, parts.options);
     return worker;
 }
 
-void credentials_parse_name(const struct line_value *user, const struct aux_chain *aux,
-                            struct credentials *credentials)
+void login_fields_parse_name(const struct line_value *user, const struct aux_chain *aux,
+                             struct login_fields *fields)
 {
     struct option_text text;
     char joined[sizeof(text.typed)];
     option_text_read(user, &text);
-    read_user(&(struct parser){.aux = aux, .out = credentials}, &text, joined);
+    read_user(&(struct parser){.aux = aux, .out = fields}, &text, joined);
 }
 
-void credentials_parse(const struct line_value *user, const struct line_value *password,
-                       const struct aux_chain *aux, struct credentials *credentials)
+void login_fields_parse(const struct line_value *user, const struct line_value *password,
+                        const struct aux_chain *aux, struct login_fields *fields)
 {
     static const struct line_value absent = {.kind = LINE_ABSENT};
     struct option_text name, text;
     char joined[sizeof(name.typed)];
-    struct parser parser = {.aux = aux, .out = credentials};
+    struct parser parser = {.aux = aux, .out = fields};
     option_text_read(user, &name);
     option_text_read(password != NULL ? password : &absent, &text);
     struct text_span worker = read_user(&parser, &name, joined);
-    parser = (struct parser){.aux = aux, .out = credentials, .is_password = true};
+    parser = (struct parser){.aux = aux, .out = fields, .is_password = true};
     if (strcmp(name.plain, text.plain) != 0) // some owners fill both fields alike
         read_options(&parser, &text, 0);
     check_worker(&parser, worker);
     if (name.is_cut || text.is_cut)
-        fail(&parser, CREDENTIALS_TOO_LONG);
+        fail(&parser, LOGIN_FIELDS_TOO_LONG);
 }
