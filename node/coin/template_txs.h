@@ -1,0 +1,42 @@
+// The transactions of a getblocktemplate result (BIP 22, 145): reads them into flat memory, and
+// selects those to keep when the coinbase needs room. Steps of block_template_parse.
+#ifndef SHOAL_NODE_COIN_TEMPLATE_TXS_H
+#define SHOAL_NODE_COIN_TEMPLATE_TXS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/json.h"
+#include "node/coin/block_template.h"
+
+struct template_txs {
+    struct template_tx *txs;
+    size_t count;
+    uint8_t *bytes; // txs[i].data points into it
+    bool *has_fee;  // false if the daemon sent no fee
+    // Indices of the parents of txs[0], then of txs[1], and so on; all smaller than the child's.
+    uint32_t *parents;
+    uint32_t *parents_end; // those of txs[i] end here and begin at the end of txs[i - 1]
+};
+
+// Reads and checks all transactions: ids, order of dependencies, no trailing bytes. On failure
+// `out` is empty and *field (static text) is the name of the wrong field. A HogEx is refused unless
+// may_have_hogex is set.
+enum template_result template_txs_read(struct json_value array, bool may_have_hogex,
+                                       struct template_txs *out, const char **field);
+// Accepts a zeroed struct.
+void template_txs_clear(struct template_txs *txs);
+
+struct template_room {
+    uint64_t weight;
+    uint64_t sigops; // sigop cost
+    bool keeps_last; // the last transaction and its ancestors must stay (Litecoin's HogEx)
+};
+
+// Marks the transactions to keep in is_kept (`count` elements). Drops transactions from the end,
+// only if that reduces what exceeds a limit, together with their dependants. False if that is not
+// enough.
+bool template_txs_trim(const struct template_txs *txs, const struct template_room *room,
+                       bool *is_kept);
+
+#endif
