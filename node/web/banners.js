@@ -76,7 +76,7 @@ function isAboutPause({ banner, stratum }) {
         banner.text === sentence(stratum.pause_reason);
 }
 
-/** @param {Api['Status']} status */
+/** @param {Api['Status']} status @returns {Banner} */
 function pauseAlarm(status) {
     const { banner, stratum } = status;
     const advice = isAboutPause(status) && banner?.advice !== stratum.pause_effect ?
