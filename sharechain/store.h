@@ -211,6 +211,9 @@ struct store_lmdb_options {
     // then held until store_hold(store, false), and the other process must not write any more.
     int lock;
 };
+// As `lock`, for a store that no program writes, such as that of a backup. The store stays held,
+// and its directory unchanged.
+#define STORE_READ_ONLY (-1)
 
 // Returns NULL with an error message if access is denied, another program uses the store, a newer
 // version created it, or its damage cannot be repaired.

@@ -404,7 +404,7 @@ struct store *store_lmdb_open(const struct store_lmdb_options *options, char *er
         .context = options->context,
     });
     lmdb->reader = lmdb_reader_start(file);
-    if (lmdb->writer != NULL && options->lock > 0)
+    if (lmdb->writer != NULL && options->lock != 0)
         (void)store_hold(&lmdb->base, true);
     if (lmdb->writer != NULL && lmdb->reader != NULL)
         return &lmdb->base;

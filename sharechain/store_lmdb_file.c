@@ -130,7 +130,7 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
     file->snapshot.pages.fd = -1;
     file->disk.map_size_first = options->map_size_first;
     if (lmdb_disk_open(&file->disk, options->path, options->lock, error, error_capacity) &&
-        repair(file, options->lock > 0, error, error_capacity))
+        repair(file, options->lock != 0, error, error_capacity))
         return file;
     lmdb_file_close(file);
     return NULL;

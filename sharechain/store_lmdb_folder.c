@@ -119,8 +119,8 @@ bool lmdb_folder_open(struct lmdb_folder *folder, const char *path, int lock, ch
                                    .fd = -1,
                                    .lock_fd = lock > 0 ? lock : -1};
     if (open_folder(folder, error, error_capacity) &&
-        (lock > 0 ? check_lock(folder, error, error_capacity)
-                  : take_lock(folder, error, error_capacity)))
+        (lock < 0 || (lock > 0 ? check_lock(folder, error, error_capacity)
+                               : take_lock(folder, error, error_capacity))))
         return true;
     lmdb_folder_close(folder);
     return false;

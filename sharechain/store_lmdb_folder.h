@@ -19,7 +19,8 @@ struct lmdb_folder {
 };
 
 // Creates the directory (mode 0700) if needed and locks it. `lock` is the descriptor of a lock that
-// this process shares, or 0. Returns false with an error message.
+// this process shares, or 0; if it is negative, nothing is locked. Returns false with an error
+// message.
 bool lmdb_folder_open(struct lmdb_folder *folder, const char *path, int lock, char *error,
                       size_t error_capacity);
 // Writes the number of this process to the lock, for messages of other programs.

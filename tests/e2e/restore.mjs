@@ -49,15 +49,32 @@ async function earlierBackup(name) {
     return path;
 }
 
+// Flips a bit wherever the store has these bytes.
+/** @param {Buffer} store @param {Buffer} mark */
+function flipAll(store, mark) {
+    for (let at = 0; (at = store.indexOf(mark, at)) >= 0;)
+        store[at] ^= 1;
+}
+
 async function judgeEarlierStore() {
-    const backup = await earlierBackup('zeros'), data = fillData(folder('zeros-data'));
-    const store = join(backup, 'chain/store.mdb'), bytes = readFileSync(store);
-    const before = contentOf(data);
-    writeFileSync(store, bytes.fill(0, bytes.length / 2));
-    const { code, error } = await shoal('restore', backup, '--data', data, '--replace');
-    check('an earlier store of the right size whose end is zeros is refused',
-          code === 1 && error.includes('store.mdb" is damaged'), error);
-    checkEqual('the data stays', contentOf(data), before);
+    const { links } = JSON.parse(readFileSync(join(RELEASED, '../expected.json'), 'utf8'));
+    const damages = {
+        'zeros at its end': (/** @type {Buffer} */ store) => store.fill(0, store.length / 2),
+        'a flipped bit in a share': (/** @type {Buffer} */ store) =>
+            flipAll(store, Buffer.from(links[10].id, 'hex')),
+    };
+    const data = fillData(folder('damaged-data')), before = contentOf(data);
+    for (const [what, damage] of Object.entries(damages)) {
+        const backup = await earlierBackup('damaged'), path = join(backup, 'chain/store.mdb');
+        const store = readFileSync(path);
+        damage(store);
+        writeFileSync(path, store);
+        const { code, error } = await shoal('restore', backup, '--data', data, '--replace');
+        check(`an earlier store with ${what} is refused`,
+              code === 1 && error.includes('store.mdb" is damaged'), error);
+        check('data and backup stay',
+              contentOf(data) === before && store.equals(readFileSync(path)));
+    }
 }
 
 async function judgeFirstRelease() {

@@ -7,10 +7,12 @@
 #include "node/api/accounts/access.h"
 #include "node/base/memory.h"
 #include "node/config/config.h"
+#include "node/io/net/loop.h"
 #include "node/io/net/tls.h"
 #include "node/mining/authority_file.h"
 #include "node/mining/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
+#include "sharechain/sharechain.h"
 #include "sharechain/store_copy.h"
 
 #define AUDIT_LINE_BEGIN "{\"number\":"
@@ -65,14 +67,14 @@ static bool check_listed(const char *folder, const struct backup_files *files,
 struct unlisted_backup {
     const char *folder;
     struct backup_document *document;
+    struct pool *pool; // set once its file is checked
 };
 
 static bool is_pool(const struct unlisted_backup *backup, const struct buffer *text)
 {
-    struct pool pool;
     struct pool_error wrong;
-    return pool_parse((const char *)text->data, text->size, &pool, &wrong) &&
-           hash_equal(&pool.id, &backup->document->pool_id);
+    return pool_parse((const char *)text->data, text->size, backup->pool, &wrong) &&
+           hash_equal(&backup->pool->id, &backup->document->pool_id);
 }
 
 static bool is_identity(const struct unlisted_backup *backup, const struct buffer *text)
@@ -183,6 +185,40 @@ static bool check_contents(const struct unlisted_backup *backup, char error[BACK
     return is_good;
 }
 
+static void note_warning(void *has_warned, enum log_level level, const char *line, size_t size)
+{
+    (void)level;
+    (void)line;
+    (void)size;
+    *(bool *)has_warned = true;
+}
+
+// The records have no checksums, but shares and headers refer to each other by hash. A share-chain
+// that is loaded warns of those that do not fit.
+static bool has_whole_chain(const struct unlisted_backup *backup)
+{
+    char path[BACKUP_PATH_SIZE], ignored[BACKUP_ERROR_SIZE];
+    bool has_warned = false;
+    struct env env;
+    backup_path(backup->folder, BACKUP_CHAIN, path);
+    backup_use_rights_of(backup->folder);
+    struct store *store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = path, .lock = STORE_READ_ONLY},
+                        ignored, sizeof(ignored));
+    backup_use_own_rights();
+    struct log *log = log_new(LOG_WARN, LOG_FORM_TEXT, note_warning, net_wall_clock, &has_warned);
+    bool is_loaded = store != NULL && net_env_init(&env, log);
+    if (is_loaded) {
+        struct sharechain *chain =
+            sharechain_new(&env, backup->pool, store, &(struct sharechain_events){.context = NULL});
+        is_loaded = sharechain_load(chain, ignored, sizeof(ignored));
+        sharechain_free(chain);
+    }
+    store_close(store);
+    log_free(log);
+    return is_loaded && !has_warned;
+}
+
 static bool check_store(const struct unlisted_backup *backup, char error[BACKUP_ERROR_SIZE])
 {
     const struct backup_document *document = backup->document;
@@ -194,7 +230,8 @@ static bool check_store(const struct unlisted_backup *backup, char error[BACKUP_
         return false;
     bool is_intact = store_lmdb_is_intact(file);
     close(file);
-    return is_intact || refuse(backup->folder, BACKUP_STORE, "is damaged", error);
+    return (is_intact && has_whole_chain(backup)) ||
+           refuse(backup->folder, BACKUP_STORE, "is damaged", error);
 }
 
 static void expect(struct backup_files *files, const char *name)
@@ -236,6 +273,8 @@ static bool check_unlisted(const struct unlisted_backup *backup, char error[BACK
 bool backup_check(const char *folder, struct backup_document *document,
                   char error[BACKUP_ERROR_SIZE])
 {
+    struct pool pool;
+    const struct unlisted_backup unlisted = {folder, document, &pool};
     return document->has_files ? check_listed(folder, &document->files, error)
-                               : check_unlisted(&(struct unlisted_backup){folder, document}, error);
+                               : check_unlisted(&unlisted, error);
 }
