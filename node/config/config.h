@@ -102,11 +102,11 @@ struct config {
     struct config_list http_host;               // host names of the dashboard
     struct config_list http_origin;             // websites that may embed it: "https://host:port"
     char http_tls_cert[CONFIG_TEXT_SIZE], http_tls_key[CONFIG_TEXT_SIZE]; // PEM files; "" for none
-    bool http_plain;                // no TLS, also for clients with public addresses
-    bool http_public;               // public pages need no account
-    bool devices;                   // read power and temperature of miners
-    double power_price, coin_price; // 0: unknown
-    struct config_list notify;      // receivers of notifications (receiver.h)
+    bool http_plain;  // no TLS, also for clients with public addresses
+    bool http_public; // public pages need no account
+    bool devices;     // read power and temperature of miners
+    double power_price, coin_price, aux_coin_price; // 0: unknown
+    struct config_list notify;                      // receivers of notifications (receiver.h)
     double notify_away_minutes;
     enum log_level log_level;
     enum log_form log_form;

@@ -228,7 +228,13 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"coin-price", "", CONFIG_NUMBER, FIELD(coin_price), "0", .min = 1e-6, .max = 1e12,
      .zero_means = "unknown", .value_name = "PRICE", .range = "0 or 0.000001 to 1000000000000",
-     .help = "Price of a coin in the currency of power-price. The node does not fetch prices",
+     .help = "Price of the pool's coin in the currency of power-price. The node does not fetch "
+             "prices",
+     .reload = CONFIG_AT_ONCE},
+    {"aux-coin-price", "", CONFIG_NUMBER, FIELD(aux_coin_price), "0", .min = 1e-6, .max = 1e12,
+     .zero_means = "unknown", .value_name = "PRICE", .range = "0 or 0.000001 to 1000000000000",
+     .help = "The same for the coin of the auxiliary chain, such as DOGE. The margin in a pool "
+             "with two coins needs both prices",
      .reload = CONFIG_AT_ONCE},
     {"notify", "", CONFIG_RECEIVERS, FIELD(notify), "", NO_RANGE, .value_name = "URL",
      .range = RECEIVER_RANGE,

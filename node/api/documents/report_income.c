@@ -73,6 +73,22 @@ double report_sats_per_day(const struct report_sources *sources, enum coin coin,
     return (double)value * hashrate * DAY_S / work;
 }
 
+double report_aux_sats_per_day(const struct report_sources *sources, const struct script *payout,
+                               double hashrate)
+{
+    const struct aux_pair *pair;
+    size_t cursor = 0;
+    double all = 0, paid = 0;
+    if (sources->pool->aux_chain == NULL)
+        return NAN;
+    while ((pair = aux_book_next(sources->aux_book, &cursor)) != NULL) {
+        double work = script_equal(&pair->payout, payout) ? u256_to_double(&pair->work) : 0;
+        all += work;
+        paid += pair->aux.size > 0 ? work : 0;
+    }
+    return report_sats_per_day(sources, COIN_AUX, all > 0 ? hashrate * paid / all : hashrate);
+}
+
 // Time until new work counts for payouts.
 static double counting_s(const struct report_sources *sources)
 {
@@ -166,7 +182,8 @@ static double chance(double period_s, double average_s)
 
 struct solo_row {
     double hashrate;
-    uint64_t value_sats;
+    uint64_t value_sats, aux_value_sats;
+    bool has_aux;
     double block_s, block_chance_day, block_chance_year;
 };
 
@@ -174,6 +191,9 @@ static const struct column solo_columns[] = {
     COLUMN("hashrate", solo_row, hashrate, ESTIMATE,
            "Hashes per second for solo blocks, averaged over an hour.", .unit = UNIT_HASHRATE),
     COLUMN("value_sats", solo_row, value_sats, SATS, "What a solo block pays now."),
+    COLUMN("aux_value_sats", solo_row, aux_value_sats, SATS,
+           "The same on the auxiliary chain; only in pools that have one; null: no work for it.",
+           .null = IF_ZERO, .omit = UNLESS(solo_row, has_aux)),
     COLUMN("block_s", solo_row, block_s, ESTIMATE,
            "Average time until they find a block, in seconds.", .null = IF_UNSET),
     COLUMN("block_chance_day", solo_row, block_chance_day, ESTIMATE,
@@ -203,6 +223,8 @@ static void put_solo(struct sink *sink, const void *parent)
     struct solo_row row = {
         .hashrate = earnings->solo_hashrate,
         .value_sats = mint->coinbase_value,
+        .aux_value_sats = mint->aux_work.value,
+        .has_aux = earnings->has_aux,
         .block_s = block_s,
         .block_chance_day = chance(DAY_S, block_s),
         .block_chance_year = chance(YEAR_S, block_s),
@@ -253,7 +275,7 @@ void report_put_earnings(struct sink *sink, const struct miner_view *miner, doub
         .hashrate = hashrate,
         .solo_hashrate = solo,
         .sats_per_day = report_sats_per_day(sources, COIN_OWN, hashrate),
-        .aux_sats_per_day = report_sats_per_day(sources, COIN_AUX, hashrate),
+        .aux_sats_per_day = report_aux_sats_per_day(sources, &miner->payout, hashrate),
         .has_aux = sources->pool->aux_chain != NULL,
         .next_payment_s = payment_s,
         .payment_chance_day = work > 0 ? chance(DAY_S, payment_s) : NAN,

@@ -34,7 +34,7 @@ extern const struct report_document report_status_document, report_miners_docume
     report_loose_document, report_daemons_document, report_links_document, report_link_document,
     report_peers_document, report_dht_document, report_chain_document, report_standings_document,
     report_teams_document, report_team_document, report_milestones_document, report_routes_document,
-    report_config_document, report_notifications_document;
+    report_config_document, report_notifications_document, report_payees_document;
 
 // Parameters of several documents.
 // clang-format off
@@ -220,6 +220,9 @@ int64_t report_spacing(const struct report_sources *sources, enum coin coin);
 double report_network_difficulty(const struct report_sources *sources);
 // Average income of a hashrate; NaN without work.
 double report_sats_per_day(const struct report_sources *sources, enum coin coin, double hashrate);
+// The same on the auxiliary chain, for the part of an address's work that names an address there.
+double report_aux_sats_per_day(const struct report_sources *sources, const struct script *payout,
+                               double hashrate);
 // The height of the link from whose time on the pool's work is known. After a start a node has no
 // grains of old links, so these credit nothing.
 uint32_t report_first_known(const struct report_sources *sources);

@@ -1,61 +1,65 @@
 // The documents "payments" and "payments_csv": what the pool's blocks have paid to an address, of
-// any age, with sums by day, month or year.
+// any age, with sums by day, month or year, and what they have paid to its miner in the other coin.
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/coin/address_typed.h"
 #include "node/books/payments/payments.h"
-#include "node/api/documents/report_parts.h"
+#include "node/api/documents/report_records.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/payment_csv.h"
 
-struct payments_call {
+// An address with its payments in the requested days, the oldest first.
+struct paid_script {
     enum coin coin;
     struct script script;
-    int32_t offset_s; // of the time zone
-    int64_t first_day, end_day;
     struct payment_list list;
+    bool is_read;   // the list
+    bool is_shared; // an auxiliary address that was named with several payout addresses
 };
 
-bool report_days(struct report_call *call, int64_t *first, int64_t *end)
+struct payments_call {
+    struct report_period period;
+    // The requested address, then those of the other chain that miners have named with it.
+    struct paid_script payees[1 + PAYMENTS_SCRIPTS_MAX];
+    size_t count;
+    bool has_more;
+};
+
+static bool has_payments(struct store *store, enum coin coin, const struct script *script)
 {
-    const struct api_value *since = report_value(call, "since");
-    const struct api_value *until = report_value(call, "until");
-    int64_t ignored;
-    *first = INT64_MIN;
-    *end = INT64_MAX;
-    const char *wrong =
-        since->is_given && !calendar_read_days(since->text, first, &ignored) ? "since"
-        : until->is_given && !calendar_read_days(until->text, &ignored, end) ? "until"
-                                                                             : NULL;
-    if (wrong != NULL)
-        report_fail(call, 400, wrong,
-                    "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
-                    wrong, report_value(call, wrong)->text);
-    else if (*first >= *end)
-        report_fail(call, 400, "until", "\"until\" must not be earlier than \"since\"");
-    return call->status == 200;
+    struct payment_list list = {.items = NULL};
+    bool has_some = payments_read(store, coin, script, &list) && list.count > 0;
+    free(list.items);
+    return has_some;
 }
 
 // An address of the auxiliary chain stands for that coin. On test networks both chains have the
-// same addresses, so the parameter "coin" decides.
+// same addresses: the parameter "coin" decides, or else the coin that alone has paid the address.
 static bool read_payee(const struct report_sources *sources, struct report_call *call,
-                       struct payments_call *payments)
+                       struct paid_script *payee)
 {
     const char *text = report_value(call, "address")->text;
     const struct aux_chain *aux_chain = sources->pool->aux_chain;
-    bool wants_aux = strcmp(report_value(call, "coin")->text, "aux") == 0;
+    const struct api_value *coin = report_value(call, "coin");
+    bool wants_aux = strcmp(coin->text, "aux") == 0;
     struct address_typed typed;
+    struct script own, aux;
     address_typed_read(text, strlen(text), &typed);
-    payments->coin = COIN_OWN;
-    if (!wants_aux && address_decode(sources->pool->chain, typed.text, typed.size,
-                                     &payments->script) == ADDRESS_OK)
+    bool is_own = !wants_aux &&
+                  address_decode(sources->pool->chain, typed.text, typed.size, &own) == ADDRESS_OK;
+    bool is_aux = aux_chain != NULL &&
+                  address_decode(&aux_chain->params, typed.text, typed.size, &aux) == ADDRESS_OK;
+    if (is_own && is_aux && !coin->is_given)
+        is_own = has_payments(sources->store, COIN_OWN, &own) ||
+                 !has_payments(sources->store, COIN_AUX, &aux);
+    if (is_own || is_aux) {
+        payee->coin = is_own ? COIN_OWN : COIN_AUX;
+        payee->script = is_own ? own : aux;
         return true;
-    payments->coin = COIN_AUX;
-    if (aux_chain != NULL &&
-        address_decode(&aux_chain->params, typed.text, typed.size, &payments->script) == ADDRESS_OK)
-        return true;
+    }
     if (!wants_aux)
-        return report_script(sources, call, "address", &payments->script); // fails with the reason
+        return report_script(sources, call, "address", &payee->script); // fails with the reason
     report_fail(call, 400, "address",
                 aux_chain == NULL ? "this pool has no auxiliary chain"
                                   : "this is not an address of the auxiliary chain");
@@ -71,52 +75,148 @@ static int compare_times(const void *a, const void *b)
     return left->height < right->height ? -1 : left->height > right->height;
 }
 
-// Keeps the payments of the requested days, the oldest first.
-static void keep_days(struct payments_call *payments)
+// The functions that read return false if the disk does not respond.
+static bool read_list(struct store *store, const struct report_period *period,
+                      struct paid_script *payee)
 {
-    struct payment_list *list = &payments->list;
+    struct payment_list *list = &payee->list;
     size_t kept = 0;
+    if (!payments_read(store, payee->coin, &payee->script, list))
+        return false;
     for (size_t i = 0; i < list->count; i++) {
-        int64_t day = calendar_day(list->items[i].time, payments->offset_s);
-        if (day >= payments->first_day && day < payments->end_day)
+        if (report_period_has(period, list->items[i].time))
             list->items[kept++] = list->items[i];
     }
     list->count = kept;
     if (kept > 0)
         qsort(list->items, kept, sizeof(list->items[0]), compare_times);
+    payee->is_read = true;
+    return true;
 }
 
-// False if the call has failed. Free the items of the list in any case.
+static void add_related(struct payments_call *payments, enum coin coin,
+                        const struct payments_scripts *scripts)
+{
+    for (size_t i = 0; i < scripts->count; i++)
+        payments->payees[payments->count++] =
+            (struct paid_script){.coin = coin, .script = scripts->items[i]};
+    payments->has_more = scripts->has_more;
+}
+
+static bool read_aux_side(struct store *store, struct payments_call *payments)
+{
+    struct payments_scripts scripts;
+    if (!payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts))
+        return false;
+    add_related(payments, COIN_AUX, &scripts);
+    for (size_t i = 1; i < payments->count; i++) {
+        struct paid_script *payee = &payments->payees[i];
+        if (!read_list(store, &payments->period, payee) ||
+            !payments_read_payouts(store, &payee->script, NULL, &scripts))
+            return false;
+        payee->is_shared = scripts.count > 1;
+    }
+    return true;
+}
+
+// An auxiliary address that several miners share, such as that of an exchange, has no other side
+// that is worth reading.
+static bool read_own_side(struct store *store, struct payments_call *payments)
+{
+    struct payments_scripts scripts;
+    if (!payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts))
+        return false;
+    add_related(payments, COIN_OWN, &scripts);
+    return scripts.count != 1 || read_list(store, &payments->period, &payments->payees[1]);
+}
+
+// False if the call has failed. Call clear_call in any case.
 static bool read_call(const struct report_sources *sources, struct report_call *call,
                       struct payments_call *payments)
 {
-    const struct api_value *zone = report_value(call, "zone");
-    *payments = (struct payments_call){.offset_s = 0};
-    if (!read_payee(sources, call, payments) ||
-        !report_days(call, &payments->first_day, &payments->end_day))
+    struct paid_script *asked = &payments->payees[0];
+    *payments = (struct payments_call){.count = 1};
+    if (!read_payee(sources, call, asked) || !report_period_read(call, &payments->period))
         return false;
-    if (zone->is_given && !calendar_read_zone(zone->text, &payments->offset_s)) {
-        report_fail(call, 400, "zone", "\"zone\" is \"%.20s\", but must be UTC or as +01:00",
-                    zone->text);
-        return false;
-    }
-    if (!payments_read(sources->store, payments->coin, &payments->script, &payments->list)) {
+    bool is_read = read_list(sources->store, &payments->period, asked);
+    if (is_read && sources->pool->aux_chain != NULL)
+        is_read =
+            (asked->coin == COIN_OWN ? read_aux_side : read_own_side)(sources->store, payments);
+    if (!is_read)
         report_fail(call, 503, NULL, "the disk does not respond in time; try again");
-        return false;
+    return is_read;
+}
+
+static void clear_call(struct payments_call *payments)
+{
+    for (size_t i = 0; i < payments->count; i++)
+        free(payments->payees[i].list.items);
+}
+
+struct note_row {
+    char text[REPORT_NOTE_SIZE];
+};
+typedef void note_seen(void *context, const struct note_row *note);
+
+// What the records cannot tell about the auxiliary payments of a payout address.
+static void each_note(const struct report_sources *sources, const struct payments_call *payments,
+                      note_seen *seen, void *context)
+{
+    struct note_row note;
+    if (sources->pool->aux_chain == NULL || payments->payees[0].coin == COIN_AUX)
+        return;
+    const char *coin = report_coin_label(sources, COIN_AUX);
+    if (payments->count == 1 || payments->has_more) {
+        snprintf(note.text, sizeof(note.text),
+                 "Payments of %s may be missing because the records have %s for this miner. "
+                 "Request them by the address that received them.",
+                 coin, payments->has_more ? "too many such addresses" : "no such address");
+        seen(context, &note);
     }
-    keep_days(payments);
-    return true;
+    for (size_t i = 1; i < payments->count; i++) {
+        const struct paid_script *payee = &payments->payees[i];
+        char address[ADDRESS_SIZE_MAX] = "";
+        if (!payee->is_shared || payee->list.count == 0)
+            continue;
+        address_encode(report_chain_params(sources, COIN_AUX), &payee->script, address);
+        snprintf(note.text, sizeof(note.text),
+                 "The payments of %s to %s are also for the work of other payout addresses. Count "
+                 "them only once.",
+                 coin, address);
+        seen(context, &note);
+    }
 }
 
 struct payments_page {
     struct payments_call call;
-    struct report_payee payee;
-    const char *chain, *coin;
-    bool is_aux;
-    char zone[CALENDAR_TEXT_SIZE];
     enum calendar_unit unit; // of the sums
     size_t first, end;       // indices of the payments on the page
 };
+
+// The sums of one address.
+struct paid_sums_row {
+    const struct payments_page *page;
+    const struct paid_script *paid;
+    struct report_payee payee;
+    const char *chain, *coin;
+    bool is_aux, is_read;
+    size_t total;
+};
+
+static struct paid_sums_row make_sums(const struct report_sources *sources,
+                                      const struct payments_page *page, size_t i)
+{
+    const struct paid_script *paid = &page->call.payees[i];
+    const struct chain_params *params = report_chain_params(sources, paid->coin);
+    return (struct paid_sums_row){.page = page,
+                                  .paid = paid,
+                                  .payee = {paid->coin, &paid->script},
+                                  .chain = params->name,
+                                  .coin = params->coin,
+                                  .is_aux = paid->coin == COIN_AUX,
+                                  .is_read = paid->is_read,
+                                  .total = paid->list.count};
+}
 
 struct sum_row {
     char period[CALENDAR_TEXT_SIZE];
@@ -128,26 +228,45 @@ static const struct column sum_columns[] = {
     COLUMN("period", sum_row, period, TEXT, "Such as 2026-12-31, 2026-12 or 2026.",
            .head = "month"),
     COLUMN("payments", sum_row, payments, COUNT, NULL, .min = 1, .head = "payments"),
-    COLUMN("amount_sats", sum_row, amount_sats, SATS, NULL, .head = "amount"),
+    COLUMN("amount_sats", sum_row, amount_sats, SATS, NULL, .head = "COIN"),
 };
 static const struct schema sum_schema = SCHEMA(sum_row, sum_columns);
 
 static void put_sums(struct sink *sink, const void *parent)
 {
-    const struct payments_page *page = parent;
-    const struct payment *items = page->call.list.items;
-    int32_t offset_s = page->call.offset_s;
-    for (size_t end = page->call.list.count; end > 0;) {
-        int64_t begin = calendar_begin(calendar_day(items[end - 1].time, offset_s), page->unit);
+    const struct paid_sums_row *sums = parent;
+    const struct payment *items = sums->paid->list.items;
+    const struct zone *zone = &sums->page->call.period.zone;
+    for (size_t end = sums->total; end > 0;) {
+        int64_t begin = calendar_begin(zone_day(zone, items[end - 1].time), sums->page->unit);
         struct sum_row row = {.payments = 0};
-        calendar_write_day(begin, page->unit, row.period);
+        calendar_write_day(begin, sums->page->unit, row.period);
         do {
             row.amount_sats += items[--end].amount_sats;
             row.payments++;
-        } while (end > 0 && calendar_day(items[end - 1].time, offset_s) >= begin);
+        } while (end > 0 && zone_day(zone, items[end - 1].time) >= begin);
         SINK_PUT(sink, &row);
     }
 }
+
+static const struct column paid_columns[] = {
+    INLINE(paid_sums_row, payee, report_coin_payee_schema),
+    COLUMN("chain", paid_sums_row, chain, TEXT, "Chain that pays, such as bitcoin."),
+    COLUMN("coin", paid_sums_row, coin, TEXT,
+           "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
+    COLUMN("is_aux", paid_sums_row, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
+    LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
+};
+static const struct schema paid_schema = SCHEMA(paid_sums_row, paid_columns);
+
+static const struct column related_columns[] = {
+    INLINE_SELF(paid_sums_row, paid_schema),
+    COLUMN("total", paid_sums_row, total, COUNT,
+           "Payments in the requested days; null, without sums: several payout addresses share "
+           "the requested auxiliary address.",
+           .null = UNLESS(paid_sums_row, is_read)),
+};
+static const struct schema related_schema = SCHEMA(paid_sums_row, related_columns);
 
 static struct report_payment make_payment(const struct report_sources *sources, enum coin coin,
                                           const struct payment *payment)
@@ -172,22 +291,62 @@ static struct report_payment make_payment(const struct report_sources *sources, 
 static void put_page_payments(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
+    const struct paid_script *asked = &page->call.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
         struct report_payment row =
-            make_payment(sink->context, page->call.coin, &page->call.list.items[i - 1]);
+            make_payment(sink->context, asked->coin, &asked->list.items[i - 1]);
         SINK_PUT(sink, &row);
     }
 }
 
+static void put_asked(struct sink *sink, const void *parent)
+{
+    struct paid_sums_row row = make_sums(sink->context, parent, 0);
+    SINK_PUT(sink, &row);
+}
+
+static void put_related(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    for (size_t i = 1; i < page->call.count; i++) {
+        struct paid_sums_row row = make_sums(sink->context, page, i);
+        SINK_PUT(sink, &row);
+    }
+}
+
+static void put_gaps(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    if (page->call.payees[0].coin == COIN_OWN)
+        report_put_gaps(sink, COIN_OWN, &page->call.period);
+    report_put_gaps(sink, COIN_AUX, &page->call.period);
+}
+
+static const struct column note_columns[] = {COLUMN("text", note_row, text, TEXT, NULL)};
+static const struct schema note_schema = SCHEMA(note_row, note_columns);
+
+static void put_note(void *sink, const struct note_row *note)
+{
+    SINK_PUT(sink, note);
+}
+
+static void put_notes(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    each_note(sink->context, &page->call, put_note, sink);
+}
+
 static const struct column payments_columns[] = {
-    INLINE(payments_page, payee, report_coin_payee_schema),
-    COLUMN("chain", payments_page, chain, TEXT, "Chain that pays, such as bitcoin."),
-    COLUMN("coin", payments_page, coin, TEXT,
-           "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
-    COLUMN("is_aux", payments_page, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
-    COLUMN("zone", payments_page, zone, TEXT, "Time zone of the periods, such as UTC+01:00."),
-    COLUMN("total", payments_page, call.list.count, COUNT, "Payments in the requested days."),
-    LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
+    INLINE_BY(put_asked, paid_schema),
+    COLUMN("zone", payments_page, call.period.zone.name, TEXT,
+           "Time zone of the periods, such as Europe/London or UTC+01:00."),
+    COLUMN("total", payments_page, call.payees[0].list.count, COUNT,
+           "Payments in the requested days."),
+    LIST("related", put_related, related_schema,
+         "Addresses of the other chain that miners have ever named together with this one."),
+    LIST("gaps", put_gaps, report_gap_schema,
+         "In the requested days; for a payout address those of both coins."),
+    LIST("notes", put_notes, note_schema, "What else a reader must know about these sums."),
     LIST("payments", put_page_payments, report_payment_schema,
          "A page of the payments, the newest first."),
     COLUMN_NEXT(payments_page, first),
@@ -208,30 +367,23 @@ static void put_payments(const struct report_sources *sources, struct report_cal
 {
     struct payments_page page = {.unit = read_unit(call)};
     if (read_call(sources, call, &page.call)) {
-        const struct chain_params *params = report_chain_params(sources, page.call.coin);
         uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
-        page.payee = (struct report_payee){page.call.coin, &page.call.script};
-        page.chain = params->name;
-        page.coin = params->coin;
-        page.is_aux = page.call.coin == COIN_AUX;
-        calendar_write_zone(page.call.offset_s, page.zone);
+        size_t count = page.call.payees[0].list.count;
         // Payments are numbered from 1, the oldest, so that new ones do not move a page.
-        page.end = from == 0 || from > page.call.list.count ? page.call.list.count : (size_t)from;
+        page.end = from == 0 || from > count ? count : (size_t)from;
         page.first = page.end > limit ? page.end - (size_t)limit : 0;
         SINK_PUT(sink, &page);
     }
-    free(page.call.list.items);
+    clear_call(&page.call);
 }
 
 // clang-format off
 #define PARAMETER_PAYEE_OF_BOTH \
     PARAMETER_ADDRESS("Payout address on the chain of the pool or on its auxiliary chain.")
-#define PARAMETER_ZONE \
-    "zone", API_NAME, .min = 1, .max = 9, \
-    .meaning = "Time zone of the days, such as +01:00. Default: UTC."
 #define PARAMETER_COIN \
-    "coin", API_WORD, .words = "own aux", \
-    .meaning = "Coin of an address that is valid on both chains, on test networks."
+    "coin", API_WORD, .words = "own aux", .has_no_default = true, \
+    .meaning = "Coin of an address that is valid on both chains, on test networks. " \
+               "Default: own, unless only the auxiliary chain has paid it."
 // clang-format on
 
 static const struct api_parameter payments_parameters[] = {
@@ -257,34 +409,88 @@ const struct report_document report_payments_document = {
     .put = put_payments,
 };
 
+// "price" is for the coin of the address. False if the call has failed.
+static bool read_prices(const struct report_sources *sources, struct report_call *call,
+                        enum coin coin, struct prices prices[COINS_COUNT])
+{
+    const struct api_value *price = report_value(call, "price");
+    const struct api_value *aux_price = report_value(call, "aux_price");
+    char error[PRICES_ERROR_SIZE];
+    if (aux_price->is_given && sources->pool->aux_chain == NULL)
+        report_fail(call, 400, "aux_price", "this pool has no auxiliary chain");
+    else if (aux_price->is_given && price->is_given && coin == COIN_AUX)
+        report_fail(call, 400, "price",
+                    "the file of an auxiliary address has one coin: give only one price");
+    else if (price->is_given && !prices_read(&prices[coin], price->text, error))
+        report_fail(call, 400, "price", "\"price\": %s", error);
+    else if (aux_price->is_given && !prices_read(&prices[COIN_AUX], aux_price->text, error))
+        report_fail(call, 400, "aux_price", "\"aux_price\": %s", error);
+    return call->status == 200;
+}
+
+// Merges the payments of the first `count` addresses by time.
+static void add_rows(const struct report_sources *sources, const struct paid_script *payees,
+                     size_t count, struct payment_csv *file)
+{
+    size_t written[1 + PAYMENTS_SCRIPTS_MAX] = {0};
+    char addresses[1 + PAYMENTS_SCRIPTS_MAX][ADDRESS_SIZE_MAX] = {""}, hash[65];
+    for (size_t i = 0; i < count; i++)
+        address_encode(report_chain_params(sources, payees[i].coin), &payees[i].script,
+                       addresses[i]);
+    for (;;) {
+        const struct payment *oldest = NULL;
+        size_t of = 0;
+        for (size_t i = 0; i < count; i++) {
+            const struct payment_list *list = &payees[i].list;
+            if (written[i] < list->count &&
+                (oldest == NULL || list->items[written[i]].time < oldest->time)) {
+                oldest = &list->items[written[i]];
+                of = i;
+            }
+        }
+        if (oldest == NULL)
+            return;
+        written[of]++;
+        hash_to_display(&oldest->id, hash);
+        payment_csv_add(
+            file, &(struct payment_csv_row){.time_s = oldest->time,
+                                            .coin = report_coin_label(sources, payees[of].coin),
+                                            .height = oldest->height,
+                                            .hash = hash,
+                                            .amount_sats = oldest->amount_sats,
+                                            .address = addresses[of],
+                                            .paid_in = payees[of].coin});
+    }
+}
+
+static void add_gap(void *csv, const struct report_gap *gap)
+{
+    csv_add_note(csv, gap->text);
+}
+
+static void add_note(void *csv, const struct note_row *note)
+{
+    csv_add_note(csv, note->text);
+}
+
 static void report_payments_csv(const struct report_sources *sources, struct report_call *call,
                                 struct buffer *out)
 {
-    struct payments_call payments = {.offset_s = 0};
-    struct payment_csv file = {.csv.form = csv_form(report_value(call, "format")->text)};
-    const struct api_value *price = report_value(call, "price");
-    char address[ADDRESS_SIZE_MAX] = "", hash[65], error[PRICES_ERROR_SIZE];
-    if (price->is_given && !prices_read(&file.prices, price->text, error))
-        report_fail(call, 400, "price", "\"price\": %s", error);
-    else if (read_call(sources, call, &payments)) {
-        const struct chain_params *params = report_chain_params(sources, payments.coin);
-        file.csv.offset_s = payments.offset_s;
-        address_encode(params, &payments.script, address);
+    struct payments_call payments;
+    struct payment_csv file = {.csv = {.form = csv_form(report_value(call, "format")->text),
+                                       .zone = &payments.period.zone}};
+    if (read_call(sources, call, &payments) &&
+        read_prices(sources, call, payments.payees[0].coin, file.prices)) {
+        bool has_both = payments.payees[0].coin == COIN_OWN;
         payment_csv_begin(&file, out);
-        for (size_t i = 0; i < payments.list.count; i++) {
-            const struct payment *payment = &payments.list.items[i];
-            hash_to_display(&payment->id, hash);
-            payment_csv_add(&file, &(struct payment_csv_row){
-                                       .time_s = payment->time,
-                                       .coin = params->coin == NULL ? params->name : params->coin,
-                                       .height = payment->height,
-                                       .hash = hash,
-                                       .amount_sats = payment->amount_sats,
-                                       .address = address});
-        }
+        add_rows(sources, payments.payees, has_both ? payments.count : 1, &file);
+        if (has_both)
+            report_each_gap(sources, COIN_OWN, &payments.period, add_gap, &file.csv);
+        report_each_gap(sources, COIN_AUX, &payments.period, add_gap, &file.csv);
+        each_note(sources, &payments, add_note, &file.csv);
     }
-    free(payments.list.items);
-    prices_clear(&file.prices);
+    clear_call(&payments);
+    payment_csv_clear(&file);
 }
 
 static const struct api_parameter payments_csv_parameters[] = {
@@ -296,8 +502,10 @@ static const struct api_parameter payments_csv_parameters[] = {
     {PARAMETER_FORMAT},
     {"price", API_NAME, .min = 1, .max = 255,
      .meaning =
-         "Price of a coin, or several with the dates from which they apply: 2026-01 61000 2026-02 "
-         "58000.50. Adds the columns price and value."},
+         "Price of the coin of the address, or several with the dates from which they apply: "
+         "2026-01 61000 2026-02 58000.50. Adds the columns price and value."},
+    {"aux_price", API_NAME, .min = 1, .max = 255,
+     .meaning = "The same for the coin of the auxiliary chain."},
 };
 
 const struct report_document report_payments_csv_document = {
@@ -305,7 +513,9 @@ const struct report_document report_payments_csv_document = {
               .path = "addresses/{address}/payments.csv",
               .summary = "The same payments as a CSV file, the oldest first.",
               .doc = "Columns: date, coin, block, hash, amount, address and, with prices, price "
-                     "and value.",
+                     "and value; these are empty in a row without a price. The file of a payout "
+                     "address also has the payments to its auxiliary addresses. Gaps and notes "
+                     "follow as rows whose only cell begins with `Note:`.",
               API_PARAMETERS(payments_csv_parameters),
               .media_type = "text/csv"},
     .life_ms = 1000,

@@ -7,15 +7,19 @@
 #include "node/api/documents/report_parts.h"
 #include "node/base/memory.h"
 
-// Of a hashrate, in the currency of coin-price. NaN if a price or the difficulty is unknown, and in
-// pools that pay a second coin: its price is missing.
-static double income_per_day(const struct report_sources *sources, double hashrate)
+// Of a hashrate, in the currency of the prices. NaN if a price or a difficulty is unknown.
+static double income_per_day(const struct report_sources *sources, const struct script *payout,
+                             double hashrate)
 {
     const struct config *config = sources->config;
-    bool is_known =
-        config->coin_price > 0 && config->power_price > 0 && sources->pool->aux_chain == NULL;
-    return is_known ? report_sats_per_day(sources, COIN_OWN, hashrate) / 1e8 * config->coin_price
-                    : NAN;
+    bool has_aux = sources->pool->aux_chain != NULL;
+    if (!(config->coin_price > 0 && config->power_price > 0) ||
+        (has_aux && !(config->aux_coin_price > 0)))
+        return NAN;
+    double sum = report_sats_per_day(sources, COIN_OWN, hashrate) * config->coin_price;
+    if (has_aux)
+        sum += report_aux_sats_per_day(sources, payout, hashrate) * config->aux_coin_price;
+    return sum / 1e8;
 }
 
 bool report_worker_power(const struct report_sources *sources, const struct script *payout,
@@ -30,7 +34,7 @@ bool report_worker_power(const struct report_sources *sources, const struct scri
         .watts = device.watts,
         .temperature_c = device.temperature_c,
         .hashrate = hashrate,
-        .income = income_per_day(sources, hashrate),
+        .income = income_per_day(sources, payout, hashrate),
         .cost = device.watts / 1000 * 24 * sources->config->power_price,
     };
     return true;
@@ -45,8 +49,8 @@ static const struct column margin_columns[] = {
            "Energy for 10^12 hashes, by the hashrate of the last hour; null: unknown.",
            .null = IF_UNSET),
     COLUMN("income_per_day", margin_row, income, ESTIMATE,
-           "Average income in the currency of `coin-price`; null without prices, and in pools with "
-           "an auxiliary chain.",
+           "Average income of all coins in the currency of `coin-price`; null unless each coin has "
+           "a price and work.",
            .null = IF_UNSET),
     COLUMN("cost_per_day", margin_row, cost, ESTIMATE,
            "Cost of the power in the same currency; null where the income is.", .null = IF_UNSET),

@@ -89,7 +89,7 @@ static void add_cell(void *out, const char *name, const struct column *column,
     if (cell->is == CELL_NULL)
         text[0] = '\0';
     else if (column->type == COLUMN_TIME)
-        calendar_write_time(cell->i64, csv->offset_s, text);
+        calendar_write_time(cell->i64, zone_offset(csv->zone, cell->i64), text);
     else if (column->type == COLUMN_SATS)
         units_coins(cell->u64, text);
     else if (column->unit == UNIT_PART)
@@ -108,11 +108,11 @@ static void add_cell(void *out, const char *name, const struct column *column,
 void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out)
 {
     const struct schema_members members = schema_members(schema);
-    char zone[CALENDAR_TEXT_SIZE], head[CELL_SIZE];
+    const char *zone = csv->zone == NULL ? "UTC" : csv->zone->name;
+    char head[CELL_SIZE];
     csv->out = out;
     csv->schema = schema;
     csv->has_cell = false;
-    calendar_write_zone(csv->offset_s, zone);
     write_text(out, "\xef\xbb\xbf");
     for (size_t i = 0; i < members.count; i++) {
         const struct column *column = members.columns[i];
@@ -140,6 +140,18 @@ void csv_add_json(struct csv *csv, struct json_value row)
         char text[CELL_SIZE];
         struct cell cell = cell_from_json(members.columns[i], row, text, sizeof(text));
         add_cell(csv, NULL, members.columns[i], &cell);
+    }
+    end_row(csv);
+}
+
+void csv_add_note(struct csv *csv, const char *text)
+{
+    const struct schema_members members = schema_members(csv->schema);
+    char note[2 * CELL_SIZE];
+    snprintf(note, sizeof(note), "Note: %s", text);
+    for (size_t i = 0; i < members.count; i++) {
+        if (members.columns[i]->csv_head != NULL)
+            add_text(csv, csv->has_cell ? "" : note);
     }
     end_row(csv);
 }

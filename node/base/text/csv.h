@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include "node/base/bytes.h"
 #include "node/base/sink.h"
+#include "node/base/text/zone.h"
 
 enum csv_form {
     CSV_COMMA,        // 1.5,2.5: English-speaking countries, most of Asia; programs
@@ -18,8 +19,8 @@ struct csv {
     struct buffer *out;
     const struct schema *schema;
     enum csv_form form;
-    int32_t offset_s; // of the time zone in which times are written
-    bool has_cell;    // in this row
+    const struct zone *zone; // in which times are written; NULL: UTC
+    bool has_cell;           // in this row
 };
 
 // The form for one of CSV_FORMS; CSV_COMMA for NULL and other words, which callers refuse before.
@@ -29,11 +30,14 @@ enum csv_form csv_form(const char *word);
 // a spreadsheet would calculate or convert, such as "=1+1", "007" or "1-2", gets an apostrophe in
 // front. Amounts are in coins, parts in percent, and null is an empty cell.
 
-// Writes the heads. Set `form` and `offset_s` before.
+// Writes the heads. Set `form` and `zone` before.
 void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out);
 #define CSV_ADD(csv, row) csv_add(csv, row, sizeof(*(row)))
 void csv_add(struct csv *csv, const void *row, size_t size);
 // The same for a row as the JSON of that schema.
 void csv_add_json(struct csv *csv, struct json_value row);
+// A row with "Note: " and a sentence in its first cell. The others are empty, so that the file
+// keeps its columns and their sums.
+void csv_add_note(struct csv *csv, const char *text);
 
 #endif

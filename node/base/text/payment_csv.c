@@ -1,7 +1,6 @@
 #include "node/base/text/payment_csv.h"
 #include <math.h>
 #include <stdlib.h>
-#include "node/base/text/calendar.h"
 
 #define SATS_PER_COIN 1e8
 
@@ -29,19 +28,33 @@ static const struct column priced_columns[] = {
 };
 static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
 
+static bool has_prices(const struct payment_csv *file)
+{
+    return file->prices[COIN_OWN].count > 0 || file->prices[COIN_AUX].count > 0;
+}
+
 void payment_csv_begin(struct payment_csv *file, struct buffer *out)
 {
-    csv_begin(&file->csv, file->prices.count > 0 ? &priced_schema : &payment_schema, out);
+    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &payment_schema, out);
 }
 
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row)
 {
-    if (file->prices.count == 0) {
+    if (!has_prices(file)) {
         CSV_ADD(&file->csv, row);
         return;
     }
-    const char *price = prices_at(&file->prices, calendar_day(row->time_s, file->csv.offset_s));
-    double coins = (double)row->amount_sats / SATS_PER_COIN;
-    struct priced_row priced = {*row, price, price[0] == '\0' ? NAN : coins * strtod(price, NULL)};
+    int64_t day = zone_day(file->csv.zone, row->time_s);
+    struct priced_row priced = {*row, prices_at(&file->prices[row->paid_in], day), NAN};
+    if (priced.price[0] == '\0')
+        file->unpriced[row->paid_in]++;
+    else
+        priced.value = (double)row->amount_sats / SATS_PER_COIN * strtod(priced.price, NULL);
     CSV_ADD(&file->csv, &priced);
+}
+
+void payment_csv_clear(struct payment_csv *file)
+{
+    for (size_t i = 0; i < COINS_COUNT; i++)
+        prices_clear(&file->prices[i]);
 }

@@ -57,7 +57,9 @@ static bool fail(char error[PRICES_ERROR_SIZE], const char *word, const char *wa
     return false;
 }
 
-static const char a_price[] = "price: write it as 61000.00, without other signs";
+static const char a_price[] =
+    "price: write it as 61000.00, without other signs; three decimals could be thousands, so write "
+    "1.125 as 1.1250";
 
 bool prices_read(struct prices *prices, const char *text, char error[PRICES_ERROR_SIZE])
 {

@@ -111,7 +111,8 @@ static bool add_option(struct command_line *line, const struct command_option *o
     if (line->options_count == COMMAND_OPTIONS_MAX)
         return refuse(line, "--%s: too many options", option->name);
     value = value == NULL ? NULL : keep(line, value);
-    if (command_line_has(line, option->name))
+    bool is_repeatable = option->value != NULL && strstr(option->value, "...") != NULL;
+    if (command_line_has(line, option->name) && !is_repeatable)
         return refuse(line, "--%s: set twice; remove one", option->name);
     if (option->value == NULL && value != NULL)
         return refuse(line, "--%s takes no value", option->name);

@@ -105,10 +105,14 @@ const struct command_verb command_token_verbs[] = {
 const struct command_option command_payouts_options[] = {
     {"csv", NULL, "print all payments as a CSV file, for tax records", false},
     DATE_OPTIONS,
-    {"zone", "OFFSET", "time zone of all dates, such as +01:00. Default: UTC", false},
-    {"price", "PRICE",
+    {"all", NULL, "also the payments to miners of other nodes, with --csv and without ADDRESS",
+     false},
+    {"zone", "ZONE", "time zone of all dates, such as Europe/London or +01:00. Default: UTC",
+     false},
+    {"price", "PRICE...",
      "price of a coin, or a file with a date and a price in each line; adds the columns price and "
-     "value",
+     "value. It applies to the coin of ADDRESS, else to the pool's coin. Repeat it for a second "
+     "coin, with the name in front: DOGE=0.2 or DOGE=FILE",
      false},
     FORMAT_OPTION,
     {"json", NULL, "print the whole document as JSON", false},

@@ -4,251 +4,315 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/plain_text.h"
-#include "node/cli/command/command_line.h"
+#include "node/cli/command/command_prices.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"
-#include "node/config/text_file.h"
-#include "node/base/text/calendar.h"
 #include "node/base/text/payment_csv.h"
+#include "node/io/zone_file.h"
 
-#define PAGE_LIMIT      2000 // the maximum of one answer
-#define ADDRESSES_LIMIT 500
-#define PRICES_SIZE_MAX (4u << 20)
-#define FILE_SIZE_MAX   (1u << 30)
-#define ADDRESS_SIZE    100
-#define COIN_SIZE       32
-
-struct payment_row {
-    int64_t time_s, height;
-    uint64_t amount_sats;
-    char hash[65], address[ADDRESS_SIZE], coin[COIN_SIZE];
-};
+#define PAGE_LIMIT    2000 // the maximum of one answer
+#define FILE_SIZE_MAX (1u << 30)
+#define ADDRESS_SIZE  100
+#define NOTE_SIZE     400
 
 // An address of which the payments are read.
 struct paid_address {
     char address[ADDRESS_SIZE];
-    bool is_aux;
+    enum coin coin;
+    bool is_of_unknown_miner;
+};
+
+struct payment_row {
+    int64_t time_s, height;
+    uint64_t amount_sats;
+    char hash[65];
+    size_t payee; // its index
 };
 
 struct payouts {
     const struct command_line *line;
     struct node_client *client;
-    struct payment_row *rows;
-    size_t count, capacity;
+    struct command_chains chains;
     struct paid_address *payees;
     size_t payees_count, payees_capacity;
+    struct payment_row *rows;
+    size_t count, capacity;
+    char (*notes)[NOTE_SIZE];
+    size_t notes_count, notes_capacity;
     char error[CLIENT_ERROR_SIZE];
 };
 
-// One page of the payments to an address. from: as in the document. NULL with an error.
-static struct json *get_payments(struct payouts *payouts, const char *address, bool is_aux,
-                                 uint64_t from)
+static const char *const coin_words[] = {[COIN_OWN] = "own", [COIN_AUX] = "aux"};
+
+// Begins a request about the days of the command line. coin: of coin_words; NULL: the node decides.
+static struct json_writer *begin_request(struct payouts *payouts, const char *name,
+                                         const char *coin)
 {
     static const char *const options[][2] = {{"since", "from"}, {"until", "to"}, {"zone", "zone"}};
-    struct json_writer *request = node_client_request(payouts->client, "payments");
-    json_write_text(request, "address", address);
-    json_write_text(request, "coin", is_aux ? "aux" : "own");
-    json_write_u64(request, "limit", PAGE_LIMIT);
-    json_write_u64(request, "from", from);
+    struct json_writer *request = node_client_request(payouts->client, name);
+    if (coin != NULL)
+        json_write_text(request, "coin", coin);
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
         const char *value = command_line_value(payouts->line, options[i][1]);
         if (value != NULL)
             json_write_text(request, options[i][0], value);
     }
+    return request;
+}
+
+// One page of the payments to an address. from: as in the document. NULL with an error.
+static struct json *get_payments(struct payouts *payouts, const char *address, const char *coin,
+                                 uint64_t from)
+{
+    struct json_writer *request = begin_request(payouts, "payments", coin);
+    json_write_text(request, "address", address);
+    json_write_u64(request, "limit", PAGE_LIMIT);
+    json_write_u64(request, "from", from);
     return node_client_answer(payouts->client, payouts->error);
 }
 
-static void add_page(struct payouts *payouts, struct json_value page)
+static char *add_note(struct payouts *payouts)
 {
-    struct payment_row row = {.time_s = 0};
-    char amount[32] = "";
-    json_to_text(json_get(page, "address"), row.address, sizeof(row.address));
-    if (!json_to_text(json_get(page, "coin"), row.coin, sizeof(row.coin)))
-        json_to_text(json_get(page, "chain"), row.coin, sizeof(row.coin));
-    struct json_value list = json_get(page, "payments");
+    payouts->notes =
+        memory_grow(payouts->notes, payouts->notes_count, &payouts->notes_capacity, NOTE_SIZE);
+    return payouts->notes[payouts->notes_count++];
+}
+
+// Adds the member "text" of each entry.
+static void add_notes(struct payouts *payouts, struct json_value list)
+{
     for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
+        char text[NOTE_SIZE];
+        if (json_to_text(json_get(v, "text"), text, sizeof(text)))
+            snprintf(add_note(payouts), NOTE_SIZE, "%s", text);
+    }
+}
+
+// Adds the member "address" of the entry, unless its script has none.
+static void add_payee(struct payouts *payouts, struct json_value entry, enum coin coin)
+{
+    struct paid_address payee = {
+        .coin = coin, .is_of_unknown_miner = json_is_null(json_get(entry, "is_known_here"))};
+    if (!json_to_text(json_get(entry, "address"), payee.address, sizeof(payee.address)))
+        return;
+    payouts->payees = memory_grow(payouts->payees, payouts->payees_count, &payouts->payees_capacity,
+                                  sizeof(payee));
+    payouts->payees[payouts->payees_count++] = payee;
+}
+
+// The address, and for one of the pool's chain the auxiliary addresses of its miner.
+static bool list_payees_of(struct payouts *payouts, const char *address)
+{
+    bool is_aux = false;
+    struct json *json = get_payments(payouts, address, NULL, 1);
+    if (json == NULL)
+        return false;
+    struct json_value page = json_root(json), related = json_get(page, "related");
+    json_to_bool(json_get(page, "is_aux"), &is_aux);
+    add_payee(payouts, page, is_aux ? COIN_AUX : COIN_OWN);
+    for (struct json_value v = json_first(related); json_exists(v) && !is_aux; v = json_next(v))
+        add_payee(payouts, v, COIN_AUX);
+    add_notes(payouts, json_get(page, "gaps"));
+    add_notes(payouts, json_get(page, "notes"));
+    if (!json_exists(related) && payouts->chains.of[COIN_AUX] != NULL)
+        snprintf(add_note(payouts), NOTE_SIZE,
+                 "The node runs an older release, which lists one coin only: upgrade it.");
+    json_free(json);
+    return true;
+}
+
+// Without --all, the income of miners at other nodes stays out of the file.
+static bool list_all_payees(struct payouts *payouts, enum coin coin)
+{
+    char after[ADDRESS_SIZE] = "";
+    for (bool has_more = true; has_more;) {
+        struct json_writer *request = begin_request(payouts, "payees", coin_words[coin]);
+        if (after[0] != '\0')
+            json_write_text(request, "after", after);
+        struct json *json = node_client_answer(payouts->client, payouts->error);
+        if (json == NULL)
+            return false;
+        struct json_value list = json_get(json_root(json), "payees");
+        for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
+            bool is_here = true; // unless the node knows otherwise
+            char address[ADDRESS_SIZE];
+            json_to_bool(json_get(v, "is_known_here"), &is_here);
+            if (is_here || command_line_has(payouts->line, "all"))
+                add_payee(payouts, v, coin);
+            if (json_to_text(json_get(v, "address"), address, sizeof(address)))
+                snprintf(after, sizeof(after), "%s", address);
+        }
+        has_more = json_to_bool(json_get(json_root(json), "has_more"), &has_more) && has_more;
+        if (!has_more)
+            add_notes(payouts, json_get(json_root(json), "gaps"));
+        json_free(json);
+    }
+    return true;
+}
+
+static bool list_payees(struct payouts *payouts)
+{
+    if (payouts->line->arguments[0] != NULL)
+        return list_payees_of(payouts, payouts->line->arguments[0]);
+    return list_all_payees(payouts, COIN_OWN) &&
+           (payouts->chains.of[COIN_AUX] == NULL || list_all_payees(payouts, COIN_AUX));
+}
+
+static void add_rows(struct payouts *payouts, size_t payee, struct json_value list)
+{
+    for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
+        struct payment_row row = {.payee = payee};
+        char amount[32] = "";
         json_to_i64(json_get(v, "found_at"), &row.time_s);
         json_to_i64(json_get(v, "height"), &row.height);
         json_to_text(json_get(v, "id"), row.hash, sizeof(row.hash));
         json_to_text(json_get(v, "amount_sats"), amount, sizeof(amount));
         row.amount_sats = strtoull(amount, NULL, 10);
-        payouts->rows = memory_grow(payouts->rows, payouts->count, &payouts->capacity,
-                                    sizeof(payouts->rows[0]));
+        payouts->rows = memory_grow(payouts->rows, payouts->count, &payouts->capacity, sizeof(row));
         payouts->rows[payouts->count++] = row;
     }
 }
 
-// Several miners can have the same address of the auxiliary chain, and an address can appear on two
-// pages of a list that changes meanwhile.
-static bool has_payee(const struct payouts *payouts, const char *address, bool is_aux)
+static bool read_payments_of(struct payouts *payouts, size_t i)
 {
-    for (size_t i = 0; i < payouts->payees_count; i++) {
-        if (payouts->payees[i].is_aux == is_aux && strcmp(payouts->payees[i].address, address) == 0)
-            return true;
-    }
-    return false;
-}
-
-static bool add_payments(struct payouts *payouts, const char *address, bool is_aux)
-{
+    const struct paid_address *payee = &payouts->payees[i];
+    size_t before = payouts->count;
     uint64_t from = 0;
-    if (has_payee(payouts, address, is_aux))
-        return true;
-    payouts->payees = memory_grow(payouts->payees, payouts->payees_count, &payouts->payees_capacity,
-                                  sizeof(payouts->payees[0]));
-    struct paid_address *payee = &payouts->payees[payouts->payees_count++];
-    payee->is_aux = is_aux;
-    snprintf(payee->address, sizeof(payee->address), "%s", address);
     for (bool is_last = false; !is_last;) {
-        struct json *json = get_payments(payouts, address, is_aux, from);
+        struct json *json = get_payments(payouts, payee->address, coin_words[payee->coin], from);
         if (json == NULL)
             return false;
-        add_page(payouts, json_root(json));
+        add_rows(payouts, i, json_get(json_root(json), "payments"));
         is_last = !json_to_u64(json_get(json_root(json), "next"), &from);
         json_free(json);
     }
+    if (payee->is_of_unknown_miner && payouts->count > before &&
+        !command_line_has(payouts->line, "all"))
+        snprintf(add_note(payouts), NOTE_SIZE,
+                 "The records do not tell whose address %s is. Its miner may mine at another node.",
+                 payee->address);
     return true;
 }
 
-// The addresses of the auxiliary chain that the miner of this address uses now.
-static bool add_aux_payments(struct payouts *payouts, const char *address)
-{
-    json_write_text(node_client_request(payouts->client, "address"), "address", address);
-    struct json *json = node_client_answer(payouts->client, payouts->error);
-    if (json == NULL)
-        return false;
-    // The next request overwrites the text of this answer.
-    struct json_value list = json_get(json_get(json_root(json), "aux"), "addresses");
-    size_t count = json_size(list), i = 0;
-    char(*names)[ADDRESS_SIZE] = memory_new(count, ADDRESS_SIZE);
-    for (struct json_value v = json_first(list); json_exists(v); v = json_next(v))
-        json_to_text(json_get(v, "address"), names[i++], ADDRESS_SIZE);
-    json_free(json);
-    bool is_added = true;
-    for (size_t j = 0; j < i && is_added; j++)
-        is_added = names[j][0] == '\0' || add_payments(payouts, names[j], true);
-    free(names);
-    return is_added;
-}
-
-static bool add_all(struct payouts *payouts)
-{
-    char names[ADDRESSES_LIMIT][ADDRESS_SIZE];
-    uint64_t from = 0;
-    for (bool is_last = false; !is_last;) {
-        json_write_u64(node_client_request(payouts->client, "addresses"), "from", from);
-        struct json *json = node_client_answer(payouts->client, payouts->error);
-        size_t count = 0;
-        if (json == NULL)
-            return false;
-        struct json_value list = json_get(json_root(json), "addresses");
-        for (struct json_value v = json_first(list); json_exists(v) && count < ADDRESSES_LIMIT;
-             v = json_next(v)) {
-            if (json_to_text(json_get(v, "address"), names[count], ADDRESS_SIZE))
-                count++;
-        }
-        is_last = !json_to_u64(json_get(json_root(json), "next"), &from);
-        json_free(json);
-        for (size_t i = 0; i < count; i++) {
-            if (!add_payments(payouts, names[i], false) || !add_aux_payments(payouts, names[i]))
-                return false;
-        }
-    }
-    return true;
-}
-
-static bool read_prices(const char *given, struct prices *prices, char error[PRICES_ERROR_SIZE])
-{
-    struct buffer file, text;
-    char wrong[TEXT_FILE_ERROR_SIZE];
-    if (given == NULL || prices_read(prices, given, error))
-        return true;
-    prices_clear(prices);
-    if (strspn(given, "0123456789.,") == strlen(given))
-        return false; // a price in a wrong form
-    buffer_init(&file, PRICES_SIZE_MAX);
-    buffer_init(&text, PRICES_SIZE_MAX);
-    bool is_read = text_file_read(given, PRICES_SIZE_MAX, &file, wrong);
-    if (is_read) {
-        plain_text_decode(file.data, file.size, &text);
-        write_u8(&text, 0);
-        is_read = !text.failed && prices_read(prices, (const char *)text.data, error);
-    } else {
-        snprintf(error, PRICES_ERROR_SIZE, "cannot read the file: %s", wrong);
-    }
-    buffer_clear(&file);
-    buffer_clear(&text);
-    return is_read;
-}
-
+// As in the API: payments of one second are in the order of their addresses.
 static int compare_rows(const void *a, const void *b)
 {
     const struct payment_row *left = a, *right = b;
     if (left->time_s != right->time_s)
         return left->time_s < right->time_s ? -1 : 1;
+    if (left->payee != right->payee)
+        return left->payee < right->payee ? -1 : 1;
     return left->height < right->height ? -1 : left->height > right->height;
+}
+
+// On standard error, because the file itself is usually redirected.
+static void print_warnings(const struct payouts *payouts, const struct payment_csv *file)
+{
+    for (size_t i = 0; i < payouts->notes_count; i++)
+        command_fail(EXIT_OK, "%s", payouts->notes[i]);
+    for (size_t i = 0; i < COINS_COUNT; i++) {
+        if (file->unpriced[i] == 0)
+            continue;
+        const char *coin = command_chains_label(&payouts->chains, (enum coin)i);
+        char advice[100] = "they are older than its first price";
+        if (file->prices[i].count == 0)
+            snprintf(advice, sizeof(advice), "add --price %s=PRICE", coin);
+        command_fail(EXIT_OK, "payments of %s without a price have an empty value (%zu): %s", coin,
+                     file->unpriced[i], advice);
+    }
 }
 
 static int print_file(struct payouts *payouts, struct payment_csv *file)
 {
     struct buffer text;
-    buffer_init(&text, FILE_SIZE_MAX);
+    for (size_t i = 0; i < payouts->payees_count; i++) {
+        if (!read_payments_of(payouts, i))
+            return command_fail(EXIT_FAILED, "%s", payouts->error);
+    }
     if (payouts->count > 0)
         qsort(payouts->rows, payouts->count, sizeof(payouts->rows[0]), compare_rows);
+    buffer_init(&text, FILE_SIZE_MAX);
     payment_csv_begin(file, &text);
     for (size_t i = 0; i < payouts->count; i++) {
         const struct payment_row *row = &payouts->rows[i];
-        payment_csv_add(file, &(struct payment_csv_row){row->time_s, row->coin, row->height,
-                                                        row->hash, row->amount_sats, row->address});
+        const struct paid_address *payee = &payouts->payees[row->payee];
+        payment_csv_add(file,
+                        &(struct payment_csv_row){
+                            row->time_s, command_chains_label(&payouts->chains, payee->coin),
+                            row->height, row->hash, row->amount_sats, payee->address, payee->coin});
     }
-    return command_print(&text);
+    for (size_t i = 0; i < payouts->notes_count; i++)
+        csv_add_note(&file->csv, payouts->notes[i]);
+    int status = command_print(&text);
+    print_warnings(payouts, file);
+    return status;
 }
 
 static int run_csv(struct payouts *payouts)
 {
     const struct command_line *line = payouts->line;
-    struct payment_csv file = {.csv.form = csv_form(command_line_value(line, "format"))};
-    const char *zone = command_line_value(line, "zone");
-    const char *address = line->arguments[0];
-    char error[PRICES_ERROR_SIZE];
-    if (zone != NULL && !calendar_read_zone(zone, &file.csv.offset_s))
-        return command_fail(EXIT_MISUSED, "--zone: \"%.40s\" must be UTC or as +01:00", zone);
-    int status = EXIT_OK;
-    if (!read_prices(command_line_value(line, "price"), &file.prices, error))
-        status = command_fail(EXIT_MISUSED, "--price: %s", error);
-    else if (address != NULL ? !add_payments(payouts, address, false) : !add_all(payouts))
-        status = command_fail(EXIT_FAILED, "%s", payouts->error);
-    else
-        status = print_file(payouts, &file);
-    prices_clear(&file.prices);
-    free(payouts->rows);
-    free(payouts->payees);
+    const char *name = command_line_value(line, "zone");
+    struct zone zone;
+    struct payment_csv file = {
+        .csv = {.form = csv_form(command_line_value(line, "format")), .zone = &zone}};
+    char error[ZONE_FILE_ERROR_SIZE];
+    if (!zone_file_read(name == NULL ? "UTC" : name, &zone, error))
+        return command_fail(EXIT_MISUSED, "--zone: %s", error);
+    if (!list_payees(payouts))
+        return command_fail(EXIT_FAILED, "%s", payouts->error);
+    // The file of an auxiliary address has only that coin.
+    enum coin usual = line->arguments[0] != NULL && payouts->payees_count > 0
+                          ? payouts->payees[0].coin
+                          : COIN_OWN;
+    int status = command_prices_read(line, &payouts->chains, usual, file.prices)
+                     ? print_file(payouts, &file)
+                     : EXIT_MISUSED;
+    payment_csv_clear(&file);
     return status;
 }
 
-static int run_table(struct payouts *payouts)
+static int run_table(struct payouts *payouts, const struct show_coins *coins)
 {
-    struct json *json = get_payments(payouts, payouts->line->arguments[0], false, 0);
+    struct json *json = get_payments(payouts, payouts->line->arguments[0], NULL, 0);
     if (json == NULL)
         return command_fail(EXIT_FAILED, "%s", payouts->error);
     int status = command_print_answer(
         payouts->line, &(struct command_answer){"payments", json_root(json),
-                                                node_client_text(payouts->client), NULL});
+                                                node_client_text(payouts->client), coins});
     json_free(json);
     return status;
 }
 
+static int run(struct payouts *payouts)
+{
+    struct json *status = node_client_get(payouts->client, "status", payouts->error);
+    if (status == NULL)
+        return command_fail(EXIT_FAILED, "%s", payouts->error);
+    struct show_coins coins = show_coins(json_root(status));
+    bool is_known = command_chains_read(&payouts->chains, json_root(status));
+    json_free(status);
+    if (!command_line_has(payouts->line, "csv"))
+        return run_table(payouts, &coins);
+    return is_known ? run_csv(payouts)
+                    : command_fail(EXIT_FAILED, "the chain of the node is unknown to this program: "
+                                                "use the program that the node runs");
+}
+
 int command_payouts(struct command_line *line)
 {
-    bool is_csv = command_line_has(line, "csv");
+    bool is_csv = command_line_has(line, "csv"), has_address = line->arguments[0] != NULL;
     struct payouts payouts = {.line = line};
-    if (!is_csv && line->arguments[0] == NULL)
+    if (command_line_has(line, "all") && (!is_csv || has_address))
+        return command_fail(EXIT_MISUSED, "--all needs --csv, and no ADDRESS");
+    if (!is_csv && !has_address)
         return command_query(line);
     payouts.client = node_client_open(line->config.data, payouts.error);
     if (payouts.client == NULL)
         return command_fail_unreached(line, payouts.error);
-    int status = is_csv ? run_csv(&payouts) : run_table(&payouts);
+    int status = run(&payouts);
     node_client_close(payouts.client);
+    free(payouts.payees);
+    free(payouts.rows);
+    free(payouts.notes);
     return status;
 }

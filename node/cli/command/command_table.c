@@ -123,10 +123,13 @@ const struct command command_table[] = {
      .description =
          "Without ADDRESS: the outputs of the block being mined, the credits that they are "
          "based on, and credits that count from a later block on. New work is paid from the "
-         "sixth block on.\n\nWith ADDRESS: what blocks have paid to it, by month. With --csv, "
-         "each payment with date, block and amount; without ADDRESS those of all addresses that "
-         "mine at this node.\n\n  shoal payouts --csv --from 2026 --to 2026 > payments.csv\n\n"
-         "Only blocks that the coin daemon has accepted count.",
+         "sixth block on.\n\nWith ADDRESS: what blocks have paid to its miner in each coin, by "
+         "month. With --csv, each payment with date, block and amount; without ADDRESS those of "
+         "all miners that have ever mined at this node.\n\n"
+         "  shoal payouts --csv --from 2026 --to 2026 > payments.csv\n"
+         "  shoal payouts --csv --zone Europe/London --price 90 --price DOGE=0.2\n\n"
+         "Only blocks that the coin daemon has accepted count. Notes at the end of the file state "
+         "gaps in the records.",
      .keys = COMMAND_KEYS_DATA, .options = command_payouts_options, .run = command_payouts},
     {"statement", COMMAND_GROUP_ASK, "ADDRESS", "divide income among the workers of an address",
      .description =

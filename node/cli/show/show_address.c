@@ -1,5 +1,6 @@
 // Formats the documents on one address for terminals: "address", "payments" and "statement".
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/cli/show/show_parts.h"
@@ -23,13 +24,16 @@ static void show_owed(struct json_value document, struct show_out *out)
 
 static void show_earnings(struct json_value earnings, struct show_out *out)
 {
-    char amount[UNITS_TEXT_SIZE];
+    char amount[UNITS_TEXT_SIZE], aux_amount[UNITS_TEXT_SIZE], aux[2 * UNITS_TEXT_SIZE] = "";
     if (!json_exists(earnings))
         return;
     struct json_value solo = json_get(earnings, "solo");
-    units_coins((uint64_t)show_get_double(earnings, "sats_per_day"), amount);
+    units_coins_estimate(show_get_double(earnings, "sats_per_day"), amount);
+    units_coins_estimate(show_get_double(earnings, "aux_sats_per_day"), aux_amount);
+    if (json_is_present(json_get(earnings, "aux_sats_per_day")))
+        snprintf(aux, sizeof(aux), " and %s %s", aux_amount, out->aux_coin);
     if (show_get_double(earnings, "hashrate") > 0 || !json_is_object(solo))
-        show_line(out, "per day", "%s %s on average at this hashrate", amount, out->coin);
+        show_line(out, "per day", "%s %s%s on average at this hashrate", amount, out->coin, aux);
     if (json_is_object(solo))
         show_line(out, "solo", "%s chance of finding a block of %s within a year, at %s",
                   show_get_part(solo, "block_chance_year").value,
@@ -38,6 +42,10 @@ static void show_earnings(struct json_value earnings, struct show_out *out)
     else
         show_line(out, "luck", "%s chance of finding a block within a year",
                   show_get_part(earnings, "block_chance_year").value);
+    struct show_out aux_out = show_for_aux(out);
+    if (json_is_present(json_get(solo, "aux_value_sats")))
+        show_line(out, "", "a solo block of the auxiliary chain pays %s",
+                  show_get_amount(solo, "aux_value_sats", &aux_out).value);
 }
 
 static void show_aux(struct json_value aux, struct show_out *out)
@@ -117,15 +125,37 @@ static const struct show_cell sums_layout[] = {
     {.member = NULL},
 };
 
+// The sums of the document's own address, or of a related one.
+static void show_sums(struct json_value payee, struct show_out *out)
+{
+    bool is_aux = show_get_bool(payee, "is_aux");
+    struct show_rows rows = {.list = json_get(payee, "sums"),
+                             .coin = is_aux ? out->aux_coin : out->coin};
+    write_text(out->text, "\n");
+    show_line(out, is_aux ? "aux address" : "address", "%s", show_get_payee(payee).value);
+    if (json_is_null(json_get(payee, "total")))
+        show_line(out, "", "its payments: shoal payouts %s", show_get_payee(payee).value);
+    else
+        show_table(out, show_list_table(show_schema("payments", "sums"), sums_layout, &rows),
+                   "No block has paid this address in this time.\n");
+}
+
+static void show_notes(struct json_value list, struct show_out *out)
+{
+    for (struct json_value v = json_first(list); json_exists(v); v = json_next(v))
+        show_problem_of(out, "note", "", v, "text");
+}
+
 void show_payments(struct json_value document, struct show_out *out)
 {
-    struct show_rows rows = show_rows(document, "sums");
-    show_line(out, "address", "%s", show_get_payee(document).value);
+    struct json_value related = json_get(document, "related");
     show_line(out, "months", "in %s; --csv lists each payment",
               show_get_text(document, "zone").value);
-    write_text(out->text, "\n");
-    show_table(out, show_list_table(show_schema("payments", "sums"), sums_layout, &rows),
-               "No block has paid this address in this time.\n");
+    show_notes(json_get(document, "gaps"), out);
+    show_notes(json_get(document, "notes"), out);
+    show_sums(document, out);
+    for (struct json_value v = json_first(related); json_exists(v); v = json_next(v))
+        show_sums(v, out);
 }
 
 static void add_name(struct text_table *table, struct json_value row, const struct show_rows *rows)

@@ -23,7 +23,8 @@ enum rig_protocol { RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED };
 struct rig_options {
     // "ana" or "ana.worker". The part before the dot selects the addresses: see owner_address.
     const char *name;
-    const char *aux_name; // selects the address on the auxiliary chain; NULL: `name` does
+    const char *aux_name;    // selects the address on the auxiliary chain; NULL: `name` does
+    bool has_no_aux_address; // logs in with "doge=none"
     enum rig_protocol protocol;
     const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
     const char *agent;

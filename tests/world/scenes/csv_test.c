@@ -1,5 +1,6 @@
 // The CSV files of payments and statements, as a user downloads or prints them.
 #include <string.h>
+#include <time.h>
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
@@ -160,4 +161,64 @@ WORLD_TEST(statement_divides_a_sum_by_the_work_of_each_worker_and_defuses_names)
                         file);
     assert_string_equal(download(&scene, "statement.csv?until=2026"),
                         BOM "worker,shares,percent,amount\r\n");
+}
+
+// Finds a block within a minute after this time of 2027 by UTC, and returns its id.
+static const char *find_block_at(const struct scene *scene, int month, int day, int minutes)
+{
+    struct tm date = {.tm_year = 127, .tm_mon = month - 1, .tm_mday = day, .tm_min = minutes};
+    int64_t now_s = integer_at(shoal_ask(scene->node, "status"), "now");
+    shoal_stop(scene->node);
+    coin_daemon_stop(scene->daemon);
+    world_advance(scene->world, (timegm(&date) - now_s) * SECOND);
+    coin_daemon_start(scene->daemon);
+    coin_daemon_mine(scene->daemon, 1);
+    shoal_start(scene->node);
+    scene_await_work(scene->node);
+    assert_true(rig_connect(scene->rig));
+    world_until(scene->world, rig_has_job(scene->rig), SECOND);
+    return find_block(scene).id;
+}
+
+// London has summer time from March 28 to October 31, and its tax year ends with April 5.
+WORLD_TEST(named_zone_follows_summer_time_around_midnight)
+{
+    static const struct {
+        int month, day, minutes;
+        const char *local;
+    } times[] = {
+        {3, 27, 23 * 60 + 30, "2027-03-27 23:3"},  {3, 28, 23 * 60 + 30, "2027-03-29 00:3"},
+        {4, 5, 22 * 60 + 50, "2027-04-05 23:5"},   {4, 5, 23 * 60 + 10, "2027-04-06 00:1"},
+        {10, 30, 23 * 60 + 30, "2027-10-31 00:3"}, {10, 31, 23 * 60 + 30, "2027-10-31 23:3"},
+    };
+    struct scene scene = scene_begin(world);
+    const char *ids[6];
+    for (size_t i = 0; i < 6; i++)
+        ids[i] = find_block_at(&scene, times[i].month, times[i].day, times[i].minutes);
+    world_advance(world, 10 * SECOND);
+    const char *file =
+        download(&scene, "payments.csv?zone=Europe%2FLondon&price=2027+1+2027-04-06+2");
+    assert_contains(file, BOM "date (Europe/London),");
+    for (size_t i = 0; i < 6; i++) {
+        const char *row = strstr(file, world_text(world, "\r\n%s", times[i].local));
+        assert_non_null(row);
+        assert_true(strstr(row, ids[i]) < strstr(row + 1, "\r\n"));
+    }
+    assert_int_equal(count_of(file, ",1,50.00\r\n"), 3);
+    assert_int_equal(count_of(file, ",2,100.00\r\n"), 3);
+    assert_string_equal(
+        shoal_run(scene.node, "payouts --csv %s --zone europe/london --price 2027=1;2027-04-06=2",
+                  rig_address(scene.rig)),
+        file);
+    const char *year = shoal_run(scene.node, "payouts --csv --zone Europe/London --to 2027-04-05");
+    assert_contains(year, ids[2]);
+    assert_null(strstr(year, ids[3]));
+    struct json_value days = client_read(
+        client_new(scene.node, "visitor"),
+        "addresses/%s/payments?zone=EUROPE/LONDON&since=2027-10-31", rig_address(scene.rig));
+    assert_string_equal(text_at(days, "zone"), "Europe/London");
+    assert_int_equal(integer_at(days, "total"), 2);
+    struct command_output wrong = shoal_try(scene.node, "payouts --csv --zone Europe/Atlantis");
+    assert_int_equal(wrong.status, 2);
+    assert_contains(wrong.error, "not a known time zone");
 }

@@ -1,4 +1,5 @@
 // Power and temperature of miners: the node asks the devices of its own network, and no other.
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -9,6 +10,7 @@
 struct device {
     struct http_server *server;
     size_t requests;
+    struct rig *rig;
 };
 
 static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
@@ -41,7 +43,8 @@ static struct device *start_device(struct shoal *node, struct host *host, const 
     world_at_end(world, free_device, device);
     const struct rig_options miner = {
         .name = world_text(world, "ana.%s", name), .agent = "bitaxe/1", .host = name};
-    assert_true(rig_connect(rig_new(node, &miner)));
+    device->rig = rig_new(node, &miner);
+    assert_true(rig_connect(device->rig));
     return device;
 }
 
@@ -64,4 +67,31 @@ WORLD_TEST(device_with_a_private_address_is_asked_each_minute_and_its_cost_is_sh
     world_advance(world, MINUTE);
     assert_int_equal(garage->requests, 2);
     assert_int_equal(remote->requests, 0);
+}
+
+WORLD_TEST(margin_values_each_coin_at_its_own_price)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "devices = 1\npower-price = 0.3\ncoin-price = 90");
+    scene_start(&scene);
+    struct rig *rig = start_device(scene.node, world_home_host(world, "garage"), "garage")->rig;
+    world_until(world, rig_has_job(rig), SECOND);
+    rig_submit(rig, SHARE_LINK);
+    world_advance(world, 20 * SECOND);
+    struct client *visitor = client_new(scene.node, "visitor");
+    const char *address = rig_address(rig);
+    assert_true(json_is_null(
+        value_at(client_read(visitor, "addresses/%s/power", address), "workers.0.income_per_day")));
+
+    shoal_configure(scene.node, "aux-coin-price = 0.2");
+    shoal_reload(scene.node);
+    world_advance(world, 10 * SECOND);
+    double income =
+        number_at(client_read(visitor, "addresses/%s/power", address), "income_per_day");
+    struct json_value earnings =
+        value_at(client_read(visitor, "addresses/%s", address), "earnings");
+    double wanted =
+        (number_at(earnings, "sats_per_day") * 90 + number_at(earnings, "aux_sats_per_day") * 0.2) /
+        1e8;
+    assert_true(wanted > 0 && fabs(income / wanted - 1) < 0.01);
 }

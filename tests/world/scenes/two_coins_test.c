@@ -1,4 +1,6 @@
 // Money in a pool with two coins, as its miners see it: files, terminal, documents and messages.
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
@@ -20,9 +22,9 @@ WORLD_TEST(message_of_a_payment_names_its_coin_and_the_address_that_was_paid)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare_merged(world);
     shoal_configure(scene.node, "notify = http://hook/");
+    coin_daemon_mine(scene.daemon, 10);
     coin_daemon_mine(scene.aux_daemon, 10);
     scene_start(&scene);
-    scene_share_payouts(&scene);
     world_advance(world, MINUTE); // what happens before the first look is history
     rig_submit(scene.rig, SHARE_BLOCK);
     mine_both(&scene, 8);
@@ -35,4 +37,218 @@ WORLD_TEST(message_of_a_payment_names_its_coin_and_the_address_that_was_paid)
         assert_int_equal(inbox_count(hook, to), 1);
         assert_string_equal(text_at(inbox_messages(hook, to), "0.body.coin"), paid[i][0]);
     }
+}
+
+// What one block has paid to the scene's miner.
+struct paid {
+    struct scene scene;
+    const char *rows[2]; // from the block to the address, by coin
+    int64_t sats[2];
+};
+
+static const char *coins_of(struct world *world, int64_t sats)
+{
+    return world_text(world, "%lld.%08lld", (long long)(sats / 100000000),
+                      (long long)(sats % 100000000));
+}
+
+static void find_block(struct paid *paid)
+{
+    const struct scene *scene = &paid->scene;
+    struct coin_daemon *const daemons[] = {scene->daemon, scene->aux_daemon};
+    const char *const addresses[] = {rig_address(scene->rig), rig_aux_address(scene->rig)};
+    rig_submit(scene->rig, SHARE_BLOCK);
+    for (size_t i = 0; i < 2; i++) {
+        struct coin_block block = coin_daemon_tip(daemons[i]);
+        paid->sats[i] = coin_daemon_paid(daemons[i], block.height, addresses[i]);
+        assert_true(paid->sats[i] > 0);
+        paid->rows[i] = world_text(scene->world, ",%lld,%s,%s,%s", (long long)block.height,
+                                   block.id, coins_of(scene->world, paid->sats[i]), addresses[i]);
+    }
+    mine_both(scene, 2);
+}
+
+static struct paid begin_paid(struct world *world)
+{
+    struct paid paid = {.scene = scene_prepare_merged(world)};
+    scene_start(&paid.scene);
+    find_block(&paid);
+    return paid;
+}
+
+// The row of a coin has this price and its value; NULL: both are empty.
+static void assert_priced(const struct paid *paid, const char *file, size_t coin, const char *price)
+{
+    struct world *world = paid->scene.world;
+    const char *end = price == NULL
+                          ? ","
+                          : world_text(world, "%s,%.2f", price,
+                                       (double)paid->sats[coin] / 1e8 * strtod(price, NULL));
+    assert_contains(file, world_text(world, "%s,%s\r\n", paid->rows[coin], end));
+}
+
+static const char *download(const struct scene *scene, const char *address, const char *query)
+{
+    struct answer answer =
+        client_get(client_new(scene->node, "visitor"),
+                   world_text(scene->world, "addresses/%s/payments.csv?%s", address, query));
+    assert_int_equal(answer.status, 200);
+    return answer.text;
+}
+
+static const char *write_file(const struct scene *scene, const char *name, const char *text)
+{
+    const char *path = world_text(scene->world, "%s/%s", shoal_data(scene->node), name);
+    FILE *file = fopen(path, "we");
+    assert_non_null(file);
+    fputs(text, file);
+    fclose(file);
+    return path;
+}
+
+WORLD_TEST(price_belongs_to_one_coin)
+{
+    struct paid paid = begin_paid(world);
+    const struct scene *scene = &paid.scene;
+    const char *address = rig_address(scene->rig), *aux_address = rig_aux_address(scene->rig);
+    struct command_output one = shoal_try(scene->node, "payouts --csv --price 90");
+    assert_int_equal(one.status, 0);
+    assert_priced(&paid, one.out, 0, "90");
+    assert_priced(&paid, one.out, 1, NULL);
+    assert_contains(one.error, "empty value (1): add --price devchain-aux=PRICE");
+    assert_string_equal(download(scene, address, "price=90"), one.out);
+
+    struct command_output both =
+        shoal_try(scene->node, "payouts --csv %s --price DOGE=0.2 --price 90", address);
+    assert_priced(&paid, both.out, 0, "90");
+    assert_priced(&paid, both.out, 1, "0.2");
+    assert_string_equal(both.error, "");
+    assert_string_equal(download(scene, address, "price=90&aux_price=0.2"), both.out);
+    const char *table = write_file(scene, "aux.csv", "Date,devchain-aux\n2026-01-01,0.2\n");
+    assert_string_equal(
+        shoal_run(scene->node, "payouts --csv --price devchain-scrypt=90 --price aux=%s", table),
+        both.out);
+
+    const char *alone = shoal_run(scene->node, "payouts --csv %s --price 0.2", aux_address);
+    assert_priced(&paid, alone, 1, "0.2");
+    assert_null(strstr(alone, address));
+    assert_string_equal(download(scene, aux_address, "price=0.2"), alone);
+
+    const char *const refused[][2] = {
+        {"--price BTC=5", "\"BTC\" is not a coin of this pool"},
+        {"--price 90 --price 0.2", "set twice for devchain-scrypt"},
+        {"--price doge=", "is not a price"},
+        {world_text(world, "--price %s", table), "mention devchain-aux"},
+    };
+    for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
+        struct command_output output = shoal_try(scene->node, "payouts --csv %s", refused[i][0]);
+        assert_int_equal(output.status, 2);
+        assert_string_equal(output.out, "");
+        assert_contains(output.error, refused[i][1]);
+    }
+}
+
+WORLD_TEST(terminal_and_documents_show_both_coins_for_an_address_of_either)
+{
+    struct paid paid = begin_paid(world);
+    const struct scene *scene = &paid.scene;
+    const char *const addresses[] = {rig_address(scene->rig), rig_aux_address(scene->rig)};
+    for (size_t i = 0; i < 2; i++) {
+        const char *table = shoal_run(scene->node, "payouts %s", addresses[i]);
+        assert_contains(table, coins_of(world, paid.sats[0]));
+        assert_contains(table, coins_of(world, paid.sats[1]));
+        assert_contains(table, "aux coins");
+        struct json_value payments =
+            client_read(client_new(scene->node, "visitor"), "addresses/%s/payments", addresses[i]);
+        assert_string_equal(text_at(payments, "related.0.address"), addresses[1 - i]);
+        assert_string_equal(text_at(payments, "related.0.sums.0.amount_sats"),
+                            world_text(world, "%lld", (long long)paid.sats[1 - i]));
+        assert_int_equal(count_at(payments, "notes"), 0);
+    }
+    assert_contains(shoal_run(scene->node, "address %s", addresses[0]),
+                    "aux coins on average at this hashrate");
+}
+
+WORLD_TEST(files_have_the_payments_of_a_miner_that_has_left_the_window)
+{
+    struct paid paid = {.scene = scene_prepare_merged(world)};
+    struct scene *scene = &paid.scene;
+    struct pool_error error;
+    scene->pool.window_multiple = 1;
+    assert_true(pool_finish(&scene->pool, &error));
+    scene->node = scene_add_node(scene, "short-window");
+    scene_start(scene);
+    find_block(&paid);
+    const char *address = rig_address(scene->rig);
+    rig_disconnect(scene->rig);
+    scene->rig = rig_start(scene->node, "ben");
+    struct client *visitor = client_new(scene->node, "visitor");
+    for (int i = 0; count_at(client_read(visitor, "addresses/%s", address), "aux.addresses") > 0;
+         i++) {
+        assert_true(i < 200);
+        mine_both(scene, 1);
+        world_advance(world, 20 * SECOND);
+    }
+    shoal_stop(scene->node);
+    shoal_start(scene->node);
+    const char *const files[] = {shoal_run(scene->node, "payouts --csv"),
+                                 download(scene, address, "")};
+    for (size_t i = 0; i < 2; i++) {
+        assert_contains(files[i], paid.rows[0]);
+        assert_contains(files[i], paid.rows[1]);
+    }
+}
+
+WORLD_TEST(file_without_an_address_has_the_miners_of_other_nodes_only_on_request)
+{
+    struct paid paid = {.scene = scene_prepare_merged(world)};
+    scene_start(&paid.scene);
+    struct shoal *other = scene_add_node(&paid.scene, "other");
+    shoal_seed(other, paid.scene.node);
+    shoal_start(other);
+    scene_await_work(other);
+    find_block(&paid);
+    world_until(world, strstr(shoal_run(other, "payouts --csv --all"), paid.rows[1]) != NULL,
+                MINUTE);
+    assert_contains(shoal_run(other, "payouts --csv --all"), paid.rows[0]);
+    const char *own = shoal_run(other, "payouts --csv");
+    assert_null(strstr(own, paid.rows[0]));
+    assert_null(strstr(own, paid.rows[1]));
+}
+
+WORLD_TEST(file_says_when_the_other_coin_is_unknown_or_shared)
+{
+    struct paid paid = begin_paid(world);
+    const struct scene *scene = &paid.scene;
+    const char *stranger = owner_address(world, "devchain-scrypt", "cleo");
+    assert_contains(download(scene, stranger, ""),
+                    "\r\nNote: Payments of devchain-aux may be missing because the records have no "
+                    "such address");
+    struct rig *ben = rig_new(scene->node, &(struct rig_options){.name = "ben", .aux_name = "ana"});
+    assert_true(rig_connect(ben));
+    world_until(world, rig_has_job(ben), SECOND);
+    rig_submit(ben, SHARE_LINK);
+    mine_both(scene, 1);
+    struct command_output file = shoal_try(scene->node, "payouts --csv %s", rig_address(ben));
+    assert_contains(file.out, "Count them only once.,,,,,\r\n");
+    assert_contains(file.error, "Count them only once.");
+    assert_string_equal(download(scene, rig_address(ben), ""), file.out);
+}
+
+WORLD_TEST(miner_without_an_auxiliary_address_is_promised_no_income_there)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    struct rig *ben =
+        rig_new(scene.node, &(struct rig_options){.name = "ben", .has_no_aux_address = true});
+    assert_true(rig_connect(ben));
+    world_until(world, rig_has_job(ben), SECOND);
+    rig_submit(ben, SHARE_LINK);
+    mine_both(&scene, 2);
+    struct client *visitor = client_new(scene.node, "visitor");
+    struct json_value of_ben = client_read(visitor, "addresses/%s", rig_address(ben));
+    assert_true(number_at(of_ben, "earnings.sats_per_day") > 0);
+    assert_true(number_at(of_ben, "earnings.aux_sats_per_day") == 0);
+    assert_true(number_at(client_read(visitor, "addresses/%s", rig_address(scene.rig)),
+                          "earnings.aux_sats_per_day") > 0);
 }

@@ -109,7 +109,7 @@ static void assert_file(struct payment_csv *file, const char *wanted)
     payment_csv_begin(file, &out);
     payment_csv_add(file, &row);
     assert_written(&out, wanted);
-    prices_clear(&file->prices);
+    payment_csv_clear(file);
 }
 
 static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
@@ -119,11 +119,13 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
     struct payment_csv file = {.csv.form = CSV_COMMA};
     assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address\r\n"
                             "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q\r\n");
-    file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .csv.offset_s = 3600};
+    struct zone zone;
+    zone_init_fixed(&zone, 3600);
+    file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .csv.zone = &zone};
     assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address\r\n"
                             "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q\r\n");
     file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
-    assert_true(prices_read(&file.prices, "61000,50", error));
+    assert_true(prices_read(&file.prices[COIN_OWN], "61000,50", error));
     assert_file(&file, MARK "date (UTC);coin;block;hash;amount;address;price;value\r\n"
                             "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03\r\n");
 }

@@ -176,6 +176,12 @@ static void status_begins_with_problems_miners_and_earnings(void **state)
     assert_shows("status",
                  "{\"income\":{\"hashrate\":1e9,\"sats_per_day\":100,\"aux_sats_per_day\":3e8}}",
                  "0.00000100 coins and 3.00000000 aux coins a day for 1.00 GH/s, on average");
+    // On test chains, the estimate exceeds 64 bits.
+    assert_shows("status",
+                 "{\"income\":{\"hashrate\":1e6,\"sats_per_day\":0,\"aux_sats_per_day\":1.7e20}}",
+                 "and 1700000000000 aux coins a day");
+    assert_shows("address", "{\"earnings\":{\"sats_per_day\":2e19,\"aux_sats_per_day\":1.7e20}}",
+                 "200000000000 coins and 1700000000000 aux coins on average");
     assert_true(
         show("status", "{\"income\":{\"hashrate\":1e9,\"sats_per_day\":null}}", 0, false, &shown));
     assert_null(strstr(shown.text, "earnings"));

@@ -1,0 +1,228 @@
+// Also the document "payees": all addresses that the records of payments have.
+#include "node/api/documents/report_records.h"
+#include <stdio.h>
+#include <string.h>
+#include "node/base/text/calendar.h"
+#include "node/books/payments/ledger.h"
+#include "node/io/zone_file.h"
+
+bool report_days(struct report_call *call, int64_t *first, int64_t *end)
+{
+    const struct api_value *since = report_value(call, "since");
+    const struct api_value *until = report_value(call, "until");
+    int64_t ignored;
+    *first = INT64_MIN;
+    *end = INT64_MAX;
+    const char *wrong =
+        since->is_given && !calendar_read_days(since->text, first, &ignored) ? "since"
+        : until->is_given && !calendar_read_days(until->text, &ignored, end) ? "until"
+                                                                             : NULL;
+    if (wrong != NULL)
+        report_fail(call, 400, wrong,
+                    "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
+                    wrong, report_value(call, wrong)->text);
+    else if (*first >= *end)
+        report_fail(call, 400, "until", "\"until\" must not be earlier than \"since\"");
+    return call->status == 200;
+}
+
+bool report_period_read(struct report_call *call, struct report_period *period)
+{
+    const struct api_value *zone = report_value(call, "zone");
+    char error[ZONE_FILE_ERROR_SIZE];
+    if (!report_days(call, &period->first_day, &period->end_day))
+        return false;
+    if (zone_file_read(zone->is_given ? zone->text : "UTC", &period->zone, error))
+        return true;
+    report_fail(call, 400, "zone", "\"zone\": %s", error);
+    return false;
+}
+
+bool report_period_has(const struct report_period *period, int64_t seconds)
+{
+    int64_t day = zone_day(&period->zone, seconds);
+    return day >= period->first_day && day < period->end_day;
+}
+
+const char *report_coin_label(const struct report_sources *sources, enum coin coin)
+{
+    const struct chain_params *params = report_chain_params(sources, coin);
+    return params->coin == NULL ? params->name : params->coin;
+}
+
+static const struct column gap_columns[] = {
+    COLUMN("chain", report_gap, chain, TEXT, "Chain whose payments may be missing."),
+    COLUMN("is_aux", report_gap, is_aux, BOOL, "Whether that is the auxiliary chain."),
+    COLUMN("since", report_gap, since_s, TIME, NULL),
+    COLUMN("until", report_gap, until_s, TIME, NULL),
+    COLUMN("cause", report_gap, cause, TEXT, NULL, .words = GAP_CAUSE_WORDS),
+    COLUMN("text", report_gap, text, TEXT, "The same for people, in the requested time zone."),
+};
+const struct schema report_gap_schema =
+    SCHEMA(report_gap, gap_columns, .name = "Gap",
+           .doc = "A time in which the records of payments may be incomplete.");
+
+static void write_gap_text(const struct gap *gap, const char *coin, const struct zone *zone,
+                           char out[REPORT_NOTE_SIZE])
+{
+    char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
+    calendar_write_time(gap->since_s, zone_offset(zone, gap->since_s), since);
+    calendar_write_time(gap->until_s, zone_offset(zone, gap->until_s), until);
+    snprintf(out, REPORT_NOTE_SIZE,
+             "Gap in the records: payments of %s from %s to %s may be missing because %s.", coin,
+             since, until, gap_cause_text(gap->cause));
+}
+
+void report_each_gap(const struct report_sources *sources, enum coin coin,
+                     const struct report_period *period, report_gap_seen *seen, void *context)
+{
+    struct gaps gaps;
+    if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
+        return;
+    ledger_gaps(sources->ledger, coin, wall_seconds(net_loop_now(sources->loop).wall), &gaps);
+    for (size_t i = 0; i < gaps.count; i++) {
+        const struct gap *gap = &gaps.items[i];
+        if (zone_day(&period->zone, gap->until_s) < period->first_day ||
+            zone_day(&period->zone, gap->since_s) >= period->end_day)
+            continue;
+        struct report_gap row = {.chain = report_chain_params(sources, coin)->name,
+                                 .cause = gap_cause_word(gap->cause),
+                                 .is_aux = coin == COIN_AUX,
+                                 .since_s = gap->since_s,
+                                 .until_s = gap->until_s};
+        write_gap_text(gap, report_coin_label(sources, coin), &period->zone, row.text);
+        seen(context, &row);
+    }
+}
+
+static void put_gap(void *sink, const struct report_gap *gap)
+{
+    SINK_PUT(sink, gap);
+}
+
+void report_put_gaps(struct sink *sink, enum coin coin, const struct report_period *period)
+{
+    report_each_gap(sink->context, coin, period, put_gap, sink);
+}
+
+struct paid_payee_row {
+    struct report_payee payee;
+    bool has_miner, is_known_here;
+};
+
+static const struct column payee_columns[] = {
+    INLINE(paid_payee_row, payee, report_coin_payee_schema),
+    COLUMN("is_known_here", paid_payee_row, is_known_here, BOOL,
+           "Whether its miner has ever mined at this node; null: the records do not tell whose "
+           "auxiliary address it is.",
+           .null = UNLESS(paid_payee_row, has_miner)),
+};
+static const struct schema payee_schema = SCHEMA(paid_payee_row, payee_columns);
+
+struct payees_page {
+    enum coin coin;
+    struct report_period period;
+    struct payments_scripts scripts;
+    struct paid_payee_row rows[PAYMENTS_SCRIPTS_MAX];
+};
+
+static bool is_known_here(const struct report_sources *sources, const struct script *payout)
+{
+    struct miner_view view;
+    return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view);
+}
+
+// False if the disk does not respond.
+static bool find_miner(const struct report_sources *sources, struct paid_payee_row *row)
+{
+    struct payments_scripts payouts = {.has_more = true};
+    struct script last = {.size = 0};
+    if (row->payee.coin == COIN_OWN) {
+        row->has_miner = true;
+        row->is_known_here = is_known_here(sources, row->payee.script);
+        return true;
+    }
+    while (payouts.has_more && !row->is_known_here) {
+        if (!payments_read_payouts(sources->store, row->payee.script, &last, &payouts))
+            return false;
+        for (size_t i = 0; i < payouts.count && !row->is_known_here; i++) {
+            last = payouts.items[i];
+            row->has_miner = true;
+            row->is_known_here = is_known_here(sources, &last);
+        }
+    }
+    return true;
+}
+
+static void put_page_payees(struct sink *sink, const void *parent)
+{
+    const struct payees_page *page = parent;
+    for (size_t i = 0; i < page->scripts.count; i++)
+        SINK_PUT(sink, &page->rows[i]);
+}
+
+static void put_page_gaps(struct sink *sink, const void *parent)
+{
+    const struct payees_page *page = parent;
+    report_put_gaps(sink, page->coin, &page->period);
+}
+
+static const struct column payees_columns[] = {
+    LIST("payees", put_page_payees, payee_schema, "A hundred at most, ordered by script."),
+    COLUMN("has_more", payees_page, scripts.has_more, BOOL,
+           "True: request the next page with the last address as `after`."),
+    LIST("gaps", put_page_gaps, report_gap_schema, "Of this coin, in the requested days."),
+};
+static const struct schema payees_schema = SCHEMA(payees_page, payees_columns, .name = "Payees");
+
+static bool read_after(const struct report_sources *sources, struct report_call *call,
+                       enum coin coin, struct script *after)
+{
+    const struct api_value *value = report_value(call, "after");
+    *after = (struct script){.size = 0};
+    if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
+        report_fail(call, 400, "coin", "this pool has no auxiliary chain");
+    else if (value->is_given && address_decode(report_chain_params(sources, coin), value->text,
+                                               strlen(value->text), after) != ADDRESS_OK)
+        report_fail(call, 400, "after", "\"after\" must be an address of the previous page");
+    return call->status == 200;
+}
+
+static void put_payees(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
+{
+    bool is_aux = strcmp(report_value(call, "coin")->text, "aux") == 0;
+    struct payees_page page = {.coin = is_aux ? COIN_AUX : COIN_OWN};
+    struct script after;
+    if (!read_after(sources, call, page.coin, &after) || !report_period_read(call, &page.period))
+        return;
+    bool is_read = payments_read_payees(sources->store, page.coin, &after, &page.scripts);
+    for (size_t i = 0; i < page.scripts.count && is_read; i++) {
+        page.rows[i].payee = (struct report_payee){page.coin, &page.scripts.items[i]};
+        is_read = find_miner(sources, &page.rows[i]);
+    }
+    if (is_read)
+        SINK_PUT(sink, &page);
+    else
+        report_fail(call, 503, NULL, "the disk does not respond in time; try again");
+}
+
+static const struct api_parameter payees_parameters[] = {
+    {"coin", API_WORD, .words = "own aux", .meaning = "The pool's chain, or the auxiliary one."},
+    {"after", API_NAME, .min = 1, .max = 90, .meaning = "Last address of the previous page."},
+    {PARAMETER_SINCE},
+    {PARAMETER_UNTIL},
+    {PARAMETER_ZONE},
+};
+
+const struct report_document report_payees_document = {
+    .route = {.name = "payees",
+              .path = "payees",
+              .role = API_VIEWER,
+              .summary = "All addresses that blocks have ever paid in one coin.",
+              .doc = "Also those of miners at other nodes. The dates select only the gaps.",
+              API_PARAMETERS(payees_parameters),
+              .schema = &payees_schema},
+    .life_ms = 1000,
+    .put = put_payees,
+};

@@ -1,0 +1,164 @@
+#include "node/cli/command/command_prices.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+#include "node/base/plain_text.h"
+#include "node/config/text_file.h"
+
+#define PRICES_SIZE_MAX (4u << 20)
+#define NAME_SIZE       32
+#define LETTERS         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+
+static const struct chain_params *find_chain(const char *name)
+{
+    const struct aux_chain *aux_chain = aux_chain_by_name(name);
+    return aux_chain != NULL ? &aux_chain->params : chain_params_by_name(name);
+}
+
+bool command_chains_read(struct command_chains *chains, struct json_value status)
+{
+    static const char *const members[] = {[COIN_OWN] = "chain", [COIN_AUX] = "aux_chain"};
+    for (size_t i = 0; i < COINS_COUNT; i++) {
+        char name[NAME_SIZE];
+        struct json_value member = json_get(json_get(status, "pool"), members[i]);
+        chains->of[i] = json_to_text(member, name, sizeof(name)) ? find_chain(name) : NULL;
+    }
+    return chains->of[COIN_OWN] != NULL;
+}
+
+const char *command_chains_label(const struct command_chains *chains, enum coin coin)
+{
+    return chains->of[coin]->coin == NULL ? chains->of[coin]->name : chains->of[coin]->coin;
+}
+
+static bool is_word(struct text_span text, const char *word)
+{
+    return word != NULL && strlen(word) == text.size && strncasecmp(text.at, word, text.size) == 0;
+}
+
+// A test network also has the names of its real chain: dogecoin-regtest is dogecoin and DOGE.
+static bool is_name_of(struct text_span text, const struct chain_params *chain)
+{
+    char family[NAME_SIZE];
+    if (chain == NULL)
+        return false;
+    snprintf(family, sizeof(family), "%.*s", (int)strcspn(chain->name, "-"), chain->name);
+    const struct chain_params *real = find_chain(family);
+    return is_word(text, chain->name) || (real != NULL && real->coin != NULL &&
+                                          (is_word(text, family) || is_word(text, real->coin)));
+}
+
+// Also "own" and "aux" as in the API, and the key of the auxiliary address in passwords.
+static bool find_coin(const struct command_chains *chains, struct text_span name, enum coin *coin)
+{
+    const struct chain_params *aux = chains->of[COIN_AUX];
+    *coin = COIN_OWN;
+    if (is_word(name, "own") || is_name_of(name, chains->of[COIN_OWN]))
+        return true;
+    *coin = COIN_AUX;
+    return aux != NULL && (is_word(name, "aux") || is_name_of(name, aux) ||
+                           is_word(name, aux_chain_by_name(aux->name)->password_key));
+}
+
+// Headings are skipped, so the table of another coin would otherwise pass for that of this one.
+static bool mentions(const char *text, const struct chain_params *chain)
+{
+    for (size_t size; *(text += strcspn(text, LETTERS)) != '\0'; text += size) {
+        size = strspn(text, LETTERS);
+        if (is_name_of((struct text_span){text, size}, chain) ||
+            is_name_of((struct text_span){text, strspn(text, LETTERS "-")}, chain))
+            return true;
+    }
+    return false;
+}
+
+static bool read_table(const char *text, const struct command_chains *chains, enum coin coin,
+                       struct prices *prices, char error[PRICES_ERROR_SIZE])
+{
+    enum coin other = coin == COIN_OWN ? COIN_AUX : COIN_OWN;
+    if (!mentions(text, chains->of[other]))
+        return prices_read(prices, text, error);
+    snprintf(error, PRICES_ERROR_SIZE,
+             "the prices for %s mention %s: give each coin its own --price COIN=PRICE or --price "
+             "COIN=FILE",
+             command_chains_label(chains, coin), command_chains_label(chains, other));
+    return false;
+}
+
+static bool read_given(const char *given, const struct command_chains *chains, enum coin coin,
+                       struct prices *prices, char error[PRICES_ERROR_SIZE])
+{
+    struct buffer file, text;
+    char wrong[TEXT_FILE_ERROR_SIZE];
+    if (read_table(given, chains, coin, prices, error))
+        return true;
+    prices_clear(prices);
+    bool is_numeric = given[0] == '\0' || strchr("0123456789.,-", given[0]) != NULL;
+    if (is_numeric && strchr(given, '/') == NULL && access(given, F_OK) != 0)
+        return false; // prices in a wrong form
+    buffer_init(&file, PRICES_SIZE_MAX);
+    buffer_init(&text, PRICES_SIZE_MAX);
+    bool is_read = text_file_read(given, PRICES_SIZE_MAX, &file, wrong);
+    if (is_read) {
+        plain_text_decode(file.data, file.size, &text);
+        write_u8(&text, 0);
+        is_read = !text.failed && read_table((const char *)text.data, chains, coin, prices, error);
+    } else {
+        snprintf(error, PRICES_ERROR_SIZE, "cannot read the file: %s", wrong);
+    }
+    buffer_clear(&file);
+    buffer_clear(&text);
+    return is_read;
+}
+
+static bool refuse_coin(const struct command_chains *chains, struct text_span name)
+{
+    bool has_aux = chains->of[COIN_AUX] != NULL;
+    command_fail(EXIT_MISUSED, "--price: \"%.*s\" is not a coin of this pool; use %s%s%s",
+                 (int)name.size, name.at, command_chains_label(chains, COIN_OWN),
+                 has_aux ? " or " : "", has_aux ? command_chains_label(chains, COIN_AUX) : "");
+    return false;
+}
+
+// Dates have equals signs too, but begin with a digit; the name of a file can have one.
+static bool has_coin(const char *given)
+{
+    return strspn(given, LETTERS) > 0 && given[strspn(given, LETTERS "0123456789- ")] == '=' &&
+           access(given, F_OK) != 0;
+}
+
+static bool read_option(const char *given, const struct command_chains *chains, enum coin coin,
+                        struct prices prices[COINS_COUNT])
+{
+    char error[PRICES_ERROR_SIZE];
+    if (has_coin(given)) {
+        struct text_span name = plain_text_trim((struct text_span){given, strcspn(given, "=")});
+        if (!find_coin(chains, name, &coin))
+            return refuse_coin(chains, name);
+        given = strchr(given, '=') + 1;
+    }
+    if (prices[coin].count > 0) {
+        command_fail(EXIT_MISUSED, "--price: set twice for %s; name the coin, as in COIN=PRICE",
+                     command_chains_label(chains, coin));
+        return false;
+    }
+    char *value = plain_text_value(plain_text_trim(text_span_of(given)));
+    bool is_read = read_given(value, chains, coin, &prices[coin], error);
+    if (!is_read)
+        command_fail(EXIT_MISUSED, "--price: %s", error);
+    free(value);
+    return is_read;
+}
+
+bool command_prices_read(const struct command_line *line, const struct command_chains *chains,
+                         enum coin usual, struct prices prices[COINS_COUNT])
+{
+    for (size_t i = 0; i < line->options_count; i++) {
+        if (strcmp(line->options[i], "price") == 0 &&
+            !read_option(line->values[i], chains, usual, prices))
+            return false;
+    }
+    return true;
+}
