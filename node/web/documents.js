@@ -2,6 +2,7 @@
 // are then fetched again. Without events the documents are polled.
 import { isListed } from './activity.js';
 import { followEvents } from './feed.js';
+import { refuseZone } from './zone.js';
 
 const BASE = '/api/v1/';
 const TIMEOUT_MS = 5000;
@@ -59,6 +60,8 @@ async function answerOf(path, options = {}, timeoutMs = TIMEOUT_MS) {
 /** @param {Response} answer @returns {Promise<Problem>} Described by an error response. */
 async function problemOf(answer) {
     const problem = await answer.json().catch(() => ({}));
+    if (problem.parameter === 'zone')
+        refuseZone(problem.detail);
     return { status: answer.status, detail: problem.detail ?? `HTTP ${answer.status}` };
 }
 

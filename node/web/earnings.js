@@ -3,6 +3,7 @@
 import { hashrateCell } from './parts.js';
 import { ago, AUX_MONEY, average, count, counted, difficulty, hashrate, percent, roughly }
     from './units.js';
+import { monthOf, zone } from './zone.js';
 
 const CERTAIN = 0.95; // chances above this are not worth a word
 const WORKERS_SHOWN = 10; // a farm has thousands; the page of the miners lists them
@@ -22,42 +23,32 @@ export function powerPathOf(address) {
     return `${addressPath(address)}/power`;
 }
 
-// How far the browser's time zone is behind UTC at the beginning of the year, in minutes.
-function minutesBehind() {
-    return new Date(new Date().getFullYear(), 0, 1).getTimezoneOffset();
-}
-
-/**
- * The browser's time zone at the beginning of the year, for which tax records are made.
- * @returns {string} As "+01:00".
- */
-export function zone() {
-    const behind = minutesBehind();
-    const [hours, minutes] = [Math.floor(Math.abs(behind) / 60), Math.abs(behind) % 60]
-        .map((number) => String(number).padStart(2, '0'));
-    return `${behind > 0 ? '-' : '+'}${hours}:${minutes}`;
-}
-
 /** @param {string} address @returns {string} The path of the sums of its payments by month. */
 export function paymentsPathOf(address) {
-    return `${addressPath(address)}/payments?by=month&limit=1&zone=${encodeURIComponent(zone())}`;
+    return `${addressPath(address)}/payments?coin=own&by=month&limit=1&zone=` +
+        encodeURIComponent(zone());
 }
 
 /**
- * As "2026-12", in this time zone.
- * @param {number} seconds
+ * What the addresses have received in this month and in total.
+ * @param {{ sums: Api['Payments']['sums'] }[]} payees
+ * @param {number} now
  */
-function monthOf(seconds) {
-    return new Date((seconds - minutesBehind() * 60) * 1000).toISOString().slice(0, 7);
+function received(payees, now) {
+    const sums = payees.flatMap((payee) => payee.sums);
+    const add = (/** @type {typeof sums} */ list) =>
+        Number(list.reduce((sum, { amount_sats: sats }) => sum + BigInt(sats), 0n));
+    return { month: add(sums.filter(({ period }) => period === monthOf(now))), all: add(sums) };
 }
 
 /** @param {Api['Payments'] | null} payments @param {number} now */
 function thisMonth(payments, now) {
-    const sums = payments?.sums ?? [];
-    const all = sums.reduce((sum, { amount_sats: sats }) => sum + BigInt(sats), 0n);
-    const month = sums.find(({ period }) => period === monthOf(now))?.amount_sats ?? '0';
-    return { label: 'Paid this month', value: roughly(Number(month)),
-             note: all === 0n ? 'no payment yet' : `${roughly(Number(all))} in total` };
+    const own = received(payments === null ? [] : [payments], now);
+    const aux = received(payments?.related ?? [], now);
+    const note = aux.all > 0 ? `and ${AUX_MONEY.roughly(aux.month)}; in total ` +
+        `${roughly(own.all)} and ${AUX_MONEY.roughly(aux.all)}` :
+        own.all > 0 ? `${roughly(own.all)} in total` : 'no payment yet';
+    return { label: 'Paid this month', value: roughly(own.month), note };
 }
 
 /**
@@ -83,7 +74,10 @@ export function stateOf({ is_known_here: isKnown, last_share_at: last, workers_m
 }
 
 /** @param {Api['Address']} miner @param {Api['Status']} status */
-function nextBlock({ expected_sats: sats, is_exact: isExact, window, earnings }, { job, income }) {
+function nextBlock(miner, { job, income }) {
+    const { expected_sats: sats, is_exact: isExact, window, earnings, aux } = miner;
+    const auxSats = (aux?.addresses ?? []).reduce((sum, each) => sum + Number(each.expected_sats), 0);
+    const second = auxSats > 0 ? `; ${AUX_MONEY.roughly(auxSats)} from the second chain` : '';
     const label = 'From next block';
     if (job === null)
         return { label, value: 'no work yet', note: 'the node waits for its coin daemon' };
@@ -96,7 +90,15 @@ function nextBlock({ expected_sats: sats, is_exact: isExact, window, earnings },
                  note: 'on average; the finder gets all of it' };
     const part = `for ${percent(window.part)} of the work`;
     return { label, value: roughly(Number(sats)),
-             note: isExact === false ? `on average, ${part}` : part };
+             note: `${isExact === false ? 'on average, ' : ''}${part}${second}` };
+}
+
+/**
+ * @param {NonNullable<Api['Address']['earnings']['solo']>} solo
+ * @returns {string} What a solo block of the auxiliary chain pays, to append; "" without one.
+ */
+function soloAuxWords({ aux_value_sats: sats = null }) {
+    return sats === null ? '' : `; a block of the second chain pays ${AUX_MONEY.roughly(Number(sats))}`;
 }
 
 /**
@@ -106,7 +108,7 @@ function nextBlock({ expected_sats: sats, is_exact: isExact, window, earnings },
 function soloWords({ solo = null }) {
     return solo === null ? '' : `Solo: ${hashrate(solo.hashrate)} for a block of ` +
         `${roughly(Number(solo.value_sats))}. Chance within a year: ` +
-        `${percent(solo.block_chance_year ?? 0)}.`;
+        `${percent(solo.block_chance_year ?? 0)}${soloAuxWords(solo)}.`;
 }
 
 /** @param {Api['Address']} miner */

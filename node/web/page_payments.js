@@ -1,14 +1,14 @@
 // All payments to one address, with sums by period and files for spreadsheets, and statements that
 // divide a sum among its workers.
-import { make, partOf, setText, setTone } from './dom.js';
-import { zone } from './earnings.js';
+import { make, partOf, rebuild, setText, setTone } from './dom.js';
 import { makeField, makeOutcome } from './forms.js';
 import { fillPager, makePager, pathAt } from './pager.js';
 import { blockLink, fateOf, makeCard, makeChoice, makeLookup, markChoice, minerLink, setLead,
-         showProblem } from './parts.js';
+         setTitle, showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, AUX_MONEY, count, counted, difficulty, OWN_MONEY, percent, sentence }
     from './units.js';
+import { twoDigits, zone, zoneWords } from './zone.js';
 
 const BASE = '/api/v1/';
 const ROWS_SHOWN = 12;
@@ -27,14 +27,6 @@ const REVOKE_MS = 60000;
 function pathOf(address, what, query) {
     const given = Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : []));
     return `addresses/${encodeURIComponent(address)}/${what}?${new URLSearchParams(given)}`;
-}
-
-/**
- * @param {number} number
- * @returns {string}
- */
-function twoDigits(number) {
-    return String(number).padStart(2, '0');
 }
 
 const FORMATS = [['comma', '0.5, separated by commas'],
@@ -118,13 +110,42 @@ function makeQuery(fields, deeds) {
     return form;
 }
 
-/** @type {Column<Api['Payments']['sums'][number] & Paid>[]} */
+/** @type {Column<Api['Payments']['sums'][number] & Paid & { index: number }>[]} */
 const sumColumns = [
     { label: 'Period', kind: 'text', cell: ({ period }) => ({ main: period }) },
     { label: 'Payments', kind: 'number', cell: ({ payments: number }) => ({
         main: count(number) }) },
     { label: 'Amount', kind: 'number', cell: ({ money, amount_sats: sats }) => ({
         main: money.amount(sats) }) },
+];
+
+/** @param {{ is_aux: boolean }} payee */
+function moneyOf({ is_aux: isAux }) {
+    return isAux ? AUX_MONEY : OWN_MONEY;
+}
+
+/**
+ * The sums of an address and of its miner's addresses on the other chain, the latest period first.
+ * @param {Api['Payments']} payments
+ */
+function sumRows(payments) {
+    return [payments, ...payments.related]
+        .flatMap((payee, index) => payee.sums.map((sum) => ({ ...sum, index, money: moneyOf(payee) })))
+        .sort((a, b) => b.period.localeCompare(a.period));
+}
+
+/** @param {Api['Payments']} payments @returns {string[]} Why sums may be incomplete. */
+function notesOf({ gaps, notes }) {
+    return [...gaps, ...notes, { text: zoneWords() }].map(({ text }) => text).filter(Boolean);
+}
+
+/** @type {Column<Api['Payments']['related'][number]>[]} */
+const relatedColumns = [
+    { label: 'Address', kind: 'wide', cell: ({ address, script, is_aux: isAux }) => ({
+        mainId: address ?? script, href: address === null ? undefined :
+            `#/payments/${encodeURIComponent(address)}?coin=${isAux ? 'aux' : 'own'}` }) },
+    { label: 'Payments', kind: 'number', cell: ({ total }) => ({
+        main: total === null ? 'see its page' : count(total) }) },
 ];
 
 /** @type {Column<Api['Payments']['payments'][number] & Paid & Now>[]} */
@@ -147,6 +168,7 @@ function makeFileCard(context) {
     card.body.append(makeQuery([
         ...dateFields(new Date(new Date().getFullYear(), 0, 1)),
         { name: 'price', label: 'Price of one coin (optional)', optional: true },
+        { name: 'aux_price', label: 'Price of the second coin (optional)', optional: true },
         { name: 'format', label: 'Numbers in your spreadsheet', options: FORMATS,
           value: usualFormat() },
     ], {
@@ -156,6 +178,20 @@ function makeFileCard(context) {
             `payments ${values.since} ${values.until}.csv`, outcome),
     }));
     return card;
+}
+
+/**
+ * Names the coin of each price. Only the file of a payout address has a second one.
+ * @param {Card} card
+ * @param {Api['Payments']} payments
+ */
+function labelPrices({ body }, payments) {
+    const hasBoth = !payments.is_aux && payments.related.length > 0;
+    const label = (/** @type {string} */ name, /** @type {Paid['money']} */ money) =>
+        setText(partOf(fieldOf(body, name), 'label'), `Price of 1 ${money.name()} (optional)`);
+    fieldOf(body, 'aux_price').hidden = !hasBoth;
+    label('price', moneyOf(payments));
+    label('aux_price', AUX_MONEY);
 }
 
 /** @type {Record<string, string>} */
@@ -262,30 +298,43 @@ export const payments = {
         const lookup = makeLookup();
         const sums = makeCard('sums', 'Sums');
         const list = makeCard('payments', 'All payments');
+        const related = makeCard('related', 'Addresses on the other chain',
+                                 'Miners have named these together with this address.');
         const file = makeFileCard(context);
+        const notes = make('div', {});
+        const relatedPlace = makeTablePlace(related.body, 'Addresses on the other chain',
+                                            relatedColumns);
         const statement = makeStatementCard(context);
         const choice = makeChoice('Period', PERIODS);
         const sumPlace = makeTablePlace(sums.body, 'Payments by period', sumColumns);
         const listPlace = makeTablePlace(list.body, 'Payments by block', paymentColumns);
         const pager = makePager(list.body, 'page', 'Pages of payments');
-        sums.body.prepend(choice);
-        root.append(whole, sums.card, file.card, list.card, statement.card, lookup);
+        sums.body.prepend(notes, choice);
+        root.append(whole, sums.card, file.card, list.card, related.card, statement.card, lookup);
         return ({ payments: last = null }) => {
             const now = context.now();
             const { places, parameter } = context;
             showProblem(sums, context.problem(listPathOf(parameter, places)));
             lookup.hidden = last !== null;
-            for (const { card } of [file, list, statement])
+            for (const { card } of [file, list, related, statement])
                 card.hidden = !lookup.hidden;
             markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
             if (last === null)
                 return;
-            const money = last.is_aux ? AUX_MONEY : OWN_MONEY;
+            const money = moneyOf(last);
+            related.card.hidden = last.related.length === 0;
+            fillPlace(relatedPlace, last.related, { key: ({ script }) => script, empty: '' });
+            labelPrices(file, last);
+            rebuild(notes, notesOf(last), (texts) =>
+                texts.map((text) => make('p', { class: 'exactness' }, text)));
+            setTitle(list, last.related.length === 0 ? 'All payments' :
+                `All payments in ${money.name()}`);
+            const total = last.related.reduce((sum, each) => sum + (each.total ?? 0), last.total);
             statement.card.hidden = last.is_aux;
-            setLead(sums, `${counted(last.total, 'payment')} by blocks that the coin daemon has ` +
+            setLead(sums, `${counted(total, 'payment')} by blocks that the coin daemon has ` +
                 `accepted. Dates are in ${last.zone}.`);
-            fillPlace(sumPlace, last.sums.map((sum) => ({ ...sum, money })), {
-                key: ({ period }) => period, shownMax: ROWS_SHOWN,
+            fillPlace(sumPlace, sumRows(last), {
+                key: ({ period, index }) => `${period} ${index}`, shownMax: ROWS_SHOWN,
                 empty: 'No block has paid this address yet.' });
             fillPlace(listPlace, last.payments.map((each) => ({ ...each, money, now })), {
                 key: ({ id }) => id, empty: 'None yet.' });

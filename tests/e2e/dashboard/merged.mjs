@@ -42,6 +42,15 @@ async function judgePayments(watched, scene) {
     check('the browser saves the payments as a file', file.suggestedFilename().endsWith('.csv') &&
           text.split('\r\n')[1].endsWith(address), text.slice(0, 300));
     await watched.goTo(`payments/${scene.address('p2wpkh')}`);
+    await watched.waitForText('#sums', 'aux coins');
+    await page.fill('#payments-file input[name=price]', '90');
+    await page.fill('#payments-file input[name=aux_price]', '0.2');
+    const [both] = await Promise.all([page.waitForEvent('download'),
+                                      page.click('#payments-file button')]);
+    const rows = readFileSync(await both.path(), 'utf8');
+    check('the file of a payout address has each coin at its own price',
+          rows.includes(`${scene.address('p2wpkh')},90,`) && rows.includes(`${address},0.2,`),
+          rows);
     await page.fill('#statement input[name=sum]', '0.1');
     await page.click('#statement button');
     await watched.waitForText('#statement', '0.10000000');
