@@ -72,6 +72,16 @@ async function judgeCommands(scene) {
           /in use[^]* \(auxiliary chain\) +ready, in use/.test(daemons), daemons);
 }
 
+async function judgeLostDaemon({ auxDaemon }, watched) {
+    await watched.goTo('');
+    await auxDaemon.process.kill();
+    await watched.waitForText('#alarms', 'A daemon of the auxiliary chain is not reachable');
+    await watched.waitForText('main', 'outdated: no daemon confirms block');
+    const health = await watched.text('#health');
+    check('the overview names the auxiliary daemon that is down',
+          health.includes(auxDaemon.url) && health.includes('not working'), health);
+}
+
 async function judgeNodeWithoutDaemon(scene, watched, rig) {
     const { node } = scene;
     await node.process.kill();
@@ -108,5 +118,6 @@ export async function judgeMerged(browser) {
         }
     }
     watched.judgeQuiet('two coins');
+    await part('a lost daemon', () => judgeLostDaemon(scene, watched));
     await judgeNodeWithoutDaemon(scene, watched, rigs[0]);
 }
