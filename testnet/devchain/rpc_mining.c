@@ -111,7 +111,7 @@ static void write_template(struct rpc_call *call, const struct template *templat
         memset(prev.bytes, 0x5a, 28); // an unknown hash
     json_begin_object(out, NULL);
     static const char *const capabilities[] = {"proposal"};
-    static const char *const rules[] = {"csv", "!segwit", "taproot", "!" BIP54_RULE};
+    static const char *const rules[] = {"csv", "!segwit", "taproot", ("!" BIP54_RULE)};
     write_text_array(out, "capabilities", capabilities, 1);
     json_write_u64(out, "version", template->version);
     write_text_array(out, "rules", rules, template->has_bip54 ? 4 : template->has_segwit ? 3 : 0);
