@@ -379,10 +379,12 @@ bool feed_prepare(struct channel *channel);
 // node's own work.
 // Divides the extranonce of a new miner for the work that it will probably get.
 void extranonce_begin(struct channel *channel);
-// Refuses the miner and returns false if it can use no part of this room.
-bool extranonce_check(struct channel *channel, size_t room);
-// The same, and divides the extranonce again if it does not fit. A miner that accepts no change is
-// disconnected, and gets a fitting one when it connects again.
+// The least room in which the miner can work.
+size_t extranonce_min(const struct channel *channel);
+// Ends a channel that needs more than this room, and lists it as refused.
+void extranonce_refuse(struct channel *channel, size_t room);
+// Divides the extranonce again if it does not fit. Returns false if the channel has ended instead:
+// it is refused, or accepts no change and gets a fitting one when it connects again.
 bool extranonce_adapt(struct channel *channel, size_t room);
 // All extranonces that begin with the same fixed bytes.
 struct extranonce_space {

@@ -11,23 +11,32 @@ static size_t min_size(size_t a, size_t b)
     return a < b ? a : b;
 }
 
+static bool rolls_powers_of_two(const struct channel *channel)
+{
+    return channel->v2 == NULL && channel->session->kind->rolls_powers_of_two;
+}
+
+// Miners of Stratum V1 need a fixed byte: some firmware disconnects if extranonce1 is empty.
+size_t extranonce_min(const struct channel *channel)
+{
+    size_t asked = channel->v2 != NULL ? channel->v2->rolled_min : 0;
+    if (rolls_powers_of_two(channel))
+        return 1 + 2;
+    return asked > STRATUM_EXTRANONCE_MIN ? asked : STRATUM_EXTRANONCE_MIN;
+}
+
 // Four rolled bytes suffice for any device, and three for all that roll the version. Returns false
 // if the miner can use no part of this room.
 static bool divide(const struct channel *channel, size_t room, struct extranonce_parts *parts)
 {
-    bool is_v2 = channel->v2 != NULL;
     size_t used = min_size(room, channel->session->engine->config.extranonce_max);
-    size_t rolled = used - (used >= 2 * EXTRANONCE_NUMBER_SIZE ? EXTRANONCE_NUMBER_SIZE : 1);
-    if (is_v2 && channel->v2->rolled_min > rolled)
-        rolled = used < COINBASE_EXTRANONCE_SIZE ? channel->v2->rolled_min : EXTRANONCE2_SIZE;
-    // Firmware for Stratum V1 disconnects if extranonce1 is empty, so it keeps its fixed byte.
-    if (!is_v2 && channel->session->kind->rolls_powers_of_two) {
-        if (rolled < 2)
-            return false;
-        rolled = rolled >= 8 ? 8 : rolled >= 4 ? 4 : 2;
-    }
-    if (rolled > used)
+    if (used < extranonce_min(channel))
         return false;
+    size_t rolled = used - (used >= 2 * EXTRANONCE_NUMBER_SIZE ? EXTRANONCE_NUMBER_SIZE : 1);
+    if (channel->v2 != NULL && channel->v2->rolled_min > rolled)
+        rolled = channel->v2->rolled_min;
+    if (rolls_powers_of_two(channel))
+        rolled = rolled >= 8 ? 8 : rolled >= 4 ? 4 : 2;
     parts->fixed = (uint8_t)min_size(used - rolled, EXTRANONCE_NUMBER_SIZE);
     parts->rolled = (uint8_t)rolled;
     return true;
@@ -55,16 +64,14 @@ void extranonce_begin(struct channel *channel)
         plan(channel, 0, &channel->extranonce); // the next pool may have more room
 }
 
-static void refuse(struct channel *channel, size_t room)
+void extranonce_refuse(struct channel *channel, size_t room)
 {
     struct stratum *stratum = channel->session->engine;
     char reason[sizeof(((struct stratum_refused_device *)0)->reason)];
-    // The smallest power of two, and the fixed byte.
-    unsigned needed = channel->v2 != NULL ? channel->v2->rolled_min : 3;
     snprintf(reason, sizeof(reason),
-             "Extranonce too short: the fall-back pool leaves %zu bytes, this miner needs %u. Use "
+             "Extranonce too short: the fall-back pool leaves %zu bytes, this miner needs %zu. Use "
              "its backup pool, or configure a fall-back pool that leaves 8 bytes",
-             room, needed);
+             room, extranonce_min(channel));
     struct stratum_refused_device device = device_describe(channel, reason);
     if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
         log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
@@ -76,20 +83,11 @@ static void refuse(struct channel *channel, size_t room)
         channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
 }
 
-bool extranonce_check(struct channel *channel, size_t room)
-{
-    struct extranonce_parts parts;
-    if (plan(channel, room, &parts))
-        return true;
-    refuse(channel, room);
-    return false;
-}
-
 bool extranonce_adapt(struct channel *channel, size_t room)
 {
     struct extranonce_parts parts;
     if (!plan(channel, room, &parts)) {
-        refuse(channel, room);
+        extranonce_refuse(channel, room);
         return false;
     }
     if (parts.fixed == channel->extranonce.fixed && parts.rolled == channel->extranonce.rolled)

@@ -73,10 +73,11 @@ static size_t room_of(const struct stratum_feed *feed)
 }
 
 // True if no other miner of the feed can build the same coinbase. Whole numbers always differ, and
-// the node's own work has room for them.
+// the node's own work has room for them. A feed without work will probably get the latest room.
 static bool has_space_for(const struct stratum_feed *feed, const struct channel *channel)
 {
-    size_t room = room_of(feed) > 0 ? room_of(feed) : COINBASE_EXTRANONCE_SIZE;
+    size_t room = feed->work != NULL ? room_of(feed) : channel->session->engine->foreign_room;
+    room = room > 0 ? room : COINBASE_EXTRANONCE_SIZE;
     struct extranonce_space space = extranonce_space(channel, room);
     bool are_all_whole = room >= 2 * EXTRANONCE_NUMBER_SIZE && !feed->has_short_spaces &&
                          space.size == EXTRANONCE_NUMBER_SIZE;
@@ -179,19 +180,6 @@ void stratum_feed_stop(struct stratum *stratum, struct stratum_feed *feed, struc
     engine_leave(stratum);
 }
 
-bool stratum_feed_admit(struct stratum *stratum, uint64_t session, size_t room, struct now now)
-{
-    engine_enter(stratum, now);
-    struct channel *channel = engine_channel(stratum, session);
-    bool is_admitted = channel != NULL && !channel->is_closed;
-    // Miners of Stratum V1 may apply a new extranonce at once, so it must come with their next job.
-    if (is_admitted && room > 0 && channel->session->is_subscribed)
-        is_admitted = channel->session->takes_extranonce ? extranonce_check(channel, room)
-                                                         : extranonce_adapt(channel, room);
-    engine_leave(stratum);
-    return is_admitted;
-}
-
 bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
                             uint64_t session)
 {
@@ -228,6 +216,19 @@ void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed,
     engine_leave(stratum);
 }
 
+void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, size_t room,
+                         struct now now)
+{
+    engine_enter(stratum, now);
+    while (feed->miners_count > 0) {
+        struct channel *channel = feed->miners[feed->miners_count - 1];
+        move(channel, stratum->own);
+        if (stratum->own->work == NULL)
+            extranonce_refuse(channel, room);
+    }
+    engine_leave(stratum);
+}
+
 struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, struct now now)
 {
     return (struct stratum_feed_view){.context = feed->events.context,
@@ -238,10 +239,18 @@ struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, stru
                                                         !mono_is_due(feed->used_until, now)};
 }
 
+static uint64_t ignore_share(void *context, const struct stratum_share *share)
+{
+    (void)context;
+    (void)share;
+    return 0;
+}
+
 void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now)
 {
     engine_enter(stratum, now);
     feed->events.miner_left = NULL;
+    feed->events.share_found = ignore_share; // stale blocks are reported, too
     stratum_feed_move(stratum, feed, NULL, SIZE_MAX, now);
     set_work(stratum, feed, NULL);
     feed->era += FEED_ERAS_STALE;

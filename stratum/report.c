@@ -12,6 +12,7 @@ void report_channel(const struct channel *channel, struct now now,
     *view = (struct stratum_session_view){
         .session = channel->id,
         .feed = channel->feed != session->engine->own ? channel->feed : NULL,
+        .extranonce_min = extranonce_min(channel),
         .address = session->peer.text,
         .user_agent = session->user_agent,
         .kind = session->kind->name,

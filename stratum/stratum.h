@@ -256,6 +256,7 @@ struct stratum_events {
 };
 
 #define STRATUM_OWN_PREFIX_MAX 512
+#define STRATUM_EXTRANONCE_MIN 2 // bytes that any miner needs
 
 // Zero does not mean "no limit" unless the comment says so. Arrays and texts are borrowed for the
 // engine's lifetime.
@@ -356,14 +357,11 @@ struct stratum_feed *stratum_feed_open(const struct stratum_feed_events *events)
 void stratum_feed_close(struct stratum *stratum, struct stratum_feed *feed, struct now now);
 // The feed has no work for now. Its miners keep their last job.
 void stratum_feed_stop(struct stratum *stratum, struct stratum_feed *feed, struct now now);
-// Prepares a miner for work with `room` bytes of extranonce (0: unknown), before a feed is opened
-// for it. Returns false if it was refused, or has to connect again for another extranonce.
-bool stratum_feed_admit(struct stratum *stratum, uint64_t session, size_t room, struct now now);
 // False if this miner would repeat the hashes of one that the feed already has.
 bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_feed *feed,
                             uint64_t session);
 // Gives this miner the jobs of a feed from now on, on the same connection. Its earlier jobs stay
-// valid. If the work needs another extranonce, the miner is treated as in stratum_feed_admit. If
+// valid. A miner whose extranonce does not fit the work and cannot change has to connect again. If
 // the feed turns out to have no space for it, it moves to the node's own feed.
 void stratum_feed_assign(struct stratum *stratum, uint64_t session, struct stratum_feed *feed,
                          struct now now);
@@ -372,6 +370,10 @@ size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
                          struct stratum_feed *to, size_t most, struct now now);
 // Disconnects the miners of such a feed, so that they fail over.
 void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed, struct now now);
+// No pool leaves its miners more than `room` bytes of extranonce, which is too few. They return to
+// the node's own work if there is some; else they are refused.
+void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed, size_t room,
+                         struct now now);
 
 struct stratum_feed_view {
     void *context; // of its events
@@ -422,6 +424,7 @@ void stratum_handshaken(struct stratum *stratum, uint64_t id,
 struct stratum_session_view {
     uint64_t session;
     const struct stratum_feed *feed;
+    size_t extranonce_min;       // bytes that a pool must leave for it
     const char *address;         // with port
     const char *user_agent;      // "" if it gave none
     const char *kind;            // "bitaxe", "unknown"

@@ -42,16 +42,6 @@ struct upstream_job {
     double difficulty; // of a share; submit no easier one
 };
 
-// How many first bytes of extranonce2 distinguish the miners that share a connection. The others
-// are for the miner: at least three, as one without version rolling needs. 0: the connection has
-// room for one miner.
-static inline size_t upstream_shared_size(size_t extranonce2_size)
-{
-    if (extranonce2_size < 4)
-        return 0;
-    return extranonce2_size < 8 ? 1 : 2;
-}
-
 struct upstream_share {
     uint64_t job; // its id
     const uint8_t *extranonce2;

@@ -462,14 +462,14 @@ static bool find_other_node(void *context, char *host, uint16_t *port)
 
 static struct feeds *make_feeds(struct node_miners *miners)
 {
-    const struct feeds_options options = {.loop = miners->core->loop,
-                                          .env = miners->core->env,
-                                          .config = miners->core->config,
-                                          .stratum = miners->stratum,
-                                          .pow = miners->core->pool->chain->pow,
-                                          .aux_chain = miners->core->pool->aux_chain,
-                                          .find_node = find_other_node,
-                                          .find_context = miners};
+    const struct upstreams_options options = {.loop = miners->core->loop,
+                                              .env = miners->core->env,
+                                              .config = miners->core->config,
+                                              .stratum = miners->stratum,
+                                              .pow = miners->core->pool->chain->pow,
+                                              .aux_chain = miners->core->pool->aux_chain,
+                                              .find_node = find_other_node,
+                                              .find_context = miners};
     return feeds_new(&options);
 }
 
@@ -548,9 +548,8 @@ void miners_close(struct node_miners *miners)
     miners_tls_free(miners->tls);
     hasher_free(miners->hasher);
     handshakes_free(miners->handshakes);
-    feeds_close(miners->feeds);
-    stratum_free(miners->stratum);
     feeds_free(miners->feeds);
+    stratum_free(miners->stratum);
     map_free(miners->sockets);
     net_timer_free(miners->timer);
     devices_free(miners->devices);

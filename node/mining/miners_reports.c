@@ -40,7 +40,6 @@ static void on_session_closed(void *context, const struct stratum_session_view *
     core_publish(miners->core, &(struct event){.kind = EVENT_MINER_DOWN,
                                                .miner = session,
                                                .reason = stratum_close_text(reason)});
-    feeds_miner_gone(miners->feeds, session->session);
     enum log_level level = session->is_authorized ? LOG_INFO : LOG_DEBUG;
     log_event(miners->core->log, level, "stratum", "miner disconnected",
               LOG_TEXT("peer", session->address), LOG_TEXT("user", session->user),

@@ -62,7 +62,9 @@ static bool open_channel(struct miner_client *client, size_t channel)
                          .user_identity = {identity.data, identity.size},
                          .nominal_hash_rate = (double)settings->hashrate / (double)devices,
                          .max_target = easiest,
-                         .min_extranonce_size = EXTRANONCE_SIZE_MIN}};
+                         .min_extranonce_size = settings->extranonce_min > 0
+                                                    ? settings->extranonce_min
+                                                    : EXTRANONCE_SIZE_MIN}};
     return send_message(client, &message) ||
            client_fail(client, "user %.80s...: limited to 255 characters in Stratum V2", text);
 }

@@ -126,9 +126,7 @@ static void put_sessions(struct sink *sink, const void *parent)
         const struct stratum_session_view *session = &page->list.items[i];
         struct connection_row row = {.view = *session,
                                      .peer = page->is_private ? session->address : NULL};
-        struct upstreams_feed_view feed;
-        if (feeds_find(sources->feeds, session->session, &feed))
-            row.upstream = feed.url;
+        row.upstream = upstreams_url_of(feeds_upstreams(sources->feeds), session);
         if (session->aux_payout != NULL)
             row.aux_payout = *session->aux_payout;
         SINK_PUT(sink, &row);

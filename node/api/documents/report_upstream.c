@@ -85,6 +85,14 @@ static const struct column upstream_columns[] = {
            .metric = METRIC("shoal_miners_upstream", "Miners that work for a fall-back pool.")),
     COLUMN("back_s", upstream_row, back_s, INTEGER,
            "Seconds until they return; null: unknown, or no miner is away.", .null = IF_NEGATIVE),
+    COLUMN("shares_sent", upstream_row, view.shares.sent, COUNT,
+           "Shares sent to fall-back pools since the start.",
+           .metric = METRIC("shoal_upstream_shares_sent_total", "Shares sent to fall-back pools.")),
+    COLUMN("shares_lost", upstream_row, view.shares.lost, COUNT,
+           "Accepted shares whose connection to a fall-back pool failed before they were sent or "
+           "answered, since the start.",
+           .metric = METRIC("shoal_upstream_shares_lost_total",
+                            "Accepted shares lost with a failed connection to a fall-back pool.")),
 };
 const struct schema report_upstream_schema = SCHEMA(upstream_row, upstream_columns);
 

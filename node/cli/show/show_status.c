@@ -31,6 +31,10 @@ static void show_miners_summary(struct json_value document, struct show_out *out
         show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
     show_problem_of(out, "fall-back", "no work from ", json_get(document, "upstream"), "problem");
     show_problem_of(out, "fall-back", "", json_get(document, "upstream"), "warning");
+    int64_t lost = show_get_number(json_get(document, "upstream"), "shares_lost");
+    if (lost > 0)
+        show_line(out, "fall-back", "%lld %s lost with failed connections", (long long)lost,
+                  lost == 1 ? "share" : "shares");
     int64_t connected = show_get_number(stratum, "sessions"),
             mining = show_get_number(stratum, "sessions_authorized");
     if (mining > 0)

@@ -16,6 +16,9 @@ void upgrade_facts_record(struct codec *state, struct upgrade_facts *facts)
     codec_bool(&record, "is_drained", &facts->is_drained);
     codec_bool(&record, "is_idle", &facts->is_idle);
     codec_text(&record, "version", facts->version, sizeof(facts->version));
+    codec_u64(&record, "upstream.sent", &facts->upstream.sent);
+    codec_u64(&record, "upstream.lost", &facts->upstream.lost);
+    codec_u64(&record, "upstream.unanswered", &facts->upstream.unanswered);
     codec_end(&record);
 }
 

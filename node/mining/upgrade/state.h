@@ -5,6 +5,7 @@
 
 #include "node/base/codec.h"
 #include "node/mining/miners.h"
+#include "node/mining/upstream/upstreams.h"
 #include "node/mining/work.h"
 
 #define UPGRADE_LOADED        "loaded"
@@ -24,6 +25,7 @@ struct upgrade_facts {
     bool is_drained;
     bool is_idle; // there was no valid template
     char version[32];
+    struct upstreams_shares upstream; // shares for fall-back pools
 };
 
 // The connections that pass on, in the order of their descriptors.

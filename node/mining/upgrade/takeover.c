@@ -119,6 +119,7 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade,
     upgrade->is_idle = takeover->facts.is_idle;
     if (upgrade->is_idle)
         feeds_expect_none(upgrade->mining->miners.feeds);
+    upstreams_continue(feeds_upstreams(upgrade->mining->miners.feeds), &takeover->facts.upstream);
     if (takeover->facts.is_synced)
         swarm_continue(upgrade->mining->swarm, mono_after(net_loop_now(core->loop).mono, PEERS_MS));
     snprintf(error, NODE_ERROR_SIZE, "the share-chain changed too much meanwhile: try again");

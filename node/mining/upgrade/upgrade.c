@@ -9,11 +9,13 @@
 #include "node/io/net/successor.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/state.h"
+#include "node/mining/upstream/feeds.h"
 #include "stratum/save.h"
 
 #define LOOK_MS     20
 #define LOAD_MS     1800000 // the largest share-chain on a slow disk
 #define HASHES_MS   2000
+#define ANSWERS_MS  1000 // of that time, for fall-back pools to answer the last shares
 #define SETTLE_MS   2000
 #define READY_MS    10000 // miners wait meanwhile
 #define SOCKETS_MAX 65536
@@ -113,6 +115,13 @@ static void save_work(void *context, void *owner, struct codec *codec)
     upgrade_work_fields(codec, passing->upgrade->mining->core->sharechain, owner);
 }
 
+static struct upstreams_shares upstream_shares(const struct node_upgrade *upgrade)
+{
+    struct feeds_view view;
+    feeds_view(upgrade->mining->miners.feeds, &view);
+    return view.shares;
+}
+
 static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, struct codec *state)
 {
     struct node_core *core = upgrade->mining->core;
@@ -125,7 +134,8 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .is_synced = swarm_refuses_work(upgrade->mining->swarm) == NULL,
                                   .is_drained = upgrade->mining->work.is_drained,
                                   .is_idle = upgrade->mining->work.block_template == NULL,
-                                  .version = SHOAL_VERSION};
+                                  .version = SHOAL_VERSION,
+                                  .upstream = upstream_shares(upgrade)};
     upgrade_facts_record(state, &facts);
 }
 
@@ -280,7 +290,10 @@ static void await_hashes(struct attempt *attempt)
     struct node_upgrade *upgrade = attempt->upgrade;
     stratum_totals(upgrade->mining->miners.stratum, net_loop_now(upgrade->mining->core->loop),
                    &totals);
-    if (totals.hashes_pending > 0 || upgrade->host.is_busy(upgrade->host.context))
+    bool awaits_answers = upstream_shares(upgrade).unanswered > 0 &&
+                          !mono_is_due(mono_after(attempt->until, ANSWERS_MS - HASHES_MS),
+                                       net_loop_now(upgrade->mining->core->loop));
+    if (totals.hashes_pending > 0 || awaits_answers || upgrade->host.is_busy(upgrade->host.context))
         look_again(attempt, 1);
     else
         switch_over(upgrade);

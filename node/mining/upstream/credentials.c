@@ -3,7 +3,7 @@
 #include <string.h>
 #include "node/coin/address.h"
 
-void credentials_read_miner(struct credentials_miner *out, const struct upstreams_miner *miner,
+void credentials_read_miner(struct credentials_miner *out, const struct stratum_session_view *miner,
                             const struct aux_chain *chain)
 {
     char address[ADDRESS_SIZE_MAX + 1];
@@ -13,7 +13,9 @@ void credentials_read_miner(struct credentials_miner *out, const struct upstream
                                          .team = miner->options.team};
     bool has_address = chain != NULL && passed.aux.size > 0 &&
                        address_encode(&chain->params, &passed.aux, address);
-    snprintf(out->address, sizeof(out->address), "%s", miner->address);
+    size_t size = strlen(miner->user) - strlen(miner->worker);
+    size -= size > 0 && miner->worker[0] != '\0' ? 1 : 0; // the dot
+    snprintf(out->address, sizeof(out->address), "%.*s", (int)size, miner->user);
     snprintf(out->worker, sizeof(out->worker), "%s", miner->worker);
     snprintf(out->aux_address, sizeof(out->aux_address), "%s", has_address ? address : "");
     struct buffer options;

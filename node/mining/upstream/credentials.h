@@ -3,7 +3,8 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_CREDENTIALS_H
 #define SHOAL_NODE_MINING_UPSTREAM_CREDENTIALS_H
 
-#include "node/mining/upstream/upstreams.h"
+#include "node/config/config.h"
+#include "stratum/stratum.h"
 
 #define CREDENTIALS_PART_SIZE 128
 
@@ -21,7 +22,7 @@ struct credentials {
 };
 
 // `chain` is the auxiliary chain of the pool; NULL: no merged mining.
-void credentials_read_miner(struct credentials_miner *out, const struct upstreams_miner *miner,
+void credentials_read_miner(struct credentials_miner *out, const struct stratum_session_view *miner,
                             const struct aux_chain *chain);
 // Replaces the placeholders, and cuts a result that is too long. An empty password pattern stands
 // for the miner's options. `patterns` NULL: the login at a node of the same pool.

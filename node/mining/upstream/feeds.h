@@ -1,37 +1,23 @@
-// Gives this node's miners the work of other pools while the node has none of its own (section
-// [upstream] of the configuration). Miners stay connected: they keep their last job until a pool
-// provides another one, and return some time after the node has work again (fallback.h). If no pool
-// provides work either, they are disconnected, so that they fail over by themselves.
+// Decides which feed the miners are on. Gives them the work of other pools while the node has none
+// of its own (section [upstream] of the configuration). Miners stay connected: they keep their last
+// job until a pool provides another one, and return some time after the node has work again
+// (fallback.h). If no pool provides work either, they are disconnected, so that they fail over by
+// themselves.
 //
 // Work of other pools earns no credit here; those pools pay for it.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_FEEDS_H
 #define SHOAL_NODE_MINING_UPSTREAM_FEEDS_H
 
 #include "node/mining/upstream/upstreams.h"
-#include "node/coin/pow/pow.h"
-#include "stratum/stratum.h"
 
 struct feeds;
 
-struct feeds_options {
-    struct net_loop *loop;
-    const struct env *env;
-    const struct config *config; // the keys upstream-*
-    struct stratum *stratum;
-    enum pow_kind pow; // of the pool's coin
-    // As in struct upstreams_options.
-    const struct aux_chain *aux_chain;
-    bool (*find_node)(void *context, char *host, uint16_t *port);
-    void *find_context;
-};
-
 // Borrows everything.
-struct feeds *feeds_new(const struct feeds_options *options);
+struct feeds *feeds_new(const struct upstreams_options *options);
 // Miners can connect from now on: the time that the node took to load does not count as their wait.
 void feeds_start(struct feeds *feeds);
-// Ends all connections to pools. Call it before stratum_free, and feeds_free after that.
-void feeds_close(struct feeds *feeds);
-void feeds_free(struct feeds *feeds); // accepts NULL
+// Ends all connections to pools. Call it just before stratum_free. Accepts NULL.
+void feeds_free(struct feeds *feeds);
 void feeds_configure(struct feeds *feeds, const struct config *config);
 
 // The node has no work of its own. Replaces stratum_pause if a fall-back pool is configured.
@@ -45,9 +31,8 @@ void feeds_work_served(struct feeds *feeds);
 // The operator sends the miners away: there is no fall-back until feeds_work_stopped.
 void feeds_drained(struct feeds *feeds);
 
-// Events of the Stratum engine.
+// A miner has logged in.
 void feeds_miner_connected(struct feeds *feeds);
-void feeds_miner_gone(struct feeds *feeds, uint64_t session);
 
 struct feeds_view {
     bool is_configured;
@@ -57,10 +42,9 @@ struct feeds_view {
     size_t miners;      // that work for other pools
     int64_t back_ms;    // until they return; -1: unknown
     bool is_waiting;    // miners stay connected without work, and a pool is to give them some
+    struct upstreams_shares shares;
 };
 void feeds_view(const struct feeds *feeds, struct feeds_view *view);
-// The connection that a miner's work comes from. False if it is the node's own.
-bool feeds_find(const struct feeds *feeds, uint64_t session, struct upstreams_feed_view *view);
-const struct upstreams *feeds_upstreams(const struct feeds *feeds);
+struct upstreams *feeds_upstreams(const struct feeds *feeds);
 
 #endif

@@ -237,11 +237,6 @@ void pool_client_close(struct pool_client *client)
         free_client(client);
 }
 
-const struct upstream_job *pool_client_job(const struct pool_client *client)
-{
-    return client->upstream == NULL ? NULL : upstream_job(client->upstream);
-}
-
 // After a call of the engine by the owner. The timer also reports an end that the call has caused.
 static void watch(struct pool_client *client)
 {
@@ -265,11 +260,4 @@ void pool_client_count_rejected(struct pool_client *client, const char *reason)
         return;
     upstream_count_rejected(client->upstream, reason, net_loop_now(client->loop));
     watch(client);
-}
-
-void pool_client_counts(const struct pool_client *client, struct upstream_counts *counts)
-{
-    *counts = (struct upstream_counts){.sent = 0};
-    if (client->upstream != NULL)
-        upstream_counts(client->upstream, counts);
 }

@@ -1,5 +1,5 @@
 // One connection to a pool: a socket (net/client_stream) with the Stratum client
-// (stratum/upstream). Used by upstreams.c, which decides where to connect and when.
+// (stratum/upstream). Used by connections.c, which decides where to connect and when.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 
@@ -40,9 +40,7 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
 void pool_client_close(struct pool_client *client); // accepts NULL
 
 // As in stratum/upstream.h.
-const struct upstream_job *pool_client_job(const struct pool_client *client);
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);
 void pool_client_count_rejected(struct pool_client *client, const char *reason);
-void pool_client_counts(const struct pool_client *client, struct upstream_counts *counts);
 
 #endif

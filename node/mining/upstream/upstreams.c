@@ -5,14 +5,8 @@
 #include "node/base/memory.h"
 #include "node/mining/upstream/upstreams_state.h"
 
-#define FEEDS_PER_ADDRESS 8   // pools disconnect many small connections from one address
-#define ROOM_UNKNOWN      128 // miners of a feed without a job
-
-static struct pool_feed *find_feed(const struct upstreams *upstreams, uint64_t id)
-{
-    struct pool_feed *feed = upstreams->feeds[id % FEEDS_MAX];
-    return feed != NULL && feed->id == id ? feed : NULL;
-}
+#define LOGINS_PER_ADDRESS 8     // pools disconnect many small connections from one address
+#define IDLE_MAX_MS        60000 // without work from any pool
 
 static void read_config(struct upstreams *upstreams)
 {
@@ -33,13 +27,11 @@ static void read_config(struct upstreams *upstreams)
     snprintf(patterns->user, sizeof(patterns->user), "%s", config->upstream_user);
     snprintf(patterns->password, sizeof(patterns->password), "%s", config->upstream_password);
     if (upstreams->pools_count > 0)
-        choice_init(&upstreams->choice, upstreams->pools_count,
-                    net_loop_now(upstreams->options.loop));
+        choice_init(&upstreams->choice, upstreams->pools_count, upstreams_now(upstreams));
 }
 
-void upstreams_configure(struct upstreams *upstreams, const struct config *config)
+bool upstreams_configure(struct upstreams *upstreams, const struct config *config)
 {
-    struct mono_time now = net_loop_now(upstreams->options.loop).mono;
     upstreams->options.config = config;
     bool is_same = config->upstream_url.count == upstreams->pools_count &&
                    strcmp(config->upstream_user, upstreams->patterns.user) == 0 &&
@@ -47,32 +39,10 @@ void upstreams_configure(struct upstreams *upstreams, const struct config *confi
     for (size_t i = 0; i < upstreams->pools_count && is_same; i++)
         is_same = strcmp(config->upstream_url.items[i], upstreams->pools[i].text) == 0;
     if (is_same)
-        return;
-    connections_close_tests(upstreams);
-    for (size_t i = 0; i < FEEDS_MAX; i++) {
-        if (upstreams->feeds[i] != NULL)
-            connections_close(upstreams->feeds[i]);
-    }
+        return false;
+    connections_clear(upstreams); // miners that shared a login may now need different ones
     read_config(upstreams);
-    bool names_addresses = upstreams->has_own_pool ||
-                           strstr(upstreams->patterns.user, UPSTREAM_ADDRESS) != NULL ||
-                           strstr(upstreams->patterns.password, UPSTREAM_ADDRESS) != NULL;
-    for (size_t i = 0; i < FEEDS_MAX; i++) {
-        struct pool_feed *feed = upstreams->feeds[i];
-        if (feed == NULL)
-            continue;
-        // A new name could pay one miner for the work of all. They lose this feed, and no other
-        // miner gets it.
-        bool is_void = feed->is_mixed && (names_addresses || feed->miner.address[0] == '\0');
-        if (is_void)
-            feed->miner.address[0] = feed->miner.worker[0] = '\0';
-        credentials_write(&upstreams->patterns, &feed->miner, &feed->login);
-        feed->refusing = is_void ? UINT32_MAX : 0;
-        feed->refusing_until = MONO_NEVER;
-        feed->idle_since = feed->wait_until = now;
-        snprintf(feed->reason, sizeof(feed->reason), "the configuration has changed");
-    }
-    connections_wake(upstreams);
+    return true;
 }
 
 bool upstreams_is_configured(const struct upstreams *upstreams)
@@ -80,136 +50,177 @@ bool upstreams_is_configured(const struct upstreams *upstreams)
     return upstreams->pools_count > 0;
 }
 
-// How many miners can share the feed. Half of the values stay free, because a miner whose value is
-// taken connects again to get another one.
-static size_t room_of(const struct upstreams *upstreams, const struct pool_feed *feed)
+static size_t miners_of(const struct upstreams *upstreams, const struct pool_login *login)
 {
-    const struct upstream_job *job = upstreams_job(upstreams, feed->id);
-    if (job == NULL)
-        return ROOM_UNKNOWN;
-    size_t shared = upstream_shared_size(job->extranonce2_size);
-    return shared == 0 ? 1 : ((size_t)1 << (8 * shared)) / 2;
+    return stratum_feed_view(login_feed(login), upstreams_now(upstreams)).miners;
 }
 
-// A feed that one more miner can share; NULL if it needs one of its own.
-static struct pool_feed *find_shared(const struct upstreams *upstreams,
-                                     const struct credentials_miner *miner,
-                                     const struct credentials *login, bool is_rolling)
+// A miner that needs a login, and the one that it would have alone.
+struct applicant {
+    uint64_t session;
+    bool is_node;
+    struct pool_login login;
+};
+
+// True if the same pools suit both, and pay both in the same way.
+static bool is_alike(const struct pool_login *a, const struct pool_login *b)
 {
-    struct pool_feed *emptiest = NULL;
+    return strcmp(a->miner.options, b->miner.options) == 0 && a->room_min == b->room_min &&
+           (a->version_mask != 0) == (b->version_mask != 0);
+}
+
+// A login that the miner can share: one with its credentials, or one of its address if that has
+// many. NULL if it needs one of its own.
+static struct pool_login *find_shared(const struct upstreams *upstreams,
+                                      const struct applicant *applicant)
+{
+    const struct pool_login *wanted = &applicant->login;
+    struct pool_login *emptiest = NULL;
     size_t count = 0; // of the address
-    for (size_t i = 0; i < FEEDS_MAX; i++) {
-        struct pool_feed *feed = upstreams->feeds[i];
-        if (feed == NULL || feed->miner.address[0] == '\0' ||
-            strcmp(feed->miner.options, miner->options) != 0 ||
-            (feed->version_mask != 0) != is_rolling)
+    for (size_t i = 0; i < upstreams->logins_count; i++) {
+        struct pool_login *login = upstreams->logins[i];
+        bool is_same_address = strcmp(login->miner.address, wanted->miner.address) == 0;
+        bool is_same = strcmp(login->credentials.user, wanted->credentials.user) == 0 &&
+                       strcmp(login->credentials.password, wanted->credentials.password) == 0 &&
+                       (is_same_address || !upstreams->has_own_pool);
+        if (!(is_same || is_same_address) || !is_alike(login, wanted) ||
+            !stratum_feed_has_space(upstreams->options.stratum, login_feed(login),
+                                    applicant->session))
             continue;
-        bool has_room = feed->miners < room_of(upstreams, feed);
-        bool is_same_address = strcmp(feed->miner.address, miner->address) == 0;
-        bool is_same_login = strcmp(feed->login.user, login->user) == 0 &&
-                             strcmp(feed->login.password, login->password) == 0;
-        if (has_room && is_same_login && (is_same_address || !upstreams->has_own_pool))
-            return feed;
-        if (!is_same_address)
-            continue;
+        if (is_same)
+            return login;
         count++;
-        if (has_room && (emptiest == NULL || feed->miners < emptiest->miners))
-            emptiest = feed;
+        if (emptiest == NULL || miners_of(upstreams, login) < miners_of(upstreams, emptiest))
+            emptiest = login;
     }
-    return count >= FEEDS_PER_ADDRESS ? emptiest : NULL;
+    return count >= LOGINS_PER_ADDRESS ? emptiest : NULL;
 }
 
-// Stores the feed in a free slot. False if there is none.
-static bool add_feed(struct upstreams *upstreams, struct pool_feed *feed)
+// NULL at the limit.
+static struct pool_login *add_login(struct upstreams *upstreams, const struct pool_login *wanted)
 {
-    for (size_t i = 0; i < FEEDS_MAX; i++) {
-        if (upstreams->feeds[i] != NULL)
-            continue;
-        upstreams->serial++;
-        feed->id = upstreams->serial * FEEDS_MAX + i;
-        upstreams->feeds[i] = feed;
-        upstreams->feeds_count++;
-        return true;
+    if (upstreams->logins_count == LOGINS_MAX)
+        return NULL;
+    struct pool_login *login = memory_copy(wanted, sizeof(*wanted));
+    login->waiting = pool_feed_open_waiting(upstreams);
+    login->idle_since = upstreams_now(upstreams).mono;
+    upstreams->logins[upstreams->logins_count++] = login;
+    return login;
+}
+
+static void place(struct upstreams *upstreams, const struct applicant *applicant)
+{
+    struct stratum *stratum = upstreams->options.stratum;
+    struct pool_login *login = NULL;
+    if (!applicant->is_node)
+        login = find_shared(upstreams, applicant);
+    if (!applicant->is_node && login == NULL)
+        login = add_login(upstreams, &applicant->login);
+    if (login == NULL) { // it has to find work elsewhere
+        stratum_disconnect(stratum, applicant->session, upstreams_now(upstreams));
+        return;
+    }
+    if (miners_of(upstreams, login) == 0)
+        login->idle_since = upstreams_now(upstreams).mono;
+    login->version_mask |= applicant->login.version_mask;
+    stratum_feed_assign(stratum, applicant->session, login_feed(login), upstreams_now(upstreams));
+    connections_wake(upstreams);
+}
+
+// Collected first, because the engine must not be called while it lists its miners.
+struct applicants {
+    const struct upstreams *upstreams;
+    struct applicant *items;
+    size_t count, capacity, most;
+    bool has_more;
+};
+
+static void collect(void *context, const struct stratum_session_view *view)
+{
+    struct applicants *all = context;
+    if (!view->is_authorized || view->feed != NULL)
+        return;
+    all->has_more = all->count == all->most;
+    if (all->has_more)
+        return;
+    all->items = memory_grow(all->items, all->count, &all->capacity, sizeof(*all->items));
+    struct applicant *applicant = &all->items[all->count++];
+    *applicant = (struct applicant){
+        .session = view->session,
+        .is_node = strncmp(view->user_agent, UPSTREAMS_AGENT, strlen(UPSTREAMS_AGENT)) == 0,
+        .login = {.payout = *view->payout,
+                  .room_min = view->extranonce_min,
+                  .version_mask = view->version_mask}};
+    struct pool_login *login = &applicant->login;
+    credentials_read_miner(&login->miner, view, all->upstreams->options.aux_chain);
+    credentials_write(&all->upstreams->patterns, &login->miner, &login->credentials);
+}
+
+bool upstreams_take_miners(struct upstreams *upstreams, size_t most)
+{
+    struct applicants all = {.upstreams = upstreams, .most = most};
+    stratum_each_session(upstreams->options.stratum, upstreams_now(upstreams), collect, &all);
+    for (size_t i = 0; i < all.count; i++)
+        place(upstreams, &all.items[i]);
+    free(all.items);
+    return all.has_more;
+}
+
+static bool is_served(const struct upstreams *upstreams, const struct pool_login *login)
+{
+    return login->current != NULL || !mono_is_due(login->served_until, upstreams_now(upstreams));
+}
+
+size_t upstreams_return_miners(struct upstreams *upstreams, size_t most, bool only_unserved)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < upstreams->logins_count; i++) {
+        const struct pool_login *login = upstreams->logins[i];
+        if (!only_unserved || !is_served(upstreams, login))
+            count += stratum_feed_move(upstreams->options.stratum, login_feed(login), NULL,
+                                       most - count, upstreams_now(upstreams));
+    }
+    return count;
+}
+
+static bool is_idle(const struct upstreams *upstreams, const struct pool_login *login)
+{
+    return login->current == NULL && miners_of(upstreams, login) > 0 &&
+           mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), upstreams_now(upstreams));
+}
+
+bool upstreams_has_idle_miners(const struct upstreams *upstreams)
+{
+    for (size_t i = 0; i < upstreams->logins_count; i++) {
+        if (is_idle(upstreams, upstreams->logins[i]))
+            return true;
     }
     return false;
 }
 
-uint64_t upstreams_open(struct upstreams *upstreams, const struct upstreams_miner *miner)
+void upstreams_disconnect_idle(struct upstreams *upstreams)
 {
-    struct credentials_miner values;
-    struct credentials login;
-    if (upstreams->pools_count == 0)
-        return 0;
-    credentials_read_miner(&values, miner, upstreams->options.aux_chain);
-    credentials_write(&upstreams->patterns, &values, &login);
-    struct pool_feed *feed = find_shared(upstreams, &values, &login, miner->version_mask != 0);
-    if (feed != NULL) {
-        feed->miners++;
-        feed->version_mask |= miner->version_mask;
-        feed->is_mixed = feed->is_mixed || strcmp(feed->miner.address, values.address) != 0;
-        return feed->id;
+    for (size_t i = 0; i < upstreams->logins_count; i++) {
+        const struct pool_login *login = upstreams->logins[i];
+        if (is_idle(upstreams, login))
+            stratum_feed_disconnect(upstreams->options.stratum, login->waiting,
+                                    upstreams_now(upstreams));
     }
-    feed = memory_new(1, sizeof(*feed));
-    if (!add_feed(upstreams, feed)) {
-        free(feed);
-        return 0;
-    }
-    feed->miners = 1;
-    feed->payout = *miner->payout;
-    feed->idle_since = net_loop_now(upstreams->options.loop).mono;
-    feed->miner = values;
-    feed->login = login;
-    feed->version_mask = miner->version_mask;
-    connections_wake(upstreams);
-    return feed->id;
 }
 
-static void free_feed(struct upstreams *upstreams, struct pool_feed *feed)
+void upstreams_set_probing(struct upstreams *upstreams, bool is_probing)
 {
-    connections_close(feed);
-    upstreams->feeds[feed->id % FEEDS_MAX] = NULL;
-    upstreams->feeds_count--;
-    free(feed);
+    if (upstreams->is_probing != is_probing)
+        connections_wake(upstreams);
+    upstreams->is_probing = is_probing;
+    if (is_probing && upstreams->logins_count > 0) // it asks on behalf of all miners
+        upstreams->logins[0]->room_min = STRATUM_EXTRANONCE_MIN;
 }
 
-void upstreams_close(struct upstreams *upstreams, uint64_t id)
+void upstreams_continue(struct upstreams *upstreams, const struct upstreams_shares *shares)
 {
-    struct pool_feed *feed = find_feed(upstreams, id);
-    if (feed == NULL || --feed->miners > 0)
-        return;
-    free_feed(upstreams, feed);
-    connections_wake(upstreams);
-}
-
-const struct upstream_job *upstreams_job(const struct upstreams *upstreams, uint64_t id)
-{
-    const struct pool_feed *feed = find_feed(upstreams, id);
-    return feed == NULL || feed->current == NULL ? NULL : pool_client_job(feed->current->client);
-}
-
-bool upstreams_submit(struct upstreams *upstreams, uint64_t id, const struct upstream_share *share)
-{
-    const struct pool_feed *feed = find_feed(upstreams, id);
-    if (feed == NULL || feed->current == NULL || !pool_client_submit(feed->current->client, share))
-        return false;
-    upstreams->pools[feed->current->pool].sent++;
-    return true;
-}
-
-void upstreams_report_rolled(struct upstreams *upstreams, uint64_t id, uint32_t bits)
-{
-    struct pool_feed *feed = find_feed(upstreams, id);
-    if (feed == NULL)
-        return;
-    feed->rolled |= bits;
-    connections_wake(upstreams);
-    struct pool_connection *connection = feed->current;
-    if (connection == NULL || (bits & ~connection->version_mask) == 0)
-        return; // a share of an earlier job
-    struct pool_state *pool = &upstreams->pools[connection->pool];
-    rolling_warn(connection);
-    pool->answers[UPSTREAM_OTHER]++;
-    pool_client_count_rejected(connection->client, pool->warning);
+    upstreams->shares.sent += shares->sent;
+    upstreams->shares.lost += shares->lost + shares->unanswered;
 }
 
 // The chosen pool, unless all miners need another one.
@@ -225,44 +236,42 @@ static size_t pool_in_use(const struct upstreams *upstreams)
 
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view)
 {
-    *view = (struct upstreams_view){.state = upstreams->state,
-                                    .since = upstreams->since,
-                                    .feeds = upstreams->feeds_count,
-                                    .pools_count = upstreams->pools_count};
+    *view =
+        (struct upstreams_view){.shares = upstreams->shares, .pools_count = upstreams->pools_count};
+    for (size_t i = 0; i < upstreams->logins_count; i++) {
+        const struct pool_login *login = upstreams->logins[i];
+        view->miners += miners_of(upstreams, login);
+        view->is_serving = view->is_serving || is_served(upstreams, login);
+        view->is_waiting = view->is_waiting || login->current == NULL;
+    }
     for (size_t i = 0; i < upstreams->pools_count; i++) {
         const struct pool_state *pool = &upstreams->pools[i];
         view->pools[i] = (struct upstreams_pool){.url = pool->text,
                                                  .is_current = i == pool_in_use(upstreams),
                                                  .error = pool->error,
-                                                 .warning = pool->warning,
-                                                 .connections = pool->connections,
-                                                 .sent = pool->sent,
-                                                 .latency_ms = pool->latency_ms,
-                                                 .used_ms = connections_used_ms(upstreams, pool)};
-        memcpy(view->pools[i].answers, pool->answers, sizeof(pool->answers));
+                                                 .warning = pool->warning};
     }
 }
 
-bool upstreams_feed_view(const struct upstreams *upstreams, uint64_t id,
-                         struct upstreams_feed_view *view)
+const char *upstreams_url_of(const struct upstreams *upstreams,
+                             const struct stratum_session_view *miner)
 {
-    const struct pool_feed *feed = find_feed(upstreams, id);
-    if (feed == NULL)
-        return false;
-    const struct upstream_job *job = upstreams_job(upstreams, id);
-    *view = (struct upstreams_feed_view){
-        .url = feed->current == NULL ? "" : upstreams->pools[feed->current->pool].text,
-        .user = feed->login.user,
-        .difficulty = job == NULL ? 0 : job->difficulty,
-        .is_paid_directly = feed->is_paid_directly};
-    return true;
+    if (miner->feed == NULL)
+        return NULL;
+    struct stratum_feed_view feed = stratum_feed_view(miner->feed, upstreams_now(upstreams));
+    if (!feed.has_work)
+        return NULL;
+    const struct pool_connection *connection = feed.context;
+    return upstreams->pools[connection->pool].text;
 }
 
-struct upstreams *upstreams_new(const struct upstreams_options *options)
+struct upstreams *upstreams_new(const struct upstreams_options *options, upstreams_changed *changed,
+                                void *context)
 {
     struct upstreams *upstreams = memory_new(1, sizeof(*upstreams));
     upstreams->options = *options;
-    upstreams->since = net_loop_now(options->loop).wall;
+    upstreams->changed = changed;
+    upstreams->context = context;
     upstreams->timer = net_timer_new(options->loop, connections_tick, upstreams);
     read_config(upstreams);
     return upstreams;
@@ -272,11 +281,10 @@ void upstreams_free(struct upstreams *upstreams)
 {
     if (upstreams == NULL)
         return;
-    connections_close_tests(upstreams);
-    for (size_t i = 0; i < FEEDS_MAX; i++) {
-        if (upstreams->feeds[i] != NULL)
-            free_feed(upstreams, upstreams->feeds[i]);
-    }
+    // The miners return to the own feed, and must get no job there.
+    stratum_hold(upstreams->options.stratum, "stopping", upstreams_now(upstreams));
+    connections_clear(upstreams);
+    pool_feed_close_retired(upstreams, true);
     net_timer_free(upstreams->timer);
     free(upstreams);
 }

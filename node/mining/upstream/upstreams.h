@@ -1,12 +1,9 @@
-// Connections to other pools, whose work the miners get while this node has none of its own
-// (section [upstream] of the configuration). The caller decides when, and passes the jobs to the
-// miners.
+// Fall-back pools (section [upstream] of the configuration), as feeds of the Stratum engine. The
+// caller decides when miners go there and when they return; this part decides where they go.
 //
-// A feed is what the miners with one user name get. It survives its connection: if the pool fails,
-// the next one of the configuration takes over, and its jobs follow on the same feed. All feeds
-// use the same pool, unless that refuses their user name.
-//
-// Events never come from inside a call of these functions, and may call all of them.
+// Miners with the same user name at the pool share a login. A login has one connection with work at
+// a time: if its pool fails, the next one of the configuration takes over. All logins use the same
+// pool, unless that refuses their user name or does not suit their miners.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_H
 #define SHOAL_NODE_MINING_UPSTREAM_UPSTREAMS_H
 
@@ -14,113 +11,82 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"
-#include "node/base/time.h"
 #include "node/coin/chain_params.h"
-#include "node/coin/script.h"
+#include "node/coin/pow/pow.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
-#include "stratum/miner_options.h"
-#include "stratum/upstream.h"
+#include "stratum/stratum.h"
 
-// User agent of nodes. Give them no work of other pools: it could come from themselves.
+// User agent of nodes. They get no work of other pools: it could come from themselves.
 #define UPSTREAMS_AGENT "shoal/"
 
 struct upstreams;
 
-struct upstreams_events {
-    void *context;
-    // The feed has a new job. If extranonce1 or extranonce2_size differ from those of the previous
-    // job, the connection is another one: its miners need the new extranonce.
-    void (*job)(void *context, uint64_t feed, const struct upstream_job *job);
-    // The feed has had no job for some seconds, and the last one is worthless. `job` follows as
-    // soon as a pool provides work. Called once for each loss, and also if no pool works at first.
-    void (*lost)(void *context, uint64_t feed, const char *reason);
-    // Once for each submitted share, unless its connection ends before. `reason` is "" if accepted.
-    void (*answered)(void *context, uint64_t token, enum upstream_verdict verdict,
-                     const char *reason);
-};
-
 struct upstreams_options {
     struct net_loop *loop;
     const struct env *env;
-    const struct config *config;       // the keys upstream-*
+    const struct config *config; // the keys upstream-*
+    struct stratum *stratum;
+    enum pow_kind pow;                 // of the pool's coin
     const struct aux_chain *aux_chain; // of the pool; NULL: no merged mining
-    struct upstreams_events events;
     // Finds a node of the same pool that serves miners, for the URL "pool". `host` has room for 46
     // characters. False if there is none. NULL: not available.
     bool (*find_node)(void *context, char *host, uint16_t *port);
     void *find_context;
 };
 
-// Connects to no pool before a feed is open. Borrows everything.
-struct upstreams *upstreams_new(const struct upstreams_options *options);
-void upstreams_free(struct upstreams *upstreams); // no events; accepts NULL
+// A login has gained or lost work or miners. Must call neither this part nor the engine.
+typedef void upstreams_changed(void *context);
+
+// Connects to no pool before it has miners. Borrows everything.
+struct upstreams *upstreams_new(const struct upstreams_options *options, upstreams_changed *changed,
+                                void *context);
+// Ends all connections at once. Call it just before stratum_free. Accepts NULL.
+void upstreams_free(struct upstreams *upstreams);
 // False if the configuration names no pool: there is no fall-back.
 bool upstreams_is_configured(const struct upstreams *upstreams);
-// The configuration has changed: connects again where that matters.
-void upstreams_configure(struct upstreams *upstreams, const struct config *config);
+// Returns true if pools or credentials have changed. All miners are then back on the own feed.
+bool upstreams_configure(struct upstreams *upstreams, const struct config *config);
 
-// A miner, for the user name at the pool. Texts are borrowed for the call.
-struct upstreams_miner {
-    const char *address;         // as the miner wrote it
-    const char *worker;          // "" if none
-    const struct script *payout; // of the address, to check the coinbase of solo pools
-    struct miner_options options;
-    uint32_t version_mask; // bits that it may roll; 0: it does not roll
+// Gives a login to at most `most` miners of the node's own feed. Returns true if there are more.
+bool upstreams_take_miners(struct upstreams *upstreams, size_t most);
+// Moves at most `most` miners back to the own feed: any, or only those that no pool serves. Returns
+// their number.
+size_t upstreams_return_miners(struct upstreams *upstreams, size_t most, bool only_unserved);
+// True if miners have had no work from any pool for a minute.
+bool upstreams_has_idle_miners(const struct upstreams *upstreams);
+// Disconnects those miners, so that they fail over.
+void upstreams_disconnect_idle(struct upstreams *upstreams);
+// While true, one login stays without miners, to find out when a pool works again.
+void upstreams_set_probing(struct upstreams *upstreams, bool is_probing);
+
+// Shares that the node has accepted and that meet their pool's difficulty, since its start.
+struct upstreams_shares {
+    uint64_t sent;
+    uint64_t lost;       // their connection failed before they were sent, or before the answer
+    uint64_t unanswered; // at present
 };
-// Returns the feed for one more miner; 0 without a configured pool or above a limit. Miners with
-// the same login and options share a feed as long as its extranonce has room
-// (upstream_shared_size), and so do those of one address that has many names. Call upstreams_close
-// once for each miner.
-uint64_t upstreams_open(struct upstreams *upstreams, const struct upstreams_miner *miner);
-void upstreams_close(struct upstreams *upstreams, uint64_t id);
+// Continues the counts of the process that this one replaces.
+void upstreams_continue(struct upstreams *upstreams, const struct upstreams_shares *shares);
 
-// The current job, borrowed until the next turn of the loop; NULL if there is none.
-const struct upstream_job *upstreams_job(const struct upstreams *upstreams, uint64_t id);
-// Submits a share that reaches the job's difficulty. False if its job is stale or of an earlier
-// connection; `answered` then does not follow.
-bool upstreams_submit(struct upstreams *upstreams, uint64_t id, const struct upstream_share *share);
-// A miner of the feed has rolled these version bits although its job forbade that. The share counts
-// as rejected by the pool, and the feed changes to a pool that grants the bits, if one works.
-void upstreams_report_rolled(struct upstreams *upstreams, uint64_t id, uint32_t bits);
-
-enum upstreams_state {
-    UPSTREAMS_OFF,        // no pool configured, or no feed open
-    UPSTREAMS_CONNECTING, // no feed has a job
-    UPSTREAMS_WORKING,
-};
-
-// For status and metrics. Texts are borrowed until the next turn of the loop.
+// Texts are borrowed until the next turn of the loop.
 struct upstreams_pool {
     const char *url;
     bool is_current;
-    const char *error;    // of the last failure since it worked; "" if none
-    const char *warning;  // why its version mask does not suit some miners; "" if it suits all
-    uint64_t connections; // with a job
-    uint64_t sent;        // shares, since the start of the node
-    uint64_t answers[UPSTREAM_VERDICTS_COUNT];
-    double latency_ms; // 0: unknown
-    int64_t used_ms;   // time during which miners worked for it
+    const char *error;   // of the last failure since it worked; "" if none
+    const char *warning; // why its version mask does not suit some miners; "" if it suits all
 };
 struct upstreams_view {
-    enum upstreams_state state;
-    struct wall_time since; // of the state
-    size_t feeds;
+    size_t miners;
+    bool is_serving; // a login has work, or has had some a moment ago
+    bool is_waiting; // a login has no connection with work
+    struct upstreams_shares shares;
     size_t pools_count;
     struct upstreams_pool pools[CONFIG_LIST_MAX]; // in the order of the configuration
 };
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view);
-
-// One feed, for the miner's page.
-struct upstreams_feed_view {
-    const char *url;  // of its pool; "" if it has none
-    const char *user; // at the pool
-    double difficulty;
-    // The coinbase pays the miner's address directly, as solo pools do.
-    bool is_paid_directly;
-};
-// False if the feed does not exist.
-bool upstreams_feed_view(const struct upstreams *upstreams, uint64_t id,
-                         struct upstreams_feed_view *view);
+// The URL of the pool that a miner works for; NULL if there is none.
+const char *upstreams_url_of(const struct upstreams *upstreams,
+                             const struct stratum_session_view *miner);
 
 #endif

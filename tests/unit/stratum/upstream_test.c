@@ -224,10 +224,6 @@ static void extranonce_without_room_is_refused(void **state)
     struct rig *rig = *state;
     receive(rig, "{\"id\":2,\"result\":[[],\"08000002\",0],\"error\":null}");
     assert_int_equal(rig->end, UPSTREAM_INVALID);
-    assert_int_equal(upstream_shared_size(2), 0);
-    assert_int_equal(upstream_shared_size(4), 1);
-    assert_int_equal(upstream_shared_size(7), 1);
-    assert_int_equal(upstream_shared_size(8), 2);
 }
 
 static void job_has_all_that_a_server_needs(void **state)

@@ -190,6 +190,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .pow = pool->chain->pow,
         .connections = 1,
         .channels = 1,
+        .extranonce_min = options->extranonce_min,
         .is_extended = options->protocol == RIG_V2_EXTENDED,
         .version_mask = options->has_fixed_version ? 0 : version_mask,
         .ignores_version_mask = options->ignores_version_mask,

@@ -1,4 +1,4 @@
-// Connections to other pools, with small pools on the same loop.
+// Logins and connections to other pools, with small pools on the same loop.
 #include "node/mining/upstream/upstreams.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,11 +9,14 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/io/net/tcp.h"
+#include "tests/unit/stratum/rig.h"
 
 #define GUARD_MS   120000
 #define POOLS_MAX  3
 #define CLIENTS    64
 #define SCRIPT     "00140102030405060708090a0b0c0d0e0f1011121314"
+#define ANA        RIG_ADDRESS
+#define BOB        RIG_OTHER_ADDRESS
 #define LINE(text) text "\n"
 
 struct mock {
@@ -34,19 +37,11 @@ struct world {
     struct config config;
     struct mock mocks[POOLS_MAX];
     struct upstreams *upstreams;
-    bool (*is_done)(const struct world *world);
-    // Events
-    unsigned jobs, losses, answers;
-    uint64_t feed, job_id; // of the last event
-    size_t extranonce2_size;
-    uint64_t token;
-    enum upstream_verdict verdict;
-    char reason[256];
-    bool closes_feeds;        // in the event
-    struct script aux_payout; // of miners
-    unsigned solo_percent;    // the same
-    bool has_node;            // the third mock is a node of the same pool
-    unsigned nodes_away;      // so many nodes are found before it, on the port of the first mock
+    struct rig *rig;     // the engine, and its miners
+    uint64_t miner;      // that the loop runs for
+    size_t pool;         // until the miner works for this one
+    bool has_node;       // the third mock is a node of the same pool
+    unsigned nodes_away; // so many nodes are found before it, on the port of the first mock
 };
 
 static void reply(struct mock *mock, struct net_connection *connection, const char *text)
@@ -90,8 +85,6 @@ static void on_mock_received(void *context, struct net_connection *connection, c
     }
     if (strstr(text, "mining.authorize") != NULL)
         log_in(mock, connection, text);
-    if (strstr(text, "mining.submit") != NULL)
-        reply(mock, connection, LINE("{\"id\":100,\"result\":true,\"error\":null}"));
 }
 
 static void on_mock_closed(void *context, struct net_connection *connection, const char *reason)
@@ -139,33 +132,9 @@ static void close_mock(struct mock *mock)
     }
 }
 
-static void on_job(void *context, uint64_t feed, const struct upstream_job *job)
+static void on_changed(void *context)
 {
-    struct world *world = context;
-    world->jobs++;
-    world->feed = feed;
-    world->job_id = job->id;
-    world->extranonce2_size = job->extranonce2_size;
-    if (world->closes_feeds)
-        upstreams_close(world->upstreams, feed);
-}
-
-static void on_lost(void *context, uint64_t feed, const char *reason)
-{
-    struct world *world = context;
-    world->losses++;
-    world->feed = feed;
-    snprintf(world->reason, sizeof(world->reason), "%s", reason);
-}
-
-static void on_answered(void *context, uint64_t token, enum upstream_verdict verdict,
-                        const char *reason)
-{
-    struct world *world = context;
-    (void)reason;
-    world->answers++;
-    world->token = token;
-    world->verdict = verdict;
+    (void)context;
 }
 
 static bool find_node(void *context, char *host, uint16_t *port)
@@ -185,20 +154,31 @@ static void on_guard(void *context, struct now now)
     fail_msg("the test hangs");
 }
 
+static bool is_done(struct world *world)
+{
+    struct upstreams_view view;
+    upstreams_take_miners(world->upstreams, CLIENTS);
+    upstreams_view(world->upstreams, &view);
+    struct stratum_session_view miner = rig_view(world->rig, world->miner);
+    const char *url = upstreams_url_of(world->upstreams, &miner);
+    return url != NULL && url == view.pools[world->pool].url;
+}
+
 static void on_turn(void *context, struct now now)
 {
     struct world *world = context;
-    (void)now;
-    if (world->is_done != NULL && world->is_done(world))
+    world->rig->now = now;
+    if (is_done(world))
         net_loop_stop(world->loop);
 }
 
-static void run_until(struct world *world, bool (*is_done)(const struct world *world))
+// Runs until the miner works for the pool at this place of the configuration.
+static void await_work(struct world *world, uint64_t miner, size_t pool)
 {
-    world->is_done = is_done;
+    world->miner = miner;
+    world->pool = pool;
     if (!is_done(world))
         net_loop_run(world->loop);
-    world->is_done = NULL;
 }
 
 static void set_urls(struct world *world, size_t count)
@@ -223,15 +203,18 @@ static int set_up(void **state)
     snprintf(world->config.upstream_user, sizeof(world->config.upstream_user),
              "{address}.{worker}");
     world->config.stratum_version_mask = 0x1fffe000;
-    const struct upstreams_options options = {
-        .loop = world->loop,
-        .env = &world->env,
-        .config = &world->config,
-        .aux_chain = aux_chain_by_name("dogecoin"),
-        .find_node = find_node,
-        .find_context = world,
-        .events = {.context = world, .job = on_job, .lost = on_lost, .answered = on_answered}};
-    world->upstreams = upstreams_new(&options);
+    world->rig = rig_new("regtest");
+    world->rig->now = net_loop_now(world->loop);
+    rig_start(world->rig);
+    stratum_hold(world->rig->stratum, "no daemon", world->rig->now);
+    const struct upstreams_options options = {.loop = world->loop,
+                                              .env = &world->env,
+                                              .config = &world->config,
+                                              .stratum = world->rig->stratum,
+                                              .pow = POW_SHA256D,
+                                              .find_node = find_node,
+                                              .find_context = world};
+    world->upstreams = upstreams_new(&options, on_changed, NULL);
     *state = world;
     return world->upstreams == NULL;
 }
@@ -240,6 +223,7 @@ static int tear_down(void **state)
 {
     struct world *world = *state;
     upstreams_free(world->upstreams);
+    rig_free(world->rig);
     for (size_t i = 0; i < POOLS_MAX; i++)
         close_mock(&world->mocks[i]);
     net_timer_free(world->guard);
@@ -249,66 +233,36 @@ static int tear_down(void **state)
     return 0;
 }
 
-static uint64_t open_miner(struct world *world, const char *address, const char *worker)
+static uint64_t open_miner(struct world *world, const char *user)
 {
-    const struct script payout = {
-        .size = 22,
-        .bytes = {0, 0x14, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20}};
-    const struct upstreams_miner miner = {
-        .address = address,
-        .worker = worker,
-        .payout = &payout,
-        .options = {.aux = world->aux_payout, .solo_percent = (uint8_t)world->solo_percent}};
-    uint64_t feed = upstreams_open(world->upstreams, &miner);
-    assert_int_not_equal(feed, 0);
-    return feed;
+    char line[256];
+    uint64_t session = rig_connect(world->rig, "192.0.2.7");
+    rig_send(world->rig, session, "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[]}");
+    rig_send(world->rig, session, "{\"id\":2,\"method\":\"mining.extranonce.subscribe\"}");
+    snprintf(line, sizeof(line), "{\"id\":3,\"method\":\"mining.authorize\",\"params\":[\"%s\"]}",
+             user);
+    rig_send(world->rig, session, line);
+    assert_false(upstreams_take_miners(world->upstreams, CLIENTS));
+    return session;
 }
 
-static bool has_one_job(const struct world *world)
+static bool share_a_login(struct world *world, uint64_t a, uint64_t b)
 {
-    return world->jobs >= 1;
+    const struct stratum_feed *feed = rig_view(world->rig, a).feed;
+    assert_non_null(feed);
+    return feed == rig_view(world->rig, b).feed;
 }
 
-static bool has_two_jobs(const struct world *world)
+static void set_user(struct world *world, const char *pattern)
 {
-    return world->jobs >= 2;
+    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user), "%s", pattern);
+    assert_true(upstreams_configure(world->upstreams, &world->config));
 }
 
-static bool has_loss(const struct world *world)
+static void prefer_own_pool(struct world *world)
 {
-    return world->losses >= 1;
-}
-
-static bool has_answer(const struct world *world)
-{
-    return world->answers >= 1;
-}
-
-static void share_reaches_the_pool_and_its_answer_comes_back(void **state)
-{
-    struct world *world = *state;
-    struct upstreams_view view;
-    struct upstreams_feed_view feed_view;
-    uint64_t feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    assert_true(world->feed == feed);
-    assert_int_equal(upstreams_job(world->upstreams, feed)->id, world->job_id);
-    const uint8_t extranonce2[8] = {0xab};
-    const struct upstream_share share = {
-        .job = world->job_id, .extranonce2 = extranonce2, .token = 77};
-    assert_true(upstreams_submit(world->upstreams, feed, &share));
-    run_until(world, has_answer);
-    assert_int_equal(world->token, 77);
-    assert_int_equal(world->verdict, UPSTREAM_ACCEPTED);
-    assert_non_null(strstr(world->mocks[0].received, "[\"bc1qme.rig\",\"1\",\"ab00000000000000\""));
-    upstreams_view(world->upstreams, &view);
-    assert_int_equal(view.state, UPSTREAMS_WORKING);
-    assert_int_equal(view.pools[0].sent, 1);
-    assert_int_equal(view.pools[0].answers[UPSTREAM_ACCEPTED], 1);
-    assert_true(upstreams_feed_view(world->upstreams, feed, &feed_view));
-    assert_string_equal(feed_view.user, "bc1qme.rig");
-    assert_true(feed_view.is_paid_directly);
-    assert_true(feed_view.difficulty == 8);
+    snprintf(world->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
+    assert_true(upstreams_configure(world->upstreams, &world->config));
 }
 
 static void third_pool_takes_over_from_two_that_are_down(void **state)
@@ -317,161 +271,121 @@ static void third_pool_takes_over_from_two_that_are_down(void **state)
     struct upstreams_view view;
     close_mock(&world->mocks[0]);
     close_mock(&world->mocks[1]);
-    open_miner(world, "bc1qme", "");
-    run_until(world, has_one_job);
+    await_work(world, open_miner(world, ANA), 2);
     upstreams_view(world->upstreams, &view);
     assert_true(view.pools[2].is_current);
     assert_string_not_equal(view.pools[0].error, "");
-    assert_int_equal(world->losses, 0);
-    assert_non_null(strstr(world->mocks[2].received, "[\"bc1qme\",")); // without a dot
+    assert_non_null(strstr(world->mocks[2].received, "[\"" ANA "\",")); // without a dot
 }
 
 static void next_pool_takes_over_from_one_that_ends_the_connection(void **state)
 {
     struct world *world = *state;
-    uint64_t feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    uint64_t first = world->job_id;
+    uint64_t miner = open_miner(world, ANA ".rig");
+    await_work(world, miner, 0);
     close_mock(&world->mocks[0]);
-    run_until(world, has_two_jobs);
-    assert_true(world->feed == feed);
-    assert_int_equal(upstreams_job(world->upstreams, feed)->extranonce1[0], 1);
-    const uint8_t extranonce2[8] = {0};
-    const struct upstream_share share = {.job = first, .extranonce2 = extranonce2};
-    assert_false(upstreams_submit(world->upstreams, feed, &share));
-}
-
-static void loss_of_all_pools_is_reported_with_the_reason(void **state)
-{
-    struct world *world = *state;
-    for (size_t i = 0; i < POOLS_MAX; i++)
-        close_mock(&world->mocks[i]);
-    uint64_t feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_loss);
-    assert_true(world->feed == feed);
-    assert_string_not_equal(world->reason, "");
-    assert_null(upstreams_job(world->upstreams, feed));
+    await_work(world, miner, 1);
+    assert_int_equal(rig_count(rig_take(world->rig, miner), ":\"mining.notify"), 2);
 }
 
 static void only_the_refused_miner_changes_the_pool(void **state)
 {
     struct world *world = *state;
-    struct upstreams_feed_view view;
-    char first[CONFIG_TEXT_SIZE];
-    world->mocks[0].refuses = "bc1qold";
-    snprintf(first, sizeof(first), "%s", world->config.upstream_url.items[0]);
-    uint64_t refused = open_miner(world, "bc1qold", "rig");
-    uint64_t other = open_miner(world, "bc1qnew", "rig");
-    run_until(world, has_two_jobs);
-    assert_true(upstreams_feed_view(world->upstreams, refused, &view));
-    assert_string_equal(view.url, world->config.upstream_url.items[1]);
-    assert_true(upstreams_feed_view(world->upstreams, other, &view));
-    assert_string_equal(view.url, first);
+    world->mocks[0].refuses = ANA;
+    uint64_t refused = open_miner(world, ANA ".rig"), other = open_miner(world, BOB ".rig");
+    await_work(world, refused, 1);
+    await_work(world, other, 0);
+    assert_int_equal(world->mocks[1].count, 1);
 }
 
-static void many_workers_of_one_address_share_connections(void **state)
+static void many_workers_of_one_address_share_logins(void **state)
 {
     struct world *world = *state;
-    uint64_t feeds[20], same = open_miner(world, "bc1qother", "rig");
+    uint64_t miners[20], same = open_miner(world, BOB ".rig");
     size_t count = 0;
     for (size_t i = 0; i < 20; i++) {
-        char worker[8];
-        snprintf(worker, sizeof(worker), "rig%zu", i);
-        feeds[i] = open_miner(world, "bc1qfarm", worker);
+        char user[80];
+        snprintf(user, sizeof(user), ANA ".rig%zu", i);
+        miners[i] = open_miner(world, user);
         bool is_new = true;
         for (size_t k = 0; k < i; k++)
-            is_new = is_new && feeds[k] != feeds[i];
+            is_new = is_new && !share_a_login(world, miners[k], miners[i]);
         count += is_new;
     }
     assert_int_equal(count, 8);
-    assert_true(open_miner(world, "bc1qother", "rig") == same);
-    upstreams_close(world->upstreams, same);
-    assert_true(open_miner(world, "bc1qother", "rig") == same);
+    assert_true(share_a_login(world, open_miner(world, BOB ".rig"), same));
 }
 
-static void short_extranonce_has_room_for_one_miner(void **state)
+// One byte has 256 values, and the engine counts connections.
+static void miners_with_the_same_short_extranonce_get_different_connections(void **state)
 {
     struct world *world = *state;
-    world->mocks[0].extranonce2_size = 3;
-    uint64_t first = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    assert_int_equal(world->extranonce2_size, 3);
-    uint64_t second = open_miner(world, "bc1qme", "rig");
-    assert_true(second != first);
-    run_until(world, has_two_jobs);
-    assert_true(world->feed == second);
+    world->mocks[0].extranonce2_size = 4;
+    uint64_t first = open_miner(world, ANA ".rig");
+    for (size_t i = 1; i < 256; i++) {
+        char address[32];
+        snprintf(address, sizeof(address), "198.51.100.%zu", i);
+        rig_connect(world->rig, address);
+    }
+    uint64_t twin = open_miner(world, ANA ".rig");
+    assert_true(share_a_login(world, first, twin)); // the pool's size is not known yet
+    await_work(world, first, 0);
+    await_work(world, twin, 0);
+    assert_false(share_a_login(world, first, twin));
+    assert_int_equal(world->mocks[0].count, 2);
 }
 
-static void feed_can_be_closed_in_its_own_event(void **state)
+static void pool_without_room_for_any_miner_is_passed_over(void **state)
 {
     struct world *world = *state;
-    struct upstreams_view view;
-    world->closes_feeds = true;
-    open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    upstreams_view(world->upstreams, &view);
-    assert_int_equal(view.feeds, 0);
-    assert_int_equal(view.state, UPSTREAMS_OFF);
-    world->closes_feeds = false;
-    open_miner(world, "bc1qme", "rig");
-    run_until(world, has_two_jobs);
+    world->mocks[0].extranonce2_size = 1;
+    await_work(world, open_miner(world, ANA ".rig"), 1);
+    assert_int_equal(world->mocks[0].count, 1);
 }
 
 static void new_configuration_connects_to_the_new_pools(void **state)
 {
     struct world *world = *state;
-    uint64_t feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
+    uint64_t miner = open_miner(world, ANA ".rig");
+    await_work(world, miner, 0);
+    assert_false(upstreams_configure(world->upstreams, &world->config));
     memcpy(world->config.upstream_url.items[0], world->config.upstream_url.items[2],
            CONFIG_TEXT_SIZE);
     world->config.upstream_url.count = 1;
-    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user), "account.{worker}");
-    upstreams_configure(world->upstreams, &world->config);
-    run_until(world, has_two_jobs);
-    assert_true(world->feed == feed);
+    set_user(world, "account.{worker}");
+    await_work(world, miner, 0);
     assert_non_null(strstr(world->mocks[2].received, "[\"account.rig\","));
     world->config.upstream_url.count = 0;
-    upstreams_configure(world->upstreams, &world->config);
+    assert_true(upstreams_configure(world->upstreams, &world->config));
     assert_false(upstreams_is_configured(world->upstreams));
-    run_until(world, has_loss);
-}
-
-static bool has_three_jobs(const struct world *world)
-{
-    return world->jobs >= 3;
+    assert_null(rig_view(world->rig, miner).feed);
 }
 
 // Otherwise the pool would pay one of them for the work of both.
 static void miners_of_an_account_are_separated_when_addresses_are_paid(void **state)
 {
     struct world *world = *state;
-    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user), "account");
-    upstreams_configure(world->upstreams, &world->config);
-    uint64_t feed = open_miner(world, "bc1qana", "rig");
-    assert_true(open_miner(world, "bc1qbob", "rig") == feed);
-    run_until(world, has_one_job);
-    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user), "{address}");
-    upstreams_configure(world->upstreams, &world->config);
-    run_until(world, has_loss);
-    assert_true(world->feed == feed);
-    assert_null(strstr(world->mocks[0].received, "bc1q"));
-    assert_true(open_miner(world, "bc1qana", "rig") != feed);
-    assert_true(open_miner(world, "bc1qbob", "rig") != feed);
-    run_until(world, has_three_jobs);
-    assert_non_null(strstr(world->mocks[0].received, "[\"bc1qbob\","));
+    set_user(world, "account");
+    uint64_t ana = open_miner(world, ANA ".rig"), bob = open_miner(world, BOB ".rig");
+    await_work(world, ana, 0);
+    assert_true(share_a_login(world, ana, bob));
+    set_user(world, "{address}");
+    await_work(world, ana, 0);
+    await_work(world, bob, 0);
+    assert_false(share_a_login(world, ana, bob));
+    assert_non_null(strstr(world->mocks[0].received, "[\"" BOB "\","));
 }
 
 static void own_pool_pays_addresses_whatever_the_account(void **state)
 {
     struct world *world = *state;
     world->has_node = true;
-    snprintf(world->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
-    snprintf(world->config.upstream_user, sizeof(world->config.upstream_user), "account");
-    upstreams_configure(world->upstreams, &world->config);
-    assert_true(open_miner(world, "bc1qana", "rig") != open_miner(world, "bc1qbob", "rig"));
-    run_until(world, has_two_jobs);
-    assert_non_null(strstr(world->mocks[2].received, "[\"bc1qana.rig\","));
-    assert_non_null(strstr(world->mocks[2].received, "[\"bc1qbob.rig\","));
+    prefer_own_pool(world);
+    set_user(world, "account");
+    await_work(world, open_miner(world, ANA ".rig"), 0);
+    await_work(world, open_miner(world, BOB ".rig"), 0);
+    assert_non_null(strstr(world->mocks[2].received, "[\"" ANA ".rig\","));
+    assert_non_null(strstr(world->mocks[2].received, "[\"" BOB ".rig\","));
 }
 
 // Its blocks would else be shared.
@@ -479,32 +393,17 @@ static void solo_miner_stays_solo_at_the_own_pool(void **state)
 {
     struct world *world = *state;
     world->has_node = true;
-    world->solo_percent = 20;
-    snprintf(world->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
-    upstreams_configure(world->upstreams, &world->config);
-    open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    assert_non_null(strstr(world->mocks[2].received, "[\"bc1qme.rig\",\"doge=none,solo=20\"]"));
+    prefer_own_pool(world);
+    await_work(world, open_miner(world, ANA ".rig+solo=20"), 0);
+    assert_non_null(strstr(world->mocks[2].received, "[\"" ANA ".rig\",\"solo=20\"]"));
 }
 
-static void own_pool_is_used_if_a_node_serves_miners(void **state)
+static void own_pool_is_passed_over_if_no_node_serves_miners(void **state)
 {
     struct world *world = *state;
-    snprintf(world->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
-    upstreams_configure(world->upstreams, &world->config);
-    uint64_t feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    assert_int_equal(upstreams_job(world->upstreams, feed)->extranonce1[0], 1); // the second URL
-    upstreams_close(world->upstreams, feed);
-    world->config.upstream_url.count = 1;
-    upstreams_configure(world->upstreams, &world->config);
-    world->has_node = true;
-    world->aux_payout = script_p2pkh((const uint8_t[20]){1, 2, 3});
-    feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_two_jobs);
-    assert_int_equal(upstreams_job(world->upstreams, feed)->extranonce1[0], 2);
-    assert_non_null(strstr(world->mocks[2].received, "[\"bc1qme.rig\",\"doge=D"));
-    assert_non_null(strstr(world->mocks[1].received, "[\"bc1qme.rig\",\"doge=none\"]"));
+    prefer_own_pool(world);
+    await_work(world, open_miner(world, ANA ".rig"), 1);
+    assert_int_equal(world->mocks[2].count, 0);
 }
 
 static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **state)
@@ -513,11 +412,9 @@ static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **st
     close_mock(&world->mocks[0]);
     world->has_node = true;
     world->nodes_away = 2;
-    snprintf(world->config.upstream_url.items[0], CONFIG_TEXT_SIZE, "pool");
-    upstreams_configure(world->upstreams, &world->config);
-    uint64_t feed = open_miner(world, "bc1qme", "rig");
-    run_until(world, has_one_job);
-    assert_int_equal(upstreams_job(world->upstreams, feed)->extranonce1[0], 2);
+    prefer_own_pool(world);
+    await_work(world, open_miner(world, ANA ".rig"), 0);
+    assert_int_equal(world->mocks[1].count, 0);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -525,19 +422,17 @@ static void other_nodes_of_the_own_pool_are_tried_before_the_next_pool(void **st
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(share_reaches_the_pool_and_its_answer_comes_back),
         TEST(third_pool_takes_over_from_two_that_are_down),
         TEST(next_pool_takes_over_from_one_that_ends_the_connection),
-        TEST(loss_of_all_pools_is_reported_with_the_reason),
         TEST(only_the_refused_miner_changes_the_pool),
-        TEST(many_workers_of_one_address_share_connections),
-        TEST(short_extranonce_has_room_for_one_miner),
-        TEST(feed_can_be_closed_in_its_own_event),
+        TEST(many_workers_of_one_address_share_logins),
+        TEST(miners_with_the_same_short_extranonce_get_different_connections),
+        TEST(pool_without_room_for_any_miner_is_passed_over),
         TEST(new_configuration_connects_to_the_new_pools),
         TEST(miners_of_an_account_are_separated_when_addresses_are_paid),
         TEST(own_pool_pays_addresses_whatever_the_account),
         TEST(solo_miner_stays_solo_at_the_own_pool),
-        TEST(own_pool_is_used_if_a_node_serves_miners),
+        TEST(own_pool_is_passed_over_if_no_node_serves_miners),
         TEST(other_nodes_of_the_own_pool_are_tried_before_the_next_pool),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
