@@ -67,7 +67,14 @@ static size_t write_safe(const char *text, size_t size, size_t *accents, struct 
 void user_name_write_safe(struct text_span typed, size_t size_max, struct buffer *out)
 {
     const char *text = typed.at;
-    size_t size = typed.size;
+    size_t size = typed.size, safe = 0;
+    while (safe < size && is_name_character(text[safe]))
+        safe++;
+    // The common case; a proxy submits shares under many names
+    if (safe == size && size <= size_max) {
+        write_bytes(out, text, size);
+        return;
+    }
     size_t begin = out->size, whole = out->size, accents = 0;
     bool is_readable = is_utf8(text, size);
     for (size_t i = 0; i < size && out->size - begin <= size_max;) {
