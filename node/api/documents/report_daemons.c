@@ -35,9 +35,7 @@ static const struct column summary_columns[] = {
     COLUMN("submissions_open", daemons_summary, view.submissions_count, COUNT,
            "Submitted blocks without an answer, counted per daemon."),
 };
-const struct schema report_daemons_summary_schema =
-    SCHEMA(daemons_summary, summary_columns, .name = "DaemonsSummary",
-           .doc = "The daemons of one chain together.");
+const struct schema report_daemons_summary_schema = SCHEMA(daemons_summary, summary_columns);
 
 static void put_summary(struct sink *sink, const struct node_daemons *daemons)
 {
