@@ -15,7 +15,7 @@
 #define PORT       3333
 #define JOB_MS     (30 * SECOND)
 #define JOBS_KEPT  64
-#define SHARES_MAX 1024
+#define SHARES_MAX 16384
 #define LINE_SIZE  1024
 #define USER_SIZE  256
 #define PARAMS_MAX 6
