@@ -76,8 +76,9 @@ export function stateOf({ is_known_here: isKnown, last_share_at: last, workers_m
 /** @param {Api['Address']} miner @param {Api['Status']} status */
 function nextBlock(miner, { job, income }) {
     const { expected_sats: sats, is_exact: isExact, window, earnings, aux } = miner;
-    const auxSats = (aux?.addresses ?? []).reduce((sum, each) => sum + Number(each.expected_sats), 0);
-    const second = auxSats > 0 ? `; ${AUX_MONEY.roughly(auxSats)} from the second chain` : '';
+    const auxSats = (aux?.addresses ?? [])
+        .reduce((sum, each) => sum + Number(each.expected_sats), 0);
+    const second = auxSats > 0 ? `; ${AUX_MONEY.roughly(auxSats)} from the auxiliary chain` : '';
     const label = 'From next block';
     if (job === null)
         return { label, value: 'no work yet', note: 'the node waits for its coin daemon' };
@@ -98,7 +99,7 @@ function nextBlock(miner, { job, income }) {
  * @returns {string} What a solo block of the auxiliary chain pays, to append; "" without one.
  */
 function soloAuxWords({ aux_value_sats: sats = null }) {
-    return sats === null ? '' : `; a block of the second chain pays ${AUX_MONEY.roughly(Number(sats))}`;
+    return sats === null ? '' : `; an auxiliary block pays ${AUX_MONEY.roughly(Number(sats))}`;
 }
 
 /**

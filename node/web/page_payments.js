@@ -130,7 +130,8 @@ function moneyOf({ is_aux: isAux }) {
  */
 function sumRows(payments) {
     return [payments, ...payments.related]
-        .flatMap((payee, index) => payee.sums.map((sum) => ({ ...sum, index, money: moneyOf(payee) })))
+        .flatMap((payee, index) => payee.sums.map((sum) => ({
+            ...sum, index, money: moneyOf(payee) })))
         .sort((a, b) => b.period.localeCompare(a.period));
 }
 
@@ -188,7 +189,7 @@ function makeFileCard(context) {
 function labelPrices({ body }, payments) {
     const hasBoth = !payments.is_aux && payments.related.length > 0;
     const label = (/** @type {string} */ name, /** @type {Paid['money']} */ money) =>
-        setText(partOf(fieldOf(body, name), 'label'), `Price of 1 ${money.name()} (optional)`);
+        setText(partOf(fieldOf(body, name), 'label'), `Price of ${money.name()} (optional)`);
     fieldOf(body, 'aux_price').hidden = !hasBoth;
     label('price', moneyOf(payments));
     label('aux_price', AUX_MONEY);
