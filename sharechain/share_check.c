@@ -341,6 +341,7 @@ static struct entry *entry_new(struct sharechain *chain, const struct copy *copy
     if (chain->trust.early != NULL)
         entry->inclusions = map_remove(chain->trust.early, &entry->id);
     map_set(chain->entries, &entry->id, entry);
+    block_shares_add(chain, copy);
     return entry;
 }
 

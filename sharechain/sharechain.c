@@ -132,6 +132,7 @@ void sharechain_free_one(struct sharechain *chain)
     free(chain->links);
     free(chain->best_chain);
     free(chain->loose);
+    free(chain->block_shares.items);
     free(chain->scripts);
     free(chain->free_scripts);
     trust_clear(chain);

@@ -162,15 +162,13 @@ struct credited_share {
     struct script payout_script;
     struct script aux_script; // on the auxiliary chain; size 0: none
     struct hash256 aux_prev;  // tip of the auxiliary chain; zero: its node had no template
-    uint32_t aux_height;      // of the auxiliary block
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     uint32_t link_height;
     struct u256 weight;
     struct u256 fee; // the part of the weight that goes to the including link's script
     bool is_link;    // the including link itself
     bool is_credited;
-    bool is_block;     // its hash meets the target of the block header
-    bool is_aux_block; // its hash meets the target of the auxiliary block
+    bool is_block; // its hash meets the target of the block header
 };
 typedef void sharechain_credited_visitor(void *context, const struct credited_share *share);
 // Visits the link's own share first (not credited if it is detached), then its grains in body
@@ -249,19 +247,14 @@ bool sharechain_share_stored(const struct sharechain *chain, const struct hash25
 bool sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
                           uint8_t tag[SHARE_NODE_TAG_SIZE]);
 
-// A block of the coin that is also a share of the pool, found by any node.
-struct pool_block {
-    struct hash256 id;
-    int64_t height;
-    uint32_t time, bits;
-    struct script payout_script; // of the miner that found it
-    uint32_t link_height;
-    struct u256 credits_before; // credits_to of its anchor
-    bool is_link;
-};
-// Returns false if the share is not present or its header is not valid.
-bool sharechain_block(const struct sharechain *chain, const struct hash256 *id,
-                      struct pool_block *block);
+// Returns the valid shares that meet the target of this coin's block, credited or not, one by one
+// in the order in which they became valid. False if there is no further one yet. Start with cursor
+// 0, and again after the chain was replaced. An auxiliary target is what the share says it is.
+bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin, uint64_t *cursor,
+                                 struct hash256 *id);
+// True if a share or a credit that is present names this script for the coin.
+bool sharechain_has_payee(const struct sharechain *chain, enum coin coin,
+                          const struct script *script);
 
 struct sharechain_counts {
     size_t headers, shares, links, scripts;

@@ -229,6 +229,17 @@ struct trust {
     struct map *early;   // missing grain's id -> inclusions by links up to whole_from
 };
 
+// Shares that meet the target of a block (block_shares.c). Some may be pruned already.
+struct block_share_id {
+    struct hash256 id;
+    bool is_block[COINS_COUNT];
+};
+struct block_shares {
+    struct block_share_id *items;
+    size_t count, capacity;
+    uint64_t dropped; // from the beginning, so far
+};
+
 // The records of each chain have a generation in the upper bits of their numbers.
 #define GENERATION_SHIFT 40
 
@@ -313,6 +324,7 @@ struct sharechain {
 
     struct entry **loose;
     size_t loose_count, loose_capacity;
+    struct block_shares block_shares;
 
     struct window window;
     struct plan_slot plans[PLAN_SLOTS];
@@ -322,6 +334,10 @@ struct sharechain {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX]; // scratch
     struct buffer scratch;
 };
+
+// block_shares.c
+// Lists a share that has become valid, if it is a block.
+void block_shares_add(struct sharechain *chain, const struct copy *copy);
 
 // sharechain.c
 // A chain with link 0 only, for the same home.

@@ -29,9 +29,8 @@
 #include "node/base/bytes.h"
 
 enum store_table {
-    STORE_META,    // small named values; "paid" || be32 height || id -> a block of the pool
-                   // (payout_book); "payment" || ...: its payments by address (payments);
-                   // "work_day" || ...: work per worker and day (work_days)
+    STORE_META,    // small named values; blocks of the pool (ledger_store.c) and their payments by
+                   // address (payments.h); "work_day" || ...: work per worker and day (work_days)
     STORE_HEADERS, // be32 height || header id -> header
     STORE_SHARES,  // be64 record number -> pow hash || share: valid shares, in the order in which
                    // they became valid

@@ -204,8 +204,7 @@ void sharechain_counts(const struct sharechain *chain, struct sharechain_counts 
     };
 }
 
-// Newest shares, shares of one script, weights of a script, blocks of the pool, credits of a
-// link
+// Newest shares, shares of one script, weights of a script, credits of a link
 //
 // The cost is that of the results plus at most one look at each link's credits, never a walk over
 // all shares.
@@ -386,26 +385,6 @@ bool sharechain_share_tag(const struct sharechain *chain, const struct hash256 *
     return true;
 }
 
-bool sharechain_block(const struct sharechain *chain, const struct hash256 *id,
-                      struct pool_block *block)
-{
-    const struct entry *entry = map_find(chain->entries, id);
-    const struct header_node *node = header_chain_find(chain->headers, id);
-    if (entry == NULL || node == NULL)
-        return false;
-    *block = (struct pool_block){
-        .id = *id,
-        .height = node->height,
-        .time = node->time,
-        .bits = node->bits,
-        .payout_script = chain->scripts[entry->script].script,
-        .link_height = entry->anchor->height + 1,
-        .credits_before = entry->anchor->credits_to,
-        .is_link = entry->link != NULL,
-    };
-    return true;
-}
-
 // The shares that a link credits (protocol section 7).
 //
 // Read from the store, because memory has no copy of their bytes.
@@ -425,12 +404,8 @@ static bool read_share(const struct sharechain *chain, const struct hash256 *id,
     credited->id = *id;
     credited->payout_script = share.info.payout_script;
     credited->aux_script = share.info.aux_script;
-    if (share.has_aux_work) {
+    if (share.has_aux_work)
         credited->aux_prev = share.aux_work.prev;
-        credited->aux_height = share.aux_work.height;
-        credited->is_aux_block =
-            target_expand(share.aux_work.bits, &target) && target_is_met(&credited->pow, &target);
-    }
     memcpy(credited->node_tag, share.info.node_tag, sizeof(credited->node_tag));
     credited->link_height = share.info.link_height;
     entry_weight(chain, entry, &credited->weight);

@@ -38,9 +38,9 @@ void books_open(struct books *books)
     };
     books->miner_book = miner_book_new(&options, net_loop_now(books->loop));
     books->work_days = work_days_new(books->env, books->store);
-    books->ledger = ledger_new(books->store);
-    books->payout_book = payout_book_new(books->sharechain, books->store);
-    books->aux_book = aux_book_new(books->env, books->sharechain, books->store, &books->aux_paid);
+    books->ledger = ledger_new(books->env, books->sharechain, books->store,
+                               wall_seconds(net_loop_now(books->loop).wall));
+    books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
     books->timer = net_timer_new(books->loop, on_timer, books);
 }
 
@@ -50,9 +50,7 @@ void books_close(struct books *books)
         miner_book_free(books->miner_book, net_loop_now(books->loop));
     work_days_free(books->work_days);
     ledger_free(books->ledger);
-    payout_book_free(books->payout_book);
     aux_book_free(books->aux_book);
-    aux_paid_clear(&books->aux_paid);
     standings_free(books->standings);
     net_timer_free(books->timer);
 }
@@ -72,10 +70,18 @@ static void count_share(struct books *books, const struct stratum_checked_share 
         work_days_add(books->work_days, share, now);
 }
 
+// Also of shares that no link credits, or that have left the window when the node catches up.
+static void note_pair(struct books *books, const struct share_info *info)
+{
+    ledger_add_pair(books->ledger, &(struct payee){info->payout_script, info->aux_script});
+}
+
 void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
         count_share(books, event->share);
+    else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
+        note_pair(books, &event->grain->share->info);
     else if (event->kind == EVENT_MINER_UP)
         miner_book_connected(books->miner_book, event->miner, net_loop_now(books->loop));
     else if (event->kind == EVENT_MINER_DOWN)
@@ -103,17 +109,14 @@ static struct mono_time follow_standings(struct books *books, bool is_behind, st
     return books->standings_pause;
 }
 
-bool books_follow(struct books *books, const struct books_tips *tips, struct now now)
+void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
     miner_book_tick(books->miner_book, now);
     work_days_tick(books->work_days, now);
     struct mono_time next = follow_standings(books, tips->is_behind, now);
-    bool has_more = payout_book_follow(books->payout_book);
-    if (tips->prev != NULL)
-        payout_book_record(books->payout_book, tips->prev);
-    bool has_aux_news = aux_book_follow(books->aux_book, tips->aux_prev);
+    bool has_more = ledger_follow(books->ledger);
+    aux_book_follow(books->aux_book, tips->aux_prev);
     if (has_more || aux_book_has_more(books->aux_book))
         next = mono_min(next, mono_after(now.mono, STEP_MS));
     net_timer_start(books->timer, next);
-    return has_aux_news;
 }

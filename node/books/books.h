@@ -8,7 +8,6 @@
 #include "node/books/miners/work_days.h"
 #include "node/books/payments/aux_book.h"
 #include "node/books/payments/ledger.h"
-#include "node/books/payments/payout_book.h"
 #include "node/books/standings/standings.h"
 #include "node/io/net/loop.h"
 
@@ -24,9 +23,7 @@ struct books {
     struct miner_book *miner_book;
     struct work_days *work_days;
     struct ledger *ledger;
-    struct payout_book *payout_book;
     struct aux_book *aux_book;
-    struct aux_paid aux_paid;
     // State
     struct net_timer *timer;          // causes a turn of the loop while a book has more to read
     struct mono_time standings_pause; // its end
@@ -46,10 +43,9 @@ void books_apply(struct books *books, const struct event *event);
 // Where mining stands.
 struct books_tips {
     bool is_behind;                 // the node catches up with its pool
-    const struct hash256 *prev;     // the block that its work builds on; NULL: none
-    const struct hash256 *aux_prev; // the same on the auxiliary chain
+    const struct hash256 *aux_prev; // the auxiliary block that its work builds on; NULL: none
 };
-// At the end of a turn of the loop: each book takes one short step. True if aux_paid has changed.
-bool books_follow(struct books *books, const struct books_tips *tips, struct now now);
+// At the end of a turn of the loop: each book takes one short step.
+void books_follow(struct books *books, const struct books_tips *tips, struct now now);
 
 #endif

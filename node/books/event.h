@@ -8,8 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct found_block;
 struct hash256;
+struct ledger_block;
 struct mint;
 struct new_share;
 struct new_tip;
@@ -38,7 +38,7 @@ struct event {
         const struct new_share *grain;
         const struct new_tip *link;
         const struct mint *job;
-        const struct found_block *block;
+        const struct ledger_block *block;
         const struct stratum_session_view *miner;
         struct {
             const struct hash256 *id;

@@ -12,6 +12,8 @@
 #include "node/coin/header.h"
 
 #define AUX_BRANCH_MAX 14
+// In the version of a block with an AuxPoW (Dogecoin Core, src/primitives/pureheader.h).
+#define AUX_VERSION_AUXPOW 0x100u
 
 // What a share says of its auxiliary block. The payout list completes it.
 struct aux_work {

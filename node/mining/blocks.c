@@ -1,27 +1,95 @@
 #include "node/mining/blocks.h"
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include "node/base/codec.h"
-#include "node/base/memory.h"
 #include "node/mining/daemons.h"
-#include "node/books/payments/aux_paid.h"
-#include "node/books/payments/payments.h"
 #include "node/mining/stopwatch.h"
 
-#define RECORD_OWN      1 // first byte of a record
-#define RECORD_AUX      2 // the same, and the share at the end
-#define RECORD_SIZE_MAX 512
-// Flags of a record. Only the first is known to earlier versions, which take any for it.
-#define FLAG_LINK 1
-#define FLAG_SOLO 2
-// Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
-#define AUX_NUMBER ((uint64_t)1 << 63)
+#define RETRY_MS 1000
+// The newest block is read this late: its template comes first, and its share may be on the way.
+#define NEWEST_AFTER_MS 2000
+// A request for a block is followed by a pause this many times as long, to spare the daemon.
+#define PAUSE_FACTOR 3
+#define TRIES_MAX    5 // for a block, while the daemon works otherwise
+#define STALLED_MS   5000
 
-int64_t blocks_maturity(const struct pool *pool, enum coin coin)
+// The end of the turn takes the step.
+static void on_timer(void *context, struct now now)
 {
-    const struct aux_chain *aux = pool->aux_chain;
-    return coin == COIN_AUX && aux != NULL ? aux->params.maturity : pool->chain->maturity;
+    (void)context;
+    (void)now;
+}
+
+void blocks_open(struct node_blocks *blocks)
+{
+    blocks->timer = net_timer_new(blocks->core->loop, on_timer, blocks);
+}
+
+void blocks_close(struct node_blocks *blocks)
+{
+    net_timer_free(blocks->timer);
+}
+
+static const char *chain_name(const struct node_blocks *blocks)
+{
+    const struct pool *pool = blocks->core->pool;
+    return blocks->coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name;
+}
+
+static void publish(const struct node_blocks *blocks, const struct ledger_block *block)
+{
+    core_publish(blocks->core, &(struct event){.kind = EVENT_BLOCK, .block = block});
+}
+
+struct ledger_block *blocks_add(struct node_blocks *blocks, const struct ledger_block *block)
+{
+    struct ledger_block *added = ledger_add_found(blocks->books->ledger, block);
+    publish(blocks, added);
+    return added;
+}
+
+void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const void *bytes,
+                 size_t size)
+{
+    ledger_keep_bytes(blocks->books->ledger, block, bytes, size);
+}
+
+static void offer_again(struct node_blocks *blocks, struct ledger_block *block, const char *reason)
+{
+    uint64_t reads_refused = store_reads_refused(blocks->core->store);
+    struct buffer bytes;
+    buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
+    if (ledger_read_bytes(blocks->books->ledger, block, &bytes)) {
+        log_event(blocks->core->log, LOG_WARN, "blocks", "submitting a found block again",
+                  LOG_TEXT("reason", reason), LOG_I64("height", block->height),
+                  LOG_TEXT("user", block->find.user));
+        backend_submit_block(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
+        block->find.is_offered = true;
+    }
+    block->find.is_due = store_reads_refused(blocks->core->store) != reads_refused;
+    blocks->has_due |= block->find.is_due;
+    buffer_clear(&bytes);
+}
+
+static void offer_due(struct node_blocks *blocks)
+{
+    struct ledger_list found = ledger_found(blocks->books->ledger, blocks->coin);
+    blocks->has_due = false;
+    for (size_t i = 0; i < found.count; i++) {
+        if (found.items[i]->find.is_due)
+            offer_again(blocks, found.items[i], "the disk responds again");
+    }
+}
+
+void blocks_resume(struct node_blocks *blocks)
+{
+    struct ledger *ledger = blocks->books->ledger;
+    if (ledger == NULL || blocks->daemons->backend == NULL)
+        return;
+    ledger_set_tip(ledger, blocks->coin, NULL); // these daemons are asked about all blocks
+    struct ledger_list found = ledger_found(ledger, blocks->coin);
+    for (size_t i = 0; i < found.count; i++) {
+        if (found.items[i]->find.is_kept && !block_is_taken(found.items[i]))
+            offer_again(blocks, found.items[i], "no daemon has accepted it yet");
+    }
 }
 
 // With several daemons the best result counts: one that accepted the block is enough.
@@ -34,322 +102,172 @@ static bool is_better_fate(enum block_fate a, enum block_fate b)
     return rank[a] > rank[b];
 }
 
-// The number is in the key.
-static void block_fields(struct codec *codec, struct found_block *block)
+static void set_fate(struct node_blocks *blocks, struct ledger_block *block, enum block_fate fate,
+                     const char *reason)
 {
-    uint8_t kind = block->coin == COIN_AUX ? RECORD_AUX : RECORD_OWN;
-    uint8_t flags = (block->is_link ? FLAG_LINK : 0) | (block->is_solo ? FLAG_SOLO : 0);
-    codec_u8(codec, "kind", &kind);
-    codec_require(codec, kind == RECORD_OWN || kind == RECORD_AUX);
-    block->coin = kind == RECORD_AUX ? COIN_AUX : COIN_OWN;
-    codec_hash(codec, "id", &block->id);
-    codec_i64(codec, "height", &block->height);
-    codec_i64(codec, "found_at", &block->found_at);
-    codec_u64(codec, "coinbase_value", &block->coinbase_value);
-    codec_script(codec, "payout_script", &block->payout_script);
-    codec_text(codec, "user", block->user, sizeof(block->user));
-    codec_u8(codec, "flags", &flags);
-    block->is_link = (flags & FLAG_LINK) != 0;
-    block->is_solo = (flags & FLAG_SOLO) != 0;
-    codec_bool(codec, "has_fate", &block->has_fate);
-    block->fate = codec_enum(codec, "fate", block->fate, BLOCK_UNREACHABLE + 1);
-    block->state = codec_enum(codec, "state", block->state, BLOCK_MATURE + 1);
-    codec_i64(codec, "confirmations", &block->confirmations);
-    codec_text(codec, "reason", block->reason, sizeof(block->reason));
-    if (block->coin == COIN_AUX)
-        codec_hash(codec, "share", &block->share);
-    if (block->coin == COIN_AUX && block->is_solo)
-        codec_script_or_none(codec, "aux_script", &block->aux_script); // the miner may decline
-}
-
-// The key of a block's bytes is the key of its record plus one byte, so the bytes follow the
-// record.
-#define RECORD_KEY_SIZE 8
-#define BYTES_KEY_SIZE  9
-
-static void block_key(const struct found_block *block, uint8_t key[BYTES_KEY_SIZE])
-{
-    uint64_t number = block->number | (block->coin == COIN_AUX ? AUX_NUMBER : 0);
-    for (size_t i = 0; i < RECORD_KEY_SIZE; i++)
-        key[i] = (uint8_t)(number >> (56 - 8 * i));
-    key[RECORD_KEY_SIZE] = 0;
-}
-
-static void block_save(const struct node_blocks *blocks, struct found_block *block)
-{
-    uint8_t key[BYTES_KEY_SIZE];
-    block_key(block, key);
-    uint8_t bytes[RECORD_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    block_fields(&codec, block);
-    store_put(blocks->core->store, STORE_BLOCKS, key, RECORD_KEY_SIZE, value.data, value.size);
-    store_flush(blocks->core->store);
-}
-
-void blocks_keep(struct node_blocks *blocks, struct found_block *block, const void *bytes,
-                 size_t size)
-{
-    uint8_t key[BYTES_KEY_SIZE];
-    block_key(block, key);
-    store_put(blocks->core->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, bytes, size);
-    store_flush(blocks->core->store);
-    block->is_kept = true;
-}
-
-static void block_drop_bytes(const struct node_blocks *blocks, struct found_block *block)
-{
-    uint8_t key[BYTES_KEY_SIZE];
-    if (!block->is_kept)
-        return;
-    block_key(block, key);
-    store_remove(blocks->core->store, STORE_BLOCKS, key, BYTES_KEY_SIZE);
-    block->is_kept = false;
-}
-
-static struct found_block *block_append(struct node_blocks *blocks, const struct found_block *block)
-{
-    blocks->items =
-        memory_grow(blocks->items, blocks->count, &blocks->capacity, sizeof(*blocks->items));
-    struct found_block *added = &blocks->items[blocks->count];
-    *added = *block;
-    blocks->count++;
-    return added;
-}
-
-static bool load_block(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
-{
-    struct node_blocks *blocks = context;
-    struct found_block block = {0};
-    struct reader reader = reader_init(key, key_size);
-    uint64_t number = (uint64_t)read_u32_be(&reader) << 32;
-    number |= read_u32_be(&reader);
-    enum coin coin = (number & AUX_NUMBER) != 0 ? COIN_AUX : COIN_OWN;
-    block.number = number & ~AUX_NUMBER;
-    if (coin != blocks->coin)
-        return true;
-    struct found_block *last = blocks->count == 0 ? NULL : &blocks->items[blocks->count - 1];
-    if (key_size == BYTES_KEY_SIZE && last != NULL && last->number == block.number) {
-        last->is_kept = true; // these are its bytes, which follow the record
-        return true;
-    }
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
-    block_fields(&codec, &block);
-    if (reader_is_done(&reader) && codec_is_done(&codec) && block.coin == coin) {
-        block_append(blocks, &block);
-        return true;
-    }
-    log_event(blocks->core->log, LOG_WARN, "blocks", "record of a found block is damaged, skipped",
-              LOG_U64("number", block.number));
-    return true;
-}
-
-static void publish(const struct node_blocks *blocks, const struct found_block *block)
-{
-    core_publish(blocks->core, &(struct event){.kind = EVENT_BLOCK, .block = block});
-}
-
-struct found_block *blocks_add(struct node_blocks *blocks, const struct found_block *block)
-{
-    struct found_block *added = block_append(blocks, block);
-    // Orphans never mature. Their bytes are deleted once a reorganisation can no longer bring them
-    // back.
-    int64_t maturity = blocks_maturity(blocks->core->pool, blocks->coin);
-    for (size_t i = 0; i < blocks->count; i++) {
-        if (blocks->items[i].height + maturity < block->height)
-            block_drop_bytes(blocks, &blocks->items[i]);
-    }
-    added->number = blocks->count < 2 ? 1 : added[-1].number + 1;
-    block_save(blocks, added);
-    publish(blocks, added);
-    return added;
-}
-
-struct found_block *blocks_find(const struct node_blocks *blocks, const struct hash256 *id)
-{
-    for (size_t i = blocks->count; i > 0; i--) {
-        if (hash_equal(&blocks->items[i - 1].id, id))
-            return &blocks->items[i - 1];
-    }
-    return NULL;
-}
-
-bool blocks_is_taken(const struct found_block *block)
-{
-    return block->has_fate && (block->fate == BLOCK_ACCEPTED || block->fate == BLOCK_KNOWN ||
-                               block->fate == BLOCK_INCONCLUSIVE);
-}
-
-bool blocks_is_refused(const struct found_block *block)
-{
-    return block->has_fate && (block->fate == BLOCK_REJECTED || block->fate == BLOCK_STALE);
-}
-
-size_t blocks_count(const struct node_blocks *blocks, bool is_solo)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < blocks->count; i++)
-        count += blocks->items[i].is_solo == is_solo ? 1 : 0;
-    return count;
-}
-
-const struct script *blocks_solo_script(const struct found_block *block)
-{
-    return block->coin == COIN_AUX ? &block->aux_script : &block->payout_script;
-}
-
-static void block_offer_again(struct node_blocks *blocks, struct found_block *block,
-                              const char *reason)
-{
-    uint64_t reads_refused = store_reads_refused(blocks->core->store);
-    uint8_t key[BYTES_KEY_SIZE];
-    struct buffer bytes;
-    block_key(block, key);
-    buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
-    if (store_get(blocks->core->store, STORE_BLOCKS, key, BYTES_KEY_SIZE, &bytes) &&
-        !bytes.failed) {
-        log_event(blocks->core->log, LOG_WARN, "blocks", "submitting a found block again",
-                  LOG_TEXT("reason", reason), LOG_I64("height", block->height),
-                  LOG_TEXT("user", block->user));
-        backend_submit_block(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
-    }
-    block->is_due = store_reads_refused(blocks->core->store) != reads_refused;
-    blocks->has_due |= block->is_due;
-    buffer_clear(&bytes);
-}
-
-void blocks_turn_ended(struct node_blocks *blocks)
-{
-    if (!blocks->has_due || blocks->daemons->backend == NULL)
-        return;
-    blocks->has_due = false;
-    for (size_t i = 0; i < blocks->count; i++) {
-        if (blocks->items[i].is_due)
-            block_offer_again(blocks, &blocks->items[i], "the disk responds again");
-    }
-}
-
-void blocks_resume(struct node_blocks *blocks)
-{
-    struct backend *backend = blocks->daemons->backend;
-    for (size_t i = 0; backend != NULL && i < blocks->count; i++) {
-        struct found_block *block = &blocks->items[i];
-        if (block->state != BLOCK_MATURE)
-            backend_watch_block(backend, &block->id);
-        if (block->is_kept && !blocks_is_taken(block))
-            block_offer_again(blocks, block, "no daemon has accepted it yet");
-    }
-}
-
-bool blocks_load(struct node_blocks *blocks)
-{
-    bool is_read = store_each(blocks->core->store, STORE_BLOCKS, NULL, 0, load_block, blocks);
-    blocks_resume(blocks);
-    return is_read;
-}
-
-void blocks_clear(struct node_blocks *blocks)
-{
-    free(blocks->items);
+    block->find.has_fate = true;
+    block->find.fate = fate;
+    snprintf(block->find.reason, sizeof(block->find.reason), "%s", reason);
+    ledger_save_fate(blocks->books->ledger, block);
 }
 
 void blocks_result(void *context, const struct block_report *report)
 {
     struct node_blocks *blocks = context;
-    const struct pool *pool = blocks->core->pool;
     char hash[65];
     hash_to_display(&report->hash, hash);
     bool is_good = report->fate == BLOCK_ACCEPTED || report->fate == BLOCK_KNOWN;
-    struct found_block *block = blocks_find(blocks, &report->hash);
+    struct ledger_block *block = ledger_find(blocks->books->ledger, blocks->coin, &report->hash);
+    bool is_ours = block != NULL && block_is_found_here(block);
     log_event(blocks->core->log, is_good ? LOG_INFO : LOG_WARN, "blocks",
-              block != NULL ? "result of a found block" : "result of a block found by a peer",
-              LOG_TEXT("chain",
-                       blocks->coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name),
-              LOG_TEXT("hash", hash), LOG_U64("daemon", report->daemon + 1),
+              is_ours ? "result of a found block" : "result of a block found by a peer",
+              LOG_TEXT("chain", chain_name(blocks)), LOG_TEXT("hash", hash),
+              LOG_U64("daemon", report->daemon + 1),
               LOG_TEXT("fate", block_fate_text(report->fate)), LOG_TEXT("reason", report->reason));
-    // The block may have been submitted to the daemons before these.
-    if (is_good && blocks->daemons->backend != NULL)
-        backend_watch_block(blocks->daemons->backend, &report->hash);
-    if (block == NULL)
+    if (!is_ours)
         return;
-    if (blocks->coin == COIN_OWN && !block->has_fate && block->found_ns != 0 &&
-        report->fate != BLOCK_UNREACHABLE)
-        stopwatch_block_answered(blocks->stopwatch, block->found_ns);
-    if (!block->has_fate || is_better_fate(report->fate, block->fate)) {
-        block->has_fate = true;
-        block->fate = report->fate;
-        snprintf(block->reason, sizeof(block->reason), "%s", report->reason);
-        block_save(blocks, block);
+    struct block_find *find = &block->find;
+    find->is_offered = false;
+    if (blocks->coin == COIN_OWN && find->found_ns != 0 && report->fate != BLOCK_UNREACHABLE)
+        stopwatch_block_answered(blocks->stopwatch, find->found_ns);
+    find->found_ns = 0;
+    if (!find->has_fate || is_better_fate(report->fate, find->fate)) {
+        set_fate(blocks, block, report->fate, report->reason);
         publish(blocks, block);
     }
-    if (report->is_final_for_all && !blocks_is_taken(block))
-        block_drop_bytes(blocks, block);
+    if (report->is_final_for_all && !block_is_taken(block))
+        ledger_drop_bytes(blocks->books->ledger, block);
 }
 
-// The share-chain knows the payments of the pool's blocks, and nothing of these.
-static void record_solo_payment(const struct node_blocks *blocks, const struct found_block *block)
-{
-    const struct coinbase_output output = {block->coinbase_value, *blocks_solo_script(block)};
-    if (block->is_solo)
-        payments_set(blocks->core->store,
-                     &(struct paying_block){.coin = block->coin,
-                                            .id = block->id,
-                                            .height = block->height,
-                                            .time = (uint32_t)block->found_at,
-                                            .outputs = &output,
-                                            .outputs_count = 1},
-                     block->state != BLOCK_ORPHANED);
-}
-
-void blocks_moved(void *context, const struct hash256 *hash, enum block_state state,
-                  int64_t confirmations)
+static void on_checked(void *context, struct ledger_block *block, enum block_state before,
+                       bool is_above_chain)
 {
     struct node_blocks *blocks = context;
-    if (blocks->aux_paid != NULL)
-        aux_paid_moved(blocks->aux_paid, hash, state, confirmations);
-    struct found_block *block = blocks_find(blocks, hash);
-    // A refused block was not orphaned by another one: its reason stays.
-    if (block == NULL || (state == BLOCK_ORPHANED && blocks_is_refused(block)))
-        return;
-    if (state == BLOCK_ORPHANED && block->state != BLOCK_ORPHANED)
+    struct ledger *ledger = blocks->books->ledger;
+    const struct block_find *find = &block->find;
+    bool is_paying = block_is_paying(block);
+    if (block->state == BLOCK_ORPHANED && before != BLOCK_ORPHANED)
         log_event(blocks->core->log, LOG_WARN, "blocks", "found block is not on the best chain",
-                  LOG_I64("height", block->height), LOG_TEXT("user", block->user));
-    // The answer to submitblock was lost in a restart, or the daemon has the block from another
-    // source.
-    if (state != BLOCK_ORPHANED && !blocks_is_taken(block)) {
-        block->has_fate = true;
-        block->fate = BLOCK_KNOWN;
-        block->reason[0] = '\0';
-    }
-    if (state == BLOCK_MATURE)
-        block_drop_bytes(blocks, block);
-    bool is_news = block->state != state;
-    block->state = state;
-    block->confirmations = confirmations;
-    record_solo_payment(blocks, block);
-    block_save(blocks, block);
-    if (is_news)
+                  LOG_I64("height", block->height), LOG_TEXT("user", find->user));
+    // The answer to submitblock is late or was lost, or the daemon has the block from elsewhere.
+    if (is_paying && !block_is_taken(block))
+        set_fate(blocks, block, BLOCK_KNOWN, "");
+    // No reorganisation brings back or takes away a block that is this deep.
+    if (ledger_tip_height(ledger, blocks->coin) - block->height + 1 >=
+            ledger_maturity(ledger, blocks->coin) &&
+        !is_above_chain && block->state != BLOCK_IN_CHAIN)
+        ledger_drop_bytes(ledger, block);
+    if (block->state != before)
         publish(blocks, block);
+    // The daemon has crashed and lost its last blocks, or the block has never reached it.
+    bool is_missing = is_above_chain || before == BLOCK_IN_CHAIN || find->fate == BLOCK_UNREACHABLE;
+    if (!is_paying && is_missing && find->is_kept && find->has_fate && !find->is_offered &&
+        !block_is_refused(block))
+        offer_again(blocks, block, "not on the daemon's chain");
 }
 
-void blocks_place_aux(const struct node_blocks *blocks)
-{
-    for (size_t i = 0; i < blocks->count; i++) {
-        const struct found_block *block = &blocks->items[i];
-        const struct aux_paid_block *paid = aux_paid_find(blocks->aux_paid, &block->id);
-        if (paid != NULL && !paid->has_state && block->confirmations != 0)
-            aux_paid_moved(blocks->aux_paid, &block->id, block->state, block->confirmations);
-    }
-}
-
-void blocks_missing(void *context, const struct hash256 *hash)
+void blocks_answered(void *context, const struct watch_question *question, const struct hash256 *id)
 {
     struct node_blocks *blocks = context;
-    if (blocks->aux_paid != NULL)
-        aux_paid_missing(blocks->aux_paid, hash);
-    struct found_block *block = blocks_find(blocks, hash);
-    if (block != NULL && block->is_kept)
-        block_offer_again(blocks, block, "not on the daemon's chain");
+    bool is_wanted = !question->is_by_id && question->height == blocks->wanted_height;
+    if (is_wanted && id != NULL)
+        blocks->wanted = *id;
+    // The tip is newer than a chain that ends below the wanted block.
+    if (blocks->unanswered > 0 && (id != NULL || !is_wanted) && --blocks->unanswered == 0)
+        blocks->ask_at = net_loop_now(blocks->core->loop).mono;
+    ledger_receive(blocks->books->ledger, blocks->coin,
+                   &(struct ledger_answer){question, id, on_checked, blocks});
+}
+
+static void on_block_arrived(void *context, const uint8_t *bytes, size_t size, const char *error)
+{
+    struct node_blocks *blocks = context;
+    struct mono_time now = net_loop_now(blocks->core->loop).mono;
+    if (ledger_scan_block(blocks->books->ledger, blocks->coin, bytes, size))
+        log_event(blocks->core->log, LOG_WARN, "blocks",
+                  "coin daemon does not supply a block, records of payments may have a gap",
+                  LOG_TEXT("chain", chain_name(blocks)), LOG_I64("height", blocks->wanted_height),
+                  LOG_TEXT("problem", error));
+    blocks->wanted_height = 0;
+    blocks->ask_at = now;
+    blocks->read_at = mono_after(now, PAUSE_FACTOR * (now.ms - blocks->requested_at.ms));
+}
+
+static void follow_tip(struct node_blocks *blocks, struct now now)
+{
+    struct ledger *ledger = blocks->books->ledger;
+    struct watch_tip tip;
+    bool has_daemon = blocks->daemons->backend != NULL;
+    bool has_tip = has_daemon && watch_tip(blocks->daemons->backend, &tip);
+    if (has_tip && !hash_equal(&tip.id, &blocks->tip.id)) {
+        blocks->tip = tip;
+        blocks->tip_at = now.mono;
+    }
+    ledger_set_tip(ledger, blocks->coin, has_tip ? &tip : NULL);
+    bool is_behind = ledger_scan_is_behind(ledger, blocks->coin);
+    if (!is_behind || blocks->behind_since.ms == 0)
+        blocks->behind_since.ms = is_behind ? now.mono.ms : 0;
+    ledger_set_stalled(ledger, blocks->coin,
+                       !has_daemon ||
+                           (is_behind && now.mono.ms - blocks->behind_since.ms >= STALLED_MS));
+}
+
+// Chooses the next block to read. Returns when that is due; MONO_NEVER: there is none.
+static struct mono_time plan_scan(struct node_blocks *blocks, bool is_synced)
+{
+    int64_t height;
+    if (!is_synced || !ledger_scan_height(blocks->books->ledger, blocks->coin, &height))
+        return MONO_NEVER;
+    if (height != blocks->wanted_height) {
+        blocks->wanted_height = height;
+        blocks->wanted = (struct hash256){{0}};
+        blocks->tries = 0;
+    }
+    struct mono_time newest_at = mono_after(blocks->tip_at, NEWEST_AFTER_MS);
+    bool is_early = height == blocks->tip.height && newest_at.ms > blocks->read_at.ms;
+    return is_early ? newest_at : blocks->read_at;
+}
+
+// Sends the next request, the ledger's questions first. Returns when to call again.
+static struct mono_time request(struct node_blocks *blocks, bool is_synced, struct now now)
+{
+    const struct watch_events events = {blocks, blocks_answered, on_block_arrived};
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct mono_time scan_at = plan_scan(blocks, is_synced);
+    bool is_scan_due = mono_is_due(scan_at, now);
+    size_t count =
+        ledger_questions(blocks->books->ledger, blocks->coin, questions, WATCH_QUESTIONS_MAX - 1);
+    if (is_scan_due && hash_is_zero(&blocks->wanted))
+        questions[count++] = (struct watch_question){.height = blocks->wanted_height};
+    if (count == 0 && !is_scan_due)
+        return scan_at;
+    blocks->ask_at = mono_after(now.mono, RETRY_MS); // unless all is answered
+    blocks->unanswered = count;
+    blocks->requested_at = now.mono;
+    if (count > 0) {
+        watch_ask(blocks->daemons->backend, questions, count, &events);
+        return blocks->ask_at;
+    }
+    if (blocks->tries++ < TRIES_MAX)
+        watch_request_block(blocks->daemons->backend, &blocks->wanted, &events);
+    else
+        on_block_arrived(blocks, NULL, 0, "no usable answer to getblock");
+    // Each try begins with the id, so that a daemon that is down uses up none.
+    blocks->wanted = (struct hash256){{0}};
+    return blocks->ask_at;
+}
+
+void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now now)
+{
+    if (blocks->coin == COIN_AUX && blocks->core->pool->aux_chain == NULL)
+        return;
+    follow_tip(blocks, now);
+    if (blocks->daemons->backend == NULL)
+        return;
+    if (blocks->has_due)
+        offer_due(blocks);
+    if (!watch_is_busy(blocks->daemons->backend))
+        net_timer_start(blocks->timer, mono_is_due(blocks->ask_at, now)
+                                           ? request(blocks, is_synced, now)
+                                           : blocks->ask_at);
 }

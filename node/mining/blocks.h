@@ -1,83 +1,53 @@
-// Records of the blocks found by this node's miners and their results, kept in STORE_BLOCKS. The
-// pool's own chain and its auxiliary chain have a list each.
+// Connects the ledger of one coin with its daemons. Records the results of blocks found here and
+// submits them again if needed; takes the ledger's questions to the daemon in use, and brings it
+// that daemon's blocks.
 #ifndef SHOAL_NODE_MINING_BLOCKS_H
 #define SHOAL_NODE_MINING_BLOCKS_H
 
-#include "node/io/daemon/backend.h"
-#include "node/coin/script.h"
+#include "node/books/books.h"
 #include "node/mining/core.h"
 
-struct aux_paid;
 struct node_daemons;
 struct stopwatch;
 
-struct found_block {
-    enum coin coin;
-    uint64_t number; // 1, 2, ... of the coin's list
-    struct hash256 id;
-    struct hash256 share; // with COIN_AUX: the share that proves the block and names its payouts
-    int64_t height;
-    int64_t found_at; // Unix time
-    uint64_t coinbase_value;
-    struct script payout_script; // of the miner that found it
-    struct script aux_script;    // with COIN_AUX and is_solo: receives the coins
-    char user[128];
-    bool is_link;
-    bool is_solo;  // by choice: it pays only this miner, and is no share
-    bool has_fate; // a daemon has reported a final result
-    enum block_fate fate;
-    enum block_state state;
-    int64_t confirmations;
-    char reason[128];
-    uint64_t found_ns; // of net_clock_ns; 0: found before this start
-    bool is_kept;      // the whole block is in the store, to be submitted again after a restart
-    bool is_due;       // to be submitted again once the disk responds
-};
-
-// The list of one coin.
 struct node_blocks {
     // Borrowed
     const struct node_core *core;
     struct stopwatch *stopwatch;
+    const struct books *books;
     const struct node_daemons *daemons; // of the same coin
-    struct aux_paid *aux_paid;          // with COIN_AUX
     enum coin coin;
     // State
-    struct found_block *items; // newest last
-    size_t count, capacity;
-    bool has_due; // at least one block is_due
+    bool has_due; // at least one find is_due
+    struct net_timer *timer;
+    struct watch_tip tip;
+    struct mono_time tip_at;       // when it was first seen
+    struct mono_time behind_since; // of the ledger's scan; 0: it is not behind
+    struct mono_time ask_at;       // no request before
+    size_t unanswered;             // questions of the last request
+    // The next block of the scan
+    int64_t wanted_height; // 0: none
+    struct hash256 wanted; // zero until the daemon has named it
+    unsigned tries;
+    struct mono_time requested_at, read_at;
 };
 
-// Reads the blocks of earlier runs. Open daemons watch them (blocks_resume).
-bool blocks_load(struct node_blocks *blocks);
-void blocks_clear(struct node_blocks *blocks);
-// Confirmations after which the coins of a block can be spent.
-int64_t blocks_maturity(const struct pool *pool, enum coin coin);
-struct found_block *blocks_add(struct node_blocks *blocks, const struct found_block *block);
+void blocks_open(struct node_blocks *blocks);
+void blocks_close(struct node_blocks *blocks);
+// Adds a block that a miner of this node has found to the ledger, and publishes it.
+struct ledger_block *blocks_add(struct node_blocks *blocks, const struct ledger_block *block);
 // Stores the whole block until every daemon has refused it or it is mature.
 // Otherwise it would be lost if the node stops while the daemon is down, or if the daemon crashes
 // right after it accepted the block.
-void blocks_keep(struct node_blocks *blocks, struct found_block *block, const void *bytes,
+void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const void *bytes,
                  size_t size);
-// The daemons, if they are open, watch all blocks and get those again that none has accepted.
+// The daemons, if they and the books are open, get those blocks again that none has accepted.
 void blocks_resume(struct node_blocks *blocks);
-// At the end of a turn of the loop: submits the blocks that the disk did not return in time.
-void blocks_turn_ended(struct node_blocks *blocks);
-// True if a daemon has the block, on its best chain or on a branch.
-bool blocks_is_taken(const struct found_block *block);
-bool blocks_is_refused(const struct found_block *block);
-struct found_block *blocks_find(const struct node_blocks *blocks, const struct hash256 *id);
-// The number of solo blocks, or of the others.
-size_t blocks_count(const struct node_blocks *blocks, bool is_solo);
-// The script that receives all coins of a solo block.
-const struct script *blocks_solo_script(const struct found_block *block);
-// Passes the states of auxiliary blocks found here on to aux_paid. The daemon reports a state once,
-// usually before a link credits the block's share.
-void blocks_place_aux(const struct node_blocks *blocks);
-// Events of the daemons; the context is the list. Peers' blocks are in no list.
+// Call at the end of each turn of the loop. is_synced: the share-chain has the pool's shares.
+void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now now);
+// Events of the daemons; the context is the struct node_blocks.
 void blocks_result(void *context, const struct block_report *report);
-void blocks_moved(void *context, const struct hash256 *hash, enum block_state state,
-                  int64_t confirmations);
-void blocks_missing(void *context, const struct hash256 *hash);
+void blocks_answered(void *context, const struct watch_question *question,
+                     const struct hash256 *id);
 
 #endif

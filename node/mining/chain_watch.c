@@ -65,5 +65,7 @@ void chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm
         return;
     watch->look_at = mono_after(now.mono, LOOK_MS);
     struct swarm_progress progress = swarm_progress(swarm);
+    watch->is_synced = progress.phase == SYNC_DONE ||
+                       (progress.phase == SYNC_ALONE && swarm_refuses_work(swarm) == NULL);
     chain_watch_look(watch, &progress, now);
 }

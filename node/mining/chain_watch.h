@@ -15,6 +15,7 @@ struct chain_watch {
     struct swarm_progress seen; // at the last look
     struct mono_time look_at, log_at;
     bool is_progress_logged;
+    bool is_synced; // no shares are to be expected from catching up
 };
 
 // Takes a look once a second.

@@ -9,8 +9,6 @@
 #include "stratum/stratum.h"
 
 #define AWAITED_MS 5000
-// In the version of a block with an AuxPoW (Dogecoin Core, src/primitives/pureheader.h).
-#define VERSION_AUXPOW 0x100u
 
 static void forget_template(struct node_merged *merged)
 {
@@ -108,7 +106,7 @@ bool merged_work(struct node_merged *merged, struct aux_work *aux)
         return false;
     }
     *aux = (struct aux_work){
-        .version = block_template->version | VERSION_AUXPOW,
+        .version = block_template->version | AUX_VERSION_AUXPOW,
         .prev = block_template->prev,
         .time = block_template->time,
         .bits = block_template->bits,

@@ -90,8 +90,6 @@ static struct backend_events daemon_events(struct mining *mining, enum coin coin
         .work_unsafe = is_aux ? work_aux_unsafe : work_unsafe,
         .blocks_context = is_aux ? &mining->aux_blocks : &mining->blocks,
         .block_result = blocks_result,
-        .block_moved = blocks_moved,
-        .block_missing = blocks_missing,
     };
     if (is_aux)
         return events;
@@ -111,8 +109,9 @@ static void init_coin(struct mining *mining, enum coin coin, struct node_daemons
     *blocks = (struct node_blocks){.core = mining->core,
                                    .stopwatch = &mining->stopwatch,
                                    .daemons = daemons,
-                                   .aux_paid = coin == COIN_AUX ? &mining->books->aux_paid : NULL,
+                                   .books = mining->books,
                                    .coin = coin};
+    blocks_open(blocks);
 }
 
 void mining_init(struct mining *mining, struct node_core *core, struct books *books)
@@ -185,7 +184,9 @@ bool mining_open(struct mining *mining, char error[NODE_ERROR_SIZE])
 
 bool mining_load_blocks(struct mining *mining)
 {
-    return blocks_load(&mining->blocks) && blocks_load(&mining->aux_blocks);
+    blocks_resume(&mining->blocks);
+    blocks_resume(&mining->aux_blocks);
+    return ledger_is_loaded(mining->books->ledger);
 }
 
 void mining_configure(struct mining *mining)
@@ -198,16 +199,10 @@ void mining_configure(struct mining *mining)
 
 static void follow_books(struct mining *mining, struct now now)
 {
-    const struct mint *mint = mining->work.mint;
     const struct block_template *aux = mining->merged.block_template;
     const struct books_tips tips = {.is_behind = mining->chain_watch.seen.is_behind,
-                                    .prev = mint == NULL ? NULL : &mint->prev,
                                     .aux_prev = aux == NULL ? NULL : &aux->prev};
-    if (!books_follow(mining->books, &tips, now))
-        return;
-    blocks_place_aux(&mining->aux_blocks);
-    aux_paid_record(&mining->books->aux_paid, mining->core->store);
-    aux_paid_watch(&mining->books->aux_paid, mining->aux_daemons.backend);
+    books_follow(mining->books, &tips, now);
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)
@@ -217,8 +212,8 @@ void mining_turn_ended(struct mining *mining, struct now now)
     chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
     miners_deadline(&mining->miners);
     follow_books(mining, now);
-    blocks_turn_ended(&mining->blocks);
-    blocks_turn_ended(&mining->aux_blocks);
+    blocks_turn_ended(&mining->blocks, mining->chain_watch.is_synced, now);
+    blocks_turn_ended(&mining->aux_blocks, mining->chain_watch.is_synced, now);
     daemons_turn_ended(&mining->daemons, now);
     daemons_turn_ended(&mining->aux_daemons, now);
     swarm_turn_ended(mining->swarm, now);
@@ -249,6 +244,6 @@ void mining_close(struct mining *mining)
     merged_close(&mining->merged);
     work_close(&mining->work);
     swarm_free(mining->swarm); // after the parts that use it
-    blocks_clear(&mining->blocks);
-    blocks_clear(&mining->aux_blocks);
+    blocks_close(&mining->blocks);
+    blocks_close(&mining->aux_blocks);
 }

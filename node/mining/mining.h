@@ -41,7 +41,8 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
 bool mining_open(struct mining *mining, char error[NODE_ERROR_SIZE]);
 // Opens the configured daemons of a coin, in place of those in use; if it fails, they stay.
 bool mining_open_daemons(struct mining *mining, enum coin coin, char error[NODE_ERROR_SIZE]);
-// Reads the found blocks of earlier runs. Needs open books.
+// Submits found blocks of earlier runs that no daemon has accepted. Needs open books; false if
+// these could not be read.
 bool mining_load_blocks(struct mining *mining);
 // Applies the keys of the configuration that take effect at once.
 void mining_configure(struct mining *mining);

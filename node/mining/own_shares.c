@@ -23,28 +23,39 @@ static void write_coinbase(const struct node_workbase *work, const struct stratu
     coinbase_write(found->prefix, &end, coinbase);
 }
 
-// Completes the block and adds it to the found ones.
-static struct found_block *note_block(struct node_own_shares *own,
-                                      const struct stratum_share *found, struct found_block *block)
+// Completes the block and adds it to the ledger. Its outputs are those of the job: a share that
+// misses the grain target can be a block, too.
+static struct ledger_block *note_block(struct node_own_shares *own,
+                                       const struct stratum_share *found, struct ledger_block facts)
 {
+    const struct node_workbase *work = found->owner;
+    const struct payee paid = jobs_payee(work, found->payee);
+    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
+    struct ledger_block *block = &facts;
     char text[65];
-    block->found_at = wall_seconds(net_loop_now(own->core->loop).wall);
     block->payout_script = found->payee->payout;
     block->is_link = found->is_link;
     block->is_solo = found->commitment->is_solo;
-    block->found_ns = own->last_ns;
-    snprintf(block->user, sizeof(block->user), "%s", found->user);
+    block->outputs = outputs;
+    if (!block->is_solo)
+        block->outputs_count = mint_outputs(work->mint, block->coin, &paid, outputs);
+    block->find.found_at = wall_seconds(net_loop_now(own->core->loop).wall);
+    block->find.found_ns = own->last_ns;
+    snprintf(block->find.user, sizeof(block->find.user), "%s", found->user);
+    header_id(found->header, &block->share);
+    if (block->coin == COIN_AUX)
+        ledger_add_pair(own->aux_blocks->books->ledger, &paid);
     hash_to_display(&block->id, text);
     if (block->coin == COIN_AUX)
         log_event(own->core->log, LOG_INFO, "found", "block of the auxiliary chain found",
                   LOG_TEXT("chain", own->core->pool->aux_chain->params.name),
                   LOG_I64("height", block->height), LOG_TEXT("hash", text),
-                  LOG_TEXT("user", found->user), LOG_U64("value_sats", block->coinbase_value),
+                  LOG_TEXT("user", found->user), LOG_U64("value_sats", block->value_sats),
                   LOG_BOOL("solo", block->is_solo));
     else
         log_event(own->core->log, LOG_INFO, "found", "block found",
                   LOG_I64("height", block->height), LOG_TEXT("hash", text),
-                  LOG_TEXT("user", found->user), LOG_U64("value_sats", block->coinbase_value),
+                  LOG_TEXT("user", found->user), LOG_U64("value_sats", block->value_sats),
                   LOG_BOOL("solo", block->is_solo));
     return blocks_add(block->coin == COIN_AUX ? own->aux_blocks : own->blocks, block);
 }
@@ -95,23 +106,22 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
     if (write_aux_block(work, found, &bytes)) {
         struct hash256 id;
         header_id(bytes.data, &id);
-        struct found_block *block = blocks_find(own->aux_blocks, &id);
-        is_news = block == NULL || blocks_is_refused(block);
+        struct ledger_block *block = ledger_find(own->aux_blocks->books->ledger, COIN_AUX, &id);
+        bool is_first = block == NULL || !block_is_found_here(block);
+        is_news = is_first || block_is_refused(block);
         if (is_news) {
             daemons_submit_block(own->aux_daemons, &id, bytes.data, bytes.size);
             log_fault(own, &bytes, found);
         }
-        if (block == NULL) {
-            struct found_block made = {
-                .coin = COIN_AUX,
-                .id = id,
-                .height = work->aux_template->height,
-                .coinbase_value = work->aux_template->coinbase_value,
-                .aux_script = found->payee->aux,
-            };
-            header_id(found->header, &made.share);
-            block = note_block(own, found, &made);
-        }
+        if (is_first)
+            block =
+                note_block(own, found,
+                           (struct ledger_block){.coin = COIN_AUX,
+                                                 .id = id,
+                                                 .height = work->aux_template->height,
+                                                 .time = work->mint->aux_work.time,
+                                                 .value_sats = work->aux_template->coinbase_value,
+                                                 .find.aux_script = found->payee->aux});
         if (is_news)
             blocks_keep(own->aux_blocks, block, bytes.data, bytes.size);
     } else {
@@ -154,10 +164,14 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
     // The header has its proof of work, so the next work need not wait until the daemon announces
     // it.
     sharechain_add_header(own->core->sharechain, found->header);
-    struct found_block *block = note_block(
-        own, found,
-        &(struct found_block){
-            .id = *id, .height = work->mint->height, .coinbase_value = work->mint->coinbase_value});
+    struct header header;
+    header_decode(found->header, &header);
+    struct ledger_block *block =
+        note_block(own, found,
+                   (struct ledger_block){.id = *id,
+                                         .height = work->mint->height,
+                                         .time = header.time,
+                                         .value_sats = work->mint->coinbase_value});
     if (is_written)
         blocks_keep(own->blocks, block, bytes->data, bytes->size);
     if (!is_written)

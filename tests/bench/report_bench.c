@@ -171,7 +171,7 @@ static void fill_payments(struct idle_node *node)
     for (uint32_t i = 0; i < PAYEES; i++)
         outputs[i] = (struct coinbase_output){.amount = 100000 + i, .script = maker_script(i)};
     for (uint32_t i = 1; i <= PAYING_BLOCKS; i++) {
-        struct paying_block block = {.id = {{(uint8_t)i, (uint8_t)(i >> 8), 0xff}},
+        struct ledger_block block = {.id = {{(uint8_t)i, (uint8_t)(i >> 8), 0xff}},
                                      .height = i,
                                      .time = 1700000000 + i * (YEAR_DAYS * DAY_S / PAYING_BLOCKS),
                                      .outputs = outputs,
@@ -278,9 +278,13 @@ static void choose_questions(const struct scene *scene, struct questions *questi
     address_encode(scene->pool.chain, &script, rare);
     sharechain_link_at(scene->node.sharechain, scene->links / 2, &link);
     hash_to_hex(&link.id, link_id);
-    if (payout_book_count(scene->node.books.payout_book) == 0)
+    struct ledger_list blocks = ledger_blocks(scene->node.books.ledger, COIN_OWN);
+    if (blocks.count == 0)
         fail("no link is a block");
-    hash_to_display(&payout_book_get(scene->node.books.payout_book, 0)->id, block_id);
+    size_t first = 0;
+    while (first + 1 < blocks.count && !ledger_is_pool_block(blocks.items[first]))
+        first++;
+    hash_to_display(&blocks.items[first]->id, block_id);
     add_about(questions, "shares", "limit", "500", "shares, 500 of them");
     add_about(questions, "shares", "address", usual, "shares of one of 2 000 miners");
     add_about(questions, "shares", "address", rare, "shares of a miner with one, years ago");
@@ -318,7 +322,7 @@ static double follow_blocks(struct scene *scene)
     double worst = 0;
     for (int i = 0; i < 1000; i++) {
         double begin = bench_now_ns();
-        payout_book_follow(scene->node.books.payout_book);
+        ledger_follow(scene->node.books.ledger);
         double took = (bench_now_ns() - begin) / 1e6;
         worst = took > worst ? took : worst;
     }
@@ -385,7 +389,7 @@ static void measure(struct bench *bench, struct scene *scene)
     for (size_t round = 0; round < bench->rounds; round++) {
         grow_link(scene);
         mint_work(scene);
-        payout_book_follow(scene->node.books.payout_book);
+        ledger_follow(scene->node.books.ledger);
         for (size_t i = 0; i < questions.count; i++)
             questions.items[i].times_ms[round] = make_document(scene, &questions.items[i]);
     }

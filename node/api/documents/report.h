@@ -31,9 +31,7 @@ struct report_sources {
     const struct miner_book *miner_book;
     struct work_days *work_days;
     const struct ledger *ledger;
-    struct payout_book *payout_book;
     struct aux_book *aux_book;
-    const struct aux_paid *aux_paid;
     const struct access *access; // NULL in tests without accounts
     struct notify *notify;       // NULL in tests without notifications
 
@@ -43,7 +41,6 @@ struct report_sources {
     const struct node_merged *merged;
     const struct node_miners *miners;
     const struct node_own_shares *own_shares;
-    const struct node_blocks *blocks, *aux_blocks;
     struct node_clock *clock;
     const struct stopwatch *stopwatch;
     const struct node_upgrade *upgrade;
@@ -54,12 +51,6 @@ struct report_sources {
 struct mining;
 // All but `access`, `notify` and `routes`. Needs open books.
 struct report_sources report_sources_of(struct mining *mining, const struct node_upgrade *upgrade);
-
-static inline const struct node_blocks *report_blocks_of(const struct report_sources *sources,
-                                                         enum coin coin)
-{
-    return coin == COIN_AUX ? sources->aux_blocks : sources->blocks;
-}
 
 // Size limit of a document.
 #define REPORT_SIZE_MAX (16u << 20)

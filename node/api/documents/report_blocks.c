@@ -1,15 +1,16 @@
 // The documents "block", "blocks" and "payouts/history": blocks found, and their payouts.
 #include <math.h>
+#include <stdlib.h>
+#include "node/base/memory.h"
 #include "node/api/documents/report_parts.h"
 
 #define LUCK_DOC    "Expected work divided by the credited work; above 1 is lucky; null: unknown."
 #define SHARE_DOC   "Share that proves a block of the auxiliary chain; otherwise missing."
 #define IS_LINK_DOC "True if the share also extends the share-chain as a link."
 
-// block may be NULL.
-static double luck_of(const struct paid_block *block)
+static double luck_of(const struct ledger_block *block)
 {
-    return block != NULL && block->work_done > 0 ? block->work_expected / block->work_done : NAN;
+    return block->work_done > 0 ? block->work_expected / block->work_done : NAN;
 }
 
 static const struct column epoch_columns[] = {
@@ -21,7 +22,7 @@ static const struct column epoch_columns[] = {
 static const struct schema epoch_schema = SCHEMA(window_view, epoch_columns);
 
 struct found_row {
-    struct found_block block;
+    struct ledger_block block;
     const char *fate;
     struct report_maturity maturity;
     double luck;
@@ -30,14 +31,14 @@ struct found_row {
 };
 
 static const struct column found_columns[] = {
-    COLUMN("number", found_row, block.number, COUNT,
+    COLUMN("number", found_row, block.find.number, COUNT,
            "Number among the blocks found by this node, from 1."),
     COLUMN("id", found_row, block.id, BLOCK_ID, NULL, .head = "hash"),
     COLUMN("height", found_row, block.height, COUNT, NULL, .head = "height"),
-    COLUMN("value_sats", found_row, block.coinbase_value, SATS,
+    COLUMN("value_sats", found_row, block.value_sats, SATS,
            "Value of the coinbase: subsidy and fees.", .head = "COIN"),
-    COLUMN("found_at", found_row, block.found_at, TIME, NULL, .head = "found"),
-    COLUMN("user", found_row, block.user, TEXT, "User name of the miner that found it.",
+    COLUMN("found_at", found_row, block.find.found_at, TIME, NULL, .head = "found"),
+    COLUMN("user", found_row, block.find.user, TEXT, "User name of the miner that found it.",
            .head = "by"),
     INLINE(found_row, block.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
     COLUMN("is_link", found_row, block.is_link, BOOL, IS_LINK_DOC),
@@ -45,7 +46,7 @@ static const struct column found_columns[] = {
            "True if the block pays this miner alone, because it mines solo by choice."),
     COLUMN("fate", found_row, fate, TEXT,
            "Best answer of the coin daemons, such as accepted; null: none yet.", .null = IF_UNSET),
-    COLUMN("reason", found_row, block.reason, TEXT,
+    COLUMN("reason", found_row, block.find.reason, TEXT,
            "Reason of the daemon for a rejected block; null: none.", .null = IF_ZERO),
     INLINE(found_row, maturity, report_maturity_schema),
     COLUMN("luck", found_row, luck, ESTIMATE, LUCK_DOC, .null = IF_UNSET, .head = "luck"),
@@ -57,24 +58,22 @@ static const struct column found_columns[] = {
 static const struct schema found_schema = SCHEMA(found_row, found_columns, .name = "FoundBlock",
                                                  .doc = "A block that a miner of this node found.");
 
-static void put_found_block(struct sink *sink, const struct found_block *block)
+static void put_found_block(struct sink *sink, const struct ledger_block *block)
 {
     const struct report_sources *sources = sink->context;
-    bool is_aux = block->coin == COIN_AUX;
     struct found_row row = {
         .block = *block,
-        .fate = block->has_fate ? block_fate_text(block->fate) : NULL,
-        .maturity = report_found_maturity(sources, block),
-        .luck = luck_of(is_aux ? NULL : payout_book_find(sources->payout_book, &block->id)),
-        .is_aux = is_aux,
+        .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
+        .maturity = report_maturity(sources, block),
+        .luck = ledger_is_pool_block(block) ? luck_of(block) : NAN,
+        .is_aux = block->coin == COIN_AUX,
     };
-    row.has_window = sharechain_share_window(sources->sharechain,
-                                             is_aux ? &block->share : &block->id, &row.window);
+    row.has_window = sharechain_share_window(sources->sharechain, &block->share, &row.window);
     SINK_PUT(sink, &row);
 }
 
 struct block_row {
-    struct paid_block paid;
+    struct ledger_block paid;
     struct hash256 share; // zero unless it is a block of the auxiliary chain
     int64_t found_at;
     bool is_found_here, has_value;
@@ -105,89 +104,55 @@ static const struct schema pool_block_schema =
            .doc = "A block of the pool, whichever node found it.");
 
 static struct block_row make_pool_block(const struct report_sources *sources,
-                                        const struct paid_block *paid)
+                                        const struct ledger_block *paid)
 {
-    const struct found_block *found = blocks_find(sources->blocks, &paid->id);
+    bool is_found_here = block_is_found_here(paid);
     return (struct block_row){
         .paid = *paid,
+        .share = paid->coin == COIN_AUX ? paid->share : (struct hash256){{0}},
         // The header has the time of the job, which can be half a minute older.
-        .found_at = found != NULL ? found->found_at : (int64_t)paid->time,
-        .is_found_here = found != NULL,
+        .found_at = is_found_here ? paid->find.found_at : (int64_t)paid->time,
+        .is_found_here = is_found_here,
         .has_value = paid->outputs_count > 0,
-        .maturity = report_paid_maturity(sources, paid),
+        .maturity = report_maturity(sources, paid),
         .luck = luck_of(paid),
     };
 }
 
-// For an auxiliary block that another node found.
-static struct block_row make_aux_block(const struct report_sources *sources,
-                                       const struct aux_paid_block *block)
-{
-    struct block_row row = {
-        .paid = {.id = block->id,
-                 .height = block->height,
-                 .payout_script = block->payout_script,
-                 .link_height = block->link_height,
-                 .is_link = block->is_link},
-        .share = block->share,
-        .found_at = block->time,
-        .has_value = true,
-        .maturity = report_aux_maturity(sources, block),
-        .luck = NAN,
-    };
-    for (size_t i = 0; i < block->outputs_count; i++)
-        row.paid.value_sats += block->outputs[i].amount;
-    return row;
-}
-
-// What the node has of one block; NULL where a book lacks it.
 struct block_page {
     struct hash256 id;
     bool is_aux;
-    const struct found_block *found;
-    const struct paid_block *paid;
-    const struct aux_paid_block *aux_paid; // only of a block that was not found here
+    const struct ledger_block *block; // NULL: only the share-chain has it
 };
 
 static void put_page_found(struct sink *sink, const void *parent)
 {
     const struct block_page *page = parent;
-    if (page->found != NULL)
-        put_found_block(sink, page->found);
+    if (page->block != NULL && block_is_found_here(page->block))
+        put_found_block(sink, page->block);
 }
 
 static void put_page_pool(struct sink *sink, const void *parent)
 {
-    const struct block_page *page = parent;
-    if (page->paid == NULL && page->aux_paid == NULL)
+    const struct ledger_block *block = ((const struct block_page *)parent)->block;
+    if (block == NULL || block->link_height == 0 ||
+        (block->coin == COIN_AUX ? block_is_found_here(block) : !ledger_is_pool_block(block)))
         return;
-    struct block_row row = page->paid != NULL ? make_pool_block(sink->context, page->paid)
-                                              : make_aux_block(sink->context, page->aux_paid);
+    struct block_row row = make_pool_block(sink->context, block);
     SINK_PUT(sink, &row);
 }
 
-static void put_found_outputs(struct sink *sink, const struct found_block *block)
-{
-    struct coinbase_output output = {block->coinbase_value, *blocks_solo_script(block)};
-    if (block->is_solo)
-        report_put_outputs(sink, block->coin, &output, 1);
-    else
-        report_put_share_outputs(sink, block->coin,
-                                 block->coin == COIN_AUX ? &block->share : &block->id);
-}
-
-// The books come first, as they store payouts longer than the share-chain.
+// The ledger comes first, as it stores payouts longer than the share-chain.
 static void put_page_outputs(struct sink *sink, const void *parent)
 {
     const struct block_page *page = parent;
-    if (page->paid != NULL)
-        report_put_outputs(sink, COIN_OWN, page->paid->outputs, page->paid->outputs_count);
-    else if (page->aux_paid != NULL)
-        report_put_outputs(sink, COIN_AUX, page->aux_paid->outputs, page->aux_paid->outputs_count);
-    else if (page->found != NULL)
-        put_found_outputs(sink, page->found);
-    else
+    const struct ledger_block *block = page->block;
+    if (block == NULL)
         report_put_share_outputs(sink, COIN_OWN, &page->id);
+    else if (block->outputs == NULL)
+        report_put_share_outputs(sink, block->coin, &block->share);
+    else
+        report_put_outputs(sink, block->coin, block->outputs, block->outputs_count);
 }
 
 static const struct column block_columns[] = {
@@ -197,7 +162,7 @@ static const struct column block_columns[] = {
     NESTED_BY("found", put_page_found, found_schema,
               "The block as this node found it; null: another node found it.", .null = IF_UNSET),
     NESTED_BY("pool", put_page_pool, pool_block_schema,
-              "The block as the whole pool knows it; null: its header is not here yet.",
+              "The block as the whole pool knows it; null: its header or its share is not here.",
               .null = IF_UNSET),
     LIST("outputs", put_page_outputs, report_output_schema, "Payouts of the block; null: unknown.",
          .null = IF_UNSET),
@@ -207,18 +172,14 @@ static const struct schema block_schema = SCHEMA(block_page, block_columns, .nam
 static void put_block(const struct report_sources *sources, struct report_call *call,
                       struct sink *sink)
 {
-    struct block_page page = {.found = NULL};
+    struct block_page page = {.block = NULL};
     struct share_view share;
     report_hash(call, "id", true, &page.id);
-    page.found = blocks_find(sources->aux_blocks, &page.id);
-    page.aux_paid = page.found == NULL ? aux_paid_find(sources->aux_paid, &page.id) : NULL;
-    page.is_aux = page.found != NULL || page.aux_paid != NULL;
-    if (!page.is_aux) {
-        page.found = blocks_find(sources->blocks, &page.id);
-        page.paid = payout_book_find(sources->payout_book, &page.id);
-    }
-    if (page.is_aux || page.found != NULL || page.paid != NULL ||
-        sharechain_share(sources->sharechain, &page.id, &share))
+    page.block = ledger_find(sources->ledger, COIN_AUX, &page.id);
+    page.is_aux = page.block != NULL;
+    if (!page.is_aux)
+        page.block = ledger_find(sources->ledger, COIN_OWN, &page.id);
+    if (page.block != NULL || sharechain_share(sources->sharechain, &page.id, &share))
         SINK_PUT(sink, &page);
     else
         report_fail(call, 404, "id",
@@ -243,20 +204,19 @@ const struct report_document report_block_document = {
 
 // A page of the blocks of one coin that were found here.
 struct found_page {
-    const struct node_blocks *blocks;
+    struct ledger_list blocks;
     size_t total, begin, end; // it is listed from the end
     uint64_t next;
 };
 
 // from: number of the first block; 0: the newest.
-static struct found_page make_found_page(const struct node_blocks *blocks, uint64_t from,
-                                         uint64_t limit)
+static struct found_page make_found_page(struct ledger_list blocks, uint64_t from, uint64_t limit)
 {
-    struct found_page page = {.blocks = blocks, .total = blocks->count, .end = blocks->count};
-    while (from != 0 && page.end > 0 && blocks->items[page.end - 1].number > from)
+    struct found_page page = {.blocks = blocks, .total = blocks.count, .end = blocks.count};
+    while (from != 0 && page.end > 0 && blocks.items[page.end - 1]->find.number > from)
         page.end--;
     page.begin = page.end > limit ? page.end - (size_t)limit : 0;
-    page.next = page.begin > 0 ? blocks->items[page.begin - 1].number : 0;
+    page.next = page.begin > 0 ? blocks.items[page.begin - 1]->find.number : 0;
     return page;
 }
 
@@ -264,7 +224,7 @@ static void put_found_blocks(struct sink *sink, const void *parent)
 {
     const struct found_page *page = parent;
     for (size_t i = page->end; i > page->begin; i--)
-        put_found_block(sink, &page->blocks->items[i - 1]);
+        put_found_block(sink, page->blocks.items[i - 1]);
 }
 
 struct unseen_row {
@@ -278,32 +238,40 @@ static const struct column unseen_columns[] = {
 };
 static const struct schema unseen_schema = SCHEMA(unseen_row, unseen_columns);
 
-// The number of unseen blocks of the i-th block's miner; 0 if an earlier one has counted them.
-static uint64_t count_unseen(const struct aux_paid *paid, size_t i)
+// The blocks of a coin that meet a condition, the lowest first. The caller frees them.
+static const struct ledger_block **select_blocks(const struct report_sources *sources,
+                                                 enum coin coin,
+                                                 bool (*is_wanted)(const struct ledger_block *),
+                                                 size_t *count)
 {
-    uint64_t count = 0;
-    for (size_t j = 0; j < paid->count; j++) {
-        if (!aux_paid_is_unseen(&paid->blocks[j]) ||
-            !script_equal(&paid->blocks[j].payout_script, &paid->blocks[i].payout_script))
-            continue;
-        if (j < i)
-            return 0;
-        count++;
+    struct ledger_list all = ledger_blocks(sources->ledger, coin);
+    const struct ledger_block **blocks = memory_new(all.count, sizeof(struct ledger_block *));
+    *count = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        if (is_wanted(all.items[i]))
+            blocks[(*count)++] = all.items[i];
     }
-    return count;
+    return blocks;
 }
 
 static void put_unseen(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
-    const struct aux_paid *paid = sources->aux_paid;
+    size_t count;
+    const struct ledger_block **blocks =
+        select_blocks(sink->context, COIN_AUX, ledger_is_unseen, &count);
     (void)parent;
-    for (size_t i = 0; i < paid->count; i++) {
-        struct unseen_row row = {paid->blocks[i].payout_script,
-                                 aux_paid_is_unseen(&paid->blocks[i]) ? count_unseen(paid, i) : 0};
-        if (row.count > 0)
-            SINK_PUT(sink, &row);
+    while (count > 0) { // counts the blocks of the first one's miner, and keeps the others
+        struct unseen_row row = {.payout = blocks[0]->payout_script};
+        for (size_t i = 0; i < count; i++) {
+            if (script_equal(&blocks[i]->payout_script, &row.payout))
+                row.count++;
+            else
+                blocks[i - row.count] = blocks[i];
+        }
+        count -= row.count;
+        SINK_PUT(sink, &row);
     }
+    free(blocks);
 }
 
 static const struct column own_columns[] = {
@@ -342,8 +310,10 @@ static void put_blocks(const struct report_sources *sources, struct report_call 
 {
     uint64_t limit = report_number(call, "limit");
     struct blocks_row row = {
-        .own = make_found_page(sources->blocks, report_number(call, "from"), limit),
-        .aux = make_found_page(sources->aux_blocks, report_number(call, "aux_from"), limit),
+        .own = make_found_page(ledger_found(sources->ledger, COIN_OWN), report_number(call, "from"),
+                               limit),
+        .aux = make_found_page(ledger_found(sources->ledger, COIN_AUX),
+                               report_number(call, "aux_from"), limit),
         .has_aux = sources->pool->aux_chain != NULL,
     };
     SINK_PUT(sink, &row);
@@ -379,6 +349,7 @@ static const struct column paid_columns[] = {
 static const struct schema paid_schema = SCHEMA(block_row, paid_columns);
 
 struct history_page {
+    const struct ledger_block **blocks;
     size_t total, begin, end; // it is listed from the end
     int64_t next;
 };
@@ -388,8 +359,7 @@ static void put_paid_blocks(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     const struct history_page *page = parent;
     for (size_t i = page->end; i > page->begin; i--) {
-        struct block_row row =
-            make_pool_block(sources, payout_book_get(sources->payout_book, i - 1));
+        struct block_row row = make_pool_block(sources, page->blocks[i - 1]);
         SINK_PUT(sink, &row);
     }
 }
@@ -407,19 +377,21 @@ static const struct schema history_schema =
 static void put_history(const struct report_sources *sources, struct report_call *call,
                         struct sink *sink)
 {
-    const struct payout_book *book = sources->payout_book;
+    size_t total;
+    const struct ledger_block **blocks =
+        select_blocks(sources, COIN_OWN, ledger_is_pool_block, &total);
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
-    size_t end = payout_book_count(book);
-    while (from != 0 && end > 0 && payout_book_get(book, end - 1)->height > (int64_t)from)
+    size_t end = total;
+    while (from != 0 && end > 0 && blocks[end - 1]->height > (int64_t)from)
         end--;
     size_t begin = end > limit ? end - (size_t)limit : 0;
     // Blocks of the same height stay on one page, because the next page begins below it.
-    while (begin > 0 &&
-           payout_book_get(book, begin - 1)->height == payout_book_get(book, begin)->height)
+    while (begin > 0 && blocks[begin - 1]->height == blocks[begin]->height)
         begin--;
-    struct history_page page = {payout_book_count(book), begin, end,
-                                begin > 0 ? payout_book_get(book, begin - 1)->height : 0};
+    struct history_page page = {blocks, total, begin, end,
+                                begin > 0 ? blocks[begin - 1]->height : 0};
     SINK_PUT(sink, &page);
+    free(blocks);
 }
 
 static const struct api_parameter history_parameters[] = {

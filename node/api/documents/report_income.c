@@ -14,7 +14,7 @@
 static double block_work(const struct report_sources *sources, enum coin coin)
 {
     const struct mint *mint = sources->work->mint;
-    return payout_block_work(mint == NULL       ? 0
+    return ledger_block_work(mint == NULL       ? 0
                              : coin == COIN_AUX ? mint->aux_work.bits
                                                 : mint->header_bits);
 }

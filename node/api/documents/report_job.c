@@ -70,7 +70,7 @@ static void explain_job(const struct report_sources *sources, const struct mint 
 // The average time in which the pool finds a block with these bits; 0: unknown bits.
 static double expected_s(const struct report_sources *sources, uint32_t bits)
 {
-    double work = payout_block_work(bits);
+    double work = ledger_block_work(bits);
     return work > 0 ? work / report_forecast_hashrate(sources) : NAN;
 }
 

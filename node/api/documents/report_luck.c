@@ -35,7 +35,7 @@ static double block_work_at(const struct report_sources *sources, const struct l
 {
     struct header_chain *headers = sharechain_headers(sources->sharechain);
     const struct header_node *header = header_chain_find(headers, &link->tip);
-    return header == NULL ? 0 : payout_block_work(header_chain_plain_bits(headers, header));
+    return header == NULL ? 0 : ledger_block_work(header_chain_plain_bits(headers, header));
 }
 
 static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
@@ -74,15 +74,14 @@ static void add_expected(const struct report_sources *sources, struct luck_span 
 static void add_found(const struct report_sources *sources, struct luck_span *spans,
                       size_t spans_count)
 {
-    for (size_t i = 0; i < payout_book_count(sources->payout_book); i++) {
-        const struct paid_block *paid = payout_book_get(sources->payout_book, i);
-        for (size_t j = 0; j < spans_count; j++)
-            spans[j].found += (int64_t)paid->time >= spans[j].since ? 1 : 0;
-    }
-    for (size_t i = 0; i < sources->blocks->count; i++) {
-        const struct found_block *block = &sources->blocks->items[i];
-        for (size_t j = 0; j < spans_count && !block->is_solo; j++)
-            spans[j].found_here += block->found_at >= spans[j].since ? 1 : 0;
+    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
+    for (size_t i = 0; i < blocks.count; i++) {
+        const struct ledger_block *block = blocks.items[i];
+        bool is_here = block_is_found_here(block) && !block->is_solo;
+        for (size_t j = 0; j < spans_count; j++) {
+            spans[j].found += ledger_is_pool_block(block) && block->time >= spans[j].since ? 1 : 0;
+            spans[j].found_here += is_here && block->find.found_at >= spans[j].since ? 1 : 0;
+        }
     }
 }
 

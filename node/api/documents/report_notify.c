@@ -8,8 +8,6 @@
 
 // Confirmations after which a payment is reported; hardly any block is replaced then.
 #define PAYMENT_DEPTH 6
-// The daemon has this number of blocks to report the state of one.
-#define STATE_BLOCKS 30
 // A block of this age without an answer from a daemon does not hold back the next ones.
 #define UNDECIDED_S 3600
 #define MARGIN_MS   3600000
@@ -168,128 +166,73 @@ static const char *coin_name(const struct report_sources *sources, enum coin coi
     return name != NULL ? name : unnamed;
 }
 
-static void see_outputs(const struct report_sources *sources, const struct paid_block *block,
+static bool mines_here(const struct report_sources *sources, const struct script *payout)
+{
+    struct miner_view view;
+    return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view);
+}
+
+// Each miner of this node that names the auxiliary address gets the payment.
+static void see_aux_payment(const struct report_sources *sources, struct notify_payment *payment,
+                            notify_payment_seen *seen, void *visitor)
+{
+    const struct aux_pair *pair;
+    for (size_t cursor = 0; (pair = aux_book_next(sources->aux_book, &cursor)) != NULL;) {
+        payment->payout = &pair->payout;
+        if (script_equal(&pair->aux, payment->aux_script) && mines_here(sources, &pair->payout))
+            seen(visitor, payment);
+    }
+}
+
+static void see_outputs(const struct report_sources *sources, const struct ledger_block *block,
                         notify_payment_seen *seen, void *visitor)
 {
     for (size_t i = 0; i < block->outputs_count; i++) {
-        const struct coinbase_output *output = &block->outputs[i];
-        struct miner_view view;
+        const struct script *script = &block->outputs[i].script;
         struct notify_payment payment = {
-            .payout = &output->script,
-            .coin = coin_name(sources, COIN_OWN),
-            .height = block->height,
-            .sats = output->amount,
-            .at_s = block->time,
-        };
-        if (miner_book_find(sources->miner_book, &output->script, net_loop_now(sources->loop),
-                            &view))
-            seen(visitor, &payment);
-    }
-}
-
-// Without a beginning (INT64_MAX), blocks that the book does not have yet are history, too.
-static int64_t each_own_payment(const struct report_sources *sources, int64_t above,
-                                notify_payment_seen *seen, void *visitor)
-{
-    int64_t newest = above == INT64_MAX
-                         ? header_chain_best(sharechain_headers(sources->sharechain))->height
-                         : payout_book_height(sources->payout_book);
-    int64_t deep = newest - PAYMENT_DEPTH + 1;
-    size_t begin = payout_book_count(sources->payout_book);
-    while (begin > 0 && payout_book_get(sources->payout_book, begin - 1)->height > above)
-        begin--;
-    for (size_t i = begin; i < payout_book_count(sources->payout_book); i++) {
-        const struct paid_block *block = payout_book_get(sources->payout_book, i);
-        int64_t confirmations;
-        (void)report_paid_state(sources, block, &confirmations);
-        if (block->height <= deep && confirmations > 0)
-            see_outputs(sources, block, seen, visitor);
-    }
-    return deep;
-}
-
-// The payout address of a miner of this node that has this auxiliary address; NULL if there is
-// none.
-static const struct script *find_payee(const struct report_sources *sources,
-                                       const struct script *aux)
-{
-    size_t cursor = 0;
-    const struct aux_pair *pair;
-    while ((pair = aux_book_next(sources->aux_book, &cursor)) != NULL) {
-        struct miner_view view;
-        if (script_equal(&pair->aux, aux) &&
-            miner_book_find(sources->miner_book, &pair->payout, net_loop_now(sources->loop), &view))
-            return &pair->payout;
-    }
-    return NULL;
-}
-
-static void see_aux_outputs(const struct report_sources *sources,
-                            const struct aux_paid_block *block, notify_payment_seen *seen,
-                            void *visitor)
-{
-    for (size_t i = 0; i < block->outputs_count; i++) {
-        struct notify_payment payment = {
-            .payout = find_payee(sources, &block->outputs[i].script),
-            .aux_script = &block->outputs[i].script,
-            .coin = coin_name(sources, COIN_AUX),
+            .payout = block->coin == COIN_AUX ? &block->payout_script : script,
+            .aux_script = block->coin == COIN_AUX ? script : NULL,
+            .coin = coin_name(sources, block->coin),
             .height = block->height,
             .sats = block->outputs[i].amount,
             .at_s = block->time,
+            .is_solo = block->is_solo,
         };
-        if (payment.payout != NULL)
+        if (script_kind(script->bytes, script->size) == SCRIPT_OTHER)
+            continue; // the finder has declined these coins
+        if (block->coin == COIN_AUX && !block->is_solo)
+            see_aux_payment(sources, &payment, seen, visitor);
+        else if (block->is_solo || mines_here(sources, script))
             seen(visitor, &payment);
     }
 }
 
-// The auxiliary daemon reports the state of each block, and its template the height of the chain.
-static int64_t each_aux_payment(const struct report_sources *sources, int64_t above,
-                                notify_payment_seen *seen, void *visitor)
+// Without a beginning (INT64_MAX), blocks that the ledger does not have yet are history, too.
+static int64_t each_payment(void *context, enum coin coin, int64_t above, notify_payment_seen *seen,
+                            void *visitor)
 {
-    const struct block_template *next = sources->merged->block_template;
-    if (next == NULL)
+    const struct report_sources *sources = context;
+    int64_t complete = ledger_complete_height(sources->ledger, coin);
+    int64_t deep = ledger_tip_height(sources->ledger, coin) - PAYMENT_DEPTH + 1;
+    if (!ledger_has_tip(sources->ledger, coin))
         return -1;
-    int64_t deep = next->height - PAYMENT_DEPTH;
-    for (size_t i = 0; i < sources->aux_paid->count; i++) {
-        const struct aux_paid_block *block = &sources->aux_paid->blocks[i];
-        bool is_awaited = !block->has_state && block->height > deep - STATE_BLOCKS;
-        if (is_awaited && block->height > above && block->height <= deep)
-            return block->height - 1;
-        if (block->height > above && block->height <= deep && block->has_state &&
-            block->state != BLOCK_ORPHANED)
-            see_aux_outputs(sources, block, seen, visitor);
+    if (above == INT64_MAX)
+        return deep > 0 ? deep : 0;
+    deep = deep < complete ? deep : complete;
+    if (deep <= above)
+        return above;
+    struct ledger_list blocks = ledger_blocks(sources->ledger, coin);
+    for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
+        if (blocks.items[i]->height > above && block_is_paying(blocks.items[i]))
+            see_outputs(sources, blocks.items[i], seen, visitor);
     }
     return deep;
 }
 
-static int64_t each_payment(void *context, enum coin coin, int64_t above, notify_payment_seen *seen,
-                            void *visitor)
-{
-    int64_t deep = coin == COIN_OWN ? each_own_payment(context, above, seen, visitor)
-                                    : each_aux_payment(context, above, seen, visitor);
-    bool is_known = deep >= 0 && above != INT64_MAX;
-    const struct node_blocks *blocks = report_blocks_of(context, coin);
-    for (size_t i = 0; i < blocks->count && is_known; i++) {
-        const struct found_block *block = &blocks->items[i];
-        const struct notify_payment payment = {
-            .payout = &block->payout_script,
-            .aux_script = coin == COIN_AUX ? &block->aux_script : NULL,
-            .coin = coin_name(context, coin),
-            .height = block->height,
-            .sats = block->coinbase_value,
-            .at_s = block->found_at,
-            .is_solo = true,
-        };
-        if (block->height > above && block->height <= deep && report_is_paid(context, block))
-            seen(visitor, &payment);
-    }
-    return is_known && deep < above ? above : deep;
-}
-
 // The user name is ADDRESS.WORKER.
-static const char *worker_of(const struct found_block *block)
+static const char *worker_of(const struct ledger_block *block)
 {
-    const char *point = strchr(block->user, '.');
+    const char *point = strchr(block->find.user, '.');
     return point == NULL ? "" : point + 1;
 }
 
@@ -297,28 +240,28 @@ static uint64_t each_block(void *context, enum coin coin, uint64_t after, notify
                            void *visitor)
 {
     const struct report_sources *sources = context;
-    const struct node_blocks *blocks = report_blocks_of(sources, coin);
+    struct ledger_list found = ledger_found(sources->ledger, coin);
     int64_t now_s = wall_seconds(net_loop_now(sources->loop).wall);
     if (after == UINT64_MAX)
-        return blocks->count == 0 ? 0 : blocks->items[blocks->count - 1].number;
-    for (size_t i = 0; i < blocks->count; i++) {
-        const struct found_block *block = &blocks->items[i];
+        return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+    for (size_t i = 0; i < found.count; i++) {
+        const struct ledger_block *block = found.items[i];
         struct notify_payment payment = {
             .payout = &block->payout_script,
             .coin = coin_name(sources, coin),
             .height = block->height,
-            .sats = block->coinbase_value,
-            .at_s = block->found_at,
+            .sats = block->value_sats,
+            .at_s = block->find.found_at,
             .user = worker_of(block),
             .is_solo = block->is_solo,
         };
-        if (block->number <= after)
+        if (block->find.number <= after)
             continue;
-        if (!block->has_fate && now_s - block->found_at < UNDECIDED_S)
+        if (!block->find.has_fate && now_s - block->find.found_at < UNDECIDED_S)
             break;
-        if (blocks_is_taken(block))
+        if (block_is_taken(block))
             seen(visitor, &payment);
-        after = block->number;
+        after = block->find.number;
     }
     return after;
 }

@@ -1,5 +1,4 @@
-// The newest payments to an address. Blocks of the pool come from the books. The share-chain does
-// not know solo blocks, so these come from the blocks found here.
+// The newest payments to an address, from the blocks that the ledger has in memory.
 #include "node/api/documents/report_parts.h"
 
 #define SHOWN_MAX 100
@@ -34,91 +33,63 @@ static const struct column aux_payment_columns[] = {
 };
 const struct schema report_aux_payment_schema = SCHEMA(report_payment, aux_payment_columns);
 
-// A list that merges both kinds of blocks, the highest first.
-struct paid_list {
-    struct sink *sink;
+// What belongs to a miner in one coin.
+struct paid_filter {
     enum coin coin;
-    const struct script *payout; // of the miner
-    size_t solo_seen, shown;
+    const struct script *payout;
+    const struct aux_pair *pairs; // with COIN_AUX
+    size_t pairs_count;
 };
 
-static void put_payment(struct paid_list *list, const struct report_payment *payment)
+static bool is_listed(const struct paid_filter *filter, const struct ledger_block *block)
 {
-    SINK_PUT(list->sink, payment);
-    list->shown++;
+    if (block->is_solo)
+        return block_is_paying(block) && script_equal(&block->payout_script, filter->payout);
+    return block->coin == COIN_AUX ? !ledger_is_unseen(block)
+                                   : ledger_is_pool_block(block) || block_is_paying(block);
 }
 
-// Puts the solo blocks above this height that are not in the list yet.
-static void put_solo_above(struct paid_list *list, int64_t height)
+static bool is_wanted(const struct paid_filter *filter, const struct script *script)
 {
-    const struct report_sources *sources = list->sink->context;
-    const struct node_blocks *blocks = report_blocks_of(sources, list->coin);
-    for (; list->solo_seen < blocks->count; list->solo_seen++) {
-        const struct found_block *block = &blocks->items[blocks->count - 1 - list->solo_seen];
-        if (block->height <= height || list->shown >= SHOWN_MAX)
-            return;
-        if (report_is_paid(sources, block) && script_equal(&block->payout_script, list->payout))
-            put_payment(list, &(struct report_payment){
-                                  .height = block->height,
-                                  .id = block->id,
-                                  .aux_script = &block->aux_script,
-                                  .amount_sats = block->coinbase_value,
-                                  .found_at = block->found_at,
-                                  .is_solo = true,
-                                  .maturity = report_found_maturity(sources, block),
-                              });
+    for (size_t i = 0; i < filter->pairs_count; i++) {
+        if (script_equal(&filter->pairs[i].aux, script))
+            return true;
+    }
+    return filter->coin == COIN_OWN && script_equal(script, filter->payout);
+}
+
+static void put_payments(struct sink *sink, const struct paid_filter *filter)
+{
+    const struct report_sources *sources = sink->context;
+    struct ledger_list blocks = ledger_blocks(sources->ledger, filter->coin);
+    size_t shown = 0;
+    for (size_t i = blocks.count; i > 0 && shown < SHOWN_MAX; i--) {
+        const struct ledger_block *block = blocks.items[i - 1];
+        size_t count = is_listed(filter, block) ? block->outputs_count : 0;
+        for (size_t j = 0; j < count; j++) {
+            const struct coinbase_output *output = &block->outputs[j];
+            if (!block->is_solo && !is_wanted(filter, &output->script))
+                continue;
+            struct report_payment row = {.height = block->height,
+                                         .id = block->id,
+                                         .aux_script = &output->script,
+                                         .amount_sats = output->amount,
+                                         .found_at = block->time,
+                                         .is_solo = block->is_solo,
+                                         .maturity = report_maturity(sources, block)};
+            SINK_PUT(sink, &row);
+            shown++;
+        }
     }
 }
 
 void report_put_paid(struct sink *sink, const struct script *payout)
 {
-    const struct report_sources *sources = sink->context;
-    struct paid_list list = {.sink = sink, .coin = COIN_OWN, .payout = payout};
-    for (size_t i = payout_book_count(sources->payout_book); i > 0 && list.shown < SHOWN_MAX; i--) {
-        const struct paid_block *block = payout_book_get(sources->payout_book, i - 1);
-        put_solo_above(&list, block->height);
-        for (size_t j = 0; j < block->outputs_count; j++) {
-            if (script_equal(&block->outputs[j].script, payout))
-                put_payment(&list, &(struct report_payment){
-                                       .height = block->height,
-                                       .id = block->id,
-                                       .amount_sats = block->outputs[j].amount,
-                                       .found_at = block->time,
-                                       .maturity = report_paid_maturity(sources, block),
-                                   });
-        }
-    }
-    put_solo_above(&list, -1);
-}
-
-static bool is_among(const struct aux_pair *pairs, size_t count, const struct script *aux)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (script_equal(&pairs[i].aux, aux))
-            return true;
-    }
-    return false;
+    put_payments(sink, &(struct paid_filter){.coin = COIN_OWN, .payout = payout});
 }
 
 void report_put_aux_paid(struct sink *sink, const struct script *payout,
                          const struct aux_pair *pairs, size_t count)
 {
-    const struct report_sources *sources = sink->context;
-    struct paid_list list = {.sink = sink, .coin = COIN_AUX, .payout = payout};
-    for (size_t i = sources->aux_paid->count; i > 0 && list.shown < SHOWN_MAX; i--) {
-        const struct aux_paid_block *block = &sources->aux_paid->blocks[i - 1];
-        put_solo_above(&list, block->height);
-        for (size_t j = 0; j < block->outputs_count && !aux_paid_is_unseen(block); j++) {
-            if (is_among(pairs, count, &block->outputs[j].script))
-                put_payment(&list, &(struct report_payment){
-                                       .height = block->height,
-                                       .id = block->id,
-                                       .aux_script = &block->outputs[j].script,
-                                       .amount_sats = block->outputs[j].amount,
-                                       .found_at = block->time,
-                                       .maturity = report_aux_maturity(sources, block),
-                                   });
-        }
-    }
-    put_solo_above(&list, -1);
+    put_payments(sink, &(struct paid_filter){COIN_AUX, payout, pairs, count});
 }

@@ -9,7 +9,6 @@
 #include "node/base/team.h"
 #include "node/base/text/csv.h"
 #include "node/coin/address.h"
-#include "node/mining/blocks.h"
 #include "node/mining/clock.h"
 #include "node/mining/daemons.h"
 #include "node/mining/own_shares.h"
@@ -17,7 +16,7 @@
 #include "node/mining/miners.h"
 #include "node/books/payments/aux_book.h"
 #include "node/books/miners/miner_book.h"
-#include "node/books/payments/payout_book.h"
+#include "node/books/payments/ledger.h"
 #include "node/api/documents/report.h"
 #include "node/books/miners/work_days.h"
 #include "node/mining/upstream/feeds.h"
@@ -103,15 +102,11 @@ struct report_maturity {
     int64_t spendable_in_s; // -1 unless the block is in the chain
 };
 extern const struct schema report_maturity_schema;
-struct report_maturity report_maturity(const struct report_sources *sources, enum coin coin,
-                                       const char *state, int64_t confirmations);
-
-struct report_maturity report_found_maturity(const struct report_sources *sources,
-                                             const struct found_block *block);
-struct report_maturity report_paid_maturity(const struct report_sources *sources,
-                                            const struct paid_block *block);
-struct report_maturity report_aux_maturity(const struct report_sources *sources,
-                                           const struct aux_paid_block *block);
+struct report_maturity report_maturity(const struct report_sources *sources,
+                                       const struct ledger_block *block);
+// The same for a block of any age that is in the coin's chain.
+struct report_maturity report_paid_maturity(const struct report_sources *sources, enum coin coin,
+                                            int64_t height);
 
 // Puts the outputs of a coinbase, each with its part of their sum.
 extern const struct schema report_output_schema;
@@ -256,8 +251,6 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
 bool report_upstream_host(const struct report_sources *sources, char host[REPORT_HOST_SIZE]);
 // What miners do while they are not served, as a sentence.
 const char *report_pause_effect(const struct report_sources *sources);
-// True for a solo block in the coin's chain.
-bool report_is_paid(const struct report_sources *sources, const struct found_block *block);
 // Payees of the payout window that ends with this link, those with most work first. The caller
 // frees the items.
 struct report_payees {
@@ -266,10 +259,6 @@ struct report_payees {
 };
 void report_payees_read(const struct report_sources *sources, const struct hash256 *epoch,
                         enum coin coin, struct report_payees *payees);
-// The node has no headers of the auxiliary chain. `reported`: confirmations when its daemon last
-// reported where the block is; below 1: not in the chain.
-int64_t report_aux_confirmations(const struct report_sources *sources, int64_t height,
-                                 int64_t reported);
 // Addresses of the other chain that stand beside those of one coin in the shares of the payout
 // window, in newer ones and in loose ones.
 struct report_beside {
@@ -287,9 +276,6 @@ void report_put_beside(struct sink *sink, const struct report_beside *beside,
 // The chain that pays the coin. A pool without an auxiliary chain has no COIN_AUX.
 const struct chain_params *report_chain_params(const struct report_sources *sources,
                                                enum coin coin);
-// The state of a block of the pool: "in_chain", "mature" or "orphaned"; NULL while unknown.
-const char *report_paid_state(const struct report_sources *sources, const struct paid_block *paid,
-                              int64_t *confirmations);
 // The team in the node_tag of a stored share; its name is empty if there is none.
 struct team report_share_team(const struct report_sources *sources, const struct hash256 *id);
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.

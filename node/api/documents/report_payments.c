@@ -271,20 +271,14 @@ static const struct schema related_schema = SCHEMA(paid_sums_row, related_column
 static struct report_payment make_payment(const struct report_sources *sources, enum coin coin,
                                           const struct payment *payment)
 {
-    const struct found_block *found = blocks_find(report_blocks_of(sources, coin), &payment->id);
-    const struct mint *mint = sources->work->mint;
-    int64_t confirmations = coin == COIN_AUX ? report_aux_confirmations(sources, payment->height, 1)
-                            : mint == NULL   ? 1
-                                             : mint->height - payment->height;
-    bool is_mature = confirmations >= blocks_maturity(sources->pool, coin);
+    const struct ledger_block *block = ledger_find(sources->ledger, coin, &payment->id);
     return (struct report_payment){
         .height = payment->height,
         .id = payment->id,
         .amount_sats = payment->amount_sats,
         .found_at = payment->time,
-        .is_solo = found != NULL && found->is_solo,
-        .maturity =
-            report_maturity(sources, coin, is_mature ? "mature" : "in_chain", confirmations),
+        .is_solo = block != NULL && block->is_solo,
+        .maturity = report_paid_maturity(sources, coin, payment->height),
     };
 }
 

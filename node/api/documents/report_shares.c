@@ -195,7 +195,7 @@ struct share_page {
     struct header header;
     struct link_view credited_by;
     bool is_credited, counts_next, is_block;
-    const struct paid_block *counted_in[COUNTED_SHOWN_MAX]; // the newest first
+    const struct ledger_block *counted_in[COUNTED_SHOWN_MAX]; // the newest first
     size_t counted_in_total;
     struct team team;
     double difficulty;
@@ -206,9 +206,10 @@ static void find_counted_in(const struct report_sources *sources, struct share_p
 {
     uint32_t height = page->view.credited_height;
     struct window_view window;
-    for (size_t i = payout_book_count(sources->payout_book); i > 0 && height > 0; i--) {
-        const struct paid_block *paid = payout_book_get(sources->payout_book, i - 1);
-        if (paid->link_height <= height ||
+    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
+    for (size_t i = blocks.count; i > 0 && height > 0; i--) {
+        const struct ledger_block *paid = blocks.items[i - 1];
+        if (!ledger_is_pool_block(paid) || paid->link_height <= height ||
             !sharechain_share_window(sources->sharechain, &paid->id, &window) ||
             !holds(sources, &window, height))
             continue;
@@ -222,11 +223,11 @@ static void put_counted_in(struct sink *sink, const void *parent)
 {
     const struct share_page *page = parent;
     for (size_t i = 0; i < page->counted_in_total && i < COUNTED_SHOWN_MAX; i++) {
-        const struct paid_block *paid = page->counted_in[i];
+        const struct ledger_block *paid = page->counted_in[i];
         struct report_payment row = {.height = paid->height,
                                      .id = paid->id,
                                      .found_at = paid->time,
-                                     .maturity = report_paid_maturity(sink->context, paid)};
+                                     .maturity = report_maturity(sink->context, paid)};
         for (size_t j = 0; j < paid->outputs_count; j++) {
             if (script_equal(&paid->outputs[j].script, &page->view.payout_script))
                 row.amount_sats += paid->outputs[j].amount;

@@ -137,7 +137,7 @@ static void write_daemons(const struct backend_view *view, struct metrics_text *
 }
 
 // Found blocks of one coin by fate, and accepted ones by state.
-static void write_blocks(const struct node_blocks *blocks, const char *const metrics[2][2],
+static void write_blocks(struct ledger_list blocks, const char *const metrics[2][2],
                          struct metrics_text *text)
 {
     // Blocks without an answer follow after the fates.
@@ -149,10 +149,11 @@ static void write_blocks(const struct node_blocks *blocks, const char *const met
     static const char *const states[] = {
         [BLOCK_IN_CHAIN] = "in_chain", [BLOCK_ORPHANED] = "orphaned", [BLOCK_MATURE] = "mature"};
     unsigned by_fate[BLOCK_UNREACHABLE + 2] = {0}, by_state[BLOCK_MATURE + 1] = {0};
-    for (size_t i = 0; i < blocks->count; i++) {
-        const struct found_block *block = &blocks->items[i];
-        by_fate[block->has_fate ? (unsigned)block->fate : BLOCK_UNREACHABLE + 1]++;
-        by_state[block->state] += blocks_is_taken(block) ? 1 : 0;
+    for (size_t i = 0; i < blocks.count; i++) {
+        const struct ledger_block *block = blocks.items[i];
+        by_fate[block->find.has_fate ? (unsigned)block->find.fate : BLOCK_UNREACHABLE + 1]++;
+        by_state[block->state == BLOCK_PENDING ? BLOCK_IN_CHAIN : block->state] +=
+            block_is_taken(block) ? 1 : 0;
     }
     metrics_begin(text, metrics[0][0], metrics[0][1], "fate");
     for (unsigned i = 0; i <= BLOCK_UNREACHABLE + 1; i++)
@@ -172,7 +173,7 @@ static void write_work(const struct meter *meter, struct metrics_text *text)
     backend_get_view(meter->sources->daemons->backend, &view);
     write_template(meter, &view, text);
     write_daemons(&view, text);
-    write_blocks(meter->sources->blocks, metrics, text);
+    write_blocks(ledger_found(meter->sources->ledger, COIN_OWN), metrics, text);
 }
 
 // Only in pools with an auxiliary chain.
@@ -205,8 +206,8 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
                 text);
     metrics_write(text, "shoal_aux_blocks_found_total",
                   "Auxiliary blocks found by this node's miners, also before a restart.",
-                  (double)blocks_count(sources->aux_blocks, false));
-    write_blocks(sources->aux_blocks, metrics, text);
+                  (double)ledger_count_found(sources->ledger, COIN_AUX, false));
+    write_blocks(ledger_found(sources->ledger, COIN_AUX), metrics, text);
 }
 
 static void write_chain(const struct meter *meter, struct metrics_text *text)

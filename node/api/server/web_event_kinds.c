@@ -70,13 +70,13 @@ static const struct schema link_schema =
     SCHEMA(link_event, link_columns, .name = "Event_link", .doc = "The best chain has a new tip.");
 
 struct block_event {
-    struct found_block block;
+    struct ledger_block block;
     struct event_address address;
     const char *fate, *state;
 };
 
 static const struct column block_columns[] = {
-    COLUMN("block", block_event, block.number, COUNT,
+    COLUMN("block", block_event, block.find.number, COUNT,
            "Number among the blocks of its chain found by this node, from 1."),
     COLUMN("id", block_event, block.id, BLOCK_ID, NULL),
     COLUMN("height", block_event, block.height, COUNT, NULL),
@@ -87,7 +87,7 @@ static const struct column block_columns[] = {
            "Best answer of the daemons of its chain, such as accepted; null: none yet.",
            .null = IF_UNSET),
     COLUMN_BLOCK_STATE(block_event, state),
-    COLUMN("value_sats", block_event, block.coinbase_value, SATS,
+    COLUMN("value_sats", block_event, block.value_sats, SATS,
            "Value of the coinbase: subsidy and fees."),
 };
 static const struct schema block_schema =
@@ -275,7 +275,7 @@ static void send_link(const struct event_target *to, const struct new_tip *link)
     send_row(to, API_EVENT_LINK, &row, sizeof(row));
 }
 
-static void send_block(const struct event_target *to, const struct found_block *block)
+static void send_block(const struct event_target *to, const struct ledger_block *block)
 {
     enum api_event_kind kind = block->coin == COIN_AUX ? API_EVENT_AUX_BLOCK : API_EVENT_BLOCK;
     if (!is_wanted(to, kind))
@@ -283,8 +283,8 @@ static void send_block(const struct event_target *to, const struct found_block *
     struct block_event row = {
         .block = *block,
         .address = address_of(to, &block->payout_script),
-        .fate = block->has_fate ? block_fate_text(block->fate) : NULL,
-        .state = report_found_maturity(to->sources, block).state,
+        .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
+        .state = report_maturity(to->sources, block).state,
     };
     send_row(to, kind, &row, sizeof(row));
 }

@@ -89,12 +89,11 @@ static void answer_client(void *context, const struct api_call *call, struct htt
 // The node does not know the workers of other nodes.
 static void write_blocks(struct json_writer *writer, const struct report_sources *sources)
 {
-    int64_t confirmations;
+    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
     json_begin_array(writer, "blocksFound");
-    for (size_t i = 0; i < payout_book_count(sources->payout_book); i++) {
-        const struct paid_block *block = payout_book_get(sources->payout_book, i);
-        const char *state = report_paid_state(sources, block, &confirmations);
-        if (state != NULL && strcmp(state, "orphaned") == 0)
+    for (size_t i = 0; i < blocks.count; i++) {
+        const struct ledger_block *block = blocks.items[i];
+        if (!ledger_is_pool_block(block) || block->state == BLOCK_ORPHANED)
             continue;
         char address[ADDRESS_SIZE_MAX];
         bool has_address = address_encode(sources->pool->chain, &block->payout_script, address);

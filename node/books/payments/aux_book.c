@@ -8,8 +8,6 @@
 
 // Blocks until credits count for payouts (docs/protocol.md, section 8).
 #define EPOCH_BLOCKS 6
-// Auxiliary blocks of one link; more are ignored.
-#define BLOCKS_SIZE_MAX (1u << 20)
 // Links per call.
 #define LINKS_AT_ONCE 4
 // Links whose work is compared with the tips of the own daemon: half an hour.
@@ -38,7 +36,6 @@ struct aux_link {
 struct aux_book {
     struct sharechain *chain;
     struct store *store;
-    struct aux_paid *paid;
     struct map *pairs;
     struct aux_link *oldest, *newest;  // one after another on the best chain
     struct hash256 tip;                // of the chain when all its links were read
@@ -89,7 +86,6 @@ static void pair_take(struct aux_book *book, const struct aux_part *part)
 struct link_read {
     struct aux_book *book;
     struct aux_link *link;
-    struct buffer blocks; // struct credited_share of each auxiliary block
 };
 
 static struct aux_part *part_get(struct aux_link *link, struct aux_pair *pair,
@@ -107,8 +103,6 @@ static struct aux_part *part_get(struct aux_link *link, struct aux_pair *pair,
 static void read_share(void *context, const struct credited_share *share)
 {
     struct link_read *reading = context;
-    if (share->is_aux_block)
-        write_bytes(&reading->blocks, share, sizeof(*share));
     struct aux_pair *pair = pair_get(reading->book, share);
     struct aux_part *part = part_get(reading->link, pair, &share->aux_prev);
     part->work = u256_add(&part->work, &share->weight);
@@ -136,14 +130,7 @@ static struct aux_link *link_read(struct aux_book *book, uint32_t height)
     link->id = view.id;
     link->height = height;
     struct link_read reading = {.book = book, .link = link};
-    buffer_init(&reading.blocks, BLOCKS_SIZE_MAX);
     sharechain_link_shares(book->chain, &view.id, read_share, &reading);
-    struct reader blocks = reader_init(reading.blocks.data, reading.blocks.size);
-    for (struct credited_share share; blocks.left > 0;) {
-        read_bytes(&blocks, &share, sizeof(share));
-        aux_paid_add(book->paid, book->chain, &share, view.time);
-    }
-    buffer_clear(&reading.blocks);
     if (sharechain_reads_refused(book->chain) == reads_refused)
         return link;
     link_free(book, link);
@@ -157,13 +144,11 @@ static void link_remove(struct aux_book *book, struct aux_link *link)
     link_free(book, link);
 }
 
-struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store,
-                              struct aux_paid *paid)
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store)
 {
     struct aux_book *book = memory_new(1, sizeof(*book));
     book->chain = chain;
     book->store = store;
-    book->paid = paid;
     book->pairs = map_new(env);
     return book;
 }
@@ -231,7 +216,7 @@ static bool is_known_tip(const struct aux_book *book, const struct hash256 *tip)
     return false;
 }
 
-bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
+void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
 {
     struct link_view tip;
     sharechain_tip(book->chain, &tip);
@@ -248,7 +233,7 @@ bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
     }
     book->has_more = false;
     if (sharechain_pool(book->chain)->aux_chain == NULL || hash_equal(&tip.id, &book->tip))
-        return is_new_tip;
+        return;
     uint32_t first = first_height(book, &tip);
     struct link_view known;
     if (book->newest != NULL && !sharechain_link(book->chain, &book->newest->id, &known))
@@ -260,10 +245,9 @@ bool aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
             continue;
         if (sharechain_reads_refused(book->chain) == reads_refused)
             book->tip = tip.id;
-        return is_new_tip; // without the tip: the next call continues
+        return; // without the tip: the next call continues
     }
     book->has_more = true;
-    return is_new_tip;
 }
 
 bool aux_book_has_more(const struct aux_book *book)

@@ -6,7 +6,7 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_AUX_BOOK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_AUX_BOOK_H
 
-#include "node/books/payments/aux_paid.h"
+#include "sharechain/sharechain.h"
 
 struct aux_book;
 
@@ -18,14 +18,12 @@ struct aux_pair {
     uint64_t shares;
 };
 
-// env, chain and paid are borrowed; paid receives the blocks that shares prove.
-struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store,
-                              struct aux_paid *paid);
+// The arguments are borrowed. Each pair is also saved in the store, if there is one (payments.h).
+struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, struct store *store);
 void aux_book_free(struct aux_book *book); // NULL is allowed
 // Reads a limited number of links per call. Call it at every turn of the event loop; it is cheap if
-// there is nothing new. tip: that of the node's own auxiliary daemon; NULL: none. Returns true if
-// this tip is new.
-bool aux_book_follow(struct aux_book *book, const struct hash256 *tip);
+// there is nothing new. tip: that of the node's own auxiliary daemon; NULL: none.
+void aux_book_follow(struct aux_book *book, const struct hash256 *tip);
 // True if the last call stopped at its limit, so that the next one should follow soon.
 bool aux_book_has_more(const struct aux_book *book);
 

@@ -11,7 +11,7 @@
 
 // The numbers are stored.
 enum gap_cause {
-    GAP_JOINED_LATER, // the pool is older than the node's records
+    GAP_JOINED_LATER, // the pool is older than the first block that the node has read
     GAP_NO_BLOCKS,    // the daemon does not supply the blocks of that time
     GAP_NO_SHARES,    // the node was away, and cannot tell whether a block is the pool's
     GAP_NO_DAEMON,    // no daemon of the coin is set, or its chain has not been read yet
@@ -29,8 +29,8 @@ struct gaps {
     size_t count;
 };
 
-// A word for the API, such as "joined_later", and a clause for people, such as "the node joined
-// the pool later".
+// A word for the API, such as "joined_later", and a clause for people, such as "the coin daemon
+// does not supply the blocks of that time".
 #define GAP_CAUSE_WORDS "joined_later no_blocks no_shares no_daemon"
 const char *gap_cause_word(enum gap_cause cause);
 const char *gap_cause_text(enum gap_cause cause);

@@ -1,34 +1,216 @@
+// Adds blocks to the ledger, saves their payments, and removes old records from memory.
 #include "node/books/payments/ledger.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "node/books/payments/ledger_state.h"
+#include "node/coin/pow/sha256.h"
 
-struct ledger {
-    struct store *store;
-    struct gaps gaps[COINS_COUNT];
-};
+// Blocks that were never in the chain, of a coin. A share can claim any auxiliary block at no cost.
+#define CLAIMS_MAX 500
+#define PAIRS_MAX  4096
 
-struct ledger *ledger_new(struct store *store)
+struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struct store *store,
+                          int64_t now_s)
 {
     struct ledger *ledger = memory_new(1, sizeof(*ledger));
+    ledger->env = env;
+    ledger->chain = chain;
     ledger->store = store;
+    ledger->started_s = now_s;
+    hash_set_init(&ledger->pairs, env, PAIRS_MAX);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        gaps_load(&ledger->gaps[coin], store, coin);
+        ledger->books[coin] = (struct coin_book){
+            .coin = coin,
+            .by_id = map_new(env),
+            .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
+    ledger->is_loaded = ledger_load(ledger);
+    // Until the daemons answer.
+    ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;
+    ledger->books[COIN_AUX].tip.height = ledger->books[COIN_AUX].scan.height;
     return ledger;
 }
 
 void ledger_free(struct ledger *ledger)
 {
+    if (ledger == NULL)
+        return;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_book *book = &ledger->books[coin];
+        while (book->blocks.count > 0)
+            coin_book_remove(book, book->blocks.count - 1);
+        free(book->blocks.items);
+        free(book->found.items);
+        map_free(book->by_id);
+    }
+    hash_set_clear(&ledger->pairs);
     free(ledger);
 }
 
-void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
+bool ledger_is_loaded(const struct ledger *ledger)
 {
-    (void)now_s;
-    *gaps = ledger->gaps[coin];
+    return ledger->is_loaded;
 }
 
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)
 {
-    gaps_add(&ledger->gaps[coin], gap);
-    gaps_save(&ledger->gaps[coin], ledger->store, coin);
+    gaps_add(&ledger->books[coin].gaps, gap);
+    gaps_save(&ledger->books[coin].gaps, ledger->store, coin);
+}
+
+void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
+{
+    struct gaps *gaps = &ledger->books[block->coin].gaps;
+    bool is_paying = block_is_paying(block);
+    if (block->state == BLOCK_PENDING || block->upkeep.is_paid_out)
+        return;
+    block->upkeep.is_paid_out = true;
+    if (is_paying && block->outputs == NULL) {
+        ledger_add_gap(ledger, block->coin,
+                       &(struct gap){GAP_NO_SHARES, block->time, block->time, block->height});
+        return;
+    }
+    if (is_paying && !block->is_solo && !block->upkeep.is_stored)
+        ledger_store_block(ledger, block);
+    payments_set(ledger->store, block, is_paying);
+    if (is_paying && gaps_remove(gaps, block->height))
+        gaps_save(gaps, ledger->store, block->coin);
+}
+
+static void copy_share(struct ledger_block *block, const struct ledger_block *facts)
+{
+    if (!block_is_found_here(block)) {
+        block->share = facts->share;
+        block->payout_script = facts->payout_script;
+        block->is_link = facts->is_link;
+    }
+    block->link_height = facts->link_height;
+    block->bits = facts->bits;
+    block->work_expected = facts->work_expected;
+    block->work_done = facts->work_done;
+}
+
+// Earlier releases saved payments without a record of the block's state.
+static void adopt_payments(struct ledger *ledger, struct ledger_block *block)
+{
+    if (!block->is_solo && !block->upkeep.is_stored &&
+        payments_has(ledger->store, block, &block->time) && block->state == BLOCK_PENDING)
+        block->state = BLOCK_IN_CHAIN;
+}
+
+// Without the store, so that a found block reaches the peers before the disk is read.
+static struct ledger_block *merge(struct ledger *ledger, const struct ledger_block *facts,
+                                  bool *is_news)
+{
+    struct ledger_block *block = coin_book_get(ledger, facts->coin, &facts->id, facts->height);
+    bool has_outputs = block->outputs == NULL && facts->outputs_count > 0;
+    bool has_share = block->link_height == 0 && facts->link_height != 0;
+    if (block->outputs == NULL)
+        block->time = facts->time;
+    if (has_share)
+        copy_share(block, facts);
+    if (has_outputs) {
+        coin_book_set_outputs(block, facts->outputs, facts->outputs_count);
+        block->upkeep.is_paid_out = false;
+    }
+    *is_news = has_outputs || has_share;
+    return block;
+}
+
+struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block *facts)
+{
+    bool is_news;
+    struct ledger_block *block = merge(ledger, facts, &is_news);
+    if (!is_news)
+        return block;
+    if (block->upkeep.is_stored)
+        ledger_store_block(ledger, block);
+    adopt_payments(ledger, block);
+    ledger_pay_out(ledger, block);
+    return block;
+}
+
+struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger_block *facts)
+{
+    struct coin_book *book = &ledger->books[facts->coin];
+    const struct block_array *found = &book->found;
+    bool is_news;
+    struct ledger_block *block = merge(ledger, facts, &is_news);
+    if (block_is_found_here(block))
+        return block;
+    block->find = facts->find;
+    block->find.number = found->count == 0 ? 1 : found->items[found->count - 1]->find.number + 1;
+    block->share = facts->share;
+    block->payout_script = facts->payout_script;
+    block->is_link = facts->is_link;
+    block->is_solo = facts->is_solo;
+    block->value_sats = facts->value_sats;
+    coin_book_add_found(book, block);
+    ledger_save_fate(ledger, block);
+    return block;
+}
+
+void ledger_save_fate(struct ledger *ledger, struct ledger_block *block)
+{
+    coin_book_recheck(&ledger->books[block->coin], block);
+    ledger_store_state(ledger, block);
+    store_flush(ledger->store);
+}
+
+void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
+{
+    struct hash256 key;
+    if (payee->aux.size == 0)
+        return;
+    sha256d(payee, sizeof(*payee), &key);
+    if (hash_set_has(&ledger->pairs, &key))
+        return;
+    hash_set_add(&ledger->pairs, &key);
+    payments_add_pair(ledger->store, payee);
+}
+
+static bool is_final(const struct ledger_block *block)
+{
+    return block->state == BLOCK_MATURE || block->upkeep.is_settled;
+}
+
+// Its payments stay, and so does its find.
+static void forget_outputs(struct ledger *ledger, struct coin_book *book, size_t i)
+{
+    struct ledger_block *block = book->blocks.items[i];
+    ledger_unstore_block(ledger, block);
+    if (!block_is_found_here(block)) {
+        coin_book_remove(book, i);
+        return;
+    }
+    free(block->outputs);
+    block->outputs = NULL;
+    block->outputs_count = 0;
+}
+
+bool ledger_trim(struct ledger *ledger, struct coin_book *book)
+{
+    struct ledger_block *const *items = book->blocks.items;
+    size_t stored_max = book->coin == COIN_AUX ? LEDGER_AUX_MAX : LEDGER_OWN_MAX;
+    size_t stored = 0, claims = 0, lowest = 0, oldest = 0;
+    if (!book->wants_trim)
+        return false;
+    for (size_t i = 0; i < book->blocks.count; i++) {
+        const struct block_upkeep *upkeep = &items[i]->upkeep;
+        if (upkeep->is_stored && stored++ == 0)
+            lowest = i;
+        if (!upkeep->is_stored && !block_is_found_here(items[i]) &&
+            (claims++ == 0 || upkeep->arrival < items[oldest]->upkeep.arrival))
+            oldest = i;
+    }
+    if (stored >= stored_max && is_final(items[lowest]))
+        book->floor = items[lowest]->height;
+    if (stored > stored_max && is_final(items[lowest])) {
+        forget_outputs(ledger, book, lowest);
+    } else if (claims > CLAIMS_MAX) {
+        book->has_dropped |= !book->has_tip;
+        coin_book_remove(book, oldest);
+    } else {
+        book->wants_trim = false;
+    }
+    return book->wants_trim;
 }

@@ -1,17 +1,122 @@
-// The ledger: what blocks of both coins have paid. payments.h reads it by address.
+// The ledger: the blocks of the pool on both chains, this node's solo blocks, and their payments.
+//
+// A block comes from a miner of this node, from a share (ledger_shares.c) or from the daemon's
+// chain (ledger_scan.c), in any order and any number of times. Its state comes only from the
+// answers of the node's own daemon (ledger_check.c). The outputs of a block in that chain are
+// saved by address for good; payments.h reads them. Memory holds the newest blocks of the pool, and
+// all that were found here.
+//
+// The ledger does no network I/O: node/mining/blocks.c takes its questions to the daemons.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 
 #include "node/books/payments/gaps.h"
+#include "node/books/payments/ledger_block.h"
 #include "node/books/payments/payments.h"
+#include "node/io/daemon/watch.h"
+#include "sharechain/sharechain.h"
+
+#define LEDGER_OWN_MAX 2000 // blocks of the pool whose outputs stay in memory
+#define LEDGER_AUX_MAX 500
 
 struct ledger;
 
-struct ledger *ledger_new(struct store *store);
+// Loads the saved ledger. The pointers are borrowed. now_s: Unix time.
+struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struct store *store,
+                          int64_t now_s);
 void ledger_free(struct ledger *ledger); // NULL is allowed
+// False if the store could not be read at the start.
+bool ledger_is_loaded(const struct ledger *ledger);
 
-// The times in which payments of this coin may be missing, as of `now_s`. Does not read the disk.
-void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
+// Adding
+
+// Adds a block, or what its record lacks so far. `facts` has no state; its outputs are copied.
+// Records stay at their address until the next ledger_follow, those found here for good.
+struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block *facts);
+// The same for a block that a miner of this node has found. It gets its number and is committed at
+// once. A solo block needs no outputs.
+struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger_block *facts);
+// Commits a change of the block's fate, and checks its state again.
+void ledger_save_fate(struct ledger *ledger, struct ledger_block *block);
+// The whole block of a find. ledger_read_bytes appends it, and fails like store_get.
+void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
+                       size_t size);
+void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block);
+bool ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block, struct buffer *out);
+// As payments_add_pair, but cheap for a pair that was added lately.
+void ledger_add_pair(struct ledger *ledger, const struct payee *payee);
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap);
+// Adds the blocks that new shares prove, one for each coin at most. Call it at every turn of the
+// event loop; it is cheap if there is nothing new. True if the next call should follow soon.
+bool ledger_follow(struct ledger *ledger);
+
+// The state of blocks
+
+// tip: that of the coin's daemon; NULL while none works. With a new tip, all states that can
+// change are checked again.
+void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_tip *tip);
+// Writes up to `max` questions for the daemon and returns their number. They come again until they
+// are answered.
+size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_question *questions,
+                        size_t max);
+
+struct ledger_answer {
+    const struct watch_question *question;
+    const struct hash256 *id; // NULL: the daemon has no such block
+    // Called for each block found here that the answer is about. May be NULL.
+    void (*checked)(void *context, struct ledger_block *block, enum block_state before,
+                    bool is_above_chain);
+    void *context;
+};
+void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer);
+
+// The daemon's chain, block by block
+
+// The height of the next block to read. False if there is none, or shares have to be read first.
+bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *height);
+// Takes the beginning of that block; NULL: the daemon does not supply it. Returns true if this
+// begins a gap.
+bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
+// True if no daemon works, or if more than its newest block is unread.
+bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
+// Sets whether that has lasted so long that the unread blocks count as a gap.
+void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
+
+// Reading; nothing of it waits for the disk
+
+// NULL if unknown.
+struct ledger_block *ledger_find(const struct ledger *ledger, enum coin coin,
+                                 const struct hash256 *id);
+
+// Records in ascending order. Valid until the ledger changes.
+struct ledger_list {
+    struct ledger_block *const *items;
+    size_t count;
+};
+// All blocks, by height.
+struct ledger_list ledger_blocks(const struct ledger *ledger, enum coin coin);
+// Those found here, by number.
+struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin);
+// The number of solo blocks found here, or of the others.
+size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo);
+// True for a block with a share of the pool that is or was in the coin's chain, and is among the
+// newest.
+bool ledger_is_pool_block(const struct ledger_block *block);
+// True if a share proves this auxiliary block, but the daemon never received it.
+bool ledger_is_unseen(const struct ledger_block *block);
+
+// Confirmations after which the coins of a block can be spent.
+int64_t ledger_maturity(const struct ledger *ledger, enum coin coin);
+// True while a daemon of the coin works.
+bool ledger_has_tip(const struct ledger *ledger, enum coin coin);
+// The height of the daemon's newest block, also while it does not respond.
+int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
+// The height up to which all blocks are in the ledger, with their state; -1 while that is unknown.
+int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
+// The times in which payments of this coin may be missing, as of `now_s`.
+void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
+
+// The average number of hashes for a block with these bits; 0 if they are invalid.
+double ledger_block_work(uint32_t bits);
 
 #endif

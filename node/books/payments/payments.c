@@ -31,7 +31,7 @@ struct payment_key {
     size_t size;
 };
 
-static struct payment_key key_of(const struct paying_block *block, size_t output)
+static struct payment_key key_of(const struct ledger_block *block, size_t output)
 {
     struct payment_key key;
     struct buffer out;
@@ -53,15 +53,32 @@ static void payment_fields(struct codec *codec, struct payment *payment)
     codec_u64(codec, "amount_sats", &payment->amount_sats);
 }
 
-void payments_set(struct store *store, const struct paying_block *block, bool is_in_chain)
+bool payments_has(struct store *store, const struct ledger_block *block, uint32_t *time)
 {
-    if (store == NULL || block->outputs_count == 0)
-        return;
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
+    struct payment payment = {.time = 0};
+    if (block->outputs_count == 0)
+        return false;
     struct payment_key first = key_of(block, 0);
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (is_in_chain && store_get(store, STORE_META, first.bytes, first.size, &value))
+    if (!store_get(store, STORE_META, first.bytes, first.size, &value))
+        return false;
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    payment_fields(&codec, &payment);
+    if (codec_is_done(&codec))
+        *time = payment.time;
+    return true;
+}
+
+void payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain)
+{
+    uint64_t reads_refused = store_reads_refused(store);
+    uint8_t bytes[VALUE_SIZE];
+    struct buffer value;
+    uint32_t time;
+    if (payments_has(store, block, &time) == is_in_chain &&
+        store_reads_refused(store) == reads_refused)
         return;
     // The first output is written last: if it is on disk, so are the others.
     for (size_t i = block->outputs_count; i > 0; i--) {

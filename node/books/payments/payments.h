@@ -1,5 +1,5 @@
-// Payments of the pool's blocks by payout address, for records of any age. payout_book and aux_paid
-// know only the newest blocks; what these paid stays here.
+// Payments by payout address, for records of any age. The ledger writes them, and holds only the
+// newest blocks itself.
 //
 // Only blocks on the chain of this node's coin daemon count. The payments are in STORE_META:
 //   "payment" || coin || size of script || script || be32 height || be16 output || block id
@@ -8,22 +8,14 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
 
-#include "node/base/coin.h"
-#include "node/coin/coinbase.h"
+#include "node/books/payments/ledger_block.h"
 #include "sharechain/store.h"
-
-struct paying_block {
-    enum coin coin;
-    struct hash256 id;
-    int64_t height;
-    uint32_t time;
-    const struct coinbase_output *outputs;
-    size_t outputs_count;
-};
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
 // Saved ones are not written again.
-void payments_set(struct store *store, const struct paying_block *block, bool is_in_chain);
+void payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
+// True if the payments of the block are saved; *time is then set to theirs.
+bool payments_has(struct store *store, const struct ledger_block *block, uint32_t *time);
 
 struct payment {
     struct hash256 id; // of the block

@@ -69,6 +69,7 @@ void backend_leave_active(struct backend *backend)
     backend->active = NO_DAEMON;
     headers_interrupt(backend);
     many_cancel(&backend->watch.many);
+    daemon_call_cancel(&backend->watch.block.call);
     backend_wake(backend);
 }
 
@@ -173,7 +174,6 @@ static void backend_tick(void *context, struct now now)
     submit_tick(backend, now);
     headers_tick(backend, now);
     templates_tick(backend, now);
-    watch_tick(backend, now);
     if (!backend->is_woken)
         net_timer_start(backend->timer, next_deadline(backend, now));
 }
@@ -201,7 +201,6 @@ static void fill_defaults(struct backend_config *config)
     fill_default(&config->backoff_min_ms, 1000);
     fill_default(&config->backoff_max_ms, 5000);
     fill_default(&config->submit_for_ms, 600000);
-    fill_default(&config->maturity, config->params->maturity);
     if (config->coinbase_weight == 0)
         config->coinbase_weight = COINBASE_WEIGHT_DEFAULT;
     if (config->coinbase_sigops == 0)
@@ -241,6 +240,7 @@ static void init_parts(struct backend *backend)
     call_slot_init(&templates->poll);
     many_init(&backend->headers.many);
     many_init(&backend->watch.many);
+    call_slot_init(&backend->watch.block);
     backend->headers.retry_at = MONO_NEVER;
     templates->refresh_at = MONO_NEVER;
     templates->poll_at = MONO_NEVER;
@@ -302,6 +302,7 @@ void backend_free(struct backend *backend)
     templates_clear(backend);
     many_clear(&backend->headers.many);
     many_clear(&backend->watch.many);
+    call_slot_clear(&backend->watch.block);
     for (size_t i = 0; i < LIMIT_DAEMONS; i++) {
         call_slot_clear(&backend->daemons[i].probe);
         call_slot_clear(&backend->daemons[i].version_call);

@@ -53,7 +53,6 @@ struct backend_config {
     int64_t backoff_max_ms; // 5 s: the longest delay until a daemon that is back is used
     int64_t submit_for_ms;  // retry submission to a daemon for this long; 10 min
     int64_t header_floor;   // height of the pool's anchor header; no header below it is fetched
-    int64_t maturity;       // confirmations until a block is no longer watched; that of the chain
 };
 
 // Result of submitting a block to one daemon.
@@ -74,8 +73,6 @@ struct block_report {
     const char *reason;    // from the daemon or the transport; empty if there is none
     bool is_final_for_all; // no daemon is left without a result
 };
-
-enum block_state { BLOCK_IN_CHAIN, BLOCK_ORPHANED, BLOCK_MATURE };
 
 enum headers_result {
     HEADERS_DONE,      // every header up to the requested tip was delivered or known
@@ -104,16 +101,9 @@ struct backend_events {
     bool (*has_header)(void *context, const struct hash256 *id);
     // End of a backend_fetch_headers. If a daemon fails, the fetch continues with another one.
     void (*headers_finished)(void *context, const struct hash256 *tip, enum headers_result result);
-    void *blocks_context; // of the events below
+    void *blocks_context; // of the event below
     // Called once for each daemon and submitted block.
     void (*block_result)(void *context, const struct block_report *report);
-    // A watched block entered or left the best chain, or is mature and no longer watched.
-    void (*block_moved)(void *context, const struct hash256 *hash, enum block_state state,
-                        int64_t confirmations);
-    // The daemon in use lacks a watched block that a daemon had accepted, or that could not be
-    // delivered within submit_for_ms. Causes: the daemon crashed and lost its last blocks, or the
-    // block has not reached it through the network. Submit the block again.
-    void (*block_missing)(void *context, const struct hash256 *hash);
 };
 
 #define BACKEND_ERROR_SIZE 256
@@ -134,11 +124,9 @@ void backend_take_over(struct backend *backend, struct backend *old);
 // unsafe_after_ms unless a daemon confirms it.
 void backend_continue(struct backend *backend, struct block_template *block_template);
 
-// Submits a block to every daemon in parallel and watches it.
+// Submits a block to every daemon in parallel.
 void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
                           size_t size);
-// Watches a block that was submitted before a restart.
-void backend_watch_block(struct backend *backend, const struct hash256 *hash);
 // Delivers all headers up to `tip` for which has_header is false. One fetch at a time: a new call
 // replaces an unfinished one.
 void backend_fetch_headers(struct backend *backend, const struct hash256 *tip);

@@ -9,6 +9,7 @@
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/daemon.h"
 #include "node/io/daemon/many.h"
+#include "node/io/daemon/watch.h"
 #include "node/base/log.h"
 #include "node/io/net/lane.h"
 
@@ -133,22 +134,11 @@ struct headers_state {
     uint8_t chunk[HEADERS_CHUNK_MAX * HEADER_SIZE];
 };
 
-#define WATCHED_MAX 256
-
-struct watched_block {
-    struct hash256 hash;
-    int64_t height; // -1 until known
-    bool has_state;
-    enum block_state state;
-    unsigned unknown_count; // answers in a row that the daemon does not have it
-};
-
 struct watch_state {
-    struct watched_block blocks[WATCHED_MAX];
-    size_t count;
-    bool is_wanted;
+    struct watch_events events; // of the request
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
     struct many many;
-    int64_t tip_height; // at the time of the request
+    struct call_slot block;
 };
 
 struct backend {
@@ -226,9 +216,6 @@ void tip_wait(struct backend *backend); // uses the slot of the long-poll
 // headers.c
 void headers_tick(struct backend *backend, struct now now);
 void headers_interrupt(struct backend *backend); // continues with the next daemon
-
-// watch.c
-void watch_tick(struct backend *backend, struct now now);
 
 // submit.c
 void submit_tick(struct backend *backend, struct now now);

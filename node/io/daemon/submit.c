@@ -79,10 +79,6 @@ static void settle(struct delivery *delivery, enum block_fate fate, const char *
     delivery->is_settled = true;
     delivery->is_final = fate != BLOCK_UNREACHABLE;
     delivery->try_at = MONO_NEVER;
-    // A block that could not be delivered is watched: once a daemon works again, block_missing
-    // reports it.
-    if (fate != BLOCK_REJECTED && fate != BLOCK_STALE)
-        backend_watch_block(backend, &submission->hash);
     // The daemon has accepted the block, so it can accept pending blocks that build on it.
     struct submission *child;
     LIST_FOREACH(child, &backend->submissions, list_entry) {

@@ -170,7 +170,6 @@ static void apply_template(struct backend *backend, struct template_job *job)
     templates->daemon = backend->active;
     templates->asked_at = job->asked_at;
     coin_daemon_sent_template(&backend->daemons[backend->active]);
-    backend->watch.is_wanted = backend->watch.is_wanted || is_new_block;
     if (is_new_block || is_first_of_session)
         submit_hurry(backend, backend_active(backend));
     if (job->is_longpoll && job->asked_at.ms > templates->wanted_at.ms)

@@ -1,166 +1,141 @@
-// Checks whether found blocks are still on the best chain. Looks them up by height at each new tip,
-// because some daemons report confirmations for blocks that have left it.
+// Blocks are looked up by height, because some daemons report confirmations for blocks that have
+// left the best chain.
+#include "node/io/daemon/watch.h"
+#include <stdlib.h>
 #include <string.h>
+#include "node/base/hex.h"
+#include "node/base/memory.h"
+#include "node/coin/block_payouts.h"
 #include "node/io/daemon/internal.h"
 
-#define UNKNOWN_MAX    3 // answers in a row before a block counts as missing
-#define UNKNOWN_FORGET 100
+#define HTTP_FORBIDDEN 403 // rpcwhitelist lacks the call
 
-static void remove_at(struct watch_state *watch, size_t i)
+bool watch_tip(const struct backend *backend, struct watch_tip *tip)
 {
-    watch->count--;
-    memmove(&watch->blocks[i], &watch->blocks[i + 1],
-            (watch->count - i) * sizeof(watch->blocks[0]));
+    const struct templates_state *templates = &backend->templates;
+    if (backend->active == NO_DAEMON || templates->current == NULL)
+        return false;
+    *tip = (struct watch_tip){templates->current->prev, templates->current->height - 1};
+    return true;
 }
 
-void backend_watch_block(struct backend *backend, const struct hash256 *hash)
+bool watch_is_busy(const struct backend *backend)
 {
-    struct watch_state *watch = &backend->watch;
-    for (size_t i = 0; i < watch->count; i++) {
-        if (hash_equal(&watch->blocks[i].hash, hash))
-            return;
-    }
-    many_cancel(&watch->many); // the indices change: runs again after this
-    if (watch->count == WATCHED_MAX)
-        remove_at(watch, 0);
-    watch->blocks[watch->count++] = (struct watched_block){.hash = *hash, .height = -1};
-    watch->is_wanted = true;
-    backend_wake(backend);
+    return backend->watch.many.is_running || daemon_call_is_pending(&backend->watch.block.call);
 }
 
 static void write_call(void *context, size_t i, struct json_writer *writer)
 {
-    struct backend *backend = context;
-    const struct watched_block *block = &backend->watch.blocks[i];
+    const struct backend *backend = context;
+    const struct watch_question *question = &backend->watch.questions[i];
     char text[65];
-    if (block->height >= 0) {
-        rpc_begin_call(writer, i, "getblockhash");
-        json_write_i64(writer, NULL, block->height);
-    } else {
-        hash_to_display(&block->hash, text);
+    if (question->is_by_id) {
+        hash_to_display(&question->id, text);
         rpc_begin_call(writer, i, "getblockheader");
         json_write_text(writer, NULL, text);
         json_write_bool(writer, NULL, true);
+    } else {
+        rpc_begin_call(writer, i, "getblockhash");
+        json_write_i64(writer, NULL, question->height);
     }
     rpc_end_call(writer);
 }
 
-static void set_state(struct backend *backend, struct watched_block *block, enum block_state state)
-{
-    int64_t confirmations =
-        state == BLOCK_ORPHANED ? -1 : backend->watch.tip_height - block->height + 1;
-    if (block->has_state && block->state == state)
-        return;
-    block->has_state = true;
-    block->state = state;
-    struct hash256 hash = block->hash;
-    backend->events.block_moved(backend->events.blocks_context, &hash, state, confirmations);
-}
-
-static void report_missing(struct backend *backend, const struct watched_block *block)
-{
-    struct hash256 hash = block->hash;
-    backend->events.block_missing(backend->events.blocks_context, &hash);
-}
-
-static void receive_hash(struct backend *backend, struct watched_block *block,
-                         const struct rpc_reply *reply)
-{
-    char text[65] = "";
-    struct hash256 hash;
-    bool was_in_chain = block->has_state && block->state == BLOCK_IN_CHAIN;
-    if (block->height > backend->watch.tip_height) {
-        // The daemon's chain ends below a block that was in it, so the daemon has lost its last
-        // blocks. The current template may be older than the block; in that case the next template
-        // triggers another check.
-        if (was_in_chain) {
-            set_state(backend, block, BLOCK_ORPHANED);
-            report_missing(backend, block);
-        }
-        return;
-    }
-    if (reply->is_error || !json_to_text(reply->result, text, sizeof(text)) ||
-        !hash_from_display(&hash, text))
-        return; // the daemon's chain no longer reaches this height
-    bool is_in_chain = hash_equal(&hash, &block->hash);
-    bool is_mature = backend->watch.tip_height - block->height + 1 >= backend->config.maturity;
-    set_state(backend, block,
-              !is_in_chain ? BLOCK_ORPHANED
-              : is_mature  ? BLOCK_MATURE
-                           : BLOCK_IN_CHAIN);
-    if (was_in_chain && !is_in_chain)
-        report_missing(backend, block);
-}
-
-static void receive_height(struct backend *backend, struct watched_block *block,
-                           const struct rpc_reply *reply)
-{
-    int64_t height = -1;
-    if (!reply->is_error && json_to_i64(json_get(reply->result, "height"), &height) &&
-        height >= 0 && height <= UINT32_MAX) {
-        block->height = height;
-        block->unknown_count = 0;
-        backend->watch.is_wanted = true; // check whether it is the block at this height
-        return;
-    }
-    if (++block->unknown_count >= UNKNOWN_MAX)
-        set_state(backend, block, BLOCK_ORPHANED);
-    if (block->unknown_count <= UNKNOWN_MAX)
-        report_missing(backend, block);
-}
-
 static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply)
 {
-    struct backend *backend = context;
-    struct watched_block *block = &backend->watch.blocks[i];
-    if (block->height >= 0)
-        receive_hash(backend, block, reply);
-    else
-        receive_height(backend, block, reply);
+    const struct watch_state *watch = &((struct backend *)context)->watch;
+    const struct watch_question *question = &watch->questions[i];
+    char text[65] = "";
+    struct hash256 id = question->id;
+    if (reply->is_error) {
+        // Any other error says nothing about the block.
+        if (reply->code == RPC_INVALID_PARAMETER || reply->code == RPC_NOT_FOUND)
+            watch->events.answered(watch->events.context, question, NULL);
+    } else if (question->is_by_id ||
+               (json_to_text(reply->result, text, sizeof(text)) && hash_from_display(&id, text))) {
+        watch->events.answered(watch->events.context, question, &id);
+    }
     return true;
 }
 
-static bool is_settled(const struct backend *backend, const struct watched_block *block)
-{
-    if (!block->has_state || block->state == BLOCK_IN_CHAIN)
-        return false;
-    return block->state == BLOCK_MATURE || block->unknown_count >= UNKNOWN_FORGET ||
-           (block->height >= 0 &&
-            backend->watch.tip_height - block->height >= backend->config.maturity);
-}
-
+// The caller repeats the questions that got no answer.
 static void on_ended(void *context, const char *error)
 {
-    struct backend *backend = context;
-    struct watch_state *watch = &backend->watch;
-    for (size_t i = watch->count; i > 0; i--) {
-        if (is_settled(backend, &watch->blocks[i - 1]))
-            remove_at(watch, i - 1);
-    }
-    (void)error; // the next tip triggers another check
-    backend_wake(backend);
+    (void)context;
+    (void)error;
 }
 
-void watch_tick(struct backend *backend, struct now now)
+void watch_ask(struct backend *backend, const struct watch_question *questions, size_t count,
+               const struct watch_events *events)
 {
-    struct watch_state *watch = &backend->watch;
-    (void)now;
-    if (!watch->is_wanted || watch->many.is_running || backend->active == NO_DAEMON ||
-        backend->templates.current == NULL)
-        return;
-    watch->is_wanted = false;
-    if (watch->count == 0)
-        return;
-    struct coin_daemon *daemon = &backend->daemons[backend->active];
+    struct coin_daemon *daemon = backend_active(backend);
     char error[DAEMON_ERROR_SIZE];
-    watch->tip_height = backend->templates.current->height - 1;
+    backend->watch.events = *events;
+    memcpy(backend->watch.questions, questions, count * sizeof(*questions));
     const struct many_spec spec = {.client = &daemon->client,
                                    .has_batch = &daemon->has_batch,
-                                   .count = watch->count,
+                                   .count = count,
                                    .timeout_ms = backend->config.request_timeout_ms,
                                    .write = write_call,
                                    .take = receive_reply,
                                    .ended = on_ended,
                                    .context = backend};
-    many_start(&watch->many, &spec, error);
+    many_start(&backend->watch.many, &spec, error);
+}
+
+// The beginning of the text in the member "result"; size 0 if that is no text. A block has
+// megabytes, and a parser would hold up the loop for the part that is not needed.
+static struct bytes_view find_result(const struct buffer *body)
+{
+    static const char name[] = "\"result\"";
+    const uint8_t *at = memmem(body->data, body->size, name, sizeof(name) - 1);
+    const uint8_t *end = body->data + body->size;
+    if (at == NULL)
+        return (struct bytes_view){NULL, 0};
+    at += sizeof(name) - 1;
+    while (at < end && (*at == ':' || *at <= ' '))
+        at++;
+    if (at == end || *at++ != '"')
+        return (struct bytes_view){NULL, 0};
+    size_t size = (size_t)(end - at), size_max = 2 * (size_t)BLOCK_PAYOUTS_SIZE_MAX;
+    size = size < size_max ? size : size_max;
+    const uint8_t *quote = memchr(at, '"', size);
+    return (struct bytes_view){at, quote == NULL ? size : (size_t)(quote - at)};
+}
+
+static void on_block(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    const struct watch_events *events = &daemon->backend->watch.events;
+    if (answer->body == NULL) {
+        if (answer->status == HTTP_FORBIDDEN)
+            events->block_arrived(events->context, NULL, 0, answer->error);
+        return;
+    }
+    struct bytes_view hex = find_result(answer->body);
+    size_t size = hex.size / 2;
+    uint8_t *bytes = memory_new(size + 1, 1);
+    if (size >= HEADER_SIZE && hex_decode((const char *)hex.data, hex.size, bytes, size)) {
+        events->block_arrived(events->context, bytes, size, NULL);
+    } else {
+        char error[DAEMON_ERROR_SIZE] = "the answer to getblock is not a block";
+        struct rpc_reply reply = {.is_error = false};
+        json_free(daemon_parse_reply(&daemon->client, answer, "getblock", &reply, error));
+        if (reply.is_error && reply.code != RPC_WARMING_UP)
+            events->block_arrived(events->context, NULL, 0, error);
+    }
+    free(bytes);
+}
+
+void watch_request_block(struct backend *backend, const struct hash256 *id,
+                         const struct watch_events *events)
+{
+    char text[65];
+    hash_to_display(id, text);
+    backend->watch.events = *events;
+    struct json_writer *writer = call_slot_begin(&backend->watch.block, "getblock");
+    json_write_text(writer, NULL, text);
+    json_write_bool(writer, NULL, false); // Dogecoin Core 1.14 knows no level of verbosity
+    call_slot_send(&backend->watch.block, backend_active(backend),
+                   backend->config.template_timeout_ms, on_block, false);
 }

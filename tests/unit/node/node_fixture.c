@@ -182,18 +182,78 @@ struct hash256 node_fixture_find_block(struct node_fixture *fixture)
         memcpy(header, made.bytes + share_header_at(&fixture->pool), sizeof(header));
         verdict = sharechain_add_header(node->sharechain, header);
     }
-    struct found_block block = {
+    struct ledger_block block = {
         .id = made.id,
+        .share = made.id,
         .height = height,
-        .found_at = fixture->clock_s,
-        .coinbase_value = chain_subsidy(fixture->pool.chain, height),
+        .value_sats = chain_subsidy(fixture->pool.chain, height),
         .payout_script = maker_script(1),
         .is_link = true,
+        .find.found_at = fixture->clock_s,
     };
-    snprintf(block.user, sizeof(block.user), "somebody.rig%lld", (long long)height);
+    snprintf(block.find.user, sizeof(block.find.user), "somebody.rig%lld", (long long)height);
     blocks_add(&node->mining.blocks, &block);
     made_share_clear(&made);
     return block.id;
+}
+
+void node_fixture_read_shares(struct node_fixture *fixture)
+{
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, NULL);
+    while (ledger_follow(fixture->node.books.ledger)) {
+    }
+}
+
+// False if the ledger has no question.
+static bool answer_by_headers(struct idle_node *node)
+{
+    const struct header_chain *headers = sharechain_headers(node->sharechain);
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    size_t count = ledger_questions(node->books.ledger, COIN_OWN, questions, WATCH_QUESTIONS_MAX);
+    for (size_t i = 0; i < count; i++) {
+        struct hash256 id;
+        bool has_id =
+            header_chain_id_at(headers, header_chain_best(headers), questions[i].height, &id);
+        blocks_answered(&node->mining.blocks, &questions[i], has_id ? &id : NULL);
+    }
+    return count > 0;
+}
+
+void node_fixture_follow(struct node_fixture *fixture)
+{
+    struct ledger *ledger = fixture->node.books.ledger;
+    const struct header_node *best =
+        header_chain_best(sharechain_headers(fixture->node.sharechain));
+    node_fixture_read_shares(fixture);
+    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){best->id, best->height});
+    for (int64_t height; ledger_scan_height(ledger, COIN_OWN, &height);)
+        ledger_scan_block(ledger, COIN_OWN, header_node_ancestor(best, height)->bytes, HEADER_SIZE);
+    while (answer_by_headers(&fixture->node)) {
+    }
+}
+
+void node_fixture_place(struct node_fixture *fixture, const struct ledger_block *block,
+                        int64_t confirmations)
+{
+    struct idle_node *node = &fixture->node;
+    const struct hash256 other = {{0xee}};
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    const struct watch_question question = {.height = block->height};
+    const struct watch_tip tip = {.height = block->height - 1 +
+                                            (confirmations < 0 ? -confirmations : confirmations)};
+    ledger_set_tip(node->books.ledger, block->coin, NULL);
+    ledger_set_tip(node->books.ledger, block->coin, &tip);
+    ledger_questions(node->books.ledger, block->coin, questions, WATCH_QUESTIONS_MAX);
+    blocks_answered(block->coin == COIN_AUX ? &node->mining.aux_blocks : &node->mining.blocks,
+                    &question, confirmations < 0 ? &other : &block->id);
+}
+
+void node_fixture_reopen_ledger(struct node_fixture *fixture)
+{
+    struct idle_node *node = &fixture->node;
+    ledger_free(node->books.ledger);
+    node->books.ledger = ledger_new(&node->env, node->sharechain, node->store, fixture->clock_s);
+    assert_true(mining_load_blocks(&node->mining));
 }
 
 void node_fixture_mint(struct node_fixture *fixture)

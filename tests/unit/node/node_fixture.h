@@ -38,6 +38,16 @@ void node_fixture_add_blocks(struct node_fixture *fixture, uint32_t count);
 // A link whose hash is also a block, added to the header chain and to the ledger; its miner is
 // script 1.
 struct hash256 node_fixture_find_block(struct node_fixture *fixture);
+// The ledger reads all shares, while no daemon answers.
+void node_fixture_read_shares(struct node_fixture *fixture);
+// The same, and a daemon whose chain is that of the best header answers and supplies its blocks.
+void node_fixture_follow(struct node_fixture *fixture);
+// The daemon has a new tip, and reports the block at this depth; below 0: another one at its
+// height. It answers nothing else.
+void node_fixture_place(struct node_fixture *fixture, const struct ledger_block *block,
+                        int64_t confirmations);
+// Makes the ledger anew from the store, as at a start.
+void node_fixture_reopen_ledger(struct node_fixture *fixture);
 // A job for whoever connects: without one, miners are turned away.
 void node_fixture_serve(struct idle_node *node);
 // The template of a daemon of either chain, without transactions. The caller releases it.

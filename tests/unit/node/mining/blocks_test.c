@@ -8,16 +8,16 @@
 
 static const uint8_t bytes[] = "the whole block";
 
-static struct found_block *keep_block(struct node_fixture *fixture)
+static struct ledger_block *keep_block(struct node_fixture *fixture)
 {
     struct hash256 id = node_fixture_find_block(fixture);
-    struct found_block *block = blocks_find(&fixture->node.mining.blocks, &id);
+    struct ledger_block *block = ledger_find(fixture->node.books.ledger, COIN_OWN, &id);
     assert_non_null(block);
     blocks_keep(&fixture->node.mining.blocks, block, bytes, sizeof(bytes));
     return block;
 }
 
-static void judge(struct node_fixture *fixture, const struct found_block *block,
+static void judge(struct node_fixture *fixture, const struct ledger_block *block,
                   enum block_fate fate, bool is_final_for_all)
 {
     const struct block_report report = {
@@ -35,38 +35,45 @@ static size_t submissions(struct node_fixture *fixture)
 static void refused_block_is_kept_until_every_daemon_has_refused_it(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block *block = keep_block(fixture);
+    struct ledger_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_REJECTED, false);
-    assert_true(block->is_kept);
+    assert_true(block->find.is_kept);
     judge(fixture, block, BLOCK_UNREACHABLE, false);
-    assert_true(block->is_kept);
+    assert_true(block->find.is_kept);
     judge(fixture, block, BLOCK_STALE, true);
-    assert_false(block->is_kept);
+    assert_false(block->find.is_kept);
 }
 
 static void taken_block_is_kept_until_it_is_mature(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block *block = keep_block(fixture);
+    struct ledger_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, false);
     judge(fixture, block, BLOCK_REJECTED, true); // a daemon on a fork
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_IN_CHAIN, 1);
-    assert_true(block->is_kept);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_MATURE, 100);
-    assert_false(block->is_kept);
+    node_fixture_place(fixture, block, 1);
+    assert_true(block->find.is_kept);
+    node_fixture_place(fixture, block, 100);
+    assert_false(block->find.is_kept);
 }
 
 static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block *block = keep_block(fixture);
+    struct ledger_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, true);
     assert_int_equal(submissions(fixture), 0);
-    blocks_missing(&fixture->node.mining.blocks, &block->id);
-    assert_int_equal(submissions(fixture), 1);
-    const struct hash256 of_another_node = {.bytes = {1}};
-    blocks_missing(&fixture->node.mining.blocks, &of_another_node);
-    assert_int_equal(submissions(fixture), 1);
+    node_fixture_place(fixture, block, 1);
+    // The daemon's chain ends below the block. The second answer comes before the result.
+    for (int i = 0; i < 2; i++) {
+        struct ledger *ledger = fixture->node.books.ledger;
+        struct watch_question question;
+        ledger_set_tip(ledger, COIN_OWN,
+                       &(struct watch_tip){{{(uint8_t)(1 + i)}}, block->height - 1});
+        assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
+        blocks_answered(&fixture->node.mining.blocks, &question, NULL);
+        assert_int_equal(block->state, BLOCK_ORPHANED);
+        assert_int_equal(submissions(fixture), 1);
+    }
 }
 
 static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **state)
@@ -77,46 +84,41 @@ static void block_that_nobody_took_goes_to_the_daemons_at_the_next_start(void **
     judge(fixture, keep_block(fixture), BLOCK_REJECTED, true);
     keep_block(fixture);
     struct idle_node *node = &fixture->node;
-    node->mining.blocks.count = 0;
-    assert_true(blocks_load(&node->mining.blocks));
-    assert_int_equal(node->mining.blocks.count, 4);
+    node_fixture_reopen_ledger(fixture);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 4);
     assert_int_equal(submissions(fixture), 2);
 }
 
-static void bytes_of_an_old_orphan_go_with_a_later_find(void **state)
+static void bytes_of_an_orphan_go_when_it_cannot_return(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block *block = keep_block(fixture);
+    struct ledger_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_ACCEPTED, true);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_ORPHANED, -1);
-    struct found_block later = *block;
-    later.height += 100;
-    blocks_add(&fixture->node.mining.blocks, &later);
-    assert_true(fixture->node.mining.blocks.items[0].is_kept);
-    later.height++;
-    blocks_add(&fixture->node.mining.blocks, &later);
-    assert_false(fixture->node.mining.blocks.items[0].is_kept);
+    node_fixture_place(fixture, block, -99);
+    assert_true(block->find.is_kept);
+    node_fixture_place(fixture, block, -100);
+    assert_false(block->find.is_kept);
 }
 
 // After a restart it is watched, too, and no daemon has it in its chain.
 static void refused_block_is_not_told_as_an_orphan(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block *block = keep_block(fixture);
+    struct ledger_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_REJECTED, true);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_ORPHANED, -1);
+    node_fixture_place(fixture, block, -1);
     assert_int_not_equal(block->state, BLOCK_ORPHANED);
-    assert_int_equal(block->fate, BLOCK_REJECTED);
+    assert_int_equal(block->find.fate, BLOCK_REJECTED);
 }
 
 // Another node of the pool gave it to its daemon while ours was away.
 static void block_that_others_delivered_is_known(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block *block = keep_block(fixture);
+    struct ledger_block *block = keep_block(fixture);
     judge(fixture, block, BLOCK_UNREACHABLE, false);
-    blocks_moved(&fixture->node.mining.blocks, &block->id, BLOCK_IN_CHAIN, 3);
-    assert_int_equal(block->fate, BLOCK_KNOWN);
+    node_fixture_place(fixture, block, 3);
+    assert_int_equal(block->find.fate, BLOCK_KNOWN);
 }
 
 #define NODE_TEST(f) cmocka_unit_test_setup_teardown(f, node_fixture_set_up, node_fixture_tear_down)
@@ -128,7 +130,7 @@ int main(void)
         NODE_TEST(taken_block_is_kept_until_it_is_mature),
         NODE_TEST(block_that_a_daemon_has_lost_goes_to_it_again),
         NODE_TEST(block_that_nobody_took_goes_to_the_daemons_at_the_next_start),
-        NODE_TEST(bytes_of_an_old_orphan_go_with_a_later_find),
+        NODE_TEST(bytes_of_an_orphan_go_when_it_cannot_return),
         NODE_TEST(refused_block_is_not_told_as_an_orphan),
         NODE_TEST(block_that_others_delivered_is_known),
     };

@@ -257,19 +257,19 @@ static void found_block_goes_to_the_auxiliary_daemons(void **state)
     work_make(&node->mining.work);
     find_aux_block(node, 1);
     assert_int_equal(submissions(node), 1);
-    assert_int_equal(node->mining.blocks.count, 0);
-    assert_int_equal(node->mining.aux_blocks.count, 1);
-    const struct found_block *block = &node->mining.aux_blocks.items[0];
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 0);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
+    const struct ledger_block *block = ledger_found(node->books.ledger, COIN_AUX).items[0];
     assert_int_equal(block->height, 101);
-    assert_int_equal(block->coinbase_value, 1000000000005);
-    assert_string_equal(block->user, "ana.rig");
+    assert_int_equal(block->value_sats, 1000000000005);
+    assert_string_equal(block->find.user, "ana.rig");
     size_t kept = 0;
     assert_true(store_each(node->store, STORE_BLOCKS, NULL, 0, visit_kept, &kept));
     assert_int_equal(kept, 1);
 
     find_aux_block(node, 2); // another proof of the same block
     assert_int_equal(submissions(node), 1);
-    assert_int_equal(node->mining.aux_blocks.count, 1);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
 }
 
 static void second_proof_is_submitted_after_a_refusal(void **state)
@@ -279,40 +279,39 @@ static void second_proof_is_submitted_after_a_refusal(void **state)
     bring_aux_template(fixture, 1, 0);
     work_make(&node->mining.work);
     find_aux_block(node, 1);
-    const struct block_report refused = {.hash = node->mining.aux_blocks.items[0].id,
-                                         .fate = BLOCK_REJECTED,
-                                         .reason = "high-hash",
-                                         .is_final_for_all = true};
+    const struct block_report refused = {
+        .hash = ledger_found(node->books.ledger, COIN_AUX).items[0]->id,
+        .fate = BLOCK_REJECTED,
+        .reason = "high-hash",
+        .is_final_for_all = true};
     blocks_result(&node->mining.aux_blocks, &refused);
-    assert_false(node->mining.aux_blocks.items[0].is_kept);
+    assert_false(ledger_found(node->books.ledger, COIN_AUX).items[0]->find.is_kept);
     find_aux_block(node, 2);
     assert_int_equal(submissions(node), 2);
-    assert_int_equal(node->mining.aux_blocks.count, 1);
-    assert_true(node->mining.aux_blocks.items[0].is_kept);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
+    assert_true(ledger_found(node->books.ledger, COIN_AUX).items[0]->find.is_kept);
 }
 
 static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
-    struct found_block own = {.id = {{9}}, .height = 5, .payout_script = payee_of_both.payout};
+    struct ledger_block own = {.id = {{9}}, .height = 5, .payout_script = payee_of_both.payout};
     bring_aux_template(fixture, 1, 0);
     work_make(&node->mining.work);
     find_aux_block(node, 1);
     assert_non_null(blocks_add(&node->mining.blocks, &own));
-    struct found_block found = node->mining.aux_blocks.items[0];
-    node->mining.blocks.count = 0;
-    node->mining.aux_blocks.count = 0;
-    assert_true(blocks_load(&node->mining.blocks) && blocks_load(&node->mining.aux_blocks));
-    assert_int_equal(node->mining.blocks.count, 1);
-    assert_int_equal(node->mining.aux_blocks.count, 1);
-    const struct found_block *loaded = &node->mining.aux_blocks.items[0];
-    assert_int_equal(loaded->number, 1);
-    assert_true(loaded->is_kept);
+    struct ledger_block found = *ledger_found(node->books.ledger, COIN_AUX).items[0];
+    node_fixture_reopen_ledger(fixture);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 1);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
+    const struct ledger_block *loaded = ledger_found(node->books.ledger, COIN_AUX).items[0];
+    assert_int_equal(loaded->find.number, 1);
+    assert_true(loaded->find.is_kept);
     assert_true(hash_equal(&loaded->id, &found.id));
     assert_true(hash_equal(&loaded->share, &found.share));
-    assert_true(blocks_find(&node->mining.aux_blocks, &found.id) == loaded);
-    assert_null(blocks_find(&node->mining.blocks, &found.id));
+    assert_true(ledger_find(node->books.ledger, COIN_AUX, &found.id) == loaded);
+    assert_null(ledger_find(node->books.ledger, COIN_OWN, &found.id));
     assert_int_equal(submissions(node), 2); // no daemon has accepted it yet
 }
 
@@ -369,7 +368,8 @@ static void block_of_a_peer_is_made_from_its_share(void **state)
     assert_null(aux_block_fault(whole.data, whole.size, &pow));
     struct hash256 id;
     header_id(whole.data, &id);
-    assert_non_null(blocks_find(&node->mining.aux_blocks, &id)); // the finder made the same block
+    assert_non_null(
+        ledger_find(node->books.ledger, COIN_AUX, &id)); // the finder made the same block
     buffer_clear(&whole);
     merged_block_arrived(&node->mining.merged, &share, &block);
     assert_int_equal(submissions(node), 2);

@@ -139,23 +139,21 @@ static void solo_block_goes_to_the_daemons_and_not_into_the_pool(void **state)
     struct idle_node *node = &fixture->node;
     struct sharechain_counts before, after;
     struct solo_job job;
-    size_t paid =
-        (payout_book_follow(node->books.payout_book), payout_book_count(node->books.payout_book));
     sharechain_counts(node->sharechain, &before);
     job_init(&job, node, &ana);
     struct hash256 id = find(node, &job, false);
     buffer_clear(&job.prefix);
-    const struct found_block *block = blocks_find(&node->mining.blocks, &id);
+    const struct ledger_block *block = ledger_find(node->books.ledger, COIN_OWN, &id);
     assert_non_null(block);
-    assert_true(block->is_solo && block->is_kept);
-    assert_int_equal(block->coinbase_value, VALUE);
+    assert_true(block->is_solo && block->find.is_kept);
+    assert_int_equal(block->value_sats, VALUE);
     struct backend_view view;
     backend_get_view(node->mining.daemons.backend, &view);
     assert_int_equal(view.submissions_count, 1);
     // Every node has its header sooner or later, and no share that would make it a pool block.
     assert_true(hash_equal(&header_chain_best(sharechain_headers(node->sharechain))->id, &id));
-    payout_book_follow(node->books.payout_book);
-    assert_int_equal(payout_book_count(node->books.payout_book), paid);
+    node_fixture_follow(fixture);
+    assert_false(ledger_is_pool_block(block));
     assert_false(sharechain_has_share(node->sharechain, &id));
     sharechain_counts(node->sharechain, &after);
     assert_int_equal(after.shares, before.shares);
@@ -184,14 +182,13 @@ static void auxiliary_block_pays_the_miner_alone(void **state)
     job_init(&job, node, &ana);
     find(node, &job, true);
     buffer_clear(&job.prefix);
-    assert_int_equal(node->mining.aux_blocks.count, 1);
-    struct found_block block = node->mining.aux_blocks.items[0];
+    assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
+    struct ledger_block block = *ledger_found(node->books.ledger, COIN_AUX).items[0];
     assert_true(block.is_solo);
-    assert_int_equal(block.coinbase_value, AUX_VALUE);
-    assert_true(script_equal(blocks_solo_script(&block), &ana.aux));
+    assert_int_equal(block.value_sats, AUX_VALUE);
+    assert_true(script_equal(&block.outputs[0].script, &ana.aux));
 
     buffer_init(&kept, 100000);
-    node->mining.blocks.count = 0;
     store_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
     const struct hash256 pow = {{0}};
     size_t at = kept.size; // the auxiliary block comes last
@@ -206,12 +203,12 @@ static void auxiliary_block_pays_the_miner_alone(void **state)
     assert_false(contains(&kept, "shoal", 5));
     buffer_clear(&kept);
 
-    node->mining.aux_blocks.count = 0;
-    assert_true(blocks_load(&node->mining.blocks) && blocks_load(&node->mining.aux_blocks));
-    assert_int_equal(node->mining.aux_blocks.count, 1);
-    assert_true(node->mining.aux_blocks.items[0].is_solo);
-    assert_true(script_equal(&node->mining.aux_blocks.items[0].aux_script, &ana.aux));
-    assert_true(node->mining.blocks.items[0].is_solo);
+    node_fixture_reopen_ledger(fixture);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_AUX).count, 1);
+    assert_true(ledger_found(node->books.ledger, COIN_AUX).items[0]->is_solo);
+    assert_true(script_equal(&ledger_found(node->books.ledger, COIN_AUX).items[0]->find.aux_script,
+                             &ana.aux));
+    assert_true(ledger_found(node->books.ledger, COIN_OWN).items[0]->is_solo);
 }
 
 static void miner_that_declines_auxiliary_coins_commits_to_no_auxiliary_block(void **state)

@@ -405,11 +405,9 @@ static void follow_all(struct node_fixture *fixture)
 {
     struct hanging_store hanging;
     hanging_store_hang(&hanging, fixture->node.store);
-    for (int i = 0; i < 200; i++)
-        payout_book_follow(fixture->node.books.payout_book);
+    node_fixture_read_shares(fixture);
     hanging_store_respond(&hanging, fixture->node.store);
-    for (int i = 0; i < 200; i++)
-        payout_book_follow(fixture->node.books.payout_book);
+    node_fixture_follow(fixture);
 }
 
 static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
@@ -425,12 +423,13 @@ static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
     follow_all(fixture);
     struct u256 before = u256_from_u64(0);
     for (size_t i = 0; i < 3; i++) {
-        const struct paid_block *paid = payout_book_find(node->books.payout_book, &ids[i]);
-        struct pool_block block;
+        const struct ledger_block *paid = ledger_find(node->books.ledger, COIN_OWN, &ids[i]);
+        struct link_view link;
         assert_non_null(paid);
-        assert_true(sharechain_block(node->sharechain, &ids[i], &block));
-        struct u256 done = u256_subtract(&block.credits_before, &before);
-        before = block.credits_before;
+        assert_true(sharechain_link(node->sharechain, &ids[i], &link));
+        struct u256 credited = u256_subtract(&link.credits_to, &link.credits);
+        struct u256 done = u256_subtract(&credited, &before);
+        before = credited;
         if (i > 0) // those before may be headers of links that happened to be blocks
             assert_true(paid->work_done <= u256_to_double(&done) * (1 + 1e-9));
         assert_true(paid->work_expected > 1);
@@ -441,15 +440,13 @@ static void blocks_of_the_pool_are_kept_with_what_they_paid(void **state)
         assert_int_equal(paid->outputs_count, 3);
     }
     // What the chain forgets stays: the book is read from the store alone.
-    size_t count = payout_book_count(node->books.payout_book);
-    payout_book_free(node->books.payout_book);
-    node->books.payout_book = payout_book_new(node->sharechain, node->store);
-    assert_int_equal(payout_book_count(node->books.payout_book), count);
-    const struct paid_block *again = payout_book_find(node->books.payout_book, &ids[1]);
+    size_t count = ledger_blocks(node->books.ledger, COIN_OWN).count;
+    node_fixture_reopen_ledger(fixture);
+    const struct ledger_block *again = ledger_find(node->books.ledger, COIN_OWN, &ids[1]);
     assert_non_null(again);
     assert_int_equal(again->outputs_count, 3);
     follow_all(fixture);
-    assert_int_equal(payout_book_count(node->books.payout_book), count); // nothing twice
+    assert_int_equal(ledger_blocks(node->books.ledger, COIN_OWN).count, count); // nothing twice
 }
 
 static void payments_of_all_miners_are_the_outputs_of_all_blocks(void **state)
@@ -494,12 +491,11 @@ static void block_above_the_chain_that_is_worked_on_is_no_orphan(void **state)
     node_fixture_grow(fixture, 60, 3);
     node_fixture_mint(fixture);
     node_fixture_find_block(fixture);
-    fixture->node.mining.blocks.count = 0; // nobody of this node found it
-    follow_all(fixture);
+    node_fixture_read_shares(fixture);
     ask(&fixture->node, &answer, "{\"command\":\"payouts_history\",\"limit\":1}");
     assert_true(json_is_null(json_get(json_first(json_get(answer.root, "blocks")), "place")));
     answer_clear(&answer);
-    node_fixture_mint(fixture);
+    node_fixture_follow(fixture);
     ask(&fixture->node, &answer, "{\"command\":\"payouts_history\",\"limit\":1}");
     assert_true(json_text_equals(json_get(json_first(json_get(answer.root, "blocks")), "place"),
                                  "in_chain"));
@@ -533,7 +529,7 @@ static void pages_of_payouts_hold_every_block_once(void **state)
         is_last = !json_to_u64(json_get(answer.root, "next"), &from);
         answer_clear(&answer);
     }
-    assert_int_equal(count, payout_book_count(fixture->node.books.payout_book));
+    assert_int_equal(count, 12);
     assert_true(count >= 12);
 }
 

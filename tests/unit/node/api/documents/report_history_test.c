@@ -27,11 +27,8 @@ static void find_blocks(struct node_fixture *fixture, struct hash256 blocks[BLOC
     for (size_t i = 0; i < BLOCKS; i++) {
         node_fixture_grow(fixture, 1, 1);
         blocks[i] = node_fixture_find_block(fixture);
-        payout_book_follow(fixture->node.books.payout_book);
+        node_fixture_follow(fixture);
     }
-    for (size_t i = 0; i < BLOCKS; i++)
-        payout_book_follow(fixture->node.books.payout_book);
-    assert_int_equal(payout_book_count(fixture->node.books.payout_book), BLOCKS);
 }
 
 // By the window of each block, link by link.

@@ -222,8 +222,7 @@ static void followed_book_equals_a_new_one(void **state)
         aux_book_follow(node->books.aux_book, NULL);
     }
     follow(node->books.aux_book);
-    struct aux_paid paid = {0};
-    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, NULL, &paid);
+    struct aux_book *anew = aux_book_new(&node->env, node->sharechain, NULL);
     follow(anew);
     shares = count_shares(anew, &work_anew);
     assert_true(shares > 0);
@@ -233,7 +232,6 @@ static void followed_book_equals_a_new_one(void **state)
     sharechain_tip(node->sharechain, &tip);
     assert_true(shares < 3 * tip.height); // old links have left it
     aux_book_free(anew);
-    aux_paid_clear(&paid);
 }
 
 static void block_that_the_daemon_never_received_is_told_by_payout_address(void **state)
@@ -244,14 +242,17 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
     node_fixture_grow(fixture, 60, 3);
     fixture->aux_work.height++; // another block
     node_fixture_grow(fixture, 6, 3);
-    follow(node->books.aux_book);
-    assert_true(node->books.aux_paid.count > 1);
-    const struct aux_paid_block *missing = &node->books.aux_paid.blocks[0], *seen = missing + 1;
+    node_fixture_read_shares(fixture);
+    struct ledger_list blocks = ledger_blocks(node->books.ledger, COIN_AUX);
+    assert_true(blocks.count > 1);
+    const struct ledger_block *missing = blocks.items[0], *orphan = blocks.items[1];
     struct script finder = missing->payout_script;
-    blocks_missing(&node->mining.aux_blocks,
-                   &missing->id); // three times, then it counts as orphaned
-    blocks_moved(&node->mining.aux_blocks, &missing->id, BLOCK_ORPHANED, -1);
-    blocks_moved(&node->mining.aux_blocks, &seen->id, BLOCK_IN_CHAIN, 12);
+    for (int tips = 0; tips < 3; tips++) {
+        blocks_answered(&node->mining.aux_blocks,
+                        &(struct watch_question){.is_by_id = true, .id = missing->id}, NULL);
+        blocks_answered(&node->mining.aux_blocks,
+                        &(struct watch_question){.is_by_id = true, .id = orphan->id}, &orphan->id);
+    }
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value unseen = json_get(json_get(answer.root, "aux"), "unseen");
     assert_int_equal(json_size(unseen), 1);
@@ -267,9 +268,10 @@ static void payouts_of_auxiliary_blocks_are_listed_with_their_state(void **state
     struct answer answer;
     node_fixture_grow(fixture, 90, 3);
     follow(node->books.aux_book);
-    const struct aux_paid_block *newest =
-        &node->books.aux_paid.blocks[node->books.aux_paid.count - 1];
-    blocks_moved(&node->mining.aux_blocks, &newest->id, BLOCK_IN_CHAIN, 12);
+    node_fixture_read_shares(fixture);
+    struct ledger_list blocks = ledger_blocks(node->books.ledger, COIN_AUX);
+    const struct ledger_block *newest = blocks.items[blocks.count - 1];
+    node_fixture_place(fixture, newest, 12);
     ask_address(fixture, 1, &answer);
     struct json_value paid = json_first(json_get(json_get(answer.root, "aux"), "paid"));
     struct u256 amount = get_u256(paid, "amount_sats");

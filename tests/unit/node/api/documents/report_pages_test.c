@@ -13,7 +13,7 @@
 static void pages_of_blocks_hold_every_block_once(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct found_block block = {.payout_script = maker_script(1)};
+    struct ledger_block block = {.payout_script = maker_script(1)};
     for (uint32_t i = 1; i <= 1234; i++) {
         block.id.bytes[0] = (uint8_t)i;
         block.id.bytes[1] = (uint8_t)(i >> 8);

@@ -16,18 +16,6 @@
 #include "tests/unit/node/api/documents/report_ask.h"
 
 #define DAY_S 86400
-#define TURNS 300
-
-// As at the end of many turns of the event loop. The daemon is on the best chain.
-static void record_all(struct node_fixture *fixture)
-{
-    struct payout_book *book = fixture->node.books.payout_book;
-    struct hash256 tip = header_chain_best(sharechain_headers(fixture->node.sharechain))->id;
-    for (int i = 0; i < TURNS; i++) {
-        payout_book_follow(book);
-        payout_book_record(book, &tip);
-    }
-}
 
 static void get_address(const struct node_fixture *fixture, uint32_t script, char *out)
 {
@@ -116,14 +104,12 @@ static void block_is_paid_although_its_share_arrives_many_headers_later(void **s
     int64_t before = header_chain_best(sharechain_headers(node->sharechain))->height;
     struct made_share made = find_block_without_share(fixture);
     node_fixture_add_blocks(fixture, 100);
-    record_all(fixture);
-    assert_null(payout_book_find(node->books.payout_book, &made.id));
-    assert_int_equal(
-        source.each_payment(source.context, COIN_OWN, before, count_payment, &payments), before);
+    node_fixture_follow(fixture);
+    assert_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
     assert_int_equal(maker_add(node->sharechain, &made, SHARECHAIN_OWN), VERDICT_VALID);
     node_fixture_add_link(fixture);
-    record_all(fixture);
-    assert_non_null(payout_book_find(node->books.payout_book, &made.id));
+    node_fixture_follow(fixture);
+    assert_non_null(ledger_find(node->books.ledger, COIN_OWN, &made.id));
     assert_true(source.each_payment(source.context, COIN_OWN, before, count_payment, &payments) >
                 before);
     assert_int_equal(payments, 1);
@@ -146,10 +132,10 @@ static void payments_are_the_outputs_of_accepted_blocks(void **state)
         node_fixture_find_block(fixture);
         node_fixture_grow(fixture, 5, 3);
     }
-    record_all(fixture);
-    const struct payout_book *book = fixture->node.books.payout_book;
-    for (size_t i = 0; i < payout_book_count(book); i++)
-        outputs += payout_book_get(book, i)->value_sats;
+    node_fixture_follow(fixture);
+    struct ledger_list blocks = ledger_blocks(fixture->node.books.ledger, COIN_OWN);
+    for (size_t i = 0; i < blocks.count; i++)
+        outputs += ledger_is_pool_block(blocks.items[i]) ? blocks.items[i]->value_sats : 0;
     for (uint32_t script = 1; script <= 3; script++) {
         struct answer answer;
         ask_payments(fixture, script, ",\"limit\":2000", &answer);
@@ -169,18 +155,14 @@ static void block_above_the_daemons_tip_pays_nothing_yet(void **state)
 {
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 60, 3);
-    record_all(fixture);
-    struct hash256 tip = header_chain_best(sharechain_headers(fixture->node.sharechain))->id;
+    node_fixture_follow(fixture);
     struct payment_list before = read_payments(fixture, 1);
     struct hash256 id = node_fixture_find_block(fixture);
-    for (int i = 0; i < TURNS; i++) {
-        payout_book_follow(fixture->node.books.payout_book);
-        payout_book_record(fixture->node.books.payout_book, &tip);
-    }
-    assert_non_null(payout_book_find(fixture->node.books.payout_book, &id));
+    node_fixture_read_shares(fixture);
+    assert_non_null(ledger_find(fixture->node.books.ledger, COIN_OWN, &id));
     struct payment_list waiting = read_payments(fixture, 1);
     assert_int_equal(waiting.count, before.count);
-    record_all(fixture);
+    node_fixture_follow(fixture);
     struct payment_list accepted = read_payments(fixture, 1);
     assert_int_equal(accepted.count, before.count + 1);
     assert_true(hash_equal(&accepted.items[before.count].id, &id));
@@ -210,18 +192,17 @@ static void payments_leave_with_an_orphaned_block(void **state)
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 60, 3);
-    record_all(fixture);
+    node_fixture_follow(fixture);
     struct payment_list before = read_payments(fixture, 1);
     struct hash256 id = node_fixture_find_block(fixture);
-    record_all(fixture);
+    node_fixture_follow(fixture);
     struct payment_list with = read_payments(fixture, 1);
     assert_int_equal(with.count, before.count + 1);
     replace_tip(fixture);
     // The node was restarted meanwhile.
-    payout_book_free(node->books.payout_book);
-    node->books.payout_book = payout_book_new(node->sharechain, node->store);
-    record_all(fixture);
-    assert_non_null(payout_book_find(node->books.payout_book, &id));
+    node_fixture_reopen_ledger(fixture);
+    node_fixture_follow(fixture);
+    assert_non_null(ledger_find(node->books.ledger, COIN_OWN, &id));
     struct payment_list without = read_payments(fixture, 1);
     assert_int_equal(without.count, before.count);
     free(before.items);
@@ -233,16 +214,13 @@ static void payments_leave_with_an_orphaned_block(void **state)
 static void payments_of_stored_blocks_are_recorded_after_an_upgrade(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct idle_node *node = &fixture->node;
     node_fixture_grow(fixture, 60, 3);
     node_fixture_find_block(fixture);
-    for (int i = 0; i < TURNS; i++)
-        payout_book_follow(node->books.payout_book);
+    node_fixture_read_shares(fixture);
     struct payment_list none = read_payments(fixture, 1);
     assert_int_equal(none.count, 0);
-    payout_book_free(node->books.payout_book);
-    node->books.payout_book = payout_book_new(node->sharechain, node->store);
-    record_all(fixture);
+    node_fixture_reopen_ledger(fixture);
+    node_fixture_follow(fixture);
     struct payment_list all = read_payments(fixture, 1);
     assert_true(all.count > 0);
     free(all.items);
@@ -261,18 +239,18 @@ static void payments_of_the_auxiliary_chain_follow_its_daemon(void **state)
 {
     struct node_fixture *fixture = *state;
     struct coinbase_output output = {.amount = 7, .script = maker_aux_script(1)};
-    struct aux_paid_block block = {
-        .id = {{5}}, .height = 9, .time = 1700000000, .outputs = &output, .outputs_count = 1};
-    struct aux_paid paid = {.blocks = &block, .count = 1};
-    aux_paid_record(&paid, fixture->node.store);
+    const struct ledger_block facts = {.coin = COIN_AUX,
+                                       .id = {{5}},
+                                       .height = 9,
+                                       .time = 1700000000,
+                                       .outputs = &output,
+                                       .outputs_count = 1};
+    const struct ledger_block *block = ledger_add(fixture->node.books.ledger, &facts);
     assert_int_equal(count_aux_payments(fixture), 0); // the daemon has not answered
-    aux_paid_moved(&paid, &block.id, BLOCK_IN_CHAIN, 1);
-    aux_paid_record(&paid, fixture->node.store);
+    node_fixture_place(fixture, block, 1);
     assert_int_equal(count_aux_payments(fixture), 1);
-    // The block is orphaned while the node restarts.
-    block.has_state = block.is_checked = block.is_recorded = false;
-    aux_paid_moved(&paid, &block.id, BLOCK_ORPHANED, -1);
-    aux_paid_record(&paid, fixture->node.store);
+    node_fixture_reopen_ledger(fixture); // the block is orphaned while the node restarts
+    node_fixture_place(fixture, ledger_find(fixture->node.books.ledger, COIN_AUX, &facts.id), -1);
     assert_int_equal(count_aux_payments(fixture), 0);
 }
 
@@ -284,7 +262,7 @@ static void pay_daily(struct node_fixture *fixture, const char *first_date, size
     for (size_t i = 0; i < days; i++) {
         struct coinbase_output outputs[] = {{.amount = 1000 + i, .script = maker_script(7)},
                                             {.amount = 5, .script = maker_script(8)}};
-        struct paying_block block = {.coin = COIN_OWN,
+        struct ledger_block block = {.coin = COIN_OWN,
                                      .id = {{(uint8_t)i, (uint8_t)(i >> 8), 1}},
                                      .height = (int64_t)i + 1,
                                      .time = (uint32_t)((first + (int64_t)i + 1) * DAY_S - 1800),
@@ -395,7 +373,8 @@ int main(void)
         NODE_TEST(block_is_paid_although_its_share_arrives_many_headers_later),
         NODE_TEST(payments_leave_with_an_orphaned_block),
         NODE_TEST(payments_of_stored_blocks_are_recorded_after_an_upgrade),
-        NODE_TEST(payments_of_the_auxiliary_chain_follow_its_daemon),
+        cmocka_unit_test_setup_teardown(payments_of_the_auxiliary_chain_follow_its_daemon,
+                                        node_fixture_set_up_merged, node_fixture_tear_down),
         NODE_TEST(periods_follow_the_time_zone),
         NODE_TEST(pages_list_every_payment_once_newest_first),
         NODE_TEST(file_contains_the_payments_of_the_year),

@@ -45,22 +45,22 @@ static void mine(struct idle_node *node, const char *name, unsigned solo_percent
 }
 
 // A header of the coin's chain that no share of the pool explains.
-static struct found_block *find_solo_block(struct node_fixture *fixture)
+static struct ledger_block *find_solo_block(struct node_fixture *fixture)
 {
     struct idle_node *node = &fixture->node;
     node_fixture_add_blocks(fixture, 1);
     const struct header_node *best = header_chain_best(sharechain_headers(node->sharechain));
-    const struct found_block block = {.id = best->id,
-                                      .height = best->height,
-                                      .found_at = fixture->clock_s,
-                                      .coinbase_value = VALUE,
-                                      .payout_script = maker_script(SCRIPT),
-                                      .user = "ana.rig",
-                                      .is_solo = true,
-                                      .has_fate = true,
-                                      .fate = BLOCK_ACCEPTED};
-    struct found_block *added = blocks_add(&node->mining.blocks, &block);
-    blocks_moved(&node->mining.blocks, &added->id, BLOCK_IN_CHAIN, 1);
+    const struct ledger_block block = {.id = best->id,
+                                       .height = best->height,
+                                       .find.found_at = fixture->clock_s,
+                                       .value_sats = VALUE,
+                                       .payout_script = maker_script(SCRIPT),
+                                       .find.user = "ana.rig",
+                                       .is_solo = true,
+                                       .find.has_fate = true,
+                                       .find.fate = BLOCK_ACCEPTED};
+    struct ledger_block *added = blocks_add(&node->mining.blocks, &block);
+    node_fixture_place(fixture, added, 1);
     return added;
 }
 
@@ -85,7 +85,7 @@ static void solo_block_is_a_payment_of_its_miner(void **state)
     struct idle_node *node = &fixture->node;
     struct answer answer;
     node_fixture_mint(fixture);
-    const struct found_block *block = find_solo_block(fixture);
+    const struct ledger_block *block = find_solo_block(fixture);
     node_fixture_mint(fixture);
     ask_address(fixture, "payments", &answer);
     assert_one_payment(json_get(answer.root, "payments"));
@@ -102,7 +102,7 @@ static void solo_block_is_a_payment_of_its_miner(void **state)
     assert_int_equal(json_size(json_get(answer.root, "outputs")), 1);
     answer_clear(&answer);
 
-    blocks_moved(&node->mining.blocks, &block->id, BLOCK_ORPHANED, -1);
+    node_fixture_place(fixture, block, -1);
     ask_address(fixture, "payments", &answer);
     assert_int_equal(json_size(json_get(answer.root, "payments")), 0);
     answer_clear(&answer);
@@ -176,15 +176,14 @@ static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state
     struct idle_node *node = &fixture->node;
     struct notify_source source = report_notify_source(idle_node_sources(node));
     struct told found = {0}, paid = {0};
-    const struct found_block *block = find_solo_block(fixture);
+    const struct ledger_block *block = find_solo_block(fixture);
     int64_t height = block->height;
     source.each_block(source.context, COIN_OWN, 0, note_payment, &found);
     assert_int_equal(found.sats, VALUE);
     source.each_payment(source.context, COIN_OWN, height - 1, note_payment, &paid);
     assert_int_equal(paid.count, 0);
     node_fixture_grow(fixture, 30, 3);
-    for (int i = 0; i < 100; i++)
-        payout_book_follow(node->books.payout_book);
+    node_fixture_follow(fixture);
     source.each_payment(source.context, COIN_OWN, height - 1, note_payment, &paid);
     assert_int_equal(paid.count, 1);
     assert_int_equal(paid.sats, VALUE);

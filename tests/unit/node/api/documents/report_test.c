@@ -337,13 +337,14 @@ static void block_tells_whom_it_paid_and_how_deep_it_lies(void **state)
     struct answer answer;
     hash_to_display(&id, hash);
     snprintf(request, sizeof(request), "{\"command\":\"block\",\"id\":\"%s\"}", hash);
+    node_fixture_follow(fixture);
     ask(&fixture->node, &answer, request);
     struct json_value found = json_get(answer.root, "found");
     assert_int_equal(get_u64(found, "confirmations"), 5);
     assert_true(json_text_equals(json_get(found, "place"), "in_chain"));
     // 95 blocks are missing; this chain finds one in about 30 s.
     assert_in_range(get_u64(found, "spendable_in_s"), 95 * 25, 95 * 35);
-    assert_true(json_is_null(json_get(found, "fate")));
+    assert_true(json_text_equals(json_get(found, "fate"), "known"));
     uint64_t total = 0;
     struct json_value outputs = json_get(answer.root, "outputs");
     assert_int_equal(json_size(outputs), 3);
@@ -371,7 +372,7 @@ static void block_beside_the_best_chain_has_no_confirmations(void **state)
         header_id(header, &on_top);
         fork = header_chain_find(sharechain_headers(node->sharechain), &on_top);
     }
-    blocks_moved(&node->mining.blocks, &id, BLOCK_ORPHANED, -1);
+    node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &id), -1);
     struct answer answer;
     ask(node, &answer, "{\"command\":\"blocks\"}");
     struct json_value block = json_first(json_get(answer.root, "blocks"));
@@ -399,13 +400,14 @@ static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **s
     struct hash256 first = node_fixture_find_block(fixture);
     struct hash256 second = node_fixture_find_block(fixture);
     uint8_t bytes[700] = {'b'};
-    blocks_keep(&node->mining.blocks, blocks_find(&node->mining.blocks, &first), bytes, 500);
-    blocks_keep(&node->mining.blocks, blocks_find(&node->mining.blocks, &second), bytes,
+    blocks_keep(&node->mining.blocks, ledger_find(node->books.ledger, COIN_OWN, &first), bytes,
+                500);
+    blocks_keep(&node->mining.blocks, ledger_find(node->books.ledger, COIN_OWN, &second), bytes,
                 sizeof(bytes));
-    node->mining.blocks.count = 0;
-    assert_true(blocks_load(&node->mining.blocks)); // the node was killed
-    assert_int_equal(node->mining.blocks.count, 2);
-    assert_true(node->mining.blocks.items[0].is_kept && node->mining.blocks.items[1].is_kept);
+    node_fixture_reopen_ledger(fixture);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 2);
+    assert_true(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.is_kept &&
+                ledger_found(node->books.ledger, COIN_OWN).items[1]->find.is_kept);
     assert_int_equal(kept_bytes(node, 2, 'b'), sizeof(bytes));
     struct block_report report = {
         .hash = first, .daemon = 0, .fate = BLOCK_UNREACHABLE, .reason = "away"};
@@ -415,14 +417,15 @@ static void bytes_of_a_block_are_in_the_store_until_they_are_not_needed(void **s
     report.is_final_for_all = true;
     blocks_result(&node->mining.blocks, &report);
     assert_int_equal(kept_bytes(node, 1, 'b'), 0);
-    blocks_moved(&node->mining.blocks, &second, BLOCK_IN_CHAIN, 1); // the answer was lost
+    node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &second),
+                       1); // the answer was lost
     assert_int_equal(kept_bytes(node, 2, 'b'), sizeof(bytes));
-    blocks_moved(&node->mining.blocks, &second, BLOCK_MATURE, 100);
+    node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &second), 100);
     assert_int_equal(kept_bytes(node, 2, 'b'), 0);
-    assert_int_equal(node->mining.blocks.items[1].fate, BLOCK_KNOWN);
-    node->mining.blocks.count = 0;
-    assert_true(blocks_load(&node->mining.blocks));
-    assert_false(node->mining.blocks.items[0].is_kept || node->mining.blocks.items[1].is_kept);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).items[1]->find.fate, BLOCK_KNOWN);
+    node_fixture_reopen_ledger(fixture);
+    assert_false(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.is_kept ||
+                 ledger_found(node->books.ledger, COIN_OWN).items[1]->find.is_kept);
 }
 
 static void ledger_is_read_back_from_the_store(void **state)
@@ -439,19 +442,23 @@ static void ledger_is_read_back_from_the_store(void **state)
     blocks_result(&node->mining.blocks, &report); // the better answer of another daemon
     report.fate = BLOCK_STALE;
     blocks_result(&node->mining.blocks, &report); // a worse one changes nothing
-    blocks_moved(&node->mining.blocks, &id, BLOCK_IN_CHAIN, 1);
-    struct found_block before = node->mining.blocks.items[0];
-    node->mining.blocks.count = 0;
-    assert_true(blocks_load(&node->mining.blocks));
-    assert_int_equal(node->mining.blocks.count, 1);
-    assert_memory_equal(&node->mining.blocks.items[0].id, &before.id, sizeof(before.id));
-    assert_int_equal(node->mining.blocks.items[0].number, 1);
-    assert_int_equal(node->mining.blocks.items[0].fate, BLOCK_ACCEPTED);
-    assert_int_equal(node->mining.blocks.items[0].height, before.height);
-    assert_int_equal(node->mining.blocks.items[0].coinbase_value, before.coinbase_value);
-    assert_string_equal(node->mining.blocks.items[0].user, before.user);
-    assert_true(node->mining.blocks.items[0].is_link);
-    assert_true(script_equal(&node->mining.blocks.items[0].payout_script, &before.payout_script));
+    node_fixture_place(fixture, ledger_find(node->books.ledger, COIN_OWN, &id), 1);
+    struct ledger_block before = *ledger_found(node->books.ledger, COIN_OWN).items[0];
+    node_fixture_reopen_ledger(fixture);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).count, 1);
+    assert_memory_equal(&ledger_found(node->books.ledger, COIN_OWN).items[0]->id, &before.id,
+                        sizeof(before.id));
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.number, 1);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.fate,
+                     BLOCK_ACCEPTED);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).items[0]->height, before.height);
+    assert_int_equal(ledger_found(node->books.ledger, COIN_OWN).items[0]->value_sats,
+                     before.value_sats);
+    assert_string_equal(ledger_found(node->books.ledger, COIN_OWN).items[0]->find.user,
+                        before.find.user);
+    assert_true(ledger_found(node->books.ledger, COIN_OWN).items[0]->is_link);
+    assert_true(script_equal(&ledger_found(node->books.ledger, COIN_OWN).items[0]->payout_script,
+                             &before.payout_script));
 }
 
 static void daemons_are_told_without_their_secrets(void **state)

@@ -141,13 +141,15 @@ static void blocks_are_counted_by_fate_and_place(void **state)
     static const enum block_fate given[] = {BLOCK_ACCEPTED, BLOCK_KNOWN, BLOCK_STALE,
                                             BLOCK_INCONCLUSIVE};
     for (size_t i = 0; i < 4; i++) {
-        struct block_report report = {
-            .hash = node->mining.blocks.items[i].id, .fate = given[i], .reason = ""};
+        struct block_report report = {.hash =
+                                          ledger_found(node->books.ledger, COIN_OWN).items[i]->id,
+                                      .fate = given[i],
+                                      .reason = ""};
         blocks_result(&node->mining.blocks, &report);
     }
-    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[1].id, BLOCK_ORPHANED, 0);
-    blocks_moved(&node->mining.blocks, &node->mining.blocks.items[3].id, BLOCK_ORPHANED,
-                 0); // lost at once
+    node_fixture_place(&test->fixture, ledger_found(node->books.ledger, COIN_OWN).items[1], -1);
+    node_fixture_place(&test->fixture, ledger_found(node->books.ledger, COIN_OWN).items[3],
+                       -1); // lost at once
     assert_value(test, "shoal_blocks_found_total", 5);
     assert_value(test, "shoal_blocks{fate=\"accepted\"}", 1);
     assert_value(test, "shoal_blocks{fate=\"known\"}", 1);
@@ -397,18 +399,19 @@ static void block_is_measured_to_the_first_answer(void **state)
     node_fixture_grow(&test->fixture, 70, 10);
     for (size_t i = 0; i < 3; i++)
         node_fixture_find_block(&test->fixture);
-    node->mining.blocks.items[0].found_ns = read_clock();
-    node->mining.blocks.items[1].found_ns = read_clock();
+    ledger_found(node->books.ledger, COIN_OWN).items[0]->find.found_ns = read_clock();
+    ledger_found(node->books.ledger, COIN_OWN).items[1]->find.found_ns = read_clock();
     pass(40 * MS);
-    struct block_report report = {
-        .hash = node->mining.blocks.items[0].id, .fate = BLOCK_ACCEPTED, .reason = ""};
+    struct block_report report = {.hash = ledger_found(node->books.ledger, COIN_OWN).items[0]->id,
+                                  .fate = BLOCK_ACCEPTED,
+                                  .reason = ""};
     blocks_result(&node->mining.blocks, &report);
     pass(MS);
     blocks_result(&node->mining.blocks, &report); // a second daemon
-    report.hash = node->mining.blocks.items[1].id;
+    report.hash = ledger_found(node->books.ledger, COIN_OWN).items[1]->id;
     report.fate = BLOCK_UNREACHABLE; // nobody answered
     blocks_result(&node->mining.blocks, &report);
-    report.hash = node->mining.blocks.items[2].id; // of an earlier life
+    report.hash = ledger_found(node->books.ledger, COIN_OWN).items[2]->id; // of an earlier life
     report.fate = BLOCK_ACCEPTED;
     blocks_result(&node->mining.blocks, &report);
     assert_value(test, "shoal_block_answer_seconds_count", 1);
@@ -505,7 +508,7 @@ static void each_metric_and_series_is_written_once(void **state)
 static void blocks_of_the_auxiliary_chain_are_counted_apart(void **state)
 {
     struct test *test = *state;
-    const struct found_block block = {.coin = COIN_AUX, .id = {{7}}, .height = 5};
+    const struct ledger_block block = {.coin = COIN_AUX, .id = {{7}}, .height = 5};
     assert_non_null(blocks_add(&test->fixture.node.mining.aux_blocks, &block));
     assert_true(value_of(test, "shoal_aux_blocks_found_total") > 0);
     assert_true(value_of(test, "shoal_aux_blocks{fate=\"open\"}") > 0);

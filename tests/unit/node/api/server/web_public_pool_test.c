@@ -136,7 +136,7 @@ static void pool_lists_its_blocks(void **state)
     char path[128];
     node_fixture_grow(fixture, 70, 10);
     node_fixture_find_block(fixture);
-    payout_book_follow(fixture->node.books.payout_book);
+    node_fixture_follow(fixture);
     node_fixture_mint(fixture);
     get(fixture, "pool", &answer);
     assert_int_equal(answer.reply.status, 200);

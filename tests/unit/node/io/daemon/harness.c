@@ -110,22 +110,6 @@ static void on_result(void *context, const struct block_report *report)
     world->reports[world->reports_count++] = *report;
 }
 
-static void on_moved(void *context, const struct hash256 *hash, enum block_state state,
-                     int64_t confirmations)
-{
-    struct world *world = context;
-    assert_true(world->moved_count < WORLD_REPORTS_MAX);
-    world->moved[world->moved_count++] =
-        (struct moved_block){.hash = *hash, .state = state, .confirmations = confirmations};
-}
-
-static void on_missing(void *context, const struct hash256 *hash)
-{
-    struct world *world = context;
-    world->missing = *hash;
-    world->missing_count++;
-}
-
 static void on_turn_ended(void *context, struct now now)
 {
     struct world *world = context;
@@ -190,9 +174,7 @@ void world_start(struct world *world)
                                           .has_header = has_header,
                                           .headers_finished = on_headers_finished,
                                           .blocks_context = world,
-                                          .block_result = on_result,
-                                          .block_moved = on_moved,
-                                          .block_missing = on_missing};
+                                          .block_result = on_result};
     world->backend = backend_new(world->loop, &world->env, &world->config, &events, error);
     if (world->backend == NULL)
         fail_msg("%s", error);

@@ -11,12 +11,6 @@
 #define WORLD_REPORTS_MAX 64
 #define WORLD_UNSAFE_MS   300
 
-struct moved_block {
-    struct hash256 hash;
-    enum block_state state;
-    int64_t confirmations;
-};
-
 struct world {
     struct net_loop *loop;
     struct env env;
@@ -59,10 +53,6 @@ struct world {
     struct block_report reports[WORLD_REPORTS_MAX];
     char reasons[WORLD_REPORTS_MAX][128];
     size_t reports_count;
-    struct moved_block moved[WORLD_REPORTS_MAX];
-    size_t moved_count;
-    struct hash256 missing; // the last one reported
-    size_t missing_count;
 };
 
 // Creates fake daemons with the same chain of 10 blocks. The backend is not started yet.

@@ -1,6 +1,6 @@
 // The books of blocks, payments and auxiliary addresses when the node changes to a chain without a
 // common link.
-#include "node/books/payments/payout_book.h"
+#include "node/books/payments/ledger.h"
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "node/books/payments/aux_book.h"
-#include "node/books/payments/payments.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 static void grow(struct port_node *node, uint32_t links, uint32_t block_links, int64_t *clock_s)
@@ -32,26 +31,16 @@ static struct hash256 find_block(struct port_node *node, int64_t *clock_s)
     return tip.id;
 }
 
-static void follow(struct payout_book *book, const struct port_node *node)
+static void follow(struct ledger *ledger)
 {
-    while (payout_book_follow(book)) {
+    while (ledger_follow(ledger)) {
     }
-    payout_book_record(book, &header_chain_best(sharechain_headers(node->chain))->id);
 }
 
-static bool is_recorded(const struct payout_book *book, const struct port_node *node,
-                        const struct hash256 *id)
+static bool is_recorded(const struct ledger *ledger, const struct hash256 *id)
 {
-    struct payment_list list;
-    bool is_found = false;
-    const struct paid_block *block = payout_book_find(book, id);
-    if (block == NULL || block->outputs_count == 0)
-        return false;
-    assert_true(payments_read(node->store, COIN_OWN, &block->outputs[0].script, &list));
-    for (size_t i = 0; i < list.count; i++)
-        is_found = is_found || hash_equal(&list.items[i].id, id);
-    free(list.items);
-    return is_found;
+    const struct ledger_block *block = ledger_find(ledger, COIN_OWN, id);
+    return block != NULL && ledger_is_pool_block(block) && block->outputs_count > 0;
 }
 
 static void blocks_of_both_chains_are_known_after_a_replacement(void **state)
@@ -70,21 +59,21 @@ static void blocks_of_both_chains_are_known_after_a_replacement(void **state)
     grow(&large, 1, 0, &clock_s);
 
     port_node_give_headers(&small, &large);
-    grow(&small, 40, 1, &clock_s); // more blocks than the book checks again by itself
-    struct payout_book *book = payout_book_new(small.chain, small.store);
+    grow(&small, 40, 1, &clock_s);
+    struct ledger *ledger = ledger_new(&small.env, small.chain, small.store, clock_s);
     const struct hash256 ours = find_block(&small, &clock_s);
-    follow(book, &small);
-    assert_true(is_recorded(book, &small, &ours));
-    assert_false(is_recorded(book, &small, &theirs));
+    follow(ledger);
+    assert_true(is_recorded(ledger, &ours));
+    assert_false(is_recorded(ledger, &theirs));
 
     struct port_sync sync = {.from = &large, .to = &small, .clock_s = clock_s};
     struct link_view link;
     assert_true(port_sync_run(&sync));
     assert_false(sharechain_link(small.chain, &ours, &link));
-    follow(book, &small);
-    assert_true(is_recorded(book, &small, &ours));
-    assert_true(is_recorded(book, &small, &theirs));
-    payout_book_free(book);
+    follow(ledger);
+    assert_true(is_recorded(ledger, &ours));
+    assert_true(is_recorded(ledger, &theirs));
+    ledger_free(ledger);
     port_node_close(&large);
     port_node_close(&small);
 }
@@ -109,7 +98,6 @@ static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
     (void)state;
     struct pool pool;
     struct port_node large, small;
-    struct aux_paid paid = {.count = 0};
     size_t steps;
     port_pool_aux(&pool);
     port_node_open(&large, &pool, 3);
@@ -120,8 +108,8 @@ static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
     grow(&large, 1000, 9, &clock_s);
     port_node_give_headers(&small, &large);
     grow(&small, 5, 0, &clock_s);
-    struct aux_book *theirs = aux_book_new(&large.env, large.chain, NULL, &paid);
-    struct aux_book *ours = aux_book_new(&small.env, small.chain, NULL, &paid);
+    struct aux_book *theirs = aux_book_new(&large.env, large.chain, NULL);
+    struct aux_book *ours = aux_book_new(&small.env, small.chain, NULL);
     uint64_t expected = follow_aux(theirs, &steps);
     assert_int_equal(follow_aux(ours, &steps), 5);
 
@@ -131,7 +119,6 @@ static void auxiliary_addresses_are_those_of_the_new_chain(void **state)
     assert_true(steps > 10);
     aux_book_free(theirs);
     aux_book_free(ours);
-    aux_paid_clear(&paid);
     port_node_close(&large);
     port_node_close(&small);
 }

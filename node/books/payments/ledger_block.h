@@ -1,0 +1,94 @@
+// The record of a block of either coin: one of the pool, or a solo block of this node's miners.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_BLOCK_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_BLOCK_H
+
+#include "node/base/coin.h"
+#include "node/coin/coinbase.h"
+#include "node/io/daemon/backend.h"
+
+// Where a block stands in the chain of the node's own daemon. The numbers are stored.
+enum block_state {
+    BLOCK_IN_CHAIN,
+    BLOCK_ORPHANED,
+    BLOCK_MATURE,
+    BLOCK_PENDING, // that chain has not reached its height, or the daemon has not answered
+};
+
+// What the node of the finder knows in addition.
+struct block_find {
+    uint64_t number;  // 1, 2, ... among the coin's blocks found here; 0: found elsewhere
+    int64_t found_at; // Unix time
+    char user[128];
+    struct script aux_script; // with COIN_AUX and is_solo: receives the coins
+    bool has_fate;            // a daemon has reported a final result
+    enum block_fate fate;
+    char reason[128];
+    uint64_t found_ns; // of net_clock_ns; 0: found before this start
+    bool is_kept;      // the whole block is in the store, to be submitted again
+    bool is_due;       // to be submitted again once the disk responds
+    bool is_offered;   // submitted again, and without a result since
+};
+
+// Private to the ledger.
+struct block_upkeep {
+    uint64_t asked, checked; // serial numbers of the daemon's tips; 0: none
+    uint64_t arrival;        // order in which the blocks were added
+    uint64_t missed_at;      // serial number of the last tip at which the daemon lacked it
+    unsigned misses;
+    bool is_received; // the daemon has it, on any branch
+    bool is_settled;  // not in the chain, and too deep to return
+    bool is_stored;   // its outputs are, in a record of their own
+    bool is_paid_out; // payments.h agrees with its state
+};
+
+struct ledger_block {
+    enum coin coin;
+    struct hash256 id;
+    int64_t height;
+    uint32_t time; // in its header; of a solo block: found_at
+    enum block_state state;
+    bool is_solo; // it pays only its finder, and is no share
+    uint64_t value_sats;
+    struct coinbase_output *outputs; // NULL: unknown
+    size_t outputs_count;
+
+    // From its share. A block that is known only from the daemon's chain has none.
+    struct hash256 share;
+    struct script payout_script; // of the miner that found it; size 0: unknown
+    uint32_t link_height;        // 0: the share has not been read
+    bool is_link;
+    // With COIN_OWN
+    uint32_t bits;
+    double work_expected; // hashes needed on average for such a block
+    double work_done;     // credited by the pool since its previous block; not above 0: unknown
+
+    struct block_find find;
+    struct block_upkeep upkeep;
+};
+
+// True if its outputs are payments.
+static inline bool block_is_paying(const struct ledger_block *block)
+{
+    return block->state == BLOCK_IN_CHAIN || block->state == BLOCK_MATURE;
+}
+
+static inline bool block_is_found_here(const struct ledger_block *block)
+{
+    return block->find.number != 0;
+}
+
+// True if a daemon has the block found here, on its best chain or on a branch.
+static inline bool block_is_taken(const struct ledger_block *block)
+{
+    enum block_fate fate = block->find.fate;
+    return block->find.has_fate &&
+           (fate == BLOCK_ACCEPTED || fate == BLOCK_KNOWN || fate == BLOCK_INCONCLUSIVE);
+}
+
+static inline bool block_is_refused(const struct ledger_block *block)
+{
+    return block->find.has_fate &&
+           (block->find.fate == BLOCK_REJECTED || block->find.fate == BLOCK_STALE);
+}
+
+#endif

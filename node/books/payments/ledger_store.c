@@ -1,0 +1,353 @@
+// The records of the ledger in the store. Numbers in keys are big-endian.
+//
+//   STORE_META    "paid" or "aux_paid" || height || id -> a block of the pool, with its outputs
+//                 the same || 0                        -> its state
+//                 "scanned" || coin                    -> how far the daemon's chain has been read
+//   STORE_BLOCKS  number                               -> a block found here, with fate and state
+//                 the same || 0                        -> its bytes
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/codec.h"
+#include "node/base/log.h"
+#include "node/base/memory.h"
+#include "node/books/payments/ledger_state.h"
+
+#define VERSION        1
+#define BLOCK_SIZE_MAX (256 + COINBASE_OUTPUTS_MAX * (SCRIPT_SIZE_MAX + 9))
+#define KEY_SIZE_MAX   48
+
+#define FIND_OWN      1 // first byte of a find
+#define FIND_AUX      2 // the same, and the share at the end
+#define FIND_SIZE_MAX 512
+#define FIND_KEY_SIZE 8
+// Flags of a find. Only the first is known to earlier versions, which take any for it.
+#define FLAG_LINK 1
+#define FLAG_SOLO 2
+// Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
+#define AUX_NUMBER ((uint64_t)1 << 63)
+
+#define SCAN_SIZE_MAX (32 + 4 * SCAN_MARKS)
+
+static const char *const block_names[COINS_COUNT] = {[COIN_OWN] = "paid", [COIN_AUX] = "aux_paid"};
+
+// The key of the record that follows another one is one zero byte longer.
+struct record_key {
+    uint8_t bytes[KEY_SIZE_MAX];
+    size_t size;
+};
+
+static struct record_key block_key(const struct ledger_block *block)
+{
+    struct record_key key = {.size = 0};
+    struct buffer out;
+    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
+    write_bytes(&out, block_names[block->coin], strlen(block_names[block->coin]));
+    write_u32_be(&out, (uint32_t)block->height);
+    write_bytes(&out, block->id.bytes, sizeof(block->id.bytes));
+    key.size = out.size;
+    return key;
+}
+
+static struct record_key find_key(const struct ledger_block *block)
+{
+    struct record_key key = {.size = FIND_KEY_SIZE};
+    uint64_t number = block->find.number | (block->coin == COIN_AUX ? AUX_NUMBER : 0);
+    for (size_t i = 0; i < FIND_KEY_SIZE; i++)
+        key.bytes[i] = (uint8_t)(number >> (56 - 8 * i));
+    return key;
+}
+
+static struct record_key scan_key(enum coin coin)
+{
+    return (struct record_key){{'s', 'c', 'a', 'n', 'n', 'e', 'd', (uint8_t)coin}, 8};
+}
+
+// Height and id are in the key.
+static void block_fields(struct codec *codec, struct ledger_block *block)
+{
+    codec_version(codec, VERSION);
+    codec_u32(codec, "time", &block->time);
+    codec_u32(codec, "bits", &block->bits);
+    codec_script_or_none(codec, "payout", &block->payout_script);
+    codec_u32(codec, "link_height", &block->link_height);
+    codec_bool(codec, "is_link", &block->is_link);
+    codec_double(codec, "work_expected", &block->work_expected);
+    codec_double(codec, "work_done", &block->work_done);
+    codec_count(codec, "outputs", &block->outputs_count, COINBASE_OUTPUTS_MAX);
+    if (codec_is_reading(codec))
+        block->outputs = memory_new(block->outputs_count, sizeof(*block->outputs));
+    for (size_t i = 0; i < block->outputs_count; i++) {
+        struct script *script = &block->outputs[i].script;
+        size_t size = script->size; // not codec_script: an auxiliary block can pay `6a`
+        codec_u64(codec, "amount", &block->outputs[i].amount);
+        codec_data(codec, "script", script->bytes, &size, SCRIPT_SIZE_MAX);
+        script->size = (uint8_t)size;
+    }
+    if (block->coin == COIN_AUX)
+        codec_hash(codec, "share", &block->share);
+}
+
+// A pending block is saved as one in the chain without confirmations.
+static void find_state_fields(struct codec *codec, struct ledger_block *block)
+{
+    bool is_pending = block->state == BLOCK_PENDING;
+    int64_t confirmations = is_pending ? 0 : block_is_paying(block) ? 1 : -1;
+    block->state =
+        codec_enum(codec, "state", is_pending ? BLOCK_IN_CHAIN : block->state, BLOCK_MATURE + 1);
+    codec_i64(codec, "confirmations", &confirmations);
+    if (block->state == BLOCK_IN_CHAIN && confirmations == 0)
+        block->state = BLOCK_PENDING;
+}
+
+// The number is in the key.
+static void find_fields(struct codec *codec, struct ledger_block *block)
+{
+    struct block_find *find = &block->find;
+    uint8_t kind = block->coin == COIN_AUX ? FIND_AUX : FIND_OWN, wanted = kind;
+    uint8_t flags = (block->is_link ? FLAG_LINK : 0) | (block->is_solo ? FLAG_SOLO : 0);
+    codec_u8(codec, "kind", &kind);
+    codec_require(codec, kind == wanted);
+    codec_hash(codec, "id", &block->id);
+    codec_i64(codec, "height", &block->height);
+    codec_i64(codec, "found_at", &find->found_at);
+    codec_u64(codec, "coinbase_value", &block->value_sats);
+    codec_script(codec, "payout_script", &block->payout_script);
+    codec_text(codec, "user", find->user, sizeof(find->user));
+    codec_u8(codec, "flags", &flags);
+    block->is_link = (flags & FLAG_LINK) != 0;
+    block->is_solo = (flags & FLAG_SOLO) != 0;
+    codec_bool(codec, "has_fate", &find->has_fate);
+    find->fate = codec_enum(codec, "fate", find->fate, BLOCK_UNREACHABLE + 1);
+    find_state_fields(codec, block);
+    codec_text(codec, "reason", find->reason, sizeof(find->reason));
+    if (block->coin == COIN_AUX)
+        codec_hash(codec, "share", &block->share);
+    if (block->coin == COIN_AUX && block->is_solo)
+        codec_script_or_none(codec, "aux_script", &find->aux_script); // the miner may decline
+}
+
+static void scan_fields(struct codec *codec, struct scan *scan)
+{
+    codec_version(codec, VERSION);
+    codec_i64(codec, "height", &scan->height);
+    codec_i64(codec, "until", &scan->until_s);
+    codec_bool(codec, "has_skipped", &scan->has_skipped);
+    scan->cause = codec_enum(codec, "cause", scan->cause, GAP_CAUSES_COUNT);
+    for (size_t i = 0; i < SCAN_MARKS; i++)
+        codec_u32(codec, "mark", &scan->marks[i]);
+}
+
+static void put_block_state(struct ledger *ledger, const struct ledger_block *block)
+{
+    struct record_key key = block_key(block);
+    uint8_t state = (uint8_t)block->state;
+    store_put(ledger->store, STORE_META, key.bytes, key.size + 1, &state, sizeof(state));
+}
+
+void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
+{
+    struct record_key key = block_key(block);
+    struct buffer value;
+    buffer_init(&value, BLOCK_SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    block_fields(&codec, block);
+    store_put(ledger->store, STORE_META, key.bytes, key.size, value.data, value.size);
+    buffer_clear(&value);
+    put_block_state(ledger, block);
+    block->upkeep.is_stored = true;
+    ledger->books[block->coin].wants_trim = true;
+}
+
+void ledger_unstore_block(struct ledger *ledger, struct ledger_block *block)
+{
+    struct record_key key = block_key(block);
+    store_remove(ledger->store, STORE_META, key.bytes, key.size + 1);
+    store_remove(ledger->store, STORE_META, key.bytes, key.size);
+    block->upkeep.is_stored = false;
+}
+
+void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
+{
+    if (block->upkeep.is_stored)
+        put_block_state(ledger, block);
+    if (!block_is_found_here(block))
+        return;
+    struct record_key key = find_key(block);
+    uint8_t bytes[FIND_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    find_fields(&codec, block);
+    store_put(ledger->store, STORE_BLOCKS, key.bytes, key.size, value.data, value.size);
+}
+
+void ledger_store_scan(struct ledger *ledger, struct coin_book *book)
+{
+    struct record_key key = scan_key(book->coin);
+    uint8_t bytes[SCAN_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    scan_fields(&codec, &book->scan);
+    store_put(ledger->store, STORE_META, key.bytes, key.size, value.data, value.size);
+}
+
+void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
+                       size_t size)
+{
+    struct record_key key = find_key(block);
+    store_put(ledger->store, STORE_BLOCKS, key.bytes, key.size + 1, bytes, size);
+    store_flush(ledger->store);
+    block->find.is_kept = true;
+}
+
+void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block)
+{
+    struct record_key key = find_key(block);
+    if (block->find.is_kept)
+        store_remove(ledger->store, STORE_BLOCKS, key.bytes, key.size + 1);
+    block->find.is_kept = false;
+}
+
+bool ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block, struct buffer *out)
+{
+    struct record_key key = find_key(block);
+    return store_get(ledger->store, STORE_BLOCKS, key.bytes, key.size + 1, out) && !out->failed;
+}
+
+struct ledger_loading {
+    struct ledger *ledger;
+    enum coin coin;
+    bool is_whole; // the visitor has seen a key after the last block
+};
+
+static bool load_block(void *context, const void *key, size_t key_size, const void *value,
+                       size_t value_size)
+{
+    struct ledger_loading *loading = context;
+    const char *name = block_names[loading->coin];
+    size_t name_size = strlen(name);
+    loading->is_whole = key_size < name_size || memcmp(key, name, name_size) != 0;
+    if (loading->is_whole)
+        return false;
+    struct reader names = reader_init((const uint8_t *)key + name_size, key_size - name_size);
+    struct ledger_block read = {.coin = loading->coin, .height = read_u32_be(&names)};
+    read_bytes(&names, read.id.bytes, sizeof(read.id.bytes));
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    if (!reader_is_done(&names)) {
+        struct ledger_block *block = ledger_find(loading->ledger, read.coin, &read.id);
+        if (block != NULL)
+            block->state = codec_enum(&codec, "state", block->state, BLOCK_PENDING + 1);
+        return true;
+    }
+    block_fields(&codec, &read);
+    if (codec_is_done(&codec)) {
+        struct ledger_block *block =
+            coin_book_get(loading->ledger, read.coin, &read.id, read.height);
+        struct block_upkeep upkeep = {.arrival = block->upkeep.arrival, .is_stored = true};
+        *block = read;
+        block->state = BLOCK_PENDING;
+        block->upkeep = upkeep;
+        block->outputs = NULL;
+        coin_book_set_outputs(block, read.outputs, read.outputs_count);
+        if (read.coin == COIN_OWN && read.link_height != 0)
+            block->share = read.id;
+    }
+    free(read.outputs);
+    return true;
+}
+
+static void add_find(struct ledger *ledger, const struct ledger_block *read)
+{
+    struct ledger_block *block = coin_book_get(ledger, read->coin, &read->id, read->height);
+    block->find = read->find;
+    block->share = read->coin == COIN_AUX ? read->share : read->id;
+    block->payout_script = read->payout_script;
+    block->is_link = read->is_link;
+    block->is_solo = read->is_solo;
+    block->value_sats = read->value_sats;
+    if (block->state == BLOCK_PENDING)
+        block->state = read->state;
+    // Its outputs have left memory, or its share brings them again.
+    block->upkeep.is_paid_out =
+        block->state == BLOCK_MATURE && !block->is_solo && block->outputs == NULL;
+    coin_book_add_found(&ledger->books[read->coin], block);
+}
+
+static bool load_find(void *context, const void *key, size_t key_size, const void *value,
+                      size_t value_size)
+{
+    struct ledger *ledger = context;
+    struct reader reader = reader_init(key, key_size);
+    uint64_t number = (uint64_t)read_u32_be(&reader) << 32;
+    number |= read_u32_be(&reader);
+    struct ledger_block read = {.coin = (number & AUX_NUMBER) != 0 ? COIN_AUX : COIN_OWN,
+                                .find.number = number & ~AUX_NUMBER};
+    const struct block_array *found = &ledger->books[read.coin].found;
+    struct ledger_block *last = found->count == 0 ? NULL : found->items[found->count - 1];
+    if (key_size == FIND_KEY_SIZE + 1 && last != NULL && last->find.number == read.find.number) {
+        last->find.is_kept = true;
+        return true;
+    }
+    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    find_fields(&codec, &read);
+    if (reader_is_done(&reader) && codec_is_done(&codec))
+        add_find(ledger, &read);
+    else
+        log_event(ledger->env->log, LOG_WARN, "blocks",
+                  "record of a found block is damaged, skipped",
+                  LOG_U64("number", read.find.number));
+    return true;
+}
+
+static void load_scan(struct ledger *ledger, struct coin_book *book)
+{
+    struct record_key key = scan_key(book->coin);
+    uint8_t bytes[SCAN_SIZE_MAX];
+    struct buffer value;
+    struct scan scan = {.height = 0};
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    if (!store_get(ledger->store, STORE_META, key.bytes, key.size, &value))
+        return;
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    scan_fields(&codec, &scan);
+    if (codec_is_done(&codec))
+        book->scan = scan;
+}
+
+// Earlier releases saved no state of the pool's blocks, but the payments of those in the chain.
+static void derive_states(struct ledger *ledger, struct coin_book *book)
+{
+    for (size_t i = 0; i < book->blocks.count; i++) {
+        struct ledger_block *block = book->blocks.items[i];
+        uint32_t time;
+        if (block->state == BLOCK_PENDING && payments_has(ledger->store, block, &time)) {
+            block->state = BLOCK_IN_CHAIN;
+            ledger_store_state(ledger, block);
+        }
+    }
+}
+
+bool ledger_load(struct ledger *ledger)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct ledger_loading loading = {.ledger = ledger, .coin = coin};
+        const char *name = block_names[coin];
+        if (!store_each(ledger->store, STORE_META, name, strlen(name), load_block, &loading) &&
+            !loading.is_whole)
+            return false;
+        derive_states(ledger, &ledger->books[coin]);
+        load_scan(ledger, &ledger->books[coin]);
+        gaps_load(&ledger->books[coin].gaps, ledger->store, coin);
+    }
+    if (!store_each(ledger->store, STORE_BLOCKS, NULL, 0, load_find, ledger))
+        return false;
+    // Earlier releases did not scan, and saved no pairs of addresses.
+    const struct coin_book *aux = &ledger->books[COIN_AUX];
+    for (size_t i = 0; i < aux->found.count && aux->scan.height < 0; i++) {
+        const struct ledger_block *block = aux->found.items[i];
+        payments_add_pair(ledger->store,
+                          &(struct payee){block->payout_script, block->find.aux_script});
+    }
+    return true;
+}

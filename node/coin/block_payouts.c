@@ -1,0 +1,73 @@
+#include "node/coin/block_payouts.h"
+#include <string.h>
+#include "node/coin/aux_block.h"
+#include "node/coin/tx.h"
+
+#define HASH_SIZE     32
+#define OUTPOINT_SIZE 36
+
+static void skip_branch(struct reader *reader)
+{
+    uint64_t count = read_varint(reader);
+    for (uint64_t i = 0; i < count && !reader->failed; i++)
+        read_view(reader, HASH_SIZE);
+    read_u32(reader); // index of the leaf
+}
+
+// As aux_block_write_begin writes it.
+static void skip_proof(struct reader *reader)
+{
+    struct tx_summary parent;
+    if (!tx_read(reader, &parent))
+        return;
+    read_view(reader, HASH_SIZE);
+    skip_branch(reader);
+    skip_branch(reader);
+    read_view(reader, HEADER_SIZE);
+}
+
+static bool has_tag(const uint8_t *tx, const struct tx_summary *summary)
+{
+    static const uint8_t tag[] = {COINBASE_POOL_PUSH};
+    struct reader reader = reader_init(tx, summary->size);
+    read_u32(&reader);
+    if (summary->has_witness)
+        read_u16(&reader); // marker and flag
+    read_varint(&reader);
+    read_view(&reader, OUTPOINT_SIZE);
+    uint64_t size = read_varint(&reader);
+    if (reader.failed || size > reader.left)
+        return false;
+    struct reader script = reader_init(reader.at, (size_t)size);
+    uint8_t height = read_u8(&script); // the size of a push, or the opcode of a small number
+    read_view(&script, height <= sizeof(uint64_t) ? height : 0);
+    const uint8_t *name = read_view(&script, sizeof(tag));
+    return !script.failed && memcmp(name, tag, sizeof(tag)) == 0;
+}
+
+size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
+                          struct coinbase_output *outputs)
+{
+    struct reader reader = reader_init(block, size);
+    struct tx_summary summary;
+    uint32_t version = read_u32(&reader);
+    read_view(&reader, HEADER_SIZE - sizeof(version));
+    if (is_aux && (version & AUX_VERSION_AUXPOW) != 0)
+        skip_proof(&reader);
+    read_varint(&reader);
+    const uint8_t *tx = reader.at;
+    if (reader.failed || !tx_read(&reader, &summary) || !has_tag(tx, &summary))
+        return 0;
+    reader = reader_init(tx + summary.outputs_offset, summary.size - summary.outputs_offset);
+    size_t count = 0;
+    for (; count < summary.outputs_count; count++) {
+        uint64_t amount = read_u64(&reader), script_size = read_varint(&reader);
+        if (amount == 0) // the commitments follow the payout list
+            break;
+        if (script_size > SCRIPT_SIZE_MAX || count == COINBASE_OUTPUTS_MAX)
+            return 0;
+        outputs[count] = (struct coinbase_output){amount, {.size = (uint8_t)script_size}};
+        read_bytes(&reader, outputs[count].script.bytes, (size_t)script_size);
+    }
+    return reader.failed ? 0 : count;
+}

@@ -1,0 +1,17 @@
+// Reads whom a block of the coin's chain pays, if its coinbase has the tag of shoal pools (protocol
+// section 3). The tag does not name a pool, and any miner can copy it.
+#ifndef SHOAL_NODE_COIN_BLOCK_PAYOUTS_H
+#define SHOAL_NODE_COIN_BLOCK_PAYOUTS_H
+
+#include "node/coin/coinbase.h"
+
+// The beginning of a block that holds header, AuxPoW and coinbase of any pool block.
+#define BLOCK_PAYOUTS_SIZE_MAX (128u << 10)
+
+// `block` may be cut off behind the coinbase. is_aux: its header can be followed by an AuxPoW.
+// outputs must hold COINBASE_OUTPUTS_MAX entries. Returns the length of the payout list; 0 for any
+// other block, solo blocks included.
+size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
+                          struct coinbase_output *outputs);
+
+#endif

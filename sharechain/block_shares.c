@@ -1,0 +1,66 @@
+// The list of valid shares that meet the target of a block, credited or not, in the order in which
+// they became valid. Their proof-of-work hash is at hand only then.
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/coin/pow/target.h"
+#include "sharechain/state.h"
+
+static bool meets(const struct hash256 *pow, uint32_t bits)
+{
+    struct u256 target;
+    return target_expand(bits, &target) && target_is_met(pow, &target);
+}
+
+// Pruning removes the oldest shares, which are at the beginning.
+static void drop_pruned(struct sharechain *chain)
+{
+    struct block_shares *list = &chain->block_shares;
+    size_t gone = 0;
+    while (gone < list->count && map_find(chain->entries, &list->items[gone].id) == NULL)
+        gone++;
+    if (gone == 0)
+        return;
+    list->count -= gone;
+    list->dropped += gone;
+    memmove(list->items, list->items + gone, list->count * sizeof(list->items[0]));
+}
+
+void block_shares_add(struct sharechain *chain, const struct copy *copy)
+{
+    struct block_shares *list = &chain->block_shares;
+    const struct share *share = copy->share;
+    struct header header;
+    header_decode(share->header, &header);
+    struct block_share_id item = {.id = copy->id};
+    item.is_block[COIN_OWN] = meets(&copy->pow, header.bits);
+    item.is_block[COIN_AUX] = share->has_aux_work && meets(&copy->pow, share->aux_work.bits);
+    if (!item.is_block[COIN_OWN] && !item.is_block[COIN_AUX])
+        return;
+    if (list->count == list->capacity)
+        drop_pruned(chain);
+    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(item));
+    list->items[list->count++] = item;
+}
+
+bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin, uint64_t *cursor,
+                                 struct hash256 *id)
+{
+    const struct block_shares *list = &chain->block_shares;
+    if (*cursor < list->dropped)
+        *cursor = list->dropped;
+    while (*cursor - list->dropped < list->count) {
+        const struct block_share_id *item = &list->items[(*cursor)++ - list->dropped];
+        if (item->is_block[coin] && map_find(chain->entries, &item->id) != NULL) {
+            *id = item->id;
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sharechain_has_payee(const struct sharechain *chain, enum coin coin,
+                          const struct script *script)
+{
+    uint32_t index;
+    return script_find(chain, script, coin == COIN_AUX, &index);
+}
