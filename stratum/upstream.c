@@ -11,7 +11,6 @@
 // after a new block.
 #define REJECTED_MAX    10
 #define REJECTED_MS     60000
-#define LATENCY_SHARE   0.1 // of the newest answer in the average
 #define OUTPUT_SIZE_MAX 65536
 
 const char *upstream_end_text(enum upstream_end end)
@@ -140,7 +139,6 @@ void upstream_announce(struct upstream *upstream, const char *name)
     upstream->jobs_count++;
     old.id = job->id = (uint64_t)upstream->options.number << 32 | (uint32_t)upstream->jobs_count;
     upstream->jobs[old.id % UPSTREAM_JOBS] = old;
-    upstream->counts.difficulty = job->difficulty;
     if (!upstream->is_authorized)
         return;
     upstream->job_by = mono_after(upstream->now.mono, upstream->options.job_ms);
@@ -201,10 +199,9 @@ bool upstream_submit(struct upstream *upstream, const struct upstream_share *sha
         upstream->pending = ring_grow(order, upstream->pending, &upstream->pending_capacity,
                                       sizeof(*upstream->pending));
     upstream->pending[ring_push(order, upstream->pending_capacity)] =
-        (struct upstream_pending){.is_open = true, .token = share->token, .sent = now.mono};
+        (struct upstream_pending){.is_open = true, .sent = now.mono};
     write_submit(upstream, job, share);
     upstream->submits_count++;
-    upstream->counts.sent++;
     flush(upstream);
     return true;
 }
@@ -218,8 +215,7 @@ void upstream_count_rejected(struct upstream *upstream, const char *reason, stru
         upstream_fail(upstream, UPSTREAM_REJECTING, "pool rejects all shares: %s", reason);
 }
 
-void upstream_answer(struct upstream *upstream, uint64_t number, enum upstream_verdict verdict,
-                     const char *reason)
+void upstream_answer(struct upstream *upstream, uint64_t number, const char *rejection)
 {
     struct ring *order = &upstream->pending_order;
     uint64_t oldest = upstream->submits_count - order->count;
@@ -228,25 +224,14 @@ void upstream_answer(struct upstream *upstream, uint64_t number, enum upstream_v
     struct upstream_pending *pending = pending_at(upstream, (size_t)(number - oldest));
     if (!pending->is_open)
         return;
-    struct upstream_counts *counts = &upstream->counts;
-    uint64_t token = pending->token;
-    double latency = (double)(upstream->now.mono.ms - pending->sent.ms);
-    bool is_first = counts->latency_ms == 0;
-    counts->latency_ms += (latency - counts->latency_ms) * (is_first ? 1 : LATENCY_SHARE);
-    counts->answers[verdict]++;
     pending->is_open = false;
     while (order->count > 0 && !pending_at(upstream, 0)->is_open)
         ring_pop(order, upstream->pending_capacity);
-    upstream->events.answered(upstream->events.context, token, verdict, reason);
-    if (verdict == UPSTREAM_ACCEPTED)
+    upstream->events.answered(upstream->events.context, rejection);
+    if (rejection == NULL)
         upstream->rejected_in_a_row = 0;
     else
-        upstream_count_rejected(upstream, reason, upstream->now);
-}
-
-void upstream_counts(const struct upstream *upstream, struct upstream_counts *counts)
-{
-    *counts = upstream->counts;
+        upstream_count_rejected(upstream, rejection, upstream->now);
 }
 
 static struct mono_time share_answer_by(const struct upstream *upstream)

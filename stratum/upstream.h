@@ -48,7 +48,6 @@ struct upstream_share {
     uint32_t time;
     uint32_t nonce;
     uint32_t version; // of the header
-    uint64_t token;   // chosen by the caller, for `answered`
 };
 
 enum upstream_end {
@@ -67,16 +66,6 @@ enum upstream_end {
 };
 const char *upstream_end_text(enum upstream_end end); // "silent"
 
-// Why the pool rejected a share. Pools use different codes and texts; this is for metrics.
-enum upstream_verdict {
-    UPSTREAM_ACCEPTED,
-    UPSTREAM_STALE,
-    UPSTREAM_DUPLICATE,
-    UPSTREAM_LOW_DIFFICULTY,
-    UPSTREAM_OTHER,
-    UPSTREAM_VERDICTS_COUNT
-};
-
 // The pool's request to connect again (client.reconnect).
 struct upstream_reconnect {
     const char *host; // printable ASCII; "": the same
@@ -88,9 +77,8 @@ struct upstream_events {
     void *context;
     void (*send)(void *context, const void *bytes, size_t size);
     void (*job)(void *context, const struct upstream_job *job);
-    // `reason` is the pool's text for a rejected share, with its code; else "".
-    void (*answered)(void *context, uint64_t token, enum upstream_verdict verdict,
-                     const char *reason);
+    // The answer to a share. `rejection` is the pool's reason; NULL if it has accepted the share.
+    void (*answered)(void *context, const char *rejection);
     // A text of the pool for its miners, or a request that is not followed. Printable ASCII.
     void (*message)(void *context, const char *text);
     // The connection stays usable until the caller or the pool closes it.
@@ -128,13 +116,5 @@ const struct upstream_job *upstream_job(const struct upstream *upstream);
 bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now);
 // Counts a share that the pool's rules forbid, and that is not sent, like one that it has rejected.
 void upstream_count_rejected(struct upstream *upstream, const char *reason, struct now now);
-
-struct upstream_counts {
-    uint64_t sent;
-    uint64_t answers[UPSTREAM_VERDICTS_COUNT];
-    double difficulty; // of the current job; 0: none
-    double latency_ms; // of answers to shares, a moving average; 0: unknown
-};
-void upstream_counts(const struct upstream *upstream, struct upstream_counts *counts);
 
 #endif

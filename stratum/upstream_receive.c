@@ -27,20 +27,15 @@ static void copy_text(struct json_value value, char out[UPSTREAM_REASON_SIZE])
 }
 
 // Pools send errors as [code, "text", ...], {"code": ..., "message": ...} or "text".
-static void read_error(struct json_value message, int64_t *code, char out[UPSTREAM_REASON_SIZE])
+static void read_error(struct json_value message, char out[UPSTREAM_REASON_SIZE])
 {
-    struct json_value error = json_get(message, "error"), number = error, text = error;
+    struct json_value error = json_get(message, "error"), text = error;
     if (!json_is_present(error)) // ckpool, for a share: "reject-reason" beside the result
         text = json_get(message, "reject-reason");
-    if (json_is_array(error)) {
-        number = json_first(error);
-        text = json_next(number);
-    } else if (json_is_object(error)) {
-        number = json_get(error, "code");
+    if (json_is_array(error))
+        text = json_next(json_first(error));
+    else if (json_is_object(error))
         text = json_get(error, "message");
-    }
-    if (!json_to_i64(number, code))
-        *code = 0;
     copy_text(text, out);
     if (out[0] == '\0')
         snprintf(out, UPSTREAM_REASON_SIZE, "no reason given");
@@ -125,13 +120,12 @@ static void put_extranonce(struct upstream_job *job, const struct upstream_extra
 static void on_subscribed(struct upstream *upstream, struct json_value message)
 {
     char reason[UPSTREAM_REASON_SIZE];
-    int64_t code;
     struct upstream_extranonce extranonce = {.second_size = 0};
     struct json_value subscriptions = json_first(json_get(message, "result"));
     if (upstream->is_subscribed)
         return; // answered twice
     if (is_refused(message)) {
-        read_error(message, &code, reason);
+        read_error(message, reason);
         upstream_fail(upstream, UPSTREAM_INVALID, "pool refuses the connection: %s", reason);
         return;
     }
@@ -151,48 +145,25 @@ static void on_subscribed(struct upstream *upstream, struct json_value message)
 static void on_authorized(struct upstream *upstream, struct json_value message)
 {
     char reason[UPSTREAM_REASON_SIZE];
-    int64_t code;
     if (upstream->is_authorized || !upstream->is_subscribed)
         return;
     if (!is_refused(message)) {
         upstream_authorized(upstream);
         return;
     }
-    read_error(message, &code, reason);
+    read_error(message, reason);
     upstream_fail(upstream, UPSTREAM_REFUSED, "pool refuses the user name: %s", reason);
-}
-
-// Most pools use the codes of the first implementation; ckpool sends only texts.
-static enum upstream_verdict find_verdict(int64_t code, const char *reason)
-{
-    static const struct {
-        int64_t code;
-        const char *text;
-        enum upstream_verdict verdict;
-    } known[] = {
-        {22, "duplicate", UPSTREAM_DUPLICATE},
-        {23, "above target", UPSTREAM_LOW_DIFFICULTY},
-        {23, "difficulty", UPSTREAM_LOW_DIFFICULTY},
-        {21, "stale", UPSTREAM_STALE},
-        {21, "job", UPSTREAM_STALE},
-    };
-    for (size_t i = 0; i < sizeof(known) / sizeof(known[0]); i++) {
-        if (code == known[i].code || strcasestr(reason, known[i].text) != NULL)
-            return known[i].verdict;
-    }
-    return UPSTREAM_OTHER;
 }
 
 static void on_share_answered(struct upstream *upstream, uint64_t number, struct json_value message)
 {
     char reason[UPSTREAM_REASON_SIZE];
-    int64_t code;
     if (!is_refused(message)) {
-        upstream_answer(upstream, number, UPSTREAM_ACCEPTED, "");
+        upstream_answer(upstream, number, NULL);
         return;
     }
-    read_error(message, &code, reason);
-    upstream_answer(upstream, number, find_verdict(code, reason), reason);
+    read_error(message, reason);
+    upstream_answer(upstream, number, reason);
 }
 
 static void read_answer(struct upstream *upstream, struct json_value message)

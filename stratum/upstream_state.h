@@ -43,7 +43,6 @@ struct upstream_old_job {
 
 struct upstream_pending {
     bool is_open;
-    uint64_t token;
     struct mono_time sent;
 };
 
@@ -78,7 +77,6 @@ struct upstream {
     uint64_t submits_count;
     uint32_t rejected_in_a_row;
     struct mono_time rejected_since;
-    struct upstream_counts counts;
 };
 
 // upstream.c
@@ -95,8 +93,7 @@ void upstream_revise(struct upstream *upstream);
 void upstream_fail(struct upstream *upstream, enum upstream_end end, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 // Handles the answer to a share. Ignores one that is not expected.
-void upstream_answer(struct upstream *upstream, uint64_t number, enum upstream_verdict verdict,
-                     const char *reason);
+void upstream_answer(struct upstream *upstream, uint64_t number, const char *rejection);
 
 // upstream_receive.c: handles one line.
 void upstream_read_line(struct upstream *upstream, const char *line, size_t size);

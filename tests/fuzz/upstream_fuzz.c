@@ -48,12 +48,11 @@ static void check_text(const char *text)
         assert(*text >= ' ' && *text <= '~');
 }
 
-static void on_answered(void *context, uint64_t token, enum upstream_verdict verdict,
-                        const char *reason)
+static void on_answered(void *context, const char *rejection)
 {
     struct pool *pool = context;
-    assert(!pool->has_ended && token == 5 && verdict < UPSTREAM_VERDICTS_COUNT);
-    check_text(reason);
+    assert(!pool->has_ended);
+    check_text(rejection != NULL ? rejection : "");
     pool->answers++;
 }
 
@@ -101,8 +100,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         upstream_receive(upstream, login, sizeof(login) - 1, now);
     for (size_t at = 1; at < size; at += cut) {
         upstream_receive(upstream, data + at, size - at < cut ? size - at : cut, now);
-        const struct upstream_share share = {
-            .job = pool.job, .extranonce2 = extranonce2, .token = 5};
+        const struct upstream_share share = {.job = pool.job, .extranonce2 = extranonce2};
         submitted += upstream_submit(upstream, &share, now) ? 1 : 0;
         now.mono.ms += 500;
         upstream_tick(upstream, now);

@@ -182,14 +182,12 @@ static void on_job(void *context, const struct upstream_job *job)
     schedule_tick(upstreams);
 }
 
-static void on_answered(void *context, uint64_t token, enum upstream_verdict verdict,
-                        const char *reason)
+static void on_answered(void *context, const char *rejection)
 {
     struct pool_connection *connection = context;
-    (void)token;
-    if (verdict == UPSTREAM_ACCEPTED && !connection->is_retired)
+    if (rejection == NULL && !connection->is_retired)
         connection->upstreams->pools[connection->pool].fruitless = 0;
-    pool_feed_count_answer(connection, verdict, reason);
+    pool_feed_count_answer(connection, rejection);
 }
 
 static void log_failure(struct upstreams *upstreams, struct pool_state *pool, enum upstream_end end,

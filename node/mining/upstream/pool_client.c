@@ -98,14 +98,13 @@ static void on_job(void *context, const struct upstream_job *job)
         client->events.job(client->context, job);
 }
 
-static void on_answered(void *context, uint64_t token, enum upstream_verdict verdict,
-                        const char *reason)
+static void on_answered(void *context, const char *rejection)
 {
     struct pool_client *client = context;
     char text[TEXT_SIZE];
-    copy_public(client, reason, text);
+    copy_public(client, rejection != NULL ? rejection : "", text);
     if (!client->is_closed)
-        client->events.answered(client->context, token, verdict, text);
+        client->events.answered(client->context, rejection != NULL ? text : NULL);
 }
 
 static void on_message(void *context, const char *message)

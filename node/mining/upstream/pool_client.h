@@ -16,8 +16,7 @@ struct pool_client;
 // Events never come from inside a call of these functions, and may close the client.
 struct pool_client_events {
     void (*job)(void *context, const struct upstream_job *job);
-    void (*answered)(void *context, uint64_t token, enum upstream_verdict verdict,
-                     const char *reason);
+    void (*answered)(void *context, const char *rejection);
     // The pool asks for a new connection to its own host. `port` 0: the same. This connection stays
     // usable meanwhile.
     void (*reconnect)(void *context, uint16_t port, int64_t wait_ms);

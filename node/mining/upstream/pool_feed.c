@@ -39,6 +39,29 @@ static void count_lost(const struct pool_connection *connection, uint64_t count)
                   LOG_TEXT("host", connection->url.host), LOG_U64("total", upstreams->shares.lost));
 }
 
+static void log_rejected(struct upstreams *upstreams, const char *reason)
+{
+    upstreams->rejected++;
+    if (!log_take_turn(&upstreams->rejected_log_again_at, upstreams_now(upstreams)))
+        return;
+    log_event(upstreams->options.env->log, LOG_WARN, "upstream", "fall-back pool rejects shares",
+              LOG_U64("shares", upstreams->rejected), LOG_TEXT("reason", reason));
+    upstreams->rejected = 0;
+}
+
+// A miner has rolled version bits that its job forbids: the share counts as rejected by the pool.
+static void count_forbidden(const struct pool_connection *connection, uint32_t bits)
+{
+    const char *reason = connection->upstreams->pools[connection->pool].warning;
+    connection->login->rolled |= bits;
+    connections_wake(connection->upstreams);
+    if ((bits & ~connection->version_mask) == 0)
+        return; // the pool has granted them since
+    rolling_warn(connection);
+    log_rejected(connection->upstreams, reason);
+    pool_client_count_rejected(connection->client, reason);
+}
+
 static uint64_t on_share_found(void *context, const struct stratum_share *share)
 {
     struct pool_connection *connection = context;
@@ -47,9 +70,7 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     header_decode(share->header, &header);
     if (share->verdict == STRATUM_VERSION_INVALID && !share->is_block) {
         if (!connection->is_retired)
-            rolling_note_forbidden(connection,
-                                   (header.version ^ work->version) & ~work->version_mask);
-        connections_wake(connection->upstreams);
+            count_forbidden(connection, (header.version ^ work->version) & ~work->version_mask);
         return 0;
     }
     uint8_t extranonce2[UPSTREAM_EXTRANONCE_MAX] = {0};
@@ -144,20 +165,13 @@ void pool_feed_set_job(const struct pool_connection *connection, const struct up
     buffer_clear(&after);
 }
 
-void pool_feed_count_answer(struct pool_connection *connection, enum upstream_verdict verdict,
-                            const char *reason)
+void pool_feed_count_answer(struct pool_connection *connection, const char *rejection)
 {
     struct upstreams *upstreams = connection->upstreams;
     connection->unanswered--;
     upstreams->shares.unanswered--;
-    if (verdict == UPSTREAM_ACCEPTED)
-        return;
-    upstreams->rejected++;
-    if (!log_take_turn(&upstreams->rejected_log_again_at, upstreams_now(upstreams)))
-        return;
-    log_event(upstreams->options.env->log, LOG_WARN, "upstream", "fall-back pool rejects shares",
-              LOG_U64("shares", upstreams->rejected), LOG_TEXT("reason", reason));
-    upstreams->rejected = 0;
+    if (rejection != NULL)
+        log_rejected(upstreams, rejection);
 }
 
 void pool_feed_fail(struct pool_connection *connection)

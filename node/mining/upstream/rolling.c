@@ -96,13 +96,3 @@ bool rolling_warn(const struct pool_connection *connection)
                                      "miners use this pool only while no such pool works"));
     return true;
 }
-
-void rolling_note_forbidden(const struct pool_connection *connection, uint32_t bits)
-{
-    connection->login->rolled |= bits;
-    if ((bits & ~connection->version_mask) == 0)
-        return; // a share of an earlier job
-    rolling_warn(connection);
-    pool_client_count_rejected(connection->client,
-                               connection->upstreams->pools[connection->pool].warning);
-}

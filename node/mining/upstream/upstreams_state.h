@@ -127,8 +127,7 @@ void pool_feed_open(struct pool_connection *connection);
 struct stratum_feed *pool_feed_open_waiting(struct upstreams *upstreams);
 // Gives this job to all miners of the connection.
 void pool_feed_set_job(const struct pool_connection *connection, const struct upstream_job *job);
-void pool_feed_count_answer(struct pool_connection *connection, enum upstream_verdict verdict,
-                            const char *reason);
+void pool_feed_count_answer(struct pool_connection *connection, const char *rejection);
 // The connection has failed: its shares without an answer, and all further ones, are lost.
 void pool_feed_fail(struct pool_connection *connection);
 // Takes over a connection whose miners have left.
@@ -146,8 +145,5 @@ size_t rolling_best(const struct upstreams *upstreams, const struct pool_login *
                     uint32_t pools);
 // Logs and keeps the reason if the connection's mask does not suit its miners. True if so.
 bool rolling_warn(const struct pool_connection *connection);
-// A miner has rolled these version bits although its job forbade that. The share counts as rejected
-// by the pool, and the login changes to a pool that grants the bits, if one works.
-void rolling_note_forbidden(const struct pool_connection *connection, uint32_t bits);
 
 #endif

@@ -22,8 +22,6 @@ struct rig {
     struct upstream_job job; // the newest
     uint8_t coinbase[512];   // its parts
     unsigned jobs;
-    uint64_t token;
-    enum upstream_verdict verdict;
     char reason[UPSTREAM_REASON_SIZE]; // of the last answer or the end
     unsigned answers;
     char message[UPSTREAM_REASON_SIZE + 64];
@@ -51,14 +49,11 @@ static void on_job(void *context, const struct upstream_job *job)
     memcpy(rig->coinbase + job->before_size, job->after, job->after_size);
 }
 
-static void on_answered(void *context, uint64_t token, enum upstream_verdict verdict,
-                        const char *reason)
+static void on_answered(void *context, const char *rejection)
 {
     struct rig *rig = context;
-    rig->token = token;
-    rig->verdict = verdict;
     rig->answers++;
-    snprintf(rig->reason, sizeof(rig->reason), "%s", reason);
+    snprintf(rig->reason, sizeof(rig->reason), "%s", rejection != NULL ? rejection : "accepted");
 }
 
 static void on_message(void *context, const char *text)
@@ -158,14 +153,13 @@ static void log_in(struct rig *rig)
     clear_sent(rig);
 }
 
-static bool submit(struct rig *rig, uint64_t token)
+static bool submit(struct rig *rig)
 {
     const struct upstream_share share = {.job = rig->job.id,
                                          .extranonce2 = (const uint8_t *)"\1\2\3\4\5\6\7\10",
                                          .time = 0x504e86ba,
                                          .nonce = 0xb2957c02,
-                                         .version = 0x20000000 | (0x4000 & rig->job.version_mask),
-                                         .token = token};
+                                         .version = 0x20000000 | (0x4000 & rig->job.version_mask)};
     return upstream_submit(rig->upstream, &share, rig->now);
 }
 
@@ -272,7 +266,7 @@ static void job_before_the_login_is_kept_until_then(void **state)
     assert_int_equal(rig->jobs, 1);
     assert_int_equal(upstream_job(rig->upstream)->id, rig->job.id);
     clear_sent(rig);
-    assert_true(submit(rig, 1));
+    assert_true(submit(rig));
     assert_sent(rig, "[\"bc1qme.rig\",\"1\",\"0102030405060708\",");
     assert_memory_equal(rig->job.extranonce1, "\10\0\0\2", 4);
     assert_int_equal(rig->job.version_mask, 0x1fffe000);
@@ -337,12 +331,12 @@ static void new_extranonce_is_valid_from_the_next_job_on(void **state)
     receive(rig, NOTIFY("1", "true"));
     receive(rig, "{\"id\":null,\"method\":\"mining.set_extranonce\",\"params\":[\"aabb\",4]}");
     assert_int_equal(upstream_job(rig->upstream)->extranonce1_size, 4);
-    assert_true(submit(rig, 1));
+    assert_true(submit(rig));
     assert_sent(rig, "\"1\",\"0102030405060708\",");
     receive(rig, NOTIFY("2", "true"));
     assert_int_equal(rig->job.extranonce1_size, 2);
     assert_int_equal(rig->job.extranonce2_size, 4);
-    assert_true(submit(rig, 1));
+    assert_true(submit(rig));
     assert_sent(rig, "\"2\",\"01020304\",");
 }
 
@@ -376,28 +370,21 @@ static void pool_without_new_jobs_is_given_up(void **state)
     pass(rig, 1);
     assert_int_equal(rig->end, UPSTREAM_NO_JOB);
     assert_null(upstream_job(rig->upstream));
-    assert_false(submit(rig, 1));
+    assert_false(submit(rig));
 }
 
 static void share_is_submitted_and_answered(void **state)
 {
     struct rig *rig = *state;
-    struct upstream_counts counts;
     log_in(rig);
     receive(rig, NOTIFY("bf", "true"));
-    assert_true(submit(rig, 42));
+    assert_true(submit(rig));
     assert_sent(rig, "{\"id\":100,\"method\":\"mining.submit\",\"params\":[\"bc1qme.rig\",\"bf\","
                      "\"0102030405060708\",\"504e86ba\",\"b2957c02\",\"00004000\"]}\n");
-    rig->now.mono.ms += 80;
     receive(rig, "{\"id\":100,\"result\":true,\"error\":null}");
     receive(rig, "{\"id\":100,\"result\":true,\"error\":null}"); // twice
     assert_int_equal(rig->answers, 1);
-    assert_int_equal(rig->token, 42);
-    assert_int_equal(rig->verdict, UPSTREAM_ACCEPTED);
-    upstream_counts(rig->upstream, &counts);
-    assert_int_equal(counts.sent, 1);
-    assert_int_equal(counts.answers[UPSTREAM_ACCEPTED], 1);
-    assert_true(counts.latency_ms == 80);
+    assert_string_equal(rig->reason, "accepted");
 }
 
 static void version_bits_are_sent_only_if_granted(void **state)
@@ -407,7 +394,7 @@ static void version_bits_are_sent_only_if_granted(void **state)
     receive(rig, SUBSCRIBED);
     receive(rig, AUTHORIZED "\n" DIFFICULTY("1") "\n" NOTIFY("1", "true"));
     assert_int_equal(rig->job.version_mask, 0);
-    assert_true(submit(rig, 1));
+    assert_true(submit(rig));
     assert_sent(rig, "\"b2957c02\"]}\n");
 }
 
@@ -415,28 +402,23 @@ static void reasons_of_rejections_are_recognised(void **state)
 {
     static const struct {
         const char *answer;
-        enum upstream_verdict verdict;
         const char *reason;
     } cases[] = {
-        {"\"result\":null,\"error\":[21,\"Job not found\",null]", UPSTREAM_STALE, "Job not found"},
-        {"\"result\":null,\"error\":[22,\"Schon da\",null]", UPSTREAM_DUPLICATE, "Schon da"},
-        {"\"result\":false,\"error\":{\"code\":23,\"message\":\"low\"}", UPSTREAM_LOW_DIFFICULTY,
-         "low"},
-        {"\"result\":false,\"error\":null,\"reject-reason\":\"Above target\"",
-         UPSTREAM_LOW_DIFFICULTY, "Above target"},
-        {"\"result\":false,\"error\":\"Invalid JobID\"", UPSTREAM_STALE, "Invalid JobID"},
-        {"\"result\":false,\"error\":null", UPSTREAM_OTHER, "no reason given"},
+        {"\"result\":null,\"error\":[21,\"Job not found\",null]", "Job not found"},
+        {"\"result\":null,\"error\":[22,\"Schon da\",null]", "Schon da"},
+        {"\"result\":false,\"error\":{\"code\":23,\"message\":\"low\"}", "low"},
+        {"\"result\":false,\"error\":null,\"reject-reason\":\"Above target\"", "Above target"},
+        {"\"result\":false,\"error\":\"Invalid JobID\"", "Invalid JobID"},
+        {"\"result\":false,\"error\":null", "no reason given"},
     };
     struct rig *rig = *state;
     log_in(rig);
     receive(rig, NOTIFY("1", "true"));
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         char line[256];
-        assert_true(submit(rig, i));
+        assert_true(submit(rig));
         snprintf(line, sizeof(line), "{\"id\":%zu,%s}", 100 + i, cases[i].answer);
         receive(rig, line);
-        assert_int_equal(rig->token, i);
-        assert_int_equal(rig->verdict, cases[i].verdict);
         assert_string_equal(rig->reason, cases[i].reason);
     }
 }
@@ -449,10 +431,10 @@ static void share_under_way_at_a_new_block_is_submitted(void **state)
     uint64_t first = rig->job.id;
     receive(rig, NOTIFY("2", "true"));
     rig->job.id = first;
-    assert_true(submit(rig, 1));
+    assert_true(submit(rig));
     assert_sent(rig, "[\"bc1qme.rig\",\"1\",");
     rig->job.id = first + 2;
-    assert_false(submit(rig, 2));
+    assert_false(submit(rig));
 }
 
 static void pool_that_rejects_every_share_is_given_up(void **state)
@@ -463,7 +445,7 @@ static void pool_that_rejects_every_share_is_given_up(void **state)
     for (unsigned i = 0; i < 10; i++) {
         char line[64];
         assert_int_equal(rig->end, UPSTREAM_OPEN);
-        assert_true(submit(rig, i));
+        assert_true(submit(rig));
         rig->now.mono.ms += 7000;
         snprintf(line, sizeof(line), "{\"id\":%u,\"result\":false,\"error\":null}", 100 + i);
         receive(rig, line);
@@ -477,9 +459,9 @@ static void pool_that_does_not_answer_shares_is_given_up(void **state)
     struct rig *rig = *state;
     log_in(rig);
     receive(rig, NOTIFY("1", "true"));
-    assert_true(submit(rig, 1));
+    assert_true(submit(rig));
     pass(rig, ANSWER_MS - 1);
-    assert_true(submit(rig, 2));
+    assert_true(submit(rig));
     receive(rig, "{\"id\":100,\"result\":true,\"error\":null}");
     pass(rig, ANSWER_MS - 1);
     assert_int_equal(rig->end, UPSTREAM_OPEN);
@@ -493,7 +475,7 @@ static void shares_without_answer_are_limited(void **state)
     unsigned sent = 0;
     log_in(rig);
     receive(rig, NOTIFY("1", "true"));
-    while (sent < 100000 && submit(rig, sent)) {
+    while (sent < 100000 && submit(rig)) {
         sent++;
         clear_sent(rig);
     }
