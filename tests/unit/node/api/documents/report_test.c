@@ -344,7 +344,7 @@ static void block_tells_whom_it_paid_and_how_deep_it_lies(void **state)
     assert_true(json_text_equals(json_get(found, "place"), "in_chain"));
     // 95 blocks are missing; this chain finds one in about 30 s.
     assert_in_range(get_u64(found, "spendable_in_s"), 95 * 25, 95 * 35);
-    assert_true(json_text_equals(json_get(found, "fate"), "known"));
+    assert_true(json_text_equals(json_get(found, "fate"), "already known"));
     uint64_t total = 0;
     struct json_value outputs = json_get(answer.root, "outputs");
     assert_int_equal(json_size(outputs), 3);
