@@ -77,7 +77,7 @@ void extranonce_refuse(struct channel *channel, size_t room)
         log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
                   LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason));
     channel->session->dialect->message(channel->session, reason);
-    if (channel->v2 != NULL && channel->v2->is_opening)
+    if (channel->v2 != NULL)
         v2_channel_refuse(channel, V2_EXTRANONCE_TOO_LARGE, STRATUM_CLOSE_EXTRANONCE);
     else
         channel_end(channel, STRATUM_CLOSE_EXTRANONCE);

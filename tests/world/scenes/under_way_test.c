@@ -163,6 +163,21 @@ WORLD_TEST(connection_waits_for_its_answers_after_a_drain)
     assert_answer_is_awaited(&outage);
 }
 
+WORLD_TEST(upgrade_waits_for_a_share_that_is_slow_to_reach_its_pool)
+{
+    struct outage outage = begin(world);
+    struct shoal *node = outage.scene.node;
+    world_cut(world, shoal_host(node), world_host(world, "first"));
+    rig_submit(outage.scene.rig, SHARE_FOREIGN);
+    shoal_ask(node, "upgrade");
+    world_advance(world, 3 * SECOND / 2); // the new process loads for one second
+    assert_int_equal(shoal_logged(node, "took over from the running process"), 0);
+    world_heal(world);
+    world_until(world, shoal_logged(node, "took over from the running process") == 1, MINUTE);
+    assert_int_equal(foreign_pool_counts(outage.first).accepted, 1);
+    assert_int_equal(shares(&outage, "shares_lost"), 0);
+}
+
 WORLD_TEST(upgrade_counts_a_share_that_the_pool_does_not_answer)
 {
     struct outage outage = begin_unanswered(world);
