@@ -1,4 +1,5 @@
 // Connects each login to the pool that it should use, and replaces connections that fail.
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -49,6 +50,7 @@ static void drop(struct pool_connection *connection)
         free(connection);
         return;
     }
+    assert(login != NULL); // a test ends at its first job
     login->current = NULL;
     login->idle_since = now.mono;
     login->served_until = mono_after(now.mono, CHANGE_MS);
