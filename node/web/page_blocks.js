@@ -3,7 +3,8 @@ import { fillPager, makePager, pathAt } from './pager.js';
 import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, makeCard,
          makeFacts, makeFigures, payeeCell, setTitle, showProblem, titleOf } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, amount, AUX_MONEY, bytes, count, counted, difficulty, percent, since } from './units.js';
+import { ago, amount, AUX_MONEY, bytes, count, counted, difficulty, OWN_MONEY, percent, since }
+    from './units.js';
 
 /**
  * Both chains are in one document.
@@ -67,20 +68,43 @@ function templateRows(template, networkDifficulty) {
 
 const HISTORY = 'payouts/history?limit=12';
 
-/** @type {Column<Api['PayoutsHistory']['blocks'][number] & Now>[]} */
-const poolColumns = [
-    { label: 'Block', kind: 'number', cell: (block) => ({
-        main: count(block.height), href: blockLink(block.id),
-        note: ago(block.found_at, block.now), noteTime: block.found_at }) },
-    { label: 'Found by', kind: 'wide', isMinor: true, cell: (block) => ({
-        ...payeeCell(block), note: block.is_found_here ? 'at this node' : 'at another node' }) },
-    { label: 'State', kind: 'text', cell: fateOf },
-    { label: 'Paid', kind: 'number', cell: (block) => (block.outputs === null ?
-        { main: 'no longer stored' } :
-        { main: amount(block.value_sats ?? '0'),
-          note: `to ${counted(block.outputs.length, 'address', 'addresses')}` }) },
-    luckColumn,
-];
+/**
+ * @param {import('./units.js').Money} money - Of the coin.
+ * @returns {Column<Api['PayoutsHistory']['blocks'][number] & Now>[]}
+ */
+function poolColumnsOf(money) {
+    return [
+        { label: 'Block', kind: 'number', cell: (block) => ({
+            main: count(block.height), href: blockLink(block.id),
+            note: ago(block.found_at, block.now), noteTime: block.found_at }) },
+        { label: 'Found by', kind: 'wide', isMinor: true, cell: (block) => ({
+            ...payeeCell(block),
+            note: block.is_found_here ? 'at this node' : 'at another node' }) },
+        { label: 'State', kind: 'text', cell: fateOf },
+        { label: 'Paid', kind: 'number', cell: (block) => (block.outputs === null ?
+            { main: 'no longer stored' } :
+            { main: money.amount(block.value_sats ?? '0'),
+              note: `to ${counted(block.outputs.length, 'address', 'addresses')}` }) },
+    ];
+}
+
+/** @param {HTMLElement} root @returns {(documents: Shown, context: Context) => void} */
+function makeAuxPool(root) {
+    const card = makeCard('aux-pool-blocks', '');
+    const place = makeTablePlace(card.body, 'Newest blocks of the pool on the auxiliary chain',
+                                 poolColumnsOf(AUX_MONEY));
+    const pager = makePager(card.body, 'aux_pool', 'Pages of auxiliary blocks of the whole pool');
+    root.append(card.card);
+    return ({ status, auxHistory: history = null }, context) => {
+        card.card.hidden = history === null;
+        if (history === null)
+            return;
+        setTitle(card, titleOf(status.pool.aux_chain ?? '', 'found by the whole pool'));
+        fillPlace(place, history.blocks.map((block) => ({ ...block, now: context.now() })), {
+            key: (block) => block.id, empty: 'None yet.' });
+        fillPager(pager, context.places, history.next);
+    };
+}
 
 /** @type {Column<NonNullable<Api['Blocks']['aux']>['unseen'][number]>[]} */
 const unseenColumns = [
@@ -121,7 +145,9 @@ export const blocks = {
     title: () => 'Blocks',
     documents: (parameter, known, places) => ({
         blocks: foundAt(places), luck: 'luck',
-        history: pathAt(HISTORY, places, 'pool'), template: 'template' }),
+        history: pathAt(HISTORY, places, 'pool'), template: 'template',
+        ...(known.status?.pool.aux_chain === undefined ? {} :
+            { auxHistory: pathAt(`${HISTORY}&coin=aux`, places, 'aux_pool') }) }),
 
     make(root, context) {
         const figures = makeFigures('Luck', 'of-three');
@@ -136,14 +162,17 @@ export const blocks = {
         root.append(figures, next.card, list.card);
         const showAux = makeAux(root);
         root.append(pool.card);
+        const showAuxPool = makeAuxPool(root);
         const place = makeTablePlace(list.body, 'Blocks found by miners of this node',
                                      [...blockColumns, luckColumn]);
         const pager = makePager(list.body, 'found', 'Pages of blocks found here');
-        const poolPlace = makeTablePlace(pool.body, 'Newest blocks of the pool', poolColumns);
+        const poolPlace = makeTablePlace(pool.body, 'Newest blocks of the pool',
+                                         poolColumnsOf(OWN_MONEY).concat(luckColumn));
         const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
             const now = context.now();
             showAux(documents, context);
+            showAuxPool(documents, context);
             showProblem(list, context.problem(foundAt(context.places)));
             if (documents.luck !== null)
                 fillFigures(figures, luckFigures(documents.luck));

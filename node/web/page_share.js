@@ -3,7 +3,7 @@ import { make, rebuild } from './dom.js';
 import { blockLink, fateOf, fillFacts, linkLink, makeCard, makeFacts, minerLink, setLead, shareLink,
          showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, amount, count, difficulty } from './units.js';
+import { ago, AUX_MONEY, count, difficulty, OWN_MONEY } from './units.js';
 
 const ROWS_SHOWN = 12;
 
@@ -65,7 +65,7 @@ function rowsOf(share, now) {
     ];
 }
 
-/** @type {Column<Api['Share']['counted_in'][number] & Now>[]} */
+/** @type {Column<Api['Share']['counted_in'][number] & Now & { money: typeof OWN_MONEY }>[]} */
 const blockColumns = [
     { label: 'Block', kind: 'number', cell: (block) => ({
         main: count(block.height), href: blockLink(block.id) }) },
@@ -73,7 +73,7 @@ const blockColumns = [
         main: ago(block.found_at, block.now), time: block.found_at }) },
     { label: 'State', kind: 'text', cell: (block) => fateOf({ fate: null, ...block }) },
     { label: 'Paid to the miner', kind: 'number', cell: (block) => ({
-        main: block.amount_sats === '0' ? 'nothing' : amount(block.amount_sats) }) },
+        main: block.amount_sats === '0' ? 'nothing' : block.money.amount(block.amount_sats) }) },
 ];
 
 /** @param {Api['Share']} share @returns {[string, string | number, string?][]} */
@@ -136,9 +136,12 @@ export const share = {
             const now = context.now();
             setLead(about, kindOf(document_)[1]);
             fillFacts(facts, rowsOf(document_, now));
-            fillPlace(place, document_.counted_in.map((block) => ({ ...block, now })), {
-                key: (block) => block.id, shownMax: ROWS_SHOWN, total: document_.counted_in_total,
-                empty: 'None yet.' });
+            const { counted_in: own, aux_counted_in: aux = [] } = document_;
+            const rows = [...own.map((block) => ({ ...block, now, money: OWN_MONEY })),
+                          ...aux.map((block) => ({ ...block, now, money: AUX_MONEY }))];
+            fillPlace(place, rows.sort((a, b) => b.found_at - a.found_at), {
+                key: (block) => block.id, shownMax: ROWS_SHOWN, empty: 'None yet.',
+                total: document_.counted_in_total + (document_.aux_counted_in_total ?? 0) });
             rebuild(list, rawOf(document_), rawChildren);
         };
     },

@@ -10,6 +10,7 @@ interface Named {
     accounts: Api['Accounts'];
     addresses: Api['Addresses'];
     audit: Api['Audit'];
+    auxHistory: Api['PayoutsHistory'];
     block: Api['Block'];
     blocks: Api['Blocks'];
     chain: Api['Chain'];

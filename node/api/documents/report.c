@@ -98,6 +98,15 @@ bool report_script(const struct report_sources *sources, struct report_call *cal
     return false;
 }
 
+bool report_coin(const struct report_sources *sources, struct report_call *call, enum coin *coin)
+{
+    *coin = strcmp(report_value(call, "coin")->text, "aux") == 0 ? COIN_AUX : COIN_OWN;
+    if (*coin == COIN_OWN || sources->pool->aux_chain != NULL)
+        return true;
+    report_fail(call, 400, "coin", "this pool has no auxiliary chain");
+    return false;
+}
+
 bool report_is_private(const struct report_call *call)
 {
     return call->role >= API_VIEWER;

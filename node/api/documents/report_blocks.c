@@ -338,7 +338,7 @@ const struct report_document report_blocks_document = {
 static void put_paid_outputs(struct sink *sink, const void *parent)
 {
     const struct block_row *block = parent;
-    report_put_outputs(sink, COIN_OWN, block->paid.outputs, block->paid.outputs_count);
+    report_put_outputs(sink, block->paid.coin, block->paid.outputs, block->paid.outputs_count);
 }
 
 static const struct column paid_columns[] = {
@@ -378,8 +378,10 @@ static void put_history(const struct report_sources *sources, struct report_call
                         struct sink *sink)
 {
     size_t total;
-    const struct ledger_block **blocks =
-        select_blocks(sources, COIN_OWN, ledger_is_pool_block, &total);
+    enum coin coin;
+    if (!report_coin(sources, call, &coin))
+        return;
+    const struct ledger_block **blocks = select_blocks(sources, coin, ledger_is_pool_block, &total);
     uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
     size_t end = total;
     while (from != 0 && end > 0 && blocks[end - 1]->height > (int64_t)from)
@@ -397,6 +399,7 @@ static void put_history(const struct report_sources *sources, struct report_call
 static const struct api_parameter history_parameters[] = {
     {PARAMETER_LIMIT(100, 20)}, // each has all its outputs
     {PARAMETER_FROM("Height of the first block on the page; 0: the newest.")},
+    {PARAMETER_CHAIN},
 };
 
 const struct report_document report_payouts_history_document = {
@@ -405,7 +408,8 @@ const struct report_document report_payouts_history_document = {
               .summary =
                   "Payouts of past blocks of the pool, whichever node found them, the newest "
                   "first.",
-              .doc = "Contains the newest 2000 blocks whose shares this node has received.",
+              .doc = "Contains the newest 2000 blocks whose shares this node has received; of the "
+                     "auxiliary chain 500.",
               API_PARAMETERS(history_parameters),
               .schema = &history_schema},
     .life_ms = 1000,

@@ -48,6 +48,8 @@ extern const struct report_document report_status_document, report_miners_docume
     "since", API_NAME, .min = 1, .max = 10, .meaning = "First day: 2026-12-31, 2026-12 or 2026."
 #define PARAMETER_UNTIL \
     "until", API_NAME, .min = 1, .max = 10, .meaning = "Last day, in the same form."
+#define PARAMETER_CHAIN \
+    "coin", API_WORD, .words = "own aux", .meaning = "The pool's chain, or the auxiliary one."
 #define PARAMETER_FORMAT \
     "format", API_WORD, .words = CSV_FORMS, \
     .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers."
@@ -281,6 +283,8 @@ struct team report_share_team(const struct report_sources *sources, const struct
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.
 bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
                    struct script *script);
+// Reads PARAMETER_CHAIN. False if the pool lacks that coin; the call has then failed.
+bool report_coin(const struct report_sources *sources, struct report_call *call, enum coin *coin);
 // Reads the dates "since" and "until", inclusive, as days (calendar.h): the first one, and the
 // first one after the last. False if one is invalid; the call has then failed.
 bool report_days(struct report_call *call, int64_t *first, int64_t *end);

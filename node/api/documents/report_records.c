@@ -1,4 +1,5 @@
-// Also the document "payees": all addresses that the records of payments have.
+// The document "payees", with all addresses that were ever paid, and the parts that it shares with
+// the document "payments".
 #include "node/api/documents/report_records.h"
 #include <stdio.h>
 #include <string.h>
@@ -180,10 +181,8 @@ static bool read_after(const struct report_sources *sources, struct report_call 
 {
     const struct api_value *value = report_value(call, "after");
     *after = (struct script){.size = 0};
-    if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
-        report_fail(call, 400, "coin", "this pool has no auxiliary chain");
-    else if (value->is_given && address_decode(report_chain_params(sources, coin), value->text,
-                                               strlen(value->text), after) != ADDRESS_OK)
+    if (value->is_given && address_decode(report_chain_params(sources, coin), value->text,
+                                          strlen(value->text), after) != ADDRESS_OK)
         report_fail(call, 400, "after", "\"after\" must be an address of the previous page");
     return call->status == 200;
 }
@@ -191,10 +190,10 @@ static bool read_after(const struct report_sources *sources, struct report_call 
 static void put_payees(const struct report_sources *sources, struct report_call *call,
                        struct sink *sink)
 {
-    bool is_aux = strcmp(report_value(call, "coin")->text, "aux") == 0;
-    struct payees_page page = {.coin = is_aux ? COIN_AUX : COIN_OWN};
+    struct payees_page page;
     struct script after;
-    if (!read_after(sources, call, page.coin, &after) || !report_period_read(call, &page.period))
+    if (!report_coin(sources, call, &page.coin) || !read_after(sources, call, page.coin, &after) ||
+        !report_period_read(call, &page.period))
         return;
     bool is_read = payments_read_payees(sources->store, page.coin, &after, &page.scripts);
     for (size_t i = 0; i < page.scripts.count && is_read; i++) {
@@ -208,7 +207,7 @@ static void put_payees(const struct report_sources *sources, struct report_call 
 }
 
 static const struct api_parameter payees_parameters[] = {
-    {"coin", API_WORD, .words = "own aux", .meaning = "The pool's chain, or the auxiliary one."},
+    {PARAMETER_CHAIN},
     {"after", API_NAME, .min = 1, .max = 90, .meaning = "Last address of the previous page."},
     {PARAMETER_SINCE},
     {PARAMETER_UNTIL},

@@ -195,45 +195,59 @@ struct share_page {
     struct header header;
     struct link_view credited_by;
     bool is_credited, counts_next, is_block;
-    const struct ledger_block *counted_in[COUNTED_SHOWN_MAX]; // the newest first
-    size_t counted_in_total;
+    const struct ledger_block *counted_in[COINS_COUNT][COUNTED_SHOWN_MAX]; // the newest first
+    size_t counted_in_total[COINS_COUNT];
+    bool has_aux;
     struct team team;
     double difficulty;
     struct column_bytes raw;
 };
 
-static void find_counted_in(const struct report_sources *sources, struct share_page *page)
+static void find_counted_in(const struct report_sources *sources, enum coin coin,
+                            struct share_page *page)
 {
     uint32_t height = page->view.credited_height;
+    size_t *total = &page->counted_in_total[coin];
     struct window_view window;
-    struct ledger_list blocks = ledger_blocks(sources->ledger, COIN_OWN);
+    struct ledger_list blocks = ledger_blocks(sources->ledger, coin);
     for (size_t i = blocks.count; i > 0 && height > 0; i--) {
         const struct ledger_block *paid = blocks.items[i - 1];
         if (!ledger_is_pool_block(paid) || paid->link_height <= height ||
-            !sharechain_share_window(sources->sharechain, &paid->id, &window) ||
+            !sharechain_share_window(sources->sharechain, &paid->share, &window) ||
             !holds(sources, &window, height))
             continue;
-        if (page->counted_in_total < COUNTED_SHOWN_MAX)
-            page->counted_in[page->counted_in_total] = paid;
-        page->counted_in_total++;
+        if (*total < COUNTED_SHOWN_MAX)
+            page->counted_in[coin][*total] = paid;
+        (*total)++;
     }
 }
 
-static void put_counted_in(struct sink *sink, const void *parent)
+static void put_counted(struct sink *sink, const struct share_page *page, enum coin coin)
 {
-    const struct share_page *page = parent;
-    for (size_t i = 0; i < page->counted_in_total && i < COUNTED_SHOWN_MAX; i++) {
-        const struct ledger_block *paid = page->counted_in[i];
+    const struct script *script =
+        coin == COIN_AUX ? &page->view.aux_script : &page->view.payout_script;
+    for (size_t i = 0; i < page->counted_in_total[coin] && i < COUNTED_SHOWN_MAX; i++) {
+        const struct ledger_block *paid = page->counted_in[coin][i];
         struct report_payment row = {.height = paid->height,
                                      .id = paid->id,
                                      .found_at = paid->time,
                                      .maturity = report_maturity(sink->context, paid)};
         for (size_t j = 0; j < paid->outputs_count; j++) {
-            if (script_equal(&paid->outputs[j].script, &page->view.payout_script))
+            if (script_equal(&paid->outputs[j].script, script))
                 row.amount_sats += paid->outputs[j].amount;
         }
         SINK_PUT(sink, &row);
     }
+}
+
+static void put_counted_in(struct sink *sink, const void *page)
+{
+    put_counted(sink, page, COIN_OWN);
+}
+
+static void put_aux_counted_in(struct sink *sink, const void *page)
+{
+    put_counted(sink, page, COIN_AUX);
 }
 
 static void put_outputs(struct sink *sink, const void *parent)
@@ -254,8 +268,13 @@ static const struct column share_columns[] = {
     COLUMN("counts_next", share_page, counts_next, BOOL, "True if the next block pays for it."),
     LIST("counted_in", put_counted_in, counted_schema,
          "Blocks that paid for it, the newest first, 50 at most."),
-    COLUMN("counted_in_total", share_page, counted_in_total, COUNT,
+    COLUMN("counted_in_total", share_page, counted_in_total[COIN_OWN], COUNT,
            "Number of all blocks that paid for it."),
+    LIST("aux_counted_in", put_aux_counted_in, counted_schema,
+         "The same on the auxiliary chain; only for a share with an address there.",
+         .omit = UNLESS(share_page, has_aux)),
+    COLUMN("aux_counted_in_total", share_page, counted_in_total[COIN_AUX], COUNT,
+           "Their number; as `aux_counted_in`.", .omit = UNLESS(share_page, has_aux)),
     COLUMN("time", share_page, share.info.time, TIME, "When the node made the work."),
     COLUMN_TEAM(share_page, team.name),
     COLUMN("is_block", share_page, is_block, BOOL,
@@ -280,7 +299,7 @@ static const struct schema share_schema = SCHEMA(share_page, share_columns, .nam
 static void put_share(const struct report_sources *sources, struct report_call *call,
                       struct sink *sink)
 {
-    struct share_page page = {.counted_in_total = 0};
+    struct share_page page = {.has_aux = false};
     struct hash256 id = {{0}};
     report_hash(call, "id", false, &id);
     if (!sharechain_share(sources->sharechain, &id, &page.view) ||
@@ -294,7 +313,10 @@ static void put_share(const struct report_sources *sources, struct report_call *
     page.is_credited =
         height != 0 && sharechain_link_at(sources->sharechain, height, &page.credited_by);
     page.counts_next = counts_next(sources, height);
-    find_counted_in(sources, &page);
+    page.has_aux = page.view.aux_script.size > 0;
+    find_counted_in(sources, COIN_OWN, &page);
+    if (page.has_aux)
+        find_counted_in(sources, COIN_AUX, &page);
     page.team = team_of(page.share.info.node_tag);
 
     struct u256 reached = target_of_hash(&page.pow), target;

@@ -22,6 +22,8 @@ async function judgeWords(watched, scene) {
     await watched.waitForText('#aux-blocks', 'spendable in');
     await watched.waitForText('#activity', 'of the auxiliary chain');
     check('the latest events name blocks of the auxiliary chain', true);
+    await watched.goTo('blocks');
+    await watched.waitForText('#aux-pool-blocks', 'aux coins');
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
     await watched.waitForText('#aux', scene.auxAddress('ana').slice(-6));
     check('a miner sees its auxiliary address', true);

@@ -214,6 +214,11 @@ WORLD_TEST(file_without_an_address_has_the_miners_of_other_nodes_only_on_request
     const char *own = shoal_run(other, "payouts --csv");
     assert_null(strstr(own, paid.rows[0]));
     assert_null(strstr(own, paid.rows[1]));
+    const char *request = "\"command\":\"payees\",\"coin\":\"aux\"";
+    const char *address = text_at(shoal_ask(other, "{%s}", request), "payees.0.address");
+    assert_string_equal(address, rig_aux_address(paid.scene.rig));
+    assert_int_equal(
+        count_at(shoal_ask(other, "{%s,\"after\":\"%s\"}", request, address), "payees"), 0);
 }
 
 WORLD_TEST(file_says_when_the_other_coin_is_unknown_or_shared)
@@ -251,4 +256,41 @@ WORLD_TEST(miner_without_an_auxiliary_address_is_promised_no_income_there)
     assert_true(number_at(of_ben, "earnings.aux_sats_per_day") == 0);
     assert_true(number_at(client_read(visitor, "addresses/%s", rig_address(scene.rig)),
                           "earnings.aux_sats_per_day") > 0);
+}
+
+WORLD_TEST(history_of_the_pool_and_page_of_a_share_have_the_auxiliary_blocks)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    const char *share = rig_submit(scene.rig, SHARE_GRAIN);
+    scene_share_payouts(&scene);
+    mine_both(&scene, 1); // the window now has the link that credits the grain
+    rig_submit(scene.rig, SHARE_AUX_BLOCK);
+    struct coin_block block = coin_daemon_tip(scene.aux_daemon);
+    const char *sats = world_text(world, "%lld", (long long)block.value_sats);
+    mine_both(&scene, 1);
+    struct client *visitor = client_new(scene.node, "visitor");
+    struct json_value history = client_read(visitor, "payouts/history?coin=aux");
+    assert_string_equal(text_at(history, "blocks.0.id"), block.id);
+    assert_string_equal(text_at(history, "blocks.0.outputs.0.address"), rig_aux_address(scene.rig));
+    struct json_value page = client_read(visitor, "shares/%s", share);
+    assert_int_equal(count_at(page, "counted_in"), 0);
+    assert_string_equal(text_at(page, "aux_counted_in.0.amount_sats"), sats);
+}
+
+WORLD_TEST(node_without_an_auxiliary_daemon_states_the_gap_in_each_file_and_in_the_terminal)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "aux-daemon =");
+    scene_start(&scene);
+    world_advance(world, 10 * MINUTE);
+    const char *address = rig_address(scene.rig);
+    const char *gap = "Gap in the records: payments of devchain-aux from ";
+    struct command_output all = shoal_try(scene.node, "payouts --csv");
+    assert_contains(all.out, world_text(world, "address\r\nNote: %s", gap));
+    assert_contains(all.error, gap);
+    assert_contains(shoal_run(scene.node, "payouts --csv %s", address), gap);
+    assert_contains(download(&scene, address, ""), gap);
+    assert_contains(shoal_run(scene.node, "payouts %s", address), gap);
+    assert_null(strstr(shoal_run(scene.node, "payouts --csv --to 2025"), gap));
 }
