@@ -127,10 +127,23 @@ struct payees_page {
     struct paid_payee_row rows[PAYMENTS_SCRIPTS_MAX];
 };
 
+static bool has_found_here(const struct ledger *ledger, enum coin coin, const struct script *payout)
+{
+    struct ledger_list found = ledger_found(ledger, coin);
+    for (size_t i = 0; i < found.count; i++) {
+        if (script_equal(&found.items[i]->payout_script, payout))
+            return true;
+    }
+    return false;
+}
+
+// The book of miners loses its last minute in a crash, and its idlest addresses when it is full.
 static bool is_known_here(const struct report_sources *sources, const struct script *payout)
 {
     struct miner_view view;
-    return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view);
+    return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view) ||
+           has_found_here(sources->ledger, COIN_OWN, payout) ||
+           has_found_here(sources->ledger, COIN_AUX, payout);
 }
 
 // False if the disk does not respond.

@@ -222,3 +222,19 @@ WORLD_TEST(named_zone_follows_summer_time_around_midnight)
     assert_int_equal(wrong.status, 2);
     assert_contains(wrong.error, "not a known time zone");
 }
+
+WORLD_TEST(file_has_the_block_of_a_miner_that_was_new_when_the_node_crashed)
+{
+    struct scene scene = scene_begin(world);
+    world_advance(world, 10 * SECOND);
+    struct rig *ben = rig_start_with(scene.node, "ben", RIG_V1, "solo");
+    rig_submit(ben, SHARE_BLOCK);
+    const char *id = coin_daemon_tip(scene.daemon).id;
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, 10 * SECOND);
+    assert_false(
+        truth_at(client_read(client_new(scene.node, "visitor"), "addresses/%s", rig_address(ben)),
+                 "is_known_here"));
+    assert_contains(shoal_run(scene.node, "payouts --csv"), id);
+}
