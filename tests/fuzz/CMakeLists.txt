@@ -16,7 +16,7 @@ function(shoal_fuzzer name)
 endfunction()
 
 shoal_fuzzer(json_fuzz SOURCES json_fuzz.c LINKS shoal_base)
-foreach(decoder address block_template tx)
+foreach(decoder address block_payouts block_template tx)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_coin)
 endforeach()
 foreach(decoder pool share skeleton)

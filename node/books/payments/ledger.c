@@ -38,6 +38,8 @@ void ledger_free(struct ledger *ledger)
         struct coin_book *book = &ledger->books[coin];
         while (book->blocks.count > 0)
             coin_book_remove(book, book->blocks.count - 1);
+        for (size_t i = 0; i < STRANGERS_MAX; i++)
+            free(book->strangers[i].outputs);
         free(book->blocks.items);
         free(book->found.items);
         map_free(book->by_id);
@@ -65,8 +67,10 @@ void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
         return;
     block->upkeep.is_paid_out = true;
     if (is_paying && block->outputs == NULL) {
-        ledger_add_gap(ledger, block->coin,
-                       &(struct gap){GAP_NO_SHARES, block->time, block->time, block->height});
+        // The scan supplies the outputs, unless it has passed the block before its share came.
+        if (block->link_height != 0 && block->height <= ledger->books[block->coin].scan.height)
+            ledger_add_gap(ledger, block->coin,
+                           &(struct gap){GAP_NO_SHARES, block->time, block->time, block->height});
         return;
     }
     if (is_paying && !block->is_solo && !block->upkeep.is_stored)

@@ -3,6 +3,8 @@
 //
 // A coinbase shows that a shoal pool made it, but not which one. It counts if most of its value
 // goes to miners of this pool. So a recorded payment is always one that the chain has made.
+#include <stdlib.h>
+#include "node/base/memory.h"
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/block_payouts.h"
 
@@ -58,24 +60,54 @@ static bool is_in_doubt(const struct ledger *ledger, const struct ledger_block *
            (block->outputs_count == 1 || block->time <= oldest.time || block->time > newest.time);
 }
 
-static void add_block(struct ledger *ledger, struct ledger_block *facts)
+// Stored at once, because this block is not read again after a restart.
+static void adopt(struct ledger *ledger, const struct ledger_block *facts)
+{
+    struct ledger_block *block = ledger_add(ledger, facts);
+    if (!block->upkeep.is_stored)
+        ledger_store_block(ledger, block);
+}
+
+// Its miners may have joined while this node was away or cut off. Their shares arrive later.
+static void keep_stranger(struct coin_book *book, const struct ledger_block *facts)
+{
+    struct ledger_block *slot = &book->strangers[ring_push(&book->strangers_ring, STRANGERS_MAX)];
+    free(slot->outputs);
+    *slot = *facts;
+    slot->outputs = memory_copy(facts->outputs, facts->outputs_count * sizeof(facts->outputs[0]));
+}
+
+bool ledger_scan_strangers(struct ledger *ledger, struct coin_book *book)
+{
+    if (book->strangers_due == 0)
+        return false;
+    struct ledger_block *stranger = &book->strangers[--book->strangers_due];
+    if (stranger->outputs != NULL && pays_our_miners(ledger, stranger)) {
+        adopt(ledger, stranger);
+        free(stranger->outputs);
+        stranger->outputs = NULL;
+    }
+    return book->strangers_due > 0;
+}
+
+static void add_block(struct ledger *ledger, struct coin_book *book,
+                      const struct ledger_block *facts)
 {
     struct ledger_block *known = ledger_find(ledger, facts->coin, &facts->id);
     uint32_t time;
     if (known != NULL && !block_is_paying(known))
-        coin_book_recheck(&ledger->books[facts->coin], known);
+        coin_book_recheck(book, known);
     if (facts->outputs_count == 0)
         return;
     if (known != NULL || pays_our_miners(ledger, facts) ||
         payments_has(ledger->store, facts, &time)) {
-        // Stored at once, because this block is not read again after a restart.
-        struct ledger_block *block = ledger_add(ledger, facts);
-        if (!block->upkeep.is_stored)
-            ledger_store_block(ledger, block);
-    } else if (is_in_doubt(ledger, facts)) {
+        adopt(ledger, facts);
+        return;
+    }
+    keep_stranger(book, facts);
+    if (is_in_doubt(ledger, facts))
         ledger_add_gap(ledger, facts->coin,
                        &(struct gap){GAP_NO_SHARES, facts->time, facts->time, facts->height});
-    }
 }
 
 static uint32_t mark_of(const struct hash256 *id)
@@ -111,7 +143,7 @@ static void read_block(struct ledger *ledger, struct coin_book *book, const uint
     scan->has_skipped = false;
     if (header.time > scan->until_s)
         scan->until_s = header.time;
-    add_block(ledger, &facts);
+    add_block(ledger, book, &facts);
 }
 
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size)

@@ -165,14 +165,20 @@ static bool follow_shares(struct ledger *ledger, struct coin_book *book)
 bool ledger_follow(struct ledger *ledger)
 {
     uint64_t replacements = sharechain_changes(ledger->chain).replacements;
+    struct link_view tip;
     bool has_more = false;
+    sharechain_tip(ledger->chain, &tip);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_book *book = &ledger->books[coin];
         if (replacements != ledger->replacements)
             book->next_share = 0;
+        if (!hash_equal(&tip.id, &ledger->link))
+            book->strangers_due = book->strangers_ring.count;
+        has_more |= ledger_scan_strangers(ledger, book);
         has_more |= ledger_trim(ledger, book);
         has_more |= follow_shares(ledger, book);
     }
     ledger->replacements = replacements;
+    ledger->link = tip.id;
     return has_more;
 }

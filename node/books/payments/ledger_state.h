@@ -5,7 +5,8 @@
 #include "node/base/map.h"
 #include "node/books/payments/ledger.h"
 
-#define SCAN_MARKS 256 // the deepest reorganisation after which blocks are read again
+#define SCAN_MARKS    256 // the deepest reorganisation after which blocks are read again
+#define STRANGERS_MAX 32
 
 struct block_array {
     struct ledger_block **items;
@@ -41,6 +42,10 @@ struct coin_book {
 
     struct scan scan;
     bool is_stalled;
+    // The newest blocks with the tag of shoal that pay unknown miners; outputs NULL: a free slot.
+    struct ledger_block strangers[STRANGERS_MAX];
+    struct ring strangers_ring;
+    size_t strangers_due; // those below this index are compared with the pool's miners again
     struct gaps gaps;
 };
 
@@ -52,6 +57,7 @@ struct ledger {
     bool is_loaded;
     uint64_t arrivals;
     uint64_t replacements; // of the share-chain, at the last look
+    struct hash256 link;   // its tip then
     struct hash_set pairs;
     struct coin_book books[COINS_COUNT];
 };
@@ -88,5 +94,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 // ledger_scan.c
 // Chooses the first block to read, at the first tip.
 void ledger_scan_begin(struct ledger *ledger, struct coin_book *book);
+// Adds the next due stranger if its miners have become known. True if there are more.
+bool ledger_scan_strangers(struct ledger *ledger, struct coin_book *book);
 
 #endif

@@ -14,7 +14,6 @@ void rpc_end_call(struct json_writer *writer);
 
 // Error codes common to all daemons.
 #define RPC_METHOD_NOT_FOUND  (-32601)
-#define RPC_NOT_FOUND         (-5) // of a block
 #define RPC_INVALID_PARAMETER (-8)
 #define RPC_NOT_CONNECTED     (-9)
 #define RPC_STILL_SYNCING     (-10)

@@ -43,13 +43,17 @@ static void write_call(void *context, size_t i, struct json_writer *writer)
 
 static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply)
 {
-    const struct watch_state *watch = &((struct backend *)context)->watch;
+    const struct backend *backend = context;
+    const struct watch_state *watch = &backend->watch;
+    struct watch_tip tip;
     const struct watch_question *question = &watch->questions[i];
     char text[65] = "";
     struct hash256 id = question->id;
     if (reply->is_error) {
-        // Any other error says nothing about the block.
-        if (reply->code == RPC_INVALID_PARAMETER || reply->code == RPC_NOT_FOUND)
+        // Daemons differ in their codes. An error about a block of the chain says nothing about it.
+        bool is_absent =
+            question->is_by_id || (watch_tip(backend, &tip) && question->height > tip.height);
+        if (is_absent && reply->code != RPC_WARMING_UP)
             watch->events.answered(watch->events.context, question, NULL);
     } else if (question->is_by_id ||
                (json_to_text(reply->result, text, sizeof(text)) && hash_from_display(&id, text))) {

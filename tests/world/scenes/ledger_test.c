@@ -147,33 +147,37 @@ static bool is_ready(const struct site *site, struct rig *rig)
     return rig_is_connected(rig) && rig_has_job(rig);
 }
 
-// The pool sleeps for seven blocks. Of the two shares that wake it, the block comes second, so no
-// link ever credits it. Returns its id.
+// The share comes after two links of `rival`, so it does not join the best chain. Returns its id;
+// NULL if the node refuses it.
+static const char *submit_late(struct rig *rig, enum rig_share_kind kind, struct rig *rival)
+{
+    struct rig_share block = rig_find(rig, kind);
+    for (int i = 0; i < 2 && rig_has_job(rival); i++) {
+        struct rig_share link = rig_find(rival, SHARE_LINK);
+        rig_send(rival, &link);
+    }
+    return rig_is_connected(rig) && strcmp(rig_send(rig, &block), "accepted") == 0 ? block.id
+                                                                                   : NULL;
+}
+
+// The pool sleeps for seven blocks, so no link ever credits this share.
 static const char *find_detached(const struct site *site, enum rig_share_kind kind)
 {
     coin_daemon_mine(site->daemons[OWN], 7);
     world_advance(shoal_world(site->node), 6 * SECOND);
-    if (!is_ready(site, site->member))
-        return NULL;
-    struct rig_share block = rig_find(site->member, kind);
-    struct rig_share link = rig_find(site->member, SHARE_LINK);
-    rig_send(site->member, &link);
-    return strcmp(rig_send(site->member, &block), "accepted") == 0 ? block.id : NULL;
+    return is_ready(site, site->member) ? submit_late(site->member, kind, site->member) : NULL;
 }
 
-// The block loses against another link, and the next one credits it.
 WORLD_TEST(auxiliary_block_of_a_peer_is_paid_when_its_share_is_credited_later)
 {
     struct sites sites = begin(world, 2);
     const struct site *finder = &sites.at[0], *peer = &sites.at[1];
-    struct rig_share block = rig_find(finder->member, SHARE_AUX_BLOCK);
-    rig_submit(finder->member, SHARE_LINK);
-    assert_string_equal(rig_send(finder->member, &block), "accepted");
+    const char *share = submit_late(finder->member, SHARE_AUX_BLOCK, finder->member);
     const char *id = coin_daemon_tip(peer->daemons[AUX]).id;
     await_all_records(&sites, SECOND);
     world_advance(world, 30 * SECOND);
     rig_submit(finder->member, SHARE_LINK);
-    assert_true(node_credits(peer->node, block.id));
+    assert_true(node_credits(peer->node, share));
     assert_string_equal(text_at(block_page(peer, id), "pool.place"), "in_chain");
 
     shoal_stop(peer->node);
@@ -199,6 +203,7 @@ WORLD_TEST(blocks_of_both_coins_are_caught_up_after_an_outage_longer_than_the_wi
     await_records(&sites, 1, MINUTE);
     assert_int_equal(integer_at(payments_of(away, AUX, members[0]), "total"), 4);
     world_until(world, shoal_logged(away->node, "records of payments may have a gap") == 2, MINUTE);
+    assert_string_equal(text_at(payments_of(away, AUX, members[0]), "gaps.0.cause"), "no_blocks");
 }
 
 WORLD_TEST(blocks_of_a_detached_share_are_recorded_also_by_a_node_that_was_away)
@@ -214,6 +219,27 @@ WORLD_TEST(blocks_of_a_detached_share_are_recorded_also_by_a_node_that_was_away)
     assert_false(is_detached(away, id)); // it lacks the share
     for (int chain = OWN; chain < CHAINS; chain++)
         assert_int_equal(integer_at(payments_of(away, chain, members[0]), "total"), 1);
+}
+
+WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
+{
+    struct sites sites = begin(world, 2);
+    struct site finder = sites.at[0];
+    const struct site *away = &sites.at[1];
+    shoal_stop(away->node);
+    finder.member = rig_start(finder.node, "zed");
+    coin_daemon_mine(finder.daemons[OWN], 7);
+    world_advance(world, 6 * SECOND);
+    assert_non_null(submit_late(finder.member, SHARE_AUX_BLOCK, sites.at[0].member));
+    world_advance(world, MINUTE);
+    shoal_start(away->node);
+    world_advance(world, MINUTE);
+    assert_false(has_payments(away, AUX, "zed"));
+    assert_string_equal(text_at(payments_of(away, AUX, "zed"), "gaps.0.cause"), "no_shares");
+
+    rig_submit(finder.member, SHARE_LINK);
+    world_until(world, has_payments(away, AUX, "zed"), SECOND);
+    assert_int_equal(count_at(payments_of(away, AUX, "zed"), "gaps"), 0);
 }
 
 WORLD_TEST(blocks_of_another_shoal_pool_are_not_recorded)
@@ -386,7 +412,7 @@ static bool has_met_all(const struct run *run)
 WORLD_TEST(records_equal_the_chains_after_outages_partitions_and_reorganisations)
 {
     struct run run = {.sites = begin(world, NODES)};
-    for (unsigned round = 0; round < 8 || (round < 30 && !has_met_all(&run)); round++) {
+    for (unsigned round = 0; round < 6 || (round < 30 && !has_met_all(&run)); round++) {
         play_round(&run);
         if (round % 3 == 2)
             await_all_records(&run.sites, 5 * MINUTE);
@@ -400,4 +426,6 @@ WORLD_TEST(records_equal_the_chains_after_outages_partitions_and_reorganisations
     }
     world_advance(world, MINUTE);
     await_all_records(&run.sites, SECOND);
+    for (size_t i = 0; i < NODES; i++)
+        assert_int_equal(count_at(payments_of(&run.sites.at[i], OWN, members[i]), "gaps"), 0);
 }

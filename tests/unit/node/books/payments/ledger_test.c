@@ -1,0 +1,274 @@
+// The ledger with a daemon whose chain is a table: limits, deep reorganisations, gaps, and the
+// records of earlier releases. tests/world/scenes/ledger_test.c has whole nodes.
+#include "node/books/payments/ledger.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "tests/support/share_maker.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+
+#define DAY_S       86400
+#define WEEK_BLOCKS 10080 // of the auxiliary chain
+
+struct test {
+    struct pool pool;
+    struct port_node node;
+    struct ledger *ledger;
+    int64_t fork; // blocks of the daemon above this height are those of `branch`
+    uint8_t branch;
+    size_t questions;
+};
+
+static void reopen(struct test *test)
+{
+    ledger_free(test->ledger);
+    test->ledger =
+        ledger_new(&test->node.env, test->node.chain, test->node.store, test->pool.genesis_time);
+    assert_true(ledger_is_loaded(test->ledger));
+}
+
+static int set_up(void **state)
+{
+    struct test *test = calloc(1, sizeof(*test));
+    port_pool_aux(&test->pool);
+    port_node_open(&test->node, &test->pool, 1);
+    reopen(test);
+    *state = test;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct test *test = *state;
+    ledger_free(test->ledger);
+    port_node_close(&test->node);
+    free(test);
+    return 0;
+}
+
+static struct hash256 id_at(const struct test *test, int64_t height)
+{
+    return (struct hash256){
+        {(uint8_t)height, (uint8_t)(height >> 8), height > test->fork ? test->branch : 0, 1}};
+}
+
+static void add(struct test *test, int64_t height, struct hash256 id)
+{
+    struct coinbase_output output = {1000, maker_aux_script(1)};
+    ledger_add(
+        test->ledger,
+        &(struct ledger_block){
+            .coin = COIN_AUX, .id = id, .height = height, .outputs = &output, .outputs_count = 1});
+}
+
+// The daemon has this height, and answers until the ledger has no question.
+static void answer_at(struct test *test, int64_t height)
+{
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    test->questions = 0;
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, height), height});
+    for (size_t count = 1; count > 0; test->questions += count) {
+        count = ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX);
+        for (size_t i = 0; i < count; i++) {
+            struct hash256 id = id_at(test, questions[i].height);
+            bool has_it = !questions[i].is_by_id && questions[i].height <= height;
+            ledger_receive(test->ledger, COIN_AUX,
+                           &(struct ledger_answer){&questions[i], has_it ? &id : NULL, NULL, NULL});
+        }
+    }
+    while (ledger_follow(test->ledger)) {
+    }
+}
+
+static size_t count_payments(const struct test *test, enum coin coin)
+{
+    struct payment_list list;
+    const struct script script = maker_aux_script(1);
+    assert_true(payments_read(test->node.store, coin, &script, &list));
+    free(list.items);
+    return list.count;
+}
+
+static void many_blocks_cost_no_more_memory_or_questions(void **state)
+{
+    struct test *test = *state;
+    const int64_t count = 3 * (int64_t)LEDGER_AUX_MAX;
+    for (int64_t height = 1; height <= count; height++) {
+        add(test, height, id_at(test, height));
+        add(test, height, id_at(test, height));
+        if (height % 100 == 0)
+            answer_at(test, height);
+    }
+    reopen(test);
+    answer_at(test, count);
+    assert_int_equal(count_payments(test, COIN_AUX), count);
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_AUX_MAX);
+    assert_int_equal(test->questions, ledger_maturity(test->ledger, COIN_AUX));
+    answer_at(test, 2 * count);
+    answer_at(test, 2 * count + 1);
+    assert_int_equal(test->questions, 1);
+}
+
+static void invented_blocks_displace_no_real_one(void **state)
+{
+    struct test *test = *state;
+    const struct hash256 real = id_at(test, 5);
+    add(test, 5, real);
+    answer_at(test, 5);
+    uint64_t written = store_durable(test->node.store);
+    for (int i = 0; i < 3 * LEDGER_AUX_MAX; i++)
+        add(test, i % 2 == 0 ? 4 : UINT32_MAX, (struct hash256){{(uint8_t)i, (uint8_t)(i >> 8)}});
+    for (int64_t height = 6; height < 10; height++)
+        answer_at(test, height);
+    assert_in_range(ledger_blocks(test->ledger, COIN_AUX).count, 1, LEDGER_AUX_MAX + 1);
+    assert_int_equal(ledger_find(test->ledger, COIN_AUX, &real)->state, BLOCK_IN_CHAIN);
+    assert_int_equal(store_durable(test->node.store), written);
+}
+
+static void mature_blocks_leave_with_a_reorganisation_during_an_outage(void **state)
+{
+    struct test *test = *state;
+    for (int64_t height = 1; height <= 10; height++)
+        add(test, height, id_at(test, height));
+    answer_at(test, 1000);
+    answer_at(test, 0); // the daemon has lost its chain, and fetches it again
+    assert_int_equal(count_payments(test, COIN_AUX), 10);
+    reopen(test);
+    test->fork = 3;
+    test->branch = 1;
+    answer_at(test, 1001);
+    assert_int_equal(count_payments(test, COIN_AUX), 3);
+}
+
+static void answer_about_an_earlier_tip_is_asked_again(void **state)
+{
+    struct test *test = *state;
+    struct watch_question question;
+    const struct hash256 id = id_at(test, 5);
+    add(test, 5, id);
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id, 5});
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
+    test->branch = 1;
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, 1000), 1000});
+    ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){&question, &id, NULL, NULL});
+    assert_int_equal(ledger_find(test->ledger, COIN_AUX, &id)->state, BLOCK_IN_CHAIN);
+    answer_at(test, 1000);
+    assert_int_equal(count_payments(test, COIN_AUX), 0);
+}
+
+// Reads the next block, which has this time since the pool began. Updates *prev to its id.
+static void scan(struct test *test, int64_t age_s, struct hash256 *prev)
+{
+    uint8_t bytes[HEADER_SIZE];
+    header_encode(
+        &(struct header){.prev = *prev, .time = test->pool.genesis_time + (uint32_t)age_s}, bytes);
+    header_id(bytes, prev);
+    assert_false(ledger_scan_block(test->ledger, COIN_AUX, bytes, sizeof(bytes)));
+}
+
+static void assert_gap(const struct test *test, const struct gap *gap, enum gap_cause cause,
+                       int64_t since_days, int64_t until_days)
+{
+    assert_int_equal(gap->cause, cause);
+    assert_int_equal(gap->since_s - test->pool.genesis_time, since_days * DAY_S);
+    assert_int_equal(gap->until_s - test->pool.genesis_time, until_days * DAY_S);
+}
+
+static void times_of_unread_blocks_are_gaps(void **state)
+{
+    struct test *test = *state;
+    const int64_t now_s = test->pool.genesis_time + INT64_C(40) * DAY_S;
+    struct hash256 prev = {{1}};
+    struct gaps gaps;
+    int64_t height;
+    answer_at(test, 50000);
+    assert_true(ledger_scan_height(test->ledger, COIN_AUX, &height));
+    assert_int_equal(height, 50000 - WEEK_BLOCKS + 1);
+    scan(test, INT64_C(30) * DAY_S, &prev);
+    scan(test, INT64_C(31) * DAY_S, &prev);
+    assert_true(ledger_scan_block(test->ledger, COIN_AUX, NULL, 0));
+    assert_false(ledger_scan_block(test->ledger, COIN_AUX, NULL, 0));
+    reopen(test);
+    ledger_gaps(test->ledger, COIN_AUX, now_s, &gaps);
+    assert_gap(test, &gaps.items[1], GAP_NO_BLOCKS, 31, 40);
+    scan(test, INT64_C(33) * DAY_S, &prev);
+    scan(test, INT64_C(35) * DAY_S, &prev);
+    ledger_set_stalled(test->ledger, COIN_AUX, true);
+    ledger_gaps(test->ledger, COIN_AUX, now_s, &gaps);
+    assert_int_equal(gaps.count, 3);
+    assert_gap(test, &gaps.items[0], GAP_JOINED_LATER, 0, 30);
+    assert_gap(test, &gaps.items[1], GAP_NO_BLOCKS, 31, 33);
+    assert_gap(test, &gaps.items[2], GAP_NO_DAEMON, 35, 40);
+    ledger_gaps(test->ledger, COIN_OWN, now_s, &gaps);
+    assert_int_equal(gaps.count, 0);
+}
+
+static void many_gaps_are_joined_and_still_cover_all(void **state)
+{
+    (void)state;
+    struct gaps gaps = {.count = 0};
+    for (int64_t i = 1; i <= 200; i++)
+        gaps_add(&gaps, &(struct gap){GAP_NO_SHARES, i * 77 % 201, i * 77 % 201, i});
+    assert_int_equal(gaps.count, GAPS_MAX);
+    for (int64_t time = 1, i = 0; time <= 200; time++) {
+        i += time > gaps.items[i].until_s ? 1 : 0;
+        assert_in_range(time, gaps.items[i].since_s, gaps.items[i].until_s);
+    }
+}
+
+// The bytes that 7ad9790 and 7abf79fc write for a block of the pool.
+static void put_released_block(const struct test *test, const struct ledger_block *block)
+{
+    uint8_t key[40] = {'p', 'a', 'i', 'd', 0, 0, 0, (uint8_t)block->height}, bytes[128];
+    const struct script *script = &block->outputs[0].script;
+    struct buffer value;
+    memcpy(key + 8, block->id.bytes, 32);
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    write_bytes(&value, "\1\1\0\0\0\2\0\0\0", 9); // version, time, bits
+    write_u8(&value, script->size);
+    write_bytes(&value, script->bytes, script->size);
+    write_bytes(&value, "\3\0\0\0\1", 5); // link_height, is_link
+    write_u64(&value, 0);                 // work, expected and done
+    write_u64(&value, 0);
+    write_u8(&value, 1);
+    write_u64(&value, block->outputs[0].amount);
+    write_u8(&value, script->size);
+    write_bytes(&value, script->bytes, script->size);
+    store_put(test->node.store, STORE_META, key, sizeof(key), value.data, value.size);
+}
+
+static void released_blocks_get_their_state_from_their_payments(void **state)
+{
+    struct test *test = *state;
+    struct coinbase_output output = {1000, maker_aux_script(1)};
+    struct ledger_block paid = {.id = {{1}}, .height = 7, .outputs = &output, .outputs_count = 1};
+    struct ledger_block unpaid = paid;
+    unpaid.id.bytes[0] = 2;
+    put_released_block(test, &paid);
+    put_released_block(test, &unpaid);
+    payments_set(test->node.store, &paid, true);
+    reopen(test);
+    const struct ledger_block *block = ledger_find(test->ledger, COIN_OWN, &paid.id);
+    assert_true(block->state == BLOCK_IN_CHAIN && ledger_is_pool_block(block));
+    assert_true(block->value_sats == 1000 && block->link_height == 3 && block->is_link);
+    assert_int_equal(ledger_find(test->ledger, COIN_OWN, &unpaid.id)->state, BLOCK_PENDING);
+}
+
+int main(void)
+{
+#define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        LEDGER_TEST(many_blocks_cost_no_more_memory_or_questions),
+        LEDGER_TEST(invented_blocks_displace_no_real_one),
+        LEDGER_TEST(mature_blocks_leave_with_a_reorganisation_during_an_outage),
+        LEDGER_TEST(answer_about_an_earlier_tip_is_asked_again),
+        LEDGER_TEST(times_of_unread_blocks_are_gaps),
+        cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
+        LEDGER_TEST(released_blocks_get_their_state_from_their_payments),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,85 @@
+// Payouts are read back from blocks as the node writes them.
+#include "node/coin/block_payouts.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "node/coin/aux_block.h"
+
+static struct coinbase_output paid[COINBASE_OUTPUTS_MAX], found[COINBASE_OUTPUTS_MAX];
+
+static void write_coinbase(int64_t height, bool is_solo, size_t count, struct buffer *out)
+{
+    static const uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
+    const struct hash256 hash = {{1}};
+    for (size_t i = 0; i < count; i++) {
+        const uint8_t program[32] = {(uint8_t)i, (uint8_t)(i >> 8)};
+        paid[i].amount = 1000 + i;
+        assert_true(script_witness(0, program, sizeof(program), &paid[i].script));
+    }
+    coinbase_write_prefix(&(struct coinbase_spec){height, NULL, paid, count, &hash, is_solo}, out);
+    coinbase_write_tail(&hash, extranonce, height, out);
+}
+
+static void assert_read(const struct buffer *block, bool is_aux, size_t count)
+{
+    assert_false(block->failed);
+    assert_int_equal(block_payouts_read(block->data, block->size, is_aux, found), count);
+    for (size_t i = 0; i < count; i++) {
+        assert_int_equal(found[i].amount, paid[i].amount);
+        assert_true(script_equal(&found[i].script, &paid[i].script));
+    }
+}
+
+static void only_whole_coinbases_of_pools_have_payouts(void **state)
+{
+    (void)state;
+    static const int64_t heights[] = {1, 16, 17, 128, 3132864};
+    // Miners roll the bit of the version that marks an AuxPoW on another chain.
+    static const uint8_t header[HEADER_SIZE] = {0, 1};
+    for (size_t i = 0; i < 2 * sizeof(heights) / sizeof(heights[0]); i++) {
+        struct buffer block;
+        bool is_solo = i % 2 == 1;
+        buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
+        write_bytes(&block, header, sizeof(header));
+        write_varint(&block, 3000);
+        write_coinbase(heights[i / 2], is_solo, 3, &block);
+        assert_read(&block, false, is_solo ? 0 : 3);
+        for (size_t size = 0; size < block.size; size++)
+            assert_int_equal(block_payouts_read(block.data, size, false, found), 0);
+        buffer_clear(&block);
+    }
+}
+
+static void largest_auxiliary_block_fits_into_the_part_that_is_read(void **state)
+{
+    (void)state;
+    const struct aux_work work = {.version = 0x620004 | AUX_VERSION_AUXPOW, .height = 5000000};
+    const struct merkle_branch branch = {.count = MERKLE_BRANCH_MAX};
+    struct buffer parent, coinbase, block;
+    uint8_t header[HEADER_SIZE];
+    buffer_init(&parent, BLOCK_PAYOUTS_SIZE_MAX);
+    buffer_init(&coinbase, BLOCK_PAYOUTS_SIZE_MAX);
+    buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
+    write_coinbase(7, false, COINBASE_OUTPUTS_MAX, &parent);
+    paid[0].amount++; // so that the parent's list differs
+    aux_block_make(&work, paid, COINBASE_OUTPUTS_MAX, &coinbase, header);
+    aux_block_write_begin(header, &(struct aux_proof){parent.data, parent.size, &branch, header},
+                          &block);
+    write_varint(&block, 1);
+    write_bytes(&block, coinbase.data, coinbase.size);
+    assert_read(&block, true, COINBASE_OUTPUTS_MAX);
+    buffer_clear(&parent);
+    buffer_clear(&coinbase);
+    buffer_clear(&block);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_whole_coinbases_of_pools_have_payouts),
+        cmocka_unit_test(largest_auxiliary_block_fits_into_the_part_that_is_read),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
