@@ -139,7 +139,11 @@ void watch_request_block(struct backend *backend, const struct hash256 *id,
     backend->watch.events = *events;
     struct json_writer *writer = call_slot_begin(&backend->watch.block, "getblock");
     json_write_text(writer, NULL, text);
-    json_write_bool(writer, NULL, false); // Dogecoin Core 1.14 knows no level of verbosity
+    // Early releases of Dogecoin Core 1.14 accept only a boolean here, btcd only a number.
+    if (backend->config.is_aux)
+        json_write_bool(writer, NULL, false);
+    else
+        json_write_i64(writer, NULL, 0);
     call_slot_send(&backend->watch.block, backend_active(backend),
                    backend->config.template_timeout_ms, on_block, false);
 }
