@@ -1,5 +1,6 @@
 // The recorded payments of every node equal what the chains of both coins have paid.
 #include <string.h>
+#include "tests/world/actors/inbox.h"
 #include "tests/world/scenes/cluster.h"
 
 #define NODES         3
@@ -172,6 +173,10 @@ WORLD_TEST(auxiliary_block_of_a_peer_is_paid_when_its_share_is_credited_later)
 {
     struct sites sites = begin(world, 2);
     const struct site *finder = &sites.at[0], *peer = &sites.at[1];
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(peer->node, "notify = http://hook/");
+    shoal_reload(peer->node);
+    world_advance(world, 30 * SECOND);
     const char *share = submit_late(finder->member, SHARE_AUX_BLOCK, finder->member);
     const char *id = coin_daemon_tip(peer->daemons[AUX]).id;
     await_all_records(&sites, SECOND);
@@ -179,6 +184,8 @@ WORLD_TEST(auxiliary_block_of_a_peer_is_paid_when_its_share_is_credited_later)
     rig_submit(finder->member, SHARE_LINK);
     assert_true(node_credits(peer->node, share));
     assert_string_equal(text_at(block_page(peer, id), "pool.place"), "in_chain");
+    coin_daemon_mine(peer->daemons[AUX], 5);
+    world_until(world, inbox_count(hook, "\"event\":\"payment\"") == 1, MINUTE);
 
     shoal_stop(peer->node);
     coin_daemon_stop(peer->daemons[AUX]);
@@ -240,6 +247,19 @@ WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
     rig_submit(finder.member, SHARE_LINK);
     world_until(world, has_payments(away, AUX, "zed"), SECOND);
     assert_int_equal(count_at(payments_of(away, AUX, "zed"), "gaps"), 0);
+}
+
+// No peer and no share could bring its record back after a crash.
+WORLD_TEST(solo_block_is_answered_when_its_record_is_on_disk)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *soloist = rig_start_with(scene.node, soloists[0], RIG_V1, "solo");
+    world_advance(world, MINUTE);
+    shoal_hold_disk(scene.node, true);
+    int64_t begun_ms = world_elapsed(world);
+    rig_submit(soloist, SHARE_BLOCK);
+    assert_true(world_elapsed(world) - begun_ms >= SECOND); // the longest wait for the disk
+    shoal_hold_disk(scene.node, false);
 }
 
 WORLD_TEST(blocks_of_another_shoal_pool_are_not_recorded)
