@@ -138,7 +138,16 @@ bool device_is_checked_at_subscribe(const struct session *session)
     return session->v2 == NULL && session->kind->failover == MINER_FAILS_ON_CLOSE;
 }
 
-static void refuse(struct channel *channel, const struct request_id *id, const char *reason,
+void device_report(const struct channel *channel, const char *reason)
+{
+    struct stratum *stratum = channel->session->engine;
+    struct stratum_refused_device device = device_describe(channel, reason);
+    if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
+        log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
+                  LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason));
+}
+
+void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,
                    const char *code)
 {
     struct session *session = channel->session;
@@ -177,7 +186,7 @@ bool device_check(struct channel *channel, const struct request_id *id)
         return true;
     }
     record(channel, coinbase_max, reason);
-    refuse(channel, id, reason, remedy.code);
+    device_refuse(channel, id, reason, remedy.code);
     return false;
 }
 
@@ -217,7 +226,7 @@ void device_refuse_spoiler(struct channel *channel, const struct job *job)
         "the coinbase of %zu bytes. %s",
         channel->session->engine->config.pool_name, size, remedy.text);
     record(channel, 0, reason);
-    refuse(channel, NULL, reason, remedy.code);
+    device_refuse(channel, NULL, reason, remedy.code);
 }
 
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,

@@ -445,6 +445,12 @@ void protocol_report_method(struct session *session, const struct line_value *me
 // device.c
 // An entry for the list of refused miners.
 struct stratum_refused_device device_describe(const struct channel *channel, const char *reason);
+// Lists and logs a miner that is refused for another reason than the size of the coinbase.
+void device_report(const struct channel *channel, const char *reason);
+// Ends the channel so that its miner fails over. The parameters are those of `refused` in struct
+// dialect.
+void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,
+                   const char *code);
 // True if the firmware can process the present coinbase of the channel's feed.
 bool device_fits(const struct channel *channel);
 // True if a device with the session's host and user agent was refused in the last minutes.

@@ -2,7 +2,6 @@
 // extranonce_parts), so that the miner gets a size that it can use and a search space of its own.
 #include <stdio.h>
 #include <string.h>
-#include "node/base/log.h"
 #include "stratum/engine.h"
 #include "stratum/v2_session.h"
 
@@ -66,21 +65,13 @@ void extranonce_begin(struct channel *channel)
 
 void extranonce_refuse(struct channel *channel, size_t room)
 {
-    struct stratum *stratum = channel->session->engine;
     char reason[sizeof(((struct stratum_refused_device *)0)->reason)];
     snprintf(reason, sizeof(reason),
              "Extranonce too short: the fall-back pool leaves %zu bytes, this miner needs %zu. Use "
              "its backup pool, or configure a fall-back pool that leaves 8 bytes",
              room, extranonce_min(channel));
-    struct stratum_refused_device device = device_describe(channel, reason);
-    if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
-        log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
-                  LOG_TEXT("address", channel->session->peer.text), LOG_TEXT("why", reason));
-    channel->session->dialect->message(channel->session, reason);
-    if (channel->v2 != NULL)
-        v2_channel_refuse(channel, V2_EXTRANONCE_TOO_LARGE, STRATUM_CLOSE_EXTRANONCE);
-    else
-        channel_end(channel, STRATUM_CLOSE_EXTRANONCE);
+    device_report(channel, reason);
+    device_refuse(channel, NULL, reason, V2_EXTRANONCE_TOO_LARGE);
 }
 
 bool extranonce_adapt(struct channel *channel, size_t room)

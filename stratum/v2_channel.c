@@ -27,16 +27,6 @@ struct channel *v2_channel_find(const struct session *session, uint32_t number)
     return found != NULL ? *found : NULL;
 }
 
-// Reported, because a proxy can leave the pool with all its miners when one channel is refused.
-static void report_refusal(const struct session *session, const char *why)
-{
-    struct stratum *stratum = session->engine;
-    struct stratum_refused_device device = device_describe(&session->channel, why);
-    if (refused_ring_add(&stratum->refused, &device, stratum->now.mono))
-        log_event(stratum->env->log, LOG_WARN, "stratum", "channel refused",
-                  LOG_TEXT("address", session->peer.text), LOG_TEXT("why", why));
-}
-
 // The first channel was admitted with the connection.
 static enum stratum_refusal admit(const struct session *session)
 {
@@ -52,14 +42,15 @@ static enum stratum_refusal admit(const struct session *session)
 static bool may_add(const struct session *session)
 {
     if (session->channels_count == CHANNELS_MAX) {
-        report_refusal(session, "more than 1024 miners on one connection: use a second proxy");
+        device_report(&session->channel,
+                      "more than 1024 miners on one connection: use a second proxy");
         return false;
     }
     enum stratum_refusal refusal = admit(session);
     if (refusal == STRATUM_CONNECTED)
         return true;
     engine_count_refusal(session->engine, refusal);
-    report_refusal(session, stratum_refusal_text(refusal));
+    device_report(&session->channel, stratum_refusal_text(refusal));
     return false;
 }
 
@@ -83,7 +74,8 @@ void v2_channel_write_error(struct session *session, uint32_t request, const cha
     v2_session_write(session, &error);
 }
 
-// Returns the code of an error, or NULL.
+// Returns the code of an error, or NULL. Limits are reported, because a proxy can leave the pool
+// with all its miners when one channel is refused.
 static const char *check_request(const struct session *session, const struct v2_message *message)
 {
     const struct v2_open_channel *open = &message->open_channel;
@@ -95,7 +87,7 @@ static const char *check_request(const struct session *session, const struct v2_
     if (!difficulty_is_sane(target_to_difficulty(&open->max_target, session->engine->algorithm)))
         return "max-target-out-of-range";
     if (open->min_extranonce_size > EXTRANONCE2_SIZE) {
-        report_refusal(session, "Extranonce too long: ask for at most 8 bytes");
+        device_report(&session->channel, "Extranonce too long: ask for at most 8 bytes");
         return V2_EXTRANONCE_TOO_LARGE;
     }
     return may_add(session) ? NULL : "too-many-channels";
@@ -261,13 +253,13 @@ void v2_channel_end(struct channel *channel, enum stratum_close reason)
 }
 
 // Devices ignore CloseChannel, so the last channel takes its connection with it.
-void v2_channel_refuse(struct channel *channel, const char *code, enum stratum_close reason)
+void v2_channel_refuse(struct channel *channel, const char *code)
 {
     write_end(channel, code);
     if (channel->session->channels_count == 1)
-        session_close(channel->session, reason);
+        session_close(channel->session, STRATUM_CLOSE_DEVICE_REFUSED);
     else if (!channel->is_closed)
-        remove_channel(channel, reason);
+        remove_channel(channel, STRATUM_CLOSE_DEVICE_REFUSED);
 }
 
 void v2_channel_free(struct channel *channel)

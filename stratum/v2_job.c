@@ -258,7 +258,7 @@ static void write_refused(struct channel *channel, const struct request_id *id, 
     if (id != NULL)
         v2_channel_write_error(channel->session, v2_request_number(id), code);
     else
-        v2_channel_refuse(channel, code, STRATUM_CLOSE_DEVICE_REFUSED);
+        v2_channel_refuse(channel, code);
 }
 
 static void write_message(struct session *session, const char *text)

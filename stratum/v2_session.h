@@ -38,7 +38,7 @@ struct channel *v2_channel_find(const struct session *session, uint32_t number);
 void v2_channel_end(struct channel *channel, enum stratum_close reason);
 // The same with this error code. If the channel is the only one, the connection is closed, so that
 // the miner fails over.
-void v2_channel_refuse(struct channel *channel, const char *code, enum stratum_close reason);
+void v2_channel_refuse(struct channel *channel, const char *code);
 #define V2_EXTRANONCE_TOO_LARGE "min-extranonce-size-too-large"
 void v2_channel_free(struct channel *channel);
 

@@ -199,7 +199,9 @@ static void nerdminer_gets_only_sizes_that_its_firmware_knows(void **state)
         rig_miner_begin(&miner, "NerdMinerV2/V1.7.0", RIG_ADDRESS ".rig", NULL);
         rig_feed_assign(&miner, &pool);
         if (room == 2) {
-            rig_assert_closed(rig, miner.session, STRATUM_CLOSE_EXTRANONCE);
+            assert_non_null(strstr(rig_take(rig, miner.session), "Extranonce too short"));
+            rig_run_ms(rig, 5000);
+            rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
             assert_int_equal(refused(rig), 1);
         } else {
             rig_miner_read(&miner);
