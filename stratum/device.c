@@ -127,15 +127,10 @@ static struct remedy find_remedy(const struct channel *channel, size_t size)
 static const char *solo_remedy(const struct channel *channel)
 {
     const struct session *session = channel->session;
-    if (channel->feed != session->engine->own || device_is_checked_at_subscribe(session))
+    if (channel->feed != session->engine->own)
         return "";
     return session->v2 != NULL ? ", or mine solo: add +solo to the user name"
                                : ", or mine solo: add solo to the password";
-}
-
-bool device_is_checked_at_subscribe(const struct session *session)
-{
-    return session->v2 == NULL && session->kind->failover == MINER_FAILS_ON_CLOSE;
 }
 
 void device_report(const struct channel *channel, const char *reason)
@@ -250,17 +245,17 @@ static bool is_same_host(const char *a, const char *b)
     return host_size(a) == host_size(b) && memcmp(a, b, host_size(a)) == 0;
 }
 
-bool device_was_refused(const struct session *session)
+struct refused_entry *device_find_refusal(const struct session *session)
 {
-    const struct refused_ring *ring = &session->engine->refused;
+    struct refused_ring *ring = &session->engine->refused;
     for (size_t i = 0; i < ring->order.count; i++) {
-        const struct refused_entry *entry = &ring->entries[i];
+        struct refused_entry *entry = &ring->entries[i];
         if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS &&
             is_same_host(entry->device.address, session->peer.text) &&
             strcmp(entry->device.user_agent, session->user_agent) == 0)
-            return true;
+            return entry;
     }
-    return false;
+    return NULL;
 }
 
 // Compares user names without workers.

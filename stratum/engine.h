@@ -453,13 +453,11 @@ void device_refuse(struct channel *channel, const struct request_id *id, const c
                    const char *code);
 // True if the firmware can process the present coinbase of the channel's feed.
 bool device_fits(const struct channel *channel);
-// True if a device with the session's host and user agent was refused in the last minutes.
-bool device_was_refused(const struct session *session);
+// The entry of a device with this host and user agent that was refused a moment ago, or NULL.
+struct refused_entry *device_find_refusal(const struct session *session);
 // Returns false and ends the channel if its device does not fit and the operator does not admit it.
 // Checked for each job. If id is not NULL, the request is answered with the reason.
 bool device_check(struct channel *channel, const struct request_id *id);
-// True for firmware that leaves its backup pool as soon as mining.subscribe succeeds.
-bool device_is_checked_at_subscribe(const struct session *session);
 // Refuses a device whose shares were all invalid from the start: it probably truncates the
 // coinbase.
 void device_refuse_spoiler(struct channel *channel, const struct job *job);
@@ -477,6 +475,9 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
 // The only miner of this session is refused: sets the time at which the session closes. Call it
 // before the refusal is written.
 void failover_begin(struct session *session, const char *user);
+// Call it at mining.subscribe. Returns true if the request is the probe of a refused device, and
+// has been answered with the refusal.
+bool failover_refuse_probe(struct session *session, const struct request_id *id);
 // Call it at mining.subscribe. If the miner will probably be refused and needs it to fail over,
 // holds back all output until failover_release.
 void failover_withhold(struct session *session);

@@ -19,6 +19,21 @@ void failover_begin(struct session *session, const char *user)
     session_reschedule(session);
 }
 
+// The firmware leaves its backup pool if a probe's mining.subscribe succeeds. Only a connection for
+// mining begins with mining.configure. That one is judged by its login, which may ask for solo.
+bool failover_refuse_probe(struct session *session, const struct request_id *id)
+{
+    if (session->kind->failover != MINER_FAILS_ON_CLOSE || session->version_mask != 0 ||
+        session->is_subscribed || device_fits(&session->channel))
+        return false;
+    struct refused_entry *refusal = device_find_refusal(session);
+    if (refusal == NULL)
+        return false;
+    refusal->refused_at = session->engine->now.mono;
+    device_refuse(&session->channel, id, refusal->device.reason, NULL);
+    return true;
+}
+
 // The firmware sends mining.authorize without waiting for the answer to mining.subscribe, and takes
 // that answer as proof that the pool works. A client that does wait receives it a moment later.
 void failover_withhold(struct session *session)
@@ -28,7 +43,7 @@ void failover_withhold(struct session *session)
     enum miner_failover failover = session->kind->failover;
     if ((failover != MINER_FAILS_ON_CLOSE && failover != MINER_FAILS_WITHOUT_JSON) ||
         session->is_subscribed || channel->is_authorized ||
-        (device_fits(channel) && !device_was_refused(session)))
+        (device_fits(channel) && device_find_refusal(session) == NULL))
         return;
     session->withheld = memory_new(1, sizeof(*session->withheld));
     session->withheld->until = mono_after(stratum->now.mono, WITHHOLD_MS);

@@ -302,7 +302,7 @@ static void method_subscribe(struct session *session, const struct line *line)
         channel->rolls_seven = !channel->is_early && kind->extranonce2_size < EXTRANONCE2_SIZE;
         extranonce_begin(channel);
     }
-    if (device_is_checked_at_subscribe(session) && !device_check(channel, &line->id))
+    if (failover_refuse_probe(session, &line->id))
         return;
     failover_withhold(session);
     if (!session->is_subscribed) {

@@ -181,7 +181,7 @@ static void pool_of_version_1_keeps_the_extranonce_in_the_last_output(void **sta
     assert_refused(1, "bitaxe/BM1370/v2.16.0",
                    "Device refused by pool shoal: the coinbase has 1796 bytes, bitaxe (from 2.16) "
                    "accepts at most 1040 and would ignore all jobs. Use Stratum V2 with a standard "
-                   "channel (from firmware 2.14)");
+                   "channel (from firmware 2.14), or mine solo: add solo to the password");
     struct rig *rig = large_pool(1);
     struct rig_miner miner = rig_miner_open(rig, "bitaxe/BM1370/v2.14.2");
     assert_int_equal(miner.job.coinbase2_size, 5);

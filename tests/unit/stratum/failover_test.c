@@ -146,6 +146,26 @@ static void bitaxe_fails_over_while_the_coinbase_is_too_large(void **state)
     }
 }
 
+// The node cannot tell a solo miner from others before its login.
+static void bitaxe_that_mines_solo_is_served_beside_a_large_coinbase(void **state)
+{
+    (void)state;
+    struct device device = {pool_with(TOO_LARGE), BITAXE_2_16, RIG_ADDRESS "+solo", 0, 0};
+    assert_true(bitaxe_returns(&device));
+    device.user = RIG_ADDRESS;
+    assert_true(bitaxe_fails_over(&device, "add solo to the password"));
+    for (size_t minute = 0; minute < 5; minute++) { // probes without a login
+        rig_run_ms(device.rig, 60000);
+        begin(&device);
+        subscribe(&device);
+        assert_non_null(strstr(rig_take(device.rig, device.session), "{\"id\":1,\"result\":false"));
+    }
+    device.user = RIG_ADDRESS "+solo";
+    assert_false(bitaxe_fails_over(&device, ""));
+    assert_true(has_job(rig_take(device.rig, device.session)));
+    rig_free(device.rig);
+}
+
 static void bitaxe_fails_over_while_its_user_name_is_wrong(void **state)
 {
     (void)state;
@@ -372,6 +392,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(bitaxe_fails_over_while_the_coinbase_is_too_large),
+        cmocka_unit_test(bitaxe_that_mines_solo_is_served_beside_a_large_coinbase),
         cmocka_unit_test(bitaxe_fails_over_while_its_user_name_is_wrong),
         cmocka_unit_test(nerdqaxe_fails_over_while_it_is_refused),
         cmocka_unit_test(client_that_waits_for_each_answer_receives_it),

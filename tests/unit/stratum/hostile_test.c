@@ -81,7 +81,7 @@ static void device_that_authorizes_first_is_refused_when_it_says_what_it_is(void
 #define LONG_JOB_TEXT                                                                              \
     "Device refused by pool shoal: the coinbase has 1041 bytes, bitaxe (from 2.16) accepts at "    \
     "most 1040 and would ignore all jobs. Use Stratum V2 with a standard channel (from firmware "  \
-    "2.14)"
+    "2.14), or mine solo: add solo to the password"
 #define LONG_JOB_SHOWN                                                                             \
     "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" LONG_JOB_TEXT "\"]}\n"
 
@@ -127,7 +127,7 @@ static void device_that_ignores_long_jobs_mines_while_they_are_short(void **stat
         rig_run_ms(rig, 500);
         rig_assert_closed(rig, session, STRATUM_CLOSE_DEVICE_REFUSED);
     }
-    assert_int_equal(rig->refused_count, 2); // with its user name, and before it had sent one
+    assert_int_equal(rig->refused_count, 1);
     rig_free(rig);
 }
 
