@@ -240,6 +240,12 @@ static bool read_address(struct parser *parser, struct text_span text)
            read_aux(parser, text);
 }
 
+// True for a password such as "@dmin123". It may be a secret, and team names are public for good.
+static bool is_whole_password(const struct parser *parser, const struct option_item *item)
+{
+    return parser->is_password && item->begin == 0 && item->whole.at[item->whole.size] == '\0';
+}
+
 // "@reef", "+1024" or an address.
 static bool read_word(struct parser *parser, const struct option_item *item)
 {
@@ -247,6 +253,10 @@ static bool read_word(struct parser *parser, const struct option_item *item)
         return true;
     if (parser->follows_secret)
         return false;
+    if (item->has_at && is_whole_password(parser, item)) {
+        login_fields_add_ignored(parser->out->ignored, "(@ in the password: write team=)");
+        return false;
+    }
     if (item->has_at)
         return is_team(item) && read_team(parser, item->body);
     return item->has_plus && read_difficulty(parser, "d", item->body, &parser->out->options.fixed);

@@ -18,6 +18,7 @@
 #define TWO_MODES  "Invalid options: they name two modes"
 #define NOT_PAID   "Invalid option: it has an address that would not be paid"
 #define HIDDEN     "(a word of the password)"
+#define LONE_AT    "(@ in the password: write team=)"
 #define TEXT_SIZE  1400
 #define COUNT(all) (sizeof(all) / sizeof((all)[0]))
 
@@ -258,6 +259,9 @@ static void secret_in_the_password_is_not_published(void **state)
     struct rig *rig = open_rig(false);
     for (size_t i = 0; i < COUNT(silent); i++)
         expect_v1(rig, ME ".rig", silent[i], "rig|x|");
+    expect_v1(rig, ME ".rig", "@dmin123", "rig|x|" LONE_AT);
+    expect_v1(rig, ME ".rig@reef", "@dmin.123", "rig|team=reef|" LONE_AT);
+    expect_v1(rig, ME ".rig", "x,@reef", "rig|team=reef|");
     expect_v1(rig, ME ".rig", "123,d=5", "rig|d=5|");
     expect_v1(rig, ME ".rig", "hunter2,d=5", "rig|d=5|" HIDDEN);
     expect_v1(rig, ME ".rig", "pass=hunter2", "rig|x|pass=...");
@@ -382,6 +386,7 @@ static void try_random_options(struct random *random)
     buffer_init_fixed(&fields[1], password, sizeof(password) - 1);
     bool has_worker = random_chance(random, 500), has_proxy = random_chance(random, 500);
     write_text(&fields[0], has_worker ? ME ".rig" : ME);
+    write_text(&fields[1], "x"); // "@reef-1" alone would count as a secret
     for (size_t i = 1; i < COUNT(order); i++) {
         size_t j = random_below(random, i + 1);
         order[i] = order[j];
