@@ -160,7 +160,7 @@ static void write_job(struct channel *channel, struct job *job, bool is_clean)
     struct session *session = channel->session;
     struct buffer *out = session_out(session);
     uint32_t rollable = session->version_mask & ~job->work->version_fixed;
-    if (rollable != session->version_sent) // BIP 310; applies to the next mining.notify
+    if (rollable != session->version_sent) // BIP 310: valid at once, so send it with the job
         write_format(out,
                      "{\"id\":null,\"method\":\"mining.set_version_mask\",\"params\":[\"%08x\"]}\n",
                      rollable);
