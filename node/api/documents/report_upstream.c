@@ -44,7 +44,7 @@ static const char *find_problem(const struct report_sources *sources, const stru
     return NULL;
 }
 
-// Why a pool does not suit miners that roll the version. The pool in use comes first.
+// Why a pool does not suit some miners. The pool in use comes first.
 static const char *find_warning(const struct report_sources *sources, const struct feeds_view *view,
                                 char text[PROBLEM_SIZE])
 {
@@ -79,7 +79,7 @@ static const struct column upstream_columns[] = {
            "Why no fall-back pool provides work; null: one does, or none is needed.",
            .null = IF_UNSET),
     COLUMN("warning", upstream_row, warning, TEXT,
-           "Why a fall-back pool does not suit miners that roll the version; null: all do.",
+           "Why a fall-back pool does not suit the version rolling or options of miners, or null.",
            .null = IF_UNSET),
     COLUMN("miners", upstream_row, view.miners, COUNT, "Miners that work for fall-back pools.",
            .metric = METRIC("shoal_miners_upstream", "Miners that work for a fall-back pool.")),

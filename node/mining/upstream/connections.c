@@ -100,6 +100,22 @@ static void warn_of_payment(const struct pool_connection *connection)
               LOG_TEXT("what_to_do", "check that this pool pays the addresses of its users later"));
 }
 
+static void warn_of_options(const struct pool_connection *connection)
+{
+    struct upstreams *upstreams = connection->upstreams;
+    struct pool_state *pool = &upstreams->pools[connection->pool];
+    const struct pool_login *login = connection->login;
+    if ((login->reduced >> connection->pool & 1) == 0 || pool->refuses_options)
+        return;
+    pool->refuses_options = true;
+    log_event(
+        upstreams->options.env->log, LOG_WARN, "upstream",
+        "fall-back pool accepts a miner only without its second address and team",
+        LOG_TEXT("pool", pool->text), LOG_TEXT("user", login->credentials.user),
+        LOG_TEXT("refused", login->miner.options), LOG_TEXT("accepted", login->miner.mode),
+        LOG_TEXT("what_to_do", "if the pool has another form for them, set upstream-password"));
+}
+
 // The bit mask of the pools that are known to leave the login's miners too short an extranonce.
 static uint32_t find_too_short(const struct upstreams *upstreams, const struct pool_login *login)
 {
@@ -152,6 +168,7 @@ static void begin_work(struct pool_connection *connection, const struct upstream
               LOG_BOOL("pays_miner_directly", is_paid_directly));
     if (!is_paid_directly)
         warn_of_payment(connection);
+    warn_of_options(connection);
     pool_feed_open(connection);
     stratum_feed_move(upstreams->options.stratum, login->waiting, connection->feed, SIZE_MAX,
                       upstreams_now(upstreams));
@@ -252,11 +269,27 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
     }
 }
 
+// A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
+// refused login is tried once more with fewer options. It keeps solo, which decides who is paid.
+// Returns false if there is no such attempt; the next one then has all options again.
+static bool reduce_options(const struct pool_connection *connection)
+{
+    const struct upstreams *upstreams = connection->upstreams;
+    struct pool_login *login = connection->login;
+    if (login == NULL || upstreams->pools[connection->pool].url.is_own_pool ||
+        upstreams->patterns.password[0] != '\0' ||
+        strcmp(login->miner.options, login->miner.mode) == 0)
+        return false;
+    login->reduced ^= 1u << connection->pool;
+    return (login->reduced >> connection->pool & 1) != 0;
+}
+
 static void on_ended(void *context, enum upstream_end end, const char *reason)
 {
     struct pool_connection *connection = context;
     bool is_feed = connection->feed != NULL; // it then outlives `drop`
-    if (!connection->is_retired && connection->is_leaving)
+    if (!connection->is_retired &&
+        (connection->is_leaving || (end == UPSTREAM_REFUSED && reduce_options(connection))))
         drop(connection);
     else if (!connection->is_retired)
         fail(connection, end, reason);
@@ -341,13 +374,14 @@ static struct pool_connection *open_connection(struct upstreams *upstreams,
         (whole->find_node != NULL && whole->find_node(whole->find_context, url->host, &url->port));
     if (url->is_own_pool)
         credentials_write(NULL, &names->miner, &credentials);
+    bool is_reduced = (names->reduced >> route->pool & 1) != 0;
     upstreams->connections_count++;
     const struct pool_client_options options = {
         .loop = whole->loop,
         .log = whole->env->log,
         .pool = url,
         .user = credentials.user,
-        .password = credentials.password,
+        .password = is_reduced ? names->miner.mode : credentials.password,
         .is_password_secret = !url->is_own_pool && upstreams->patterns.password[0] != '\0',
         .number = upstreams->connections_count};
     connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;

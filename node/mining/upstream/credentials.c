@@ -3,6 +3,15 @@
 #include <string.h>
 #include "node/coin/address.h"
 
+static void write_options(const struct miner_options *options, const struct aux_chain *chain,
+                          char *text, size_t capacity)
+{
+    struct buffer out;
+    buffer_init_fixed(&out, text, capacity - 1);
+    miner_options_write(options, chain, &out);
+    text[out.size] = '\0';
+}
+
 void credentials_read_miner(struct credentials_miner *out, const struct stratum_session_view *miner,
                             const struct aux_chain *chain)
 {
@@ -18,10 +27,9 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
     snprintf(out->address, sizeof(out->address), "%.*s", (int)size, miner->user);
     snprintf(out->worker, sizeof(out->worker), "%s", miner->worker);
     snprintf(out->aux_address, sizeof(out->aux_address), "%s", has_address ? address : "");
-    struct buffer options;
-    buffer_init_fixed(&options, out->options, sizeof(out->options) - 1);
-    miner_options_write(&passed, chain, &options);
-    out->options[options.size] = '\0';
+    write_options(&passed, chain, out->options, sizeof(out->options));
+    write_options(&(struct miner_options){.solo_percent = passed.solo_percent}, NULL, out->mode,
+                  sizeof(out->mode));
 }
 
 // The value of the placeholder with which the pattern begins; NULL if it begins with none.

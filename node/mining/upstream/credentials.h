@@ -14,6 +14,7 @@ struct credentials_miner {
     char worker[CREDENTIALS_PART_SIZE];
     char aux_address[CREDENTIALS_PART_SIZE];
     char options[MINER_OPTIONS_TEXT_SIZE]; // that decide how it is paid, as a password
+    char mode[sizeof("solo=100")];         // the same without the second address and the team
 };
 
 struct credentials {

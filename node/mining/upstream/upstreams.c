@@ -234,6 +234,13 @@ static size_t pool_in_use(const struct upstreams *upstreams)
     return chosen;
 }
 
+static const char *warning_of(const struct pool_state *pool)
+{
+    return pool->warning[0] == '\0' && pool->refuses_options
+               ? "pool refuses options, so miners work there without second address and team"
+               : pool->warning;
+}
+
 void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *view)
 {
     *view =
@@ -249,7 +256,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
         view->pools[i] = (struct upstreams_pool){.url = pool->text,
                                                  .is_current = i == pool_in_use(upstreams),
                                                  .error = pool->error,
-                                                 .warning = pool->warning};
+                                                 .warning = warning_of(pool)};
     }
 }
 

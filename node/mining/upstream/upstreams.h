@@ -74,7 +74,7 @@ struct upstreams_pool {
     const char *url;
     bool is_current;
     const char *error;   // of the last failure since it worked; "" if none
-    const char *warning; // why its version mask does not suit some miners; "" if it suits all
+    const char *warning; // why it does not suit some miners; "" if it suits all
 };
 struct upstreams_view {
     size_t miners;

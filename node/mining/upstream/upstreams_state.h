@@ -26,6 +26,7 @@ struct pool_state {
     size_t room;                 // bytes of extranonce2 in its last job
     struct mono_time room_until; // after that, it may have changed
     bool is_payment_logged;
+    bool refuses_options; // it has accepted a login only with fewer
 };
 
 // With its first job, a connection becomes a feed and serves its login. When the login leaves it,
@@ -69,6 +70,7 @@ struct pool_login {
     struct mono_time served_until;   // the same: a new connection is expected until then
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
+    uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
     uint32_t refusing;               // bit mask of the pools that refuse the user name
     struct mono_time refusing_until; // without work, they are then asked again
     size_t wait_pool;                // not to be connected to before wait_until

@@ -263,6 +263,39 @@ WORLD_TEST(each_miner_logs_in_with_its_own_options)
     }
 }
 
+WORLD_TEST(pool_that_refuses_the_options_gets_fewer_but_always_solo)
+{
+    struct stage stage = begin(world);
+    stage.settings->password = "x";
+    struct rig *team = connect_rig(stage.node, (struct rig_options){.password = "team=reef"});
+    assert_string_equal(assert_mines_for(world, team, stage.first), "x");
+    assert_int_equal(shoal_logged(stage.node, FAILED), 0);
+    assert_contains(status_text(&stage, "upstream.warning"), "first:3333: pool refuses options");
+
+    struct rig *solo = connect_rig(stage.node, (struct rig_options){.password = "solo,team=reef"});
+    assert_string_equal(assert_mines_for(world, solo, stage.second), "solo=100,team=reef");
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(foreign_pool_counts(stage.first).connections, 4);
+    assert_int_equal(shoal_logged(stage.node, "only without its second address and team"), 1);
+}
+
+WORLD_TEST(miner_of_two_coins_works_for_a_pool_of_one_coin)
+{
+    struct scene scene = scene_prepare_merged(world), single = scene;
+    struct pool_error error;
+    single.aux_daemon = NULL;
+    single.pool = coin_daemon_pool(scene.daemon);
+    assert_true(pool_finish(&single.pool, &error));
+    struct shoal *server = scene_add_node(&single, "server");
+    shoal_start(server);
+    scene_await_work(server);
+    shoal_configure(scene.node, "daemon = http://127.0.0.1:1\nupstream-url = server:3333");
+    shoal_start(scene.node);
+    struct rig *rig = connect_rig(scene.node, (struct rig_options){.password = "solo=20"});
+    world_until(world, rig_has_job(rig), MINUTE);
+    assert_int_equal(integer_at(shoal_ask(server, "miners"), "miners.0.solo_percent"), 20);
+}
+
 WORLD_TEST(configured_password_is_reloaded_and_never_shown)
 {
     struct stage stage = begin(world);
