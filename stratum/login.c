@@ -183,7 +183,8 @@ static void explain_fault(const struct channel *channel, enum login_fields_fault
     case LOGIN_FIELDS_UNCLEAR_SOLO:
         write_text(&out,
                    "Invalid option solo: write solo to mine solo, or a percentage of the time "
-                   "from 1 to 100, as in solo=20. To mine for the pool, remove the option");
+                   "from 1 to 100, as in solo=20. To mine for the pool, remove the option. In a "
+                   "user name, write +solo");
         break;
     case LOGIN_FIELDS_TWO_MODES:
         write_text(&out, "Invalid options: they name two modes. Write only one of solo, solo=20 "

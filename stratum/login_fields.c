@@ -477,6 +477,14 @@ static void check_worker(struct parser *parser, struct text_span worker)
     }
 }
 
+// True for "ADDRESS.Han Solo", where only the miner knows whether the word belongs to the name.
+static bool has_spaced_solo(const struct option_text *text, const struct aux_chain *aux)
+{
+    struct option_item item = {.end = find_parts(text, aux).options};
+    return option_text_next(text, &item) && !item.has_plus && !item.has_comma && !item.has_at &&
+           option_text_is(item.key, "solo") && (item.sign == '\0' || item.sign == ' ');
+}
+
 // Returns the worker name as typed, in `joined`.
 static struct text_span read_user(struct parser *parser, const struct option_text *text,
                                   char *joined)
@@ -520,6 +528,8 @@ void login_fields_parse(const struct line_value *user, const struct line_value *
     if (strcmp(name.plain, text.plain) != 0) // some owners fill both fields alike
         read_options(&parser, &text, 0);
     check_worker(&parser, worker);
+    if (worker.size > 0 && !parser.mode.is_solo && has_spaced_solo(&name, aux))
+        fail(&parser, LOGIN_FIELDS_UNCLEAR_SOLO);
     if (name.is_cut || text.is_cut)
         fail(&parser, LOGIN_FIELDS_TOO_LONG);
 }

@@ -196,7 +196,10 @@ static void user_name_keeps_its_worker_name_around_the_options(void **state)
         {ME ",solo", "|solo=100|"},
         {ME ".rig,solo", "rig|solo=100|"},
         {ME ".rig,x,solo", "rig|solo=100|"},
-        {ME ".rig solo", "rig|solo=100|"},
+        {ME " solo", "|solo=100|"},
+        {ME ".rig solo=20", "rig|solo=20|"},
+        {ME ".Han Solo", UNCLEAR},
+        {ME ".my solo 2", UNCLEAR},
         {ME ".rig@solo@reef", "rig|solo=100,team=reef|"},
         {ME ".rig@reef solo", "rig|solo=100,team=reef|"},
         {ME ".rig@reef,turbo", "rig|team=reef|turbo"},
@@ -241,6 +244,7 @@ static void password_has_priority_unless_the_payee_is_in_doubt(void **state)
     expect_v1(rig, ME ".rig+solo+8@red", "solo=10,d=4,team=blue",
               "rig|solo=10,team=blue,d=4|d=8, team=red, solo=100");
     expect_v1(rig, ME ".rig+solo", "d=4", "rig|solo=100,d=4|");
+    expect_v1(rig, ME ".rig solo", "solo", "rig|solo=100|");
     expect_v1(rig, ME ".rig+solo", "m=pool", TWO_MODES);
     expect_v1(rig, ME ".rig+m=pool", "solo", TWO_MODES);
     expect_v1(rig, ME "," DOGECOIN, "doge=" DOGECOIN, "|doge=" DOGECOIN "|");
@@ -354,7 +358,9 @@ static void write_option(struct random *random, size_t which, struct miner_optio
                        &options->aux);
         snprintf(text, sizeof(text), "doge=");
     }
-    write_disguised(random, pick(random, separators, COUNT(separators)), out);
+    const char *separator = pick(random, separators, COUNT(separators));
+    bool is_like_name = strcmp(separator, " ") == 0 && strcmp(text, "solo") == 0;
+    write_disguised(random, is_like_name ? "+" : separator, out);
     write_disguised(random, text, out);
     write_text(out, which == 5 ? DOGECOIN : "");
 }

@@ -12,7 +12,7 @@
 #define HOUR_MS 3600000
 #define REFUSAL                                                                                    \
     "Invalid option solo: write solo to mine solo, or a percentage of the time from 1 to 100, as " \
-    "in solo=20. To mine for the pool, remove the option"
+    "in solo=20. To mine for the pool, remove the option. In a user name, write +solo"
 
 // Subscribes and authorizes. Returns the answer and the first job.
 static const char *log_in(struct rig *rig, uint64_t session, const char *user, const char *password)
