@@ -266,8 +266,10 @@ static void add_find(struct ledger *ledger, const struct ledger_block *read)
     block->is_link = read->is_link;
     block->is_solo = read->is_solo;
     block->value_sats = read->value_sats;
+    // The first release saved no payments. A check adds them, and mature blocks get none.
+    bool needs_check = block->upkeep.is_stored && read->state == BLOCK_MATURE;
     if (block->state == BLOCK_PENDING)
-        block->state = read->state;
+        block->state = needs_check ? BLOCK_IN_CHAIN : read->state;
     // Its outputs have left memory, or its share brings them again.
     block->upkeep.is_paid_out =
         block->state == BLOCK_MATURE && !block->is_solo && block->outputs == NULL;

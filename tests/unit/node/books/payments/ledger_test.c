@@ -66,22 +66,27 @@ static void add(struct test *test, int64_t height, struct hash256 id)
 }
 
 // The daemon has this height, and answers until the ledger has no question.
-static void answer_at(struct test *test, int64_t height)
+static void answer_about(struct test *test, enum coin coin, int64_t height)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];
     test->questions = 0;
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, height), height});
+    ledger_set_tip(test->ledger, coin, &(struct watch_tip){id_at(test, height), height});
     for (size_t count = 1; count > 0; test->questions += count) {
-        count = ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX);
+        count = ledger_questions(test->ledger, coin, questions, WATCH_QUESTIONS_MAX);
         for (size_t i = 0; i < count; i++) {
             struct hash256 id = id_at(test, questions[i].height);
             bool has_it = !questions[i].is_by_id && questions[i].height <= height;
-            ledger_receive(test->ledger, COIN_AUX,
+            ledger_receive(test->ledger, coin,
                            &(struct ledger_answer){&questions[i], has_it ? &id : NULL, NULL, NULL});
         }
     }
     while (ledger_follow(test->ledger)) {
     }
+}
+
+static void answer_at(struct test *test, int64_t height)
+{
+    answer_about(test, COIN_AUX, height);
 }
 
 static size_t count_payments(const struct test *test, enum coin coin)
@@ -258,6 +263,26 @@ static void released_blocks_get_their_state_from_their_payments(void **state)
     assert_int_equal(ledger_find(test->ledger, COIN_OWN, &unpaid.id)->state, BLOCK_PENDING);
 }
 
+// 7ad9790 saved no payments, and the state only of the blocks that its miners found.
+static void mature_finds_of_the_first_release_are_paid_out(void **state)
+{
+    struct test *test = *state;
+    struct coinbase_output output = {1000, maker_aux_script(1)};
+    for (int64_t height = 1; height <= 3; height++) {
+        struct ledger_block block = {
+            .id = id_at(test, height), .height = height, .payout_script = output.script};
+        struct ledger_block *found = ledger_add_found(test->ledger, &block);
+        found->state = BLOCK_MATURE;
+        ledger_save_fate(test->ledger, found);
+        block.outputs = &output;
+        put_released_block(test, &block);
+    }
+    reopen(test);
+    answer_about(test, COIN_OWN, 1000);
+    assert_int_equal(count_payments(test, COIN_OWN), 3);
+    assert_int_equal(ledger_found(test->ledger, COIN_OWN).items[0]->state, BLOCK_MATURE);
+}
+
 int main(void)
 {
 #define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -269,6 +294,7 @@ int main(void)
         LEDGER_TEST(times_of_unread_blocks_are_gaps),
         cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
         LEDGER_TEST(released_blocks_get_their_state_from_their_payments),
+        LEDGER_TEST(mature_finds_of_the_first_release_are_paid_out),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
