@@ -24,6 +24,7 @@ struct payments_call {
     struct paid_script payees[1 + PAYMENTS_SCRIPTS_MAX];
     size_t count;
     bool has_more;
+    int64_t unpaired_until_s; // as from payments_read_unpaired
 };
 
 static bool has_payments(struct store *store, enum coin coin, const struct script *script)
@@ -116,7 +117,7 @@ static bool read_aux_side(struct store *store, struct payments_call *payments)
             return false;
         payee->is_shared = scripts.count > 1;
     }
-    return true;
+    return payments_read_unpaired(store, &payments->unpaired_until_s);
 }
 
 // An auxiliary address that several miners share, such as that of an exchange, has no other side
@@ -166,11 +167,20 @@ static void each_note(const struct report_sources *sources, const struct payment
     if (sources->pool->aux_chain == NULL || payments->payees[0].coin == COIN_AUX)
         return;
     const char *coin = report_coin_label(sources, COIN_AUX);
+    int64_t unpaired_day = zone_day(&payments->period.zone, payments->unpaired_until_s);
     if (payments->count == 1 || payments->has_more) {
         snprintf(note.text, sizeof(note.text),
                  "Payments of %s may be missing because the records have %s for this miner. "
                  "Request them by the address that received them.",
                  coin, payments->has_more ? "too many such addresses" : "no such address");
+        seen(context, &note);
+    } else if (payments->unpaired_until_s != 0 && payments->period.first_day <= unpaired_day) {
+        char day[CALENDAR_TEXT_SIZE];
+        calendar_write_day(unpaired_day, CALENDAR_DAY, day);
+        snprintf(note.text, sizeof(note.text),
+                 "Payments of %s until %s may be missing if this miner had another address for "
+                 "them: an earlier release did not record that. Request them by that address.",
+                 coin, day);
         seen(context, &note);
     }
     for (size_t i = 1; i < payments->count; i++) {

@@ -330,6 +330,18 @@ static void derive_states(struct ledger *ledger, struct coin_book *book)
     }
 }
 
+// Earlier releases saved no pairs of addresses, except in the records of solo blocks.
+static void derive_pairs(struct ledger *ledger)
+{
+    const struct block_array *found = &ledger->books[COIN_AUX].found;
+    for (size_t i = 0; i < found->count; i++) {
+        const struct ledger_block *block = found->items[i];
+        payments_add_pair(ledger->store,
+                          &(struct payee){block->payout_script, block->find.aux_script});
+    }
+    payments_mark_unpaired(ledger->store, ledger->started_s);
+}
+
 bool ledger_load(struct ledger *ledger)
 {
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
@@ -344,12 +356,7 @@ bool ledger_load(struct ledger *ledger)
     }
     if (!store_each(ledger->store, STORE_BLOCKS, NULL, 0, load_find, ledger))
         return false;
-    // Earlier releases did not scan, and saved no pairs of addresses.
-    const struct coin_book *aux = &ledger->books[COIN_AUX];
-    for (size_t i = 0; i < aux->found.count && aux->scan.height < 0; i++) {
-        const struct ledger_block *block = aux->found.items[i];
-        payments_add_pair(ledger->store,
-                          &(struct payee){block->payout_script, block->find.aux_script});
-    }
+    if (ledger->books[COIN_AUX].scan.height < 0) // earlier releases did not scan
+        derive_pairs(ledger);
     return true;
 }

@@ -8,6 +8,7 @@
 #define KEY_NAME        "payment"
 #define PAIR_NAME       "pair"
 #define REVERSE_NAME    "miner_of"
+#define UNPAIRED_NAME   "unpaired"
 #define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
 #define PREFIX_SIZE_MAX (KEY_NAME_SIZE + 2 + SCRIPT_SIZE_MAX)
 #define KEY_SIZE_MAX    (PREFIX_SIZE_MAX + 4 + 2 + 32)
@@ -249,4 +250,47 @@ bool payments_read_payouts(struct store *store, const struct script *aux,
                            const struct script *after, struct payments_scripts *page)
 {
     return read_pairs(store, COIN_AUX, aux, after, page);
+}
+
+static void unpaired_fields(struct codec *codec, int64_t *until_s)
+{
+    codec_version(codec, VERSION);
+    codec_i64(codec, "until", until_s);
+}
+
+void payments_mark_unpaired(struct store *store, int64_t now_s)
+{
+    uint8_t bytes[VALUE_SIZE];
+    struct buffer value;
+    struct payments_scripts paid;
+    if (payments_read_payees(store, COIN_AUX, NULL, &paid) && paid.count == 0)
+        return;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    unpaired_fields(&codec, &now_s);
+    store_put(store, STORE_META, UNPAIRED_NAME, strlen(UNPAIRED_NAME), value.data, value.size);
+}
+
+bool payments_read_unpaired(struct store *store, int64_t *until_s)
+{
+    uint64_t reads_refused = store_reads_refused(store);
+    uint8_t bytes[VALUE_SIZE];
+    struct buffer value;
+    struct payments_scripts paid, payouts;
+    *until_s = 0;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    if (!store_get(store, STORE_META, UNPAIRED_NAME, strlen(UNPAIRED_NAME), &value))
+        return store_reads_refused(store) == reads_refused;
+    if (!payments_read_payees(store, COIN_AUX, NULL, &paid))
+        return false;
+    bool is_in_doubt = paid.has_more;
+    for (size_t i = 0; i < paid.count && !is_in_doubt; i++) {
+        if (!payments_read_payouts(store, &paid.items[i], NULL, &payouts))
+            return false;
+        is_in_doubt = payouts.count == 0;
+    }
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    if (is_in_doubt)
+        unpaired_fields(&codec, until_s);
+    return true;
 }

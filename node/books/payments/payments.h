@@ -58,4 +58,11 @@ bool payments_read_aux_scripts(struct store *store, const struct script *payout,
 bool payments_read_payouts(struct store *store, const struct script *aux,
                            const struct script *after, struct payments_scripts *page);
 
+// Saves that the auxiliary payments so far, if there are any, may lack their pairs:
+//   "unpaired" -> version || time
+void payments_mark_unpaired(struct store *store, int64_t now_s);
+// Sets *until_s to that time while a paid auxiliary script may have no pair, else to 0. Reads one
+// page of scripts at most, and fails like payments_read.
+bool payments_read_unpaired(struct store *store, int64_t *until_s);
+
 #endif

@@ -78,6 +78,40 @@ static void file_states_a_gap_in_a_row_with_all_columns_and_no_amount(void **sta
     buffer_clear(&out);
 }
 
+static size_t count_notes(struct node_fixture *fixture, const char *since)
+{
+    char address[ADDRESS_SIZE_MAX], request[400];
+    struct answer answer;
+    write_address(fixture, address);
+    snprintf(request, sizeof(request),
+             "{\"command\":\"payments\",\"address\":\"%s\",\"since\":\"%s\"}", address, since);
+    ask(&fixture->node, &answer, request);
+    struct json_value notes = json_get(answer.root, "notes");
+    size_t count = json_size(notes);
+    if (count > 0)
+        assert_text_has(json_first(notes), "text", "if this miner had another address");
+    answer_clear(&answer);
+    return count;
+}
+
+// Earlier releases saved auxiliary payments, but not whose addresses they went to.
+static void note_warns_of_an_auxiliary_address_from_before_the_upgrade(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct store *store = fixture->node.store;
+    struct coinbase_output former = {1000, maker_aux_script(7)};
+    const struct ledger_block block = {
+        .coin = COIN_AUX, .height = 5, .outputs = &former, .outputs_count = 1};
+    payments_add_pair(store, &(struct payee){maker_script(1), maker_aux_script(1)});
+    payments_set(store, &block, true);
+    assert_int_equal(count_notes(fixture, "2020"), 0);
+    node_fixture_reopen_ledger(fixture);
+    assert_int_equal(count_notes(fixture, "2020"), 1);
+    assert_int_equal(count_notes(fixture, "2099"), 0);
+    payments_add_pair(store, &(struct payee){maker_script(2), former.script});
+    assert_int_equal(count_notes(fixture, "2020"), 0);
+}
+
 int main(void)
 {
 #define NODE_TEST(name)                                                                            \
@@ -85,6 +119,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         NODE_TEST(documents_have_the_gaps_of_the_requested_days),
         NODE_TEST(file_states_a_gap_in_a_row_with_all_columns_and_no_amount),
+        cmocka_unit_test_setup_teardown(note_warns_of_an_auxiliary_address_from_before_the_upgrade,
+                                        node_fixture_set_up_merged, node_fixture_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
