@@ -5,11 +5,12 @@
 // E2E_RECORD=FOLDER writes the names of this build to FOLDER/names.json: done once for a release.
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createServer as createSocketServer } from 'node:net';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Devchain } from './lib/daemons.mjs';
 import { httpAnswer } from './lib/http.mjs';
-import { BIN, TOP, freePort } from './lib/processes.mjs';
+import { BIN, TOP, folder, freePort } from './lib/processes.mjs';
 import { copyOfData, lostMembers, lostNames, publicNames } from './lib/released.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
 import { check, checkReached, part, script, waitFor } from './lib/checks.mjs';
@@ -128,9 +129,24 @@ async function judgeRelease(release) {
     await node.process.stop();
 }
 
+// The new program is installed, and 7abf79fc still runs. That release has no list of payees.
+async function judgeRunningRelease() {
+    const data = folder('still-running');
+    const status = { pool: { chain: 'litecoin' } };
+    const unknown = { error: 'unknown command; valid ones: status, miners, addresses' };
+    const server = createSocketServer((socket) => socket.on('error', () => {}).on('data', (line) =>
+        socket.write(`${JSON.stringify(line.includes('"status"') ? status : unknown)}\n`)));
+    await new Promise((done) => server.listen(join(data, 'control.sock'), () => done(null)));
+    const { code, out, error } = await shoal('payouts', '--csv', '--data', data);
+    server.close();
+    check('the file of all payments asks for the upgrade',
+          code === 1 && out === '' && error.includes('run "shoal upgrade" first'), error);
+}
+
 await script('released', async () => {
     const receiver = await openReceiver();
     for (const release of readdirSync(RELEASES))
         await part(`the release ${release}`, () => judgeRelease(release));
     receiver.close();
+    await part('a release that still runs', judgeRunningRelease);
 });

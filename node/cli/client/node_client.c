@@ -62,6 +62,12 @@ struct json *node_client_parse(const struct buffer *answer, char error[CLIENT_ER
     return NULL;
 }
 
+// The first release has the second text.
+bool node_client_is_unknown_command(const char *error)
+{
+    return strstr(error, "unknown command;") != NULL || strstr(error, "no such command;") != NULL;
+}
+
 static void send_request(struct node_client *client)
 {
     buffer_reset(&client->answer);

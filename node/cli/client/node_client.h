@@ -28,6 +28,8 @@ void node_client_pause(struct node_client *client, int64_t ms);
 const struct buffer *node_client_text(const struct node_client *client);
 // Parses an answer. NULL with an error if it is one, or is not JSON.
 struct json *node_client_parse(const struct buffer *answer, char error[CLIENT_ERROR_SIZE]);
+// True if this error of a request means that the node's release has no such command.
+bool node_client_is_unknown_command(const char *error);
 
 // Receives the answer, to be freed with json_free (its text stays valid until the next request), or
 // NULL with an error. Called from a later turn of the loop; may send the next request or close.

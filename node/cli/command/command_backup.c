@@ -31,9 +31,6 @@
 // A slow disk may need seconds for a commit, a broken one never finishes it.
 #define HANG_WAITS 60
 
-// In the answer of the first release, which has no backups.
-#define NO_SUCH_COMMAND "there is no such command"
-
 // What is saved besides small files. It comes from the running node (node/api/actions/backup.h), or
 // from its files if none runs.
 struct backup_source {
@@ -88,7 +85,7 @@ static bool read_node(struct backup_source *source, const char *command,
 {
     uint64_t schema = STORE_SCHEMA;
     struct json *json = node_client_get(source->client, command, error);
-    if (json == NULL && strstr(error, NO_SUCH_COMMAND) != NULL)
+    if (json == NULL && node_client_is_unknown_command(error))
         snprintf(error, BACKUP_ERROR_SIZE,
                  "the running version is too old for a backup while it runs: stop the node first, "
                  "then repeat this command with the node's --config or --pool");

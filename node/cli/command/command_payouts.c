@@ -60,6 +60,17 @@ static struct json_writer *begin_request(struct payouts *payouts, const char *na
     return request;
 }
 
+// NULL with an error.
+static struct json *get_answer(struct payouts *payouts)
+{
+    struct json *json = node_client_answer(payouts->client, payouts->error);
+    if (json == NULL && node_client_is_unknown_command(payouts->error))
+        snprintf(payouts->error, sizeof(payouts->error),
+                 "the running node is an older release, which cannot list these payments: run "
+                 "\"shoal upgrade\" first, or restart the node");
+    return json;
+}
+
 // One page of the payments to an address. from: as in the document. NULL with an error.
 static struct json *get_payments(struct payouts *payouts, const char *address, const char *coin,
                                  uint64_t from)
@@ -68,7 +79,7 @@ static struct json *get_payments(struct payouts *payouts, const char *address, c
     json_write_text(request, "address", address);
     json_write_u64(request, "limit", PAGE_LIMIT);
     json_write_u64(request, "from", from);
-    return node_client_answer(payouts->client, payouts->error);
+    return get_answer(payouts);
 }
 
 static char *add_note(struct payouts *payouts)
@@ -129,7 +140,7 @@ static bool list_all_payees(struct payouts *payouts, enum coin coin)
         struct json_writer *request = begin_request(payouts, "payees", coin_words[coin]);
         if (after[0] != '\0')
             json_write_text(request, "after", after);
-        struct json *json = node_client_answer(payouts->client, payouts->error);
+        struct json *json = get_answer(payouts);
         if (json == NULL)
             return false;
         struct json_value list = json_get(json_root(json), "payees");
