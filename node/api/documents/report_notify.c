@@ -179,8 +179,10 @@ static void see_aux_payment(const struct report_sources *sources, struct notify_
     const struct aux_pair *pair;
     for (size_t cursor = 0; (pair = aux_book_next(sources->aux_book, &cursor)) != NULL;) {
         payment->payout = &pair->payout;
-        if (script_equal(&pair->aux, payment->aux_script) && mines_here(sources, &pair->payout))
-            seen(visitor, payment);
+        if (!script_equal(&pair->aux, payment->aux_script) || !mines_here(sources, &pair->payout))
+            continue;
+        seen(visitor, payment);
+        payment->is_repeated = true;
     }
 }
 

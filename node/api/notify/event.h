@@ -22,6 +22,7 @@ struct notify_fact {
     bool is_solo;        // a block that pays its miner alone
     char coin[12];
     struct script aux_script; // what a payment of the auxiliary chain went to
+    bool is_repeated;         // that payment was listed for another miner; totals leave it out
     // Of a summary
     uint64_t workers, mining, payments;
     uint64_t aux_sats; // in aux_coin

@@ -51,8 +51,9 @@ bool message_make(const struct notify_event *event, const struct notify_source *
     assert(message->kind != NULL);
     draft.facts = memory_new(event->count + 1, sizeof(*draft.facts));
     for (size_t i = 0; i < event->count; i++) {
-        if (payout == NULL || script_equal(&event->facts[i].payout, payout))
-            draft.facts[draft.count++] = &event->facts[i];
+        const struct notify_fact *fact = &event->facts[i];
+        if (payout == NULL ? !fact->is_repeated : script_equal(&fact->payout, payout))
+            draft.facts[draft.count++] = fact;
     }
     bool is_news = draft.count > 0;
     if (is_news)

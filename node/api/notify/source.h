@@ -49,6 +49,7 @@ struct notify_payment {
     int64_t at_s;     // Unix time of the block
     const char *user; // of the miner; NULL for a payment
     bool is_solo;     // the block pays this miner alone
+    bool is_repeated; // the previous payment again, for another miner with the same aux_script
 };
 typedef void notify_payment_seen(void *visitor, const struct notify_payment *payment);
 

@@ -120,6 +120,7 @@ static void see_payment(void *visitor, const struct notify_payment *payment)
     fact->sats = payment->sats;
     fact->height = payment->height;
     fact->is_solo = payment->is_solo;
+    fact->is_repeated = payment->is_repeated;
     if (payment->aux_script != NULL)
         fact->aux_script = *payment->aux_script;
     snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
@@ -142,6 +143,8 @@ static void look_for_payments(struct money_check *look, const struct notify_sour
         progress->payments_from = mono_after(look->now.mono, PAUSE_MS);
     for (size_t i = 0; i < look->facts.count; i++) {
         const struct notify_fact *fact = &look->facts.items[i];
+        if (fact->is_repeated) // the summary adds up all miners
+            continue;
         struct payee_day *payee = payee_of(look->watch, &fact->payout);
         payee->sats[coin] += fact->sats;
         payee->payments++;

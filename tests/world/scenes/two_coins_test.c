@@ -39,6 +39,32 @@ WORLD_TEST(message_of_a_payment_names_its_coin_and_the_address_that_was_paid)
     }
 }
 
+WORLD_TEST(payment_to_an_auxiliary_address_of_two_miners_counts_once)
+{
+    struct inbox *hook = inbox_new(world, "hook"), *of_ben = inbox_new(world, "of-ben");
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "notify = http://hook/, %s http://of-ben/",
+                    owner_address(world, "devchain-scrypt", "ben"));
+    coin_daemon_mine(scene.daemon, 10);
+    coin_daemon_mine(scene.aux_daemon, 10);
+    scene_start(&scene);
+    struct rig *ben = rig_new(scene.node, &(struct rig_options){.name = "ben", .aux_name = "ana"});
+    assert_true(rig_connect(ben));
+    world_until(world, rig_has_job(ben), SECOND);
+    rig_submit(ben, SHARE_LINK);
+    world_advance(world, MINUTE);
+    rig_submit(scene.rig, SHARE_AUX_BLOCK);
+    int64_t sats = coin_daemon_paid(scene.aux_daemon, coin_daemon_tip(scene.aux_daemon).height,
+                                    rig_aux_address(ben));
+    mine_both(&scene, 8);
+    const char *payment = "\"event\":\"payment\"";
+    world_until(world, inbox_count(hook, payment) + inbox_count(of_ben, payment) == 2, MINUTE);
+    struct inbox *const inboxes[] = {hook, of_ben};
+    for (size_t i = 0; i < 2; i++)
+        assert_string_equal(text_at(inbox_messages(inboxes[i], payment), "0.body.amount_sats"),
+                            world_text(world, "%lld", (long long)sats));
+}
+
 // What one block has paid to the scene's miner.
 struct paid {
     struct scene scene;
