@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include "node/base/json.h"
 #include "node/coin/block_template.h"
-#include "node/coin/template_txs.h"
+#include "node/coin/block_template_txs.h"
 
 // Memory owned by a template.
 struct template_memory {

@@ -7,9 +7,8 @@
 #include <cmocka.h>
 #include "node/coin/aux_block.h"
 
-static struct coinbase_output paid[COINBASE_OUTPUTS_MAX], found[COINBASE_OUTPUTS_MAX];
-
-static void write_coinbase(int64_t height, bool is_solo, size_t count, struct buffer *out)
+static void write_coinbase(int64_t height, bool is_solo, struct coinbase_output *paid, size_t count,
+                           struct buffer *out)
 {
     static const uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
     const struct hash256 hash = {{1}};
@@ -22,8 +21,10 @@ static void write_coinbase(int64_t height, bool is_solo, size_t count, struct bu
     coinbase_write_tail(&hash, extranonce, height, out);
 }
 
-static void assert_read(const struct buffer *block, bool is_aux, size_t count)
+static void assert_read(const struct buffer *block, bool is_aux, const struct coinbase_output *paid,
+                        size_t count)
 {
+    static struct coinbase_output found[COINBASE_OUTPUTS_MAX];
     assert_false(block->failed);
     assert_int_equal(block_payouts_read(block->data, block->size, is_aux, found), count);
     for (size_t i = 0; i < count; i++) {
@@ -35,6 +36,7 @@ static void assert_read(const struct buffer *block, bool is_aux, size_t count)
 static void only_whole_coinbases_of_pools_have_payouts(void **state)
 {
     (void)state;
+    static struct coinbase_output paid[3], found[COINBASE_OUTPUTS_MAX];
     static const int64_t heights[] = {1, 16, 17, 128, 3132864};
     // Miners roll the bit of the version that marks an AuxPoW on another chain.
     static const uint8_t header[HEADER_SIZE] = {0, 1};
@@ -44,8 +46,8 @@ static void only_whole_coinbases_of_pools_have_payouts(void **state)
         buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
         write_bytes(&block, header, sizeof(header));
         write_varint(&block, 3000);
-        write_coinbase(heights[i / 2], is_solo, 3, &block);
-        assert_read(&block, false, is_solo ? 0 : 3);
+        write_coinbase(heights[i / 2], is_solo, paid, 3, &block);
+        assert_read(&block, false, paid, is_solo ? 0 : 3);
         for (size_t size = 0; size < block.size; size++)
             assert_int_equal(block_payouts_read(block.data, size, false, found), 0);
         buffer_clear(&block);
@@ -55,6 +57,7 @@ static void only_whole_coinbases_of_pools_have_payouts(void **state)
 static void largest_auxiliary_block_fits_into_the_part_that_is_read(void **state)
 {
     (void)state;
+    static struct coinbase_output paid[COINBASE_OUTPUTS_MAX];
     const struct aux_work work = {.version = 0x620004 | AUX_VERSION_AUXPOW, .height = 5000000};
     const struct merkle_branch branch = {.count = MERKLE_BRANCH_MAX};
     struct buffer parent, coinbase, block;
@@ -62,14 +65,14 @@ static void largest_auxiliary_block_fits_into_the_part_that_is_read(void **state
     buffer_init(&parent, BLOCK_PAYOUTS_SIZE_MAX);
     buffer_init(&coinbase, BLOCK_PAYOUTS_SIZE_MAX);
     buffer_init(&block, BLOCK_PAYOUTS_SIZE_MAX);
-    write_coinbase(7, false, COINBASE_OUTPUTS_MAX, &parent);
+    write_coinbase(7, false, paid, COINBASE_OUTPUTS_MAX, &parent);
     paid[0].amount++; // so that the parent's list differs
     aux_block_make(&work, paid, COINBASE_OUTPUTS_MAX, &coinbase, header);
     aux_block_write_begin(header, &(struct aux_proof){parent.data, parent.size, &branch, header},
                           &block);
     write_varint(&block, 1);
     write_bytes(&block, coinbase.data, coinbase.size);
-    assert_read(&block, true, COINBASE_OUTPUTS_MAX);
+    assert_read(&block, true, paid, COINBASE_OUTPUTS_MAX);
     buffer_clear(&parent);
     buffer_clear(&coinbase);
     buffer_clear(&block);

@@ -250,7 +250,11 @@ static void reload_puts_in_force_what_it_can_and_names_the_rest(void **state)
 
 #define PASSWORD "correct horse battery staple"
 
-static _Atomic unsigned freed_passwords;
+static _Atomic unsigned *freed_passwords(void)
+{
+    static _Atomic unsigned count;
+    return &count;
+}
 
 // The linker puts this function in the place of free.
 void real_free(void *memory) __asm__("__real_free");
@@ -259,7 +263,7 @@ void watched_free(void *memory)
 {
     size_t size = malloc_usable_size(memory);
     if (size >= sizeof(struct config) && memmem(memory, size, PASSWORD, strlen(PASSWORD)) != NULL)
-        freed_passwords++;
+        ++*freed_passwords();
     real_free(memory);
 }
 
@@ -270,7 +274,7 @@ static void reload_wipes_its_copies_of_the_configuration(void **state)
     for (int i = 0; i < 2; i++) // the second time, the old configuration has the password, too
         assert_answers(test, "{\"command\":\"config/reload\"}", "\"changed\"");
     assert_string_equal(test->fixture.node.config->daemon.password, PASSWORD);
-    assert_int_equal(freed_passwords, 0);
+    assert_int_equal(*freed_passwords(), 0);
 }
 
 static void reload_does_not_wait_for_a_pipe(void **state)

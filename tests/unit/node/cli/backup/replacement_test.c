@@ -18,20 +18,28 @@ enum fault {
 
 enum outcome { OUTCOME_UNTOUCHED, OUTCOME_COMMITTED, OUTCOME_FAILED, OUTCOME_KILLED };
 
-static struct {
+struct planned_fault {
     enum fault kind;
     int step; // the call that it hits; 0: none
     int calls;
-} fault;
+};
+
+// The functions that the linker puts in the place of system calls have no context.
+static struct planned_fault *planned(void)
+{
+    static struct planned_fault fault;
+    return &fault;
+}
 
 static bool is_hit(void)
 {
-    if (fault.step == 0 || ++fault.calls < fault.step)
+    struct planned_fault *fault = planned();
+    if (fault->step == 0 || ++fault->calls < fault->step)
         return false;
-    if (fault.kind == FAULT_KILL)
+    if (fault->kind == FAULT_KILL)
         _exit(OUTCOME_KILLED);
     errno = EIO;
-    return fault.kind == FAULT_FOREVER || fault.calls == fault.step;
+    return fault->kind == FAULT_FOREVER || fault->calls == fault->step;
 }
 
 // The linker puts these functions in the place of those of the C library.
@@ -122,11 +130,10 @@ static enum outcome run_with_fault(bool (*run)(const char *), const char *data, 
     int status;
     pid_t child = fork();
     if (child == 0) {
-        fault.kind = kind;
-        fault.step = step;
+        *planned() = (struct planned_fault){.kind = kind, .step = step};
         if (!run(data))
             _exit(OUTCOME_FAILED);
-        _exit(fault.calls < step ? OUTCOME_UNTOUCHED : OUTCOME_COMMITTED);
+        _exit(planned()->calls < step ? OUTCOME_UNTOUCHED : OUTCOME_COMMITTED);
     }
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(WIFEXITED(status));

@@ -1,7 +1,7 @@
 // The transactions of a getblocktemplate result (BIP 22, 145): reads them into flat memory, and
 // selects those to keep when the coinbase needs room. Steps of block_template_parse.
-#ifndef SHOAL_NODE_COIN_TEMPLATE_TXS_H
-#define SHOAL_NODE_COIN_TEMPLATE_TXS_H
+#ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_TXS_H
+#define SHOAL_NODE_COIN_BLOCK_TEMPLATE_TXS_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -1,4 +1,4 @@
-#include "node/coin/template_txs.h"
+#include "node/coin/block_template_txs.h"
 
 #include <stdlib.h>
 #include "tests/unit/node/coin/support.h"
