@@ -178,7 +178,7 @@ function makeAux(card) {
         setText(advice, aux.advice ?? '');
         advice.hidden = aux.advice === null;
         fillPlace(place, aux.addresses, { key: (each) => each.script, empty: '' });
-        fillPlace(paid, aux.payments.map((each) => ({ ...each, now })), {
+        fillPlace(paid, aux.paid.map((each) => ({ ...each, now })), {
             key: (each) => each.id, shownMax: ROWS_SHOWN,
             empty: aux.addresses.length === 0 ? '' : 'No block has paid these addresses yet.' });
     };

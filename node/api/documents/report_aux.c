@@ -271,29 +271,17 @@ static void put_addresses(struct sink *sink, const void *parent)
     free(outlook.payees.items);
 }
 
-static void put_payments(struct sink *sink, const void *parent)
-{
-    const struct aux_earnings *earnings = parent;
-    report_put_aux_paid(sink, earnings->payout, earnings->pairs, earnings->count, NULL);
-}
-
-// A released member, which keeps the entries that it has in that release.
 static void put_paid(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
     const struct aux_earnings *earnings = parent;
-    report_put_aux_paid(sink, earnings->payout, earnings->pairs, earnings->count,
-                        sources->aux_book);
+    report_put_aux_paid(sink, earnings->payout, earnings->pairs, earnings->count);
 }
 
 static const struct column earnings_columns[] = {
     LIST("addresses", put_addresses, address_schema,
          "Auxiliary addresses in its shares, from the payout window on."),
-    LIST("payments", put_payments, report_aux_payment_schema,
-         "Payouts of past blocks to these addresses, the newest first, 100 at most."),
     LIST("paid", put_paid, report_aux_payment_schema,
-         "Use `payments`. This list lacks blocks whose share no link credits, and those from "
-         "before the payout window of the node's start. Its times are those of the links."),
+         "Payouts of past blocks to these addresses, the newest first."),
     COLUMN("advice", aux_earnings, advice, TEXT,
            "What to do if its work earns nothing there; null: it does.", .null = IF_ZERO),
 };

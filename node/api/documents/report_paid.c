@@ -39,7 +39,6 @@ struct paid_filter {
     const struct script *payout;
     const struct aux_pair *pairs; // with COIN_AUX
     size_t pairs_count;
-    const struct aux_book *book; // only blocks whose share it has read; NULL: all
 };
 
 static bool is_listed(const struct paid_filter *filter, const struct ledger_block *block)
@@ -66,11 +65,8 @@ static void put_payments(struct sink *sink, const struct paid_filter *filter)
     size_t shown = 0;
     for (size_t i = blocks.count; i > 0 && shown < SHOWN_MAX; i--) {
         const struct ledger_block *block = blocks.items[i - 1];
-        uint32_t time = block->time;
-        if (!is_listed(filter, block) || (filter->book != NULL && !block->is_solo &&
-                                          !aux_book_has_read(filter->book, &block->share, &time)))
-            continue;
-        for (size_t j = 0; j < block->outputs_count; j++) {
+        size_t count = is_listed(filter, block) ? block->outputs_count : 0;
+        for (size_t j = 0; j < count; j++) {
             const struct coinbase_output *output = &block->outputs[j];
             if (!block->is_solo && !is_wanted(filter, &output->script))
                 continue;
@@ -78,7 +74,7 @@ static void put_payments(struct sink *sink, const struct paid_filter *filter)
                                          .id = block->id,
                                          .aux_script = &output->script,
                                          .amount_sats = output->amount,
-                                         .found_at = time,
+                                         .found_at = block->time,
                                          .is_solo = block->is_solo,
                                          .maturity = report_maturity(sources, block)};
             SINK_PUT(sink, &row);
@@ -93,7 +89,7 @@ void report_put_paid(struct sink *sink, const struct script *payout)
 }
 
 void report_put_aux_paid(struct sink *sink, const struct script *payout,
-                         const struct aux_pair *pairs, size_t count, const struct aux_book *book)
+                         const struct aux_pair *pairs, size_t count)
 {
-    put_payments(sink, &(struct paid_filter){COIN_AUX, payout, pairs, count, book});
+    put_payments(sink, &(struct paid_filter){COIN_AUX, payout, pairs, count});
 }

@@ -132,10 +132,9 @@ extern const struct schema report_payment_schema, report_aux_payment_schema;
 // Parts of the document "address": its newest payments, and what it earns on the auxiliary chain
 // (no row in a pool without one).
 void report_put_paid(struct sink *sink, const struct script *payout);
-// The payments to the auxiliary addresses of these pairs, and solo blocks of this miner. With a
-// book, only the pool's blocks whose share it has read.
+// The payments to the auxiliary addresses of these pairs, and solo blocks of this miner.
 void report_put_aux_paid(struct sink *sink, const struct script *payout,
-                         const struct aux_pair *pairs, size_t count, const struct aux_book *book);
+                         const struct aux_pair *pairs, size_t count);
 extern const struct schema report_aux_earnings_schema;
 void report_put_aux_earnings(struct sink *sink, const struct script *payout);
 

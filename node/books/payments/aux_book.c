@@ -42,7 +42,6 @@ struct aux_book {
     struct hash256 aux_tips[TIPS_MAX]; // of the own daemon
     struct ring aux_tips_order;
     uint32_t aux_tips_from; // the first link that is compared with them
-    uint32_t lowest;        // of all links that it has read; UINT32_MAX: none
     bool has_more;
 };
 
@@ -149,7 +148,6 @@ struct aux_book *aux_book_new(const struct env *env, struct sharechain *chain, s
 {
     struct aux_book *book = memory_new(1, sizeof(*book));
     book->chain = chain;
-    book->lowest = UINT32_MAX;
     book->store = store;
     book->pairs = map_new(env);
     return book;
@@ -202,7 +200,6 @@ static bool add_link(struct aux_book *book, uint32_t first, uint32_t last)
     struct aux_link *link = link_read(book, height);
     if (link == NULL)
         return false;
-    book->lowest = height < book->lowest ? height : book->lowest;
     link->older = is_newer ? newest : NULL;
     link->newer = is_newer ? NULL : oldest;
     *(link->older == NULL ? &book->oldest : &link->older->newer) = link;
@@ -256,17 +253,6 @@ void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
 bool aux_book_has_more(const struct aux_book *book)
 {
     return book->has_more;
-}
-
-bool aux_book_has_read(const struct aux_book *book, const struct hash256 *share, uint32_t *time)
-{
-    struct share_view view;
-    struct link_view link;
-    if (!sharechain_share(book->chain, share, &view) || view.credited_height < book->lowest ||
-        !sharechain_link_at(book->chain, view.credited_height, &link))
-        return false;
-    *time = link.time;
-    return true;
 }
 
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor)

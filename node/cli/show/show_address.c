@@ -111,7 +111,7 @@ void show_address(struct json_value document, struct show_out *out)
     show_aux(json_get(document, "aux"), out);
     show_own_workers(document, out);
     int64_t now = show_get_number(document, "now");
-    struct json_value aux_paid = json_get(json_get(document, "aux"), "payments");
+    struct json_value aux_paid = json_get(json_get(document, "aux"), "paid");
     struct show_out aux_out = show_for_aux(out);
     show_paid(json_get(document, "paid"), now, out);
     if (json_size(aux_paid) > 0)

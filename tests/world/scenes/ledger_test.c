@@ -226,10 +226,6 @@ WORLD_TEST(blocks_of_a_detached_share_are_recorded_also_by_a_node_that_was_away)
     assert_false(is_detached(away, id)); // it lacks the share
     for (int chain = OWN; chain < CHAINS; chain++)
         assert_int_equal(integer_at(payments_of(away, chain, members[0]), "total"), 1);
-    struct json_value page = shoal_ask(finder->node, "{\"command\":\"address\",\"address\":\"%s\"}",
-                                       rig_address(finder->member));
-    assert_int_equal(count_at(page, "aux.payments"), 1);
-    assert_int_equal(count_at(page, "aux.paid"), 0);
 }
 
 WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
