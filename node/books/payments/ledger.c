@@ -75,9 +75,29 @@ void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
     }
     if (is_paying && !block->is_solo && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    payments_set(ledger->store, block, is_paying);
+    if (!payments_set(ledger->store, block, is_paying)) {
+        block->upkeep.is_paid_out = false;
+        block->upkeep.waits_for_disk = ledger->books[block->coin].waits_for_disk = true;
+        return;
+    }
     if (is_paying && gaps_remove(gaps, block->height))
         gaps_save(gaps, ledger->store, block->coin);
+}
+
+bool ledger_pay_out_waiting(struct ledger *ledger, struct coin_book *book)
+{
+    for (size_t i = 0; book->waits_for_disk && i < book->blocks.count; i++) {
+        struct ledger_block *block = book->blocks.items[i];
+        if (!block->upkeep.waits_for_disk)
+            continue;
+        block->upkeep.waits_for_disk = false;
+        ledger_pay_out(ledger, block);
+        if (!block->upkeep.waits_for_disk)
+            coin_book_recheck(book, block); // it may be final by now
+        return true;
+    }
+    book->waits_for_disk = false;
+    return false;
 }
 
 static void copy_share(struct ledger_block *block, const struct ledger_block *facts)

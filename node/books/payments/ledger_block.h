@@ -35,10 +35,11 @@ struct block_upkeep {
     uint64_t arrival;        // order in which the blocks were added
     uint64_t missed_at;      // serial number of the last tip at which the daemon lacked it
     unsigned misses;
-    bool is_received; // the daemon has it, on any branch
-    bool is_settled;  // not in the chain, and too deep to return
-    bool is_stored;   // its outputs are, in a record of their own
-    bool is_paid_out; // payments.h agrees with its state
+    bool is_received;    // the daemon has it, on any branch
+    bool is_settled;     // not in the chain, and too deep to return
+    bool is_stored;      // its outputs are, in a record of their own
+    bool is_paid_out;    // payments.h agrees with its state
+    bool waits_for_disk; // to find out whether it does
 };
 
 struct ledger_block {

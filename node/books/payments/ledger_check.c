@@ -100,6 +100,11 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     upkeep->is_settled = is_deep && !block_is_paying(block);
     upkeep->is_paid_out &= was_paying == block_is_paying(block);
     ledger_pay_out(ledger, block);
+    // A final block may leave memory, and gets no check after a restart.
+    if (upkeep->waits_for_disk) {
+        upkeep->is_settled = false;
+        block->state = block->state == BLOCK_MATURE ? BLOCK_IN_CHAIN : block->state;
+    }
     if (block->state != before)
         ledger_store_state(ledger, block);
     book->wants_trim = true;

@@ -175,6 +175,7 @@ bool ledger_follow(struct ledger *ledger)
         if (!hash_equal(&tip.id, &ledger->link))
             book->strangers_due = book->strangers_ring.count;
         has_more |= ledger_scan_strangers(ledger, book);
+        has_more |= ledger_pay_out_waiting(ledger, book);
         has_more |= ledger_trim(ledger, book);
         has_more |= follow_shares(ledger, book);
     }

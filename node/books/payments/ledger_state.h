@@ -30,6 +30,7 @@ struct coin_book {
     struct block_array found;  // by number
     int64_t floor;             // blocks of shares below this height are too old to add
     bool wants_trim;
+    bool waits_for_disk; // one of its blocks does
 
     struct watch_tip tip; // the last one known
     bool has_tip;         // a daemon works
@@ -88,6 +89,8 @@ void ledger_store_scan(struct ledger *ledger, struct coin_book *book);
 // ledger.c
 // Makes payments and gaps agree with the block's state.
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block);
+// Repeats that for one block that waits for the disk. True if there may be more.
+bool ledger_pay_out_waiting(struct ledger *ledger, struct coin_book *book);
 // Keeps the number of blocks within its limits, one block at a time. True if there is more to do.
 bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 

@@ -72,15 +72,17 @@ bool payments_has(struct store *store, const struct ledger_block *block, uint32_
     return true;
 }
 
-void payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain)
+bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain)
 {
     uint64_t reads_refused = store_reads_refused(store);
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     uint32_t time;
-    if (payments_has(store, block, &time) == is_in_chain &&
-        store_reads_refused(store) == reads_refused)
-        return;
+    bool is_saved = payments_has(store, block, &time);
+    if (store_reads_refused(store) != reads_refused)
+        return false;
+    if (is_saved == is_in_chain)
+        return true;
     // The first output is written last: if it is on disk, so are the others.
     for (size_t i = block->outputs_count; i > 0; i--) {
         struct payment_key key = key_of(block, i - 1);
@@ -93,6 +95,7 @@ void payments_set(struct store *store, const struct ledger_block *block, bool is
         else
             store_remove(store, STORE_META, key.bytes, key.size);
     }
+    return true;
 }
 
 struct payments_read {

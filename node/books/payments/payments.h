@@ -12,8 +12,9 @@
 #include "sharechain/store.h"
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
-// Saved ones are not written again.
-void payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
+// Saved ones are not written again: they keep their time. False if the disk does not respond in
+// time; nothing has changed then.
+bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
 // True if the payments of the block are saved; *time is then set to theirs.
 bool payments_has(struct store *store, const struct ledger_block *block, uint32_t *time);
 

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
@@ -263,6 +264,42 @@ static void released_blocks_get_their_state_from_their_payments(void **state)
     assert_int_equal(ledger_find(test->ledger, COIN_OWN, &unpaid.id)->state, BLOCK_PENDING);
 }
 
+// 7abf79fc gave an auxiliary payment the time of a link. It may be in a tax file already.
+static void slow_disk_neither_changes_nor_loses_a_payment(void **state)
+{
+    struct test *test = *state;
+    struct coinbase_output output = {1000, maker_aux_script(1)};
+    struct ledger_block saved = {.coin = COIN_AUX,
+                                 .id = id_at(test, 1),
+                                 .height = 1,
+                                 .time = 77,
+                                 .outputs = &output,
+                                 .outputs_count = 1};
+    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct hanging_store hanging;
+    struct payment_list list;
+    assert_true(payments_set(test->node.store, &saved, true));
+    hanging_store_hang(&hanging, test->node.store);
+    add(test, 1, id_at(test, 1));
+    add(test, 2, id_at(test, 2));
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){id_at(test, 1000), 1000});
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX), 2);
+    for (size_t i = 0; i < 2; i++) {
+        struct hash256 id = id_at(test, questions[i].height);
+        ledger_receive(test->ledger, COIN_AUX,
+                       &(struct ledger_answer){&questions[i], &id, NULL, NULL});
+    }
+    assert_true(ledger_follow(test->ledger));
+    hanging_store_respond(&hanging, test->node.store);
+    answer_at(test, 1000);
+    answer_at(test, 1000);
+    assert_true(payments_read(test->node.store, COIN_AUX, &output.script, &list));
+    assert_int_equal(list.count, 2);
+    assert_int_equal(list.items[0].time, 77);
+    assert_int_equal(ledger_find(test->ledger, COIN_AUX, &saved.id)->state, BLOCK_MATURE);
+    free(list.items);
+}
+
 // 7ad9790 saved no payments, and the state only of the blocks that its miners found.
 static void mature_finds_of_the_first_release_are_paid_out(void **state)
 {
@@ -294,6 +331,7 @@ int main(void)
         LEDGER_TEST(times_of_unread_blocks_are_gaps),
         cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
         LEDGER_TEST(released_blocks_get_their_state_from_their_payments),
+        LEDGER_TEST(slow_disk_neither_changes_nor_loses_a_payment),
         LEDGER_TEST(mature_finds_of_the_first_release_are_paid_out),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
