@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/cli/pool/pool_file.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/node.h"
 #include "tests/world/document.h"
@@ -104,7 +104,7 @@ static bool read_files(struct process *process, char error[POOL_FILE_ERROR_SIZE]
 {
     struct config_error wrong;
     if (config_read(2, process->shoal->argv, &process->config, &wrong))
-        return pool_file_read(process->config.pool, &process->pool, error);
+        return pool_value_read(process->config.pool, &process->pool, error);
     snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong.text);
     return false;
 }

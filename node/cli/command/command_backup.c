@@ -16,7 +16,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/cli/client/node_client.h"
-#include "node/cli/pool/pool_file.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/config/config.h"
 #include "node/base/limits.h"
 #include "node/api/documents/report.h"
@@ -114,7 +114,7 @@ static bool read_pool(struct backup_source *source, const char *path, char error
 {
     struct pool pool;
     char wrong[POOL_FILE_ERROR_SIZE];
-    if (pool_file_read(path, &pool, wrong)) {
+    if (pool_value_read(path, &pool, wrong)) {
         pool_write_text(&pool, &source->pool);
         return true;
     }

@@ -4,7 +4,7 @@
 #include <unistd.h>
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
-#include "node/cli/pool/pool_file.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/config/config.h"
 #include "node/cli/setup/setup.h"
 #include "node/io/daemon/cookie.h"
@@ -24,7 +24,7 @@ static void warn_of_files(const struct config *config)
 {
     struct pool pool;
     char error[POOL_FILE_ERROR_SIZE];
-    bool has_pool = pool_file_read(config->pool, &pool, error);
+    bool has_pool = pool_value_read(config->pool, &pool, error);
     if (!has_pool)
         fprintf(stderr, "shoal: warning: pool: %s\n", error);
     warn_of_cookie("daemon-cookie", config->daemon.cookie, has_pool ? pool.chain : NULL);

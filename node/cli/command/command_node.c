@@ -5,7 +5,7 @@
 #include <unistd.h>
 #include "node/cli/backup/replacement.h"
 #include "node/cli/command/command_line.h"
-#include "node/cli/pool/pool_file.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/io/net/log_output.h"
 #include "node/io/net/service.h"
 #include "node/io/net/tcp.h"
@@ -37,7 +37,7 @@ static int read_all(struct program *program)
         return EXIT_MISUSED;
     }
     char text[POOL_FILE_ERROR_SIZE];
-    if (!pool_file_read(line->config.pool, &program->pool, text)) {
+    if (!pool_value_read(line->config.pool, &program->pool, text)) {
         fprintf(stderr, "shoal: pool: %s\n", text);
         return EXIT_FAILED;
     }

@@ -12,6 +12,7 @@
 #include "node/cli/command/command_text.h"
 #include "node/cli/pool/pool_choices.h"
 #include "node/cli/pool/pool_daemon.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/config/config.h"
 #include "node/config/config_check.h"
 #include "node/base/text/text.h"
@@ -53,7 +54,7 @@ static int show_command(const struct command_line *line)
 {
     struct pool pool;
     char error[POOL_FILE_ERROR_SIZE], id[65];
-    if (!pool_file_read(line->arguments[0], &pool, error))
+    if (!pool_value_read(line->arguments[0], &pool, error))
         return command_fail(EXIT_FAILED, "%s", error);
     struct text_table *table = text_table_new("key|meaning|value");
     struct pool_key_info key;
@@ -80,7 +81,7 @@ static int check_command(const struct command_line *line)
 {
     struct pool pool;
     char error[POOL_FILE_ERROR_SIZE], id[65];
-    if (!pool_file_read(line->arguments[0], &pool, error))
+    if (!pool_value_read(line->arguments[0], &pool, error))
         return command_fail(EXIT_FAILED, "%s", error);
     hash_to_hex(&pool.id, id);
     printf("%s\n", id);
@@ -309,7 +310,7 @@ static int upgrade_command(const struct command_line *line)
     struct pool old;
     char error[POOL_FILE_ERROR_SIZE];
     const char *old_path = line->arguments[0], *new_path = line->arguments[1];
-    if (!pool_file_read(old_path, &old, error))
+    if (!pool_value_read(old_path, &old, error))
         return command_fail(EXIT_FAILED, "%s", error);
     if (old.version >= POOL_VERSION_MAX)
         return command_fail(EXIT_FAILED,
