@@ -180,6 +180,7 @@ static struct mono_time deadline_of(struct network *network)
     deadline = mono_min(deadline, sync_next_deadline(network->sync));
     deadline = mono_min(deadline, network_dht_deadline(network));
     deadline = mono_min(deadline, network_address_deadline(network));
+    deadline = mono_min(deadline, network_punch_deadline(network));
     return mono_min(deadline, network_streams_deadline(network));
 }
 
@@ -295,6 +296,8 @@ void network_tick(struct network *network, struct now now)
     if (mono_is_due(sync_next_deadline(network->sync), now))
         sync_tick(network->sync, now);
     network_streams_tick(network, now);
+    if (mono_is_due(network_punch_deadline(network), now))
+        network->wants_dial = true;
     if (mono_is_due(peers_next_deadline(network->peers), now))
         network_peers_tick(network, now);
     if (mono_is_due(network->alone_at, now)) {
@@ -455,6 +458,15 @@ void network_add_seed(struct network *network, const struct network_seed *seed, 
     begin(network, now);
     if (dht_add_seed(network->dht, &seed->endpoint, &seed->key))
         dht_query_seeds(network->dht, now);
+    settle(network, now);
+}
+
+void network_knock(struct network *network, const struct endpoint *to, struct now now)
+{
+    if (network->is_stopped)
+        return;
+    begin(network, now);
+    dht_knock(network->dht, to, now);
     settle(network, now);
 }
 

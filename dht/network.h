@@ -39,7 +39,9 @@ struct network_events {
     void (*send_datagram)(void *context, const struct endpoint *to, const uint8_t *data,
                           size_t size);
     // Open a stream. The caller answers later by network_connected or network_closed.
-    void (*connect)(void *context, uint32_t stream, const struct endpoint *to);
+    // is_from_listener: the stream leaves from the port of our listener, if there is one.
+    void (*connect)(void *context, uint32_t stream, const struct endpoint *to,
+                    bool is_from_listener);
     // Write to a stream; the caller accepts all bytes and returns how many are now queued. It calls
     // network_drained when the queue is empty.
     size_t (*write)(void *context, uint32_t stream, const uint8_t *data, size_t size);
@@ -71,7 +73,7 @@ struct network_events {
 
 struct network_seed {
     struct endpoint endpoint;
-    struct dht_key key;
+    struct dht_key key; // zeros: not known; a knock finds it
 };
 
 struct network_config {
@@ -135,6 +137,10 @@ void network_block_found(struct network *network, const struct new_share *share,
 void network_chain_moved(struct network *network);
 // A seed that was not in the configuration, or whose address changed. It is queried at once.
 void network_add_seed(struct network *network, const struct network_seed *seed, struct now now);
+// Knocks once at an address where a node of the pool may run, see dht_knock. A node that answers
+// enters routing table and book. If its record has no address, it is dialled from the listening
+// port (docs/wire.md, Two nodes behind routers).
+void network_knock(struct network *network, const struct endpoint *to, struct now now);
 // The coin header that topic keys depend on (docs/p2p.md): the latest one at a height divisible by
 // 144 that is six blocks deep.
 void network_set_topic_block(struct network *network, const struct hash256 *block);
@@ -186,6 +192,8 @@ struct network_stats {
     struct sync_stats sync;
     size_t inbound, outbound, half_open, book, bans;
     uint64_t accepted, refused, dialled, dial_failures;
+    size_t punches;          // nodes that are being dialled from the listening port
+    uint64_t punches_failed; // such nodes that were not connected after a minute
     uint64_t bytes_received, bytes_sent;
     struct network_traffic traffic[NETWORK_TYPES_COUNT]; // by type, starting with PEER_HELLO
     bool is_reachable;

@@ -109,7 +109,7 @@ static void on_dial_back_requested(void *context, uint64_t ticket, const struct 
         return;
     }
     stream->ticket = ticket;
-    network->events.connect(network->events.context, stream->number, to);
+    network->events.connect(network->events.context, stream->number, to, false);
 }
 
 void network_make_dht(struct network *network, struct now now)
@@ -121,7 +121,8 @@ void network_make_dht(struct network *network, struct now now)
                                              .dial_back_requested = on_dial_back_requested,
                                              .dialled_back = network_dialled_back,
                                              .node_answered = network_add_record_bytes,
-                                             .seed_answered = on_seed_answered};
+                                             .seed_answered = on_seed_answered,
+                                             .knock_answered = network_knock_answered};
     const struct network_config *config = &network->config;
     const struct dht_config dht = {.identity = config->identity,
                                    .membership = config->membership,

@@ -167,6 +167,7 @@ void network_announce_record(struct network *network, struct now now)
 void network_greet(struct stream *stream, const struct node_record *record, struct now now)
 {
     stream->is_admitted = admit(stream, record, now);
+    network_punch_done(stream, record == NULL ? &stream->dial.key : &record->transport_key);
     if (!stream->is_admitted)
         return;
     network_send_hello(stream, now);
@@ -237,6 +238,7 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
 void network_dial(struct network *network, struct now now)
 {
     struct peers_dial dial;
+    network_punch(network, now);
     network->wants_dial = false;
     for (unsigned i = 0; i < DIALS_ONCE && network->streams_count < STREAMS_MAX; i++) {
         if (!peers_next_dial(network->peers, now, &dial))
@@ -248,7 +250,7 @@ void network_dial(struct network *network, struct now now)
         }
         stream->dial = dial;
         network->dialled++;
-        network->events.connect(network->events.context, stream->number, &dial.endpoint);
+        network->events.connect(network->events.context, stream->number, &dial.endpoint, false);
     }
 }
 

@@ -1,7 +1,8 @@
 // Internals of the network engine, for network*.c only.
 //
 // Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages and
-// answers (network_messages.c), DHT (network_dht.c), own address and clock (network_address.c).
+// answers (network_messages.c), DHT (network_dht.c), own address and clock (network_address.c),
+// connections through routers (network_punch.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -34,7 +35,9 @@
 #define RELAY_QUEUE_MAX   4096         // shares waiting to be sent; peers request the rest
 #define RELAY_QUEUE_BYTES (64u << 20)
 #define VOTES_MAX         16 // per address family
-#define DISCOVERIES_MAX   8  // parallel searches
+#define PUNCHES_MAX       16 // nodes to be dialled from the listening port, including waiting ones
+#define PUNCH_LISTEN_MS   1000 // the node with the larger key waits for handshake message 1
+#define DISCOVERIES_MAX   8    // parallel searches
 
 enum stream_kind { STREAM_INBOUND, STREAM_OUTBOUND, STREAM_DIAL_BACK };
 
@@ -84,6 +87,8 @@ struct stream {
     bool is_half_open;         // counted in network->half_open
     bool is_admitted;          // known to network->peers
     bool has_clock;            // the peer has sent its time
+    bool is_punch;             // dialled from the listening port, not for network->peers
+    bool lets_peer_begin;      // of such a stream: it waits PUNCH_LISTEN_MS for the first bytes
     size_t queued;             // bytes in the connection's queue, as last reported by the caller
     size_t answer_size;        // of the last answer, until the connection has taken all of it
     struct mono_time answered; // time of the last answer
@@ -166,6 +171,24 @@ struct discovery {
     uint64_t searches[DISCOVERIES_MAX]; // 0: free
 };
 
+// A node without an address in its record that answered a knock.
+struct punch {
+    struct peers_dial dial;
+    bool is_seed;
+    bool begins;              // our dht key is the smaller one, so we begin the handshake
+    bool is_running;          // otherwise it waits for its turn
+    uint32_t stream;          // of the last attempt; 0: none yet
+    struct mono_time until;   // end of the attempts, or of the wait
+    struct mono_time next_at; // earliest start of the next attempt
+};
+
+struct punches {
+    size_t count;
+    struct mono_time wake_at; // of a pause between two attempts; valid if count > 0
+    uint64_t failed;
+    struct punch items[PUNCHES_MAX]; // oldest first
+};
+
 // Rate limit for answers, see network_messages.c.
 struct upload {
     int64_t rate; // bytes per second
@@ -229,6 +252,7 @@ struct network {
     uint64_t bytes_received, bytes_sent; // of closed streams
     struct network_traffic traffic[NETWORK_TYPES_COUNT];
 
+    struct punches punches;
     struct stream_summary summaries[STREAMS_MAX]; // ordered by stream number
 };
 
@@ -306,6 +330,19 @@ void network_make_dht(struct network *network, struct now now);
 void network_discover_soon(struct network *network, struct now now);
 void network_dht_tick(struct network *network, struct now now);
 struct mono_time network_dht_deadline(const struct network *network);
+
+// network_punch.c.
+// Event of the DHT; `context` is the network.
+void network_knock_answered(void *context, const struct endpoint *knocked,
+                            const struct node_record *record, bool is_seed, struct now now);
+// Starts the attempts that are due.
+void network_punch(struct network *network, struct now now);
+// A handshake with this node is complete, so the attempts to reach it end.
+void network_punch_done(const struct stream *opened, const struct transport_key *key);
+// Whether this address is being dialled from the listening port.
+bool network_is_punching(const struct network *network, const struct endpoint *endpoint);
+size_t network_punches_running(const struct network *network);
+struct mono_time network_punch_deadline(const struct network *network);
 
 // network_address.c.
 // Events of the DHT; `context` is the network.

@@ -126,7 +126,7 @@ static void make_transport(struct stream *stream, struct now now)
                                       .queue_bytes_max = PEER_QUEUE_MAX,
                                       .events = &transport_handlers,
                                       .context = stream};
-    if (stream->kind == STREAM_OUTBOUND) {
+    if (stream->kind == STREAM_OUTBOUND && !stream->lets_peer_begin) {
         buffer_init_fixed(&out, record, sizeof record);
         dht_own_record(network->dht, &out, now);
         config.peer = &stream->dial.key;
@@ -166,7 +166,9 @@ static bool free_handshake_slot(struct network *network, struct now now)
 struct stream *network_accept(struct network *network, const struct endpoint *from, struct now now)
 {
     const struct ip counted_as = stranger_of(network, from);
-    network_reached(network, from, now);
+    // Our own dial may have opened the router for this connection.
+    if (!network_is_punching(network, from))
+        network_reached(network, from, now);
     if (network->config.port == 0)
         return NULL;
     if (peers_is_banned(network->peers, &from->address, now))
@@ -201,6 +203,12 @@ void network_stream_connected(struct stream *stream, struct now now)
 void network_stream_received(struct stream *stream, const void *data, size_t size, struct now now)
 {
     network_touch(stream);
+    // Two dials made one connection. Both nodes must count it the same way: as dialled by the one
+    // that began the handshake.
+    if (stream->lets_peer_begin) {
+        stream->lets_peer_begin = false;
+        stream->kind = STREAM_INBOUND;
+    }
     transport_receive(stream->transport, data, size, now);
     if (stream->end.reason != NULL)
         return;
@@ -335,7 +343,8 @@ static void forget_peer(struct stream *stream, struct now now)
     uint32_t number = stream->number;
     if (stream->is_admitted)
         peers_closed(network->peers, number, now);
-    else if (stream->kind == STREAM_OUTBOUND && stream->phase < STREAM_GREETING)
+    else if (stream->kind == STREAM_OUTBOUND && stream->phase < STREAM_GREETING &&
+             !stream->is_punch)
         peers_failed(network->peers, &stream->dial.key, now);
     if (stream->kind == STREAM_DIAL_BACK && stream->ticket != 0)
         dht_dialled(network->dht, stream->ticket, false, now);
@@ -433,8 +442,20 @@ static const char *impatience_text(const struct stream *stream, struct now now)
     return "did not complete a message in time";
 }
 
+// When a stream from the listening port stops waiting for the peer's handshake message 1.
+static struct mono_time begin_deadline(const struct stream *stream)
+{
+    bool is_waiting = stream->lets_peer_begin && stream->phase == STREAM_HANDSHAKE;
+    return is_waiting ? mono_after(stream->since, PUNCH_LISTEN_MS) : MONO_NEVER;
+}
+
 static void stream_tick(struct stream *stream, struct now now)
 {
+    if (mono_is_due(begin_deadline(stream), now)) {
+        stream->lets_peer_begin = false;
+        transport_free(stream->transport);
+        make_transport(stream, now);
+    }
     if (stream->transport != NULL && transport_next_deadline(stream->transport).ms <= now.mono.ms)
         transport_tick(stream->transport, now);
     if (stream->end.reason != NULL)
@@ -461,7 +482,7 @@ void network_streams_tick(struct network *network, struct now now)
 
 static struct mono_time deadline_of(const struct stream *stream)
 {
-    struct mono_time deadline = patience(stream);
+    struct mono_time deadline = mono_min(patience(stream), begin_deadline(stream));
     if (stream->transport != NULL)
         deadline = mono_min(deadline, transport_next_deadline(stream->transport));
     if (stream->phase == STREAM_OPEN)

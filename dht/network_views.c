@@ -80,6 +80,8 @@ void network_stats(const struct network *network, struct network_stats *stats)
         .refused = network->refused,
         .dialled = network->dialled,
         .dial_failures = network->dial_failures,
+        .punches = network_punches_running(network),
+        .punches_failed = network->punches.failed,
         .bytes_received = network->bytes_received,
         .bytes_sent = network->bytes_sent,
         .own_ipv4 = network->addresses[0].current,

@@ -10,23 +10,27 @@
 #define REQUEST_HEAD_SIZE (1 + 8 + NONCE_SIZE + 32 + 8 + 32)
 #define ANSWER_HEAD_SIZE  (1 + NONCE_SIZE)
 
-#define LABEL "shoal datagram"
-#define SETS  128
-#define WAYS  4
-#define LINE  64 // size of a cache line
+#define SETS 128
+#define WAYS 4
+#define LINE 64 // size of a cache line
 
 _Static_assert(REQUEST_HEAD_SIZE + TAG_SIZE == DATAGRAM_REQUEST_OVERHEAD, "as the header says");
 _Static_assert(ANSWER_HEAD_SIZE + TAG_SIZE == DATAGRAM_ANSWER_OVERHEAD, "as the header says");
+
+static bool has_request_head(unsigned kind)
+{
+    return kind == DATAGRAM_REQUEST || kind == DATAGRAM_KNOCK;
+}
 
 bool datagram_head_decode(const void *data, size_t size, struct datagram_head *head)
 {
     struct reader reader = reader_init(data, size);
     uint8_t kind = read_u8(&reader);
     memset(head, 0, sizeof *head);
-    if (size > DATAGRAM_SIZE_MAX || kind < DATAGRAM_REQUEST || kind > DATAGRAM_RETRY)
+    if (size > DATAGRAM_SIZE_MAX || kind < DATAGRAM_REQUEST || kind > DATAGRAM_KNOCK)
         return false;
     head->kind = (enum datagram_kind)kind;
-    if (head->kind == DATAGRAM_REQUEST)
+    if (has_request_head(head->kind))
         head->token = read_u64(&reader);
     read_bytes(&reader, head->transaction.bytes, sizeof head->transaction.bytes);
     if (head->kind == DATAGRAM_RETRY) {
@@ -34,7 +38,7 @@ bool datagram_head_decode(const void *data, size_t size, struct datagram_head *h
         return reader_is_done(&reader);
     }
     read_view(&reader, NONCE_SIZE - sizeof head->transaction.bytes);
-    if (head->kind == DATAGRAM_REQUEST) {
+    if (has_request_head(head->kind)) {
         read_bytes(&reader, head->sign_key.bytes, sizeof head->sign_key.bytes);
         head->pow_nonce = read_u64(&reader);
         read_bytes(&reader, head->dht_key.bytes, sizeof head->dht_key.bytes);
@@ -46,10 +50,10 @@ static void write_head(const struct datagram_head *head, const uint8_t nonce[NON
                        struct buffer *out)
 {
     write_u8(out, (uint8_t)head->kind);
-    if (head->kind == DATAGRAM_REQUEST)
+    if (has_request_head(head->kind))
         write_u64(out, head->token);
     write_bytes(out, nonce, NONCE_SIZE);
-    if (head->kind == DATAGRAM_REQUEST) {
+    if (has_request_head(head->kind)) {
         write_bytes(out, head->sign_key.bytes, sizeof head->sign_key.bytes);
         write_u64(out, head->pow_nonce);
         write_bytes(out, head->dht_key.bytes, sizeof head->dht_key.bytes);
@@ -60,7 +64,7 @@ bool datagram_seal(const struct datagram_head *head, const struct datagram_seali
                    const void *message, size_t message_size, struct buffer *out)
 {
     uint8_t nonce[NONCE_SIZE];
-    size_t head_size = head->kind == DATAGRAM_REQUEST ? REQUEST_HEAD_SIZE : ANSWER_HEAD_SIZE;
+    size_t head_size = has_request_head(head->kind) ? REQUEST_HEAD_SIZE : ANSWER_HEAD_SIZE;
     size_t size = head_size + message_size + TAG_SIZE;
     size_t padding = size < sealing->size_min ? sealing->size_min - size : 0;
     assert(head->kind != DATAGRAM_RETRY && sealing->size_min <= DATAGRAM_SIZE_MAX);
@@ -91,7 +95,7 @@ bool datagram_open(const void *data, size_t size, const struct pair_key *key,
                    uint8_t message[DATAGRAM_SIZE_MAX], size_t *message_size)
 {
     const uint8_t *bytes = data;
-    bool is_request = size > 0 && bytes[0] == DATAGRAM_REQUEST;
+    bool is_request = size > 0 && has_request_head(bytes[0]);
     size_t head_size = is_request ? REQUEST_HEAD_SIZE : ANSWER_HEAD_SIZE;
     if (size > DATAGRAM_SIZE_MAX || size < head_size + TAG_SIZE)
         return false;
@@ -126,25 +130,40 @@ struct pair_keys {
 
 _Static_assert(sizeof(struct cached) == LINE, "a search touches two lines");
 
+// Begins the hash of a key: label || u8 private || pool_id || secret hash.
+static void hash_pool(crypto_generichash_state *state, const char *label,
+                      const struct membership *membership)
+{
+    uint8_t secret_hash[32];
+    const uint8_t is_private = membership->is_private;
+    crypto_generichash_init(state, NULL, 0, sizeof(struct pair_key));
+    crypto_generichash_update(state, (const uint8_t *)label, strlen(label));
+    crypto_generichash_update(state, &is_private, 1);
+    crypto_generichash_update(state, membership->pool_id.bytes, 32);
+    if (!membership->is_private)
+        return;
+    crypto_generichash(secret_hash, sizeof secret_hash, membership->secret,
+                       sizeof membership->secret, NULL, 0);
+    crypto_generichash_update(state, secret_hash, sizeof secret_hash);
+    sodium_memzero(secret_hash, sizeof secret_hash);
+}
+
+void knock_key_derive(const struct membership *membership, struct pair_key *key)
+{
+    crypto_generichash_state state;
+    hash_pool(&state, "shoal knock", membership);
+    crypto_generichash_final(&state, key->bytes, sizeof key->bytes);
+    sodium_memzero(&state, sizeof state);
+}
+
 static void hash_pair(const struct identity *own, const struct membership *membership,
                       const struct dht_key *peer, const uint8_t shared[32], struct pair_key *key)
 {
     crypto_generichash_state state;
-    uint8_t secret_hash[32];
-    const uint8_t is_private = membership->is_private;
     bool is_lower = memcmp(own->dht_key.bytes, peer->bytes, sizeof peer->bytes) < 0;
     const struct dht_key *lower = is_lower ? &own->dht_key : peer;
     const struct dht_key *higher = is_lower ? peer : &own->dht_key;
-    crypto_generichash_init(&state, NULL, 0, sizeof key->bytes);
-    crypto_generichash_update(&state, (const uint8_t *)LABEL, sizeof LABEL - 1);
-    crypto_generichash_update(&state, &is_private, 1);
-    crypto_generichash_update(&state, membership->pool_id.bytes, 32);
-    if (membership->is_private) {
-        crypto_generichash(secret_hash, sizeof secret_hash, membership->secret,
-                           sizeof membership->secret, NULL, 0);
-        crypto_generichash_update(&state, secret_hash, sizeof secret_hash);
-        sodium_memzero(secret_hash, sizeof secret_hash);
-    }
+    hash_pool(&state, "shoal datagram", membership);
     crypto_generichash_update(&state, shared, 32);
     crypto_generichash_update(&state, lower->bytes, sizeof lower->bytes);
     crypto_generichash_update(&state, higher->bytes, sizeof higher->bytes);

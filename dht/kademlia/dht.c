@@ -19,6 +19,7 @@ static void make_parts(struct dht *dht)
         config->is_crowded};
     bool has[TABLES_COUNT] = {config->has_ipv4, config->has_ipv6};
     dht->pair_keys = pair_keys_new(config->identity, config->membership, &dht->env);
+    knock_key_derive(config->membership, &dht->knock_key);
     dht->store = record_store_new(&store);
     for (unsigned i = 0; i < TABLES_COUNT; i++) {
         if (has[i])
@@ -153,6 +154,7 @@ void dht_receive(struct dht *dht, const struct endpoint *from, const void *data,
     token_keys_rotate(&dht->token_keys, &dht->env, now.mono);
     switch (head.kind) {
     case DATAGRAM_REQUEST:
+    case DATAGRAM_KNOCK:
         dht_receive_request(dht, from, &head, datagram, now);
         dht_plan(dht);
         return;

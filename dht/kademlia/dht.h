@@ -17,6 +17,7 @@
 
 #define DHT_SEEDS_MAX            16
 #define DHT_SAVED_ASKED          64 // saved nodes queried at the start
+#define DHT_KNOCKS_MAX           64 // waiting for an answer, without those at seeds
 #define DHT_SEARCHES_MAX         32
 #define DHT_RECORDS_MAX          16 // returned by one search
 #define DHT_TOPIC_KEYS           4
@@ -63,9 +64,13 @@ struct dht_events {
     // A node that was unknown so far has proven its id by this verified record.
     void (*node_answered)(void *context, const struct node_record *record, const uint8_t *bytes,
                           size_t size, struct now now);
-    // A seed has proven its id by this record. `seed` is the address that was queried. May be NULL.
+    // A seed with a key has proven its id by this record. `seed` is the address that was queried.
+    // May be NULL.
     void (*seed_answered)(void *context, const struct endpoint *seed,
                           const struct node_record *record, struct now now);
+    // The node at a knocked address has proven the keys of this record. May be NULL.
+    void (*knock_answered)(void *context, const struct endpoint *knocked,
+                           const struct node_record *record, bool is_seed, struct now now);
 };
 
 struct dht_config {
@@ -84,8 +89,9 @@ struct dht_config {
 struct dht *dht_new(const struct env *env, const struct dht_config *config, struct now now);
 void dht_free(struct dht *dht);
 
-// Adds a seed by endpoint and key; its answer brings its node id. If there are DHT_SEEDS_MAX, it
-// replaces another address of the same node, or the call returns false.
+// Adds a seed by endpoint and key; its answer brings its node id. A key of zeros: not known, so a
+// knock precedes each query. If there are DHT_SEEDS_MAX, it replaces another address with the same
+// key, or the call returns false.
 bool dht_add_seed(struct dht *dht, const struct endpoint *endpoint, const struct dht_key *key);
 // Adds nodes saved by dht_save; the first DHT_SAVED_ASKED are queried at the start. False if the
 // bytes are damaged; then nothing changes.
@@ -124,6 +130,11 @@ uint64_t dht_find(struct dht *dht, enum dht_search_kind kind, const struct hash2
 // Queries all seeds, even if the tables are full: without peers, the tables may hold only dead or
 // partitioned nodes.
 void dht_query_seeds(struct dht *dht, struct now now);
+// Knocks once at an address where a node of the pool may run (docs/wire.md, Knock). A node that
+// answers and proves its keys is treated like any other; it does not become a seed. False if
+// nothing was sent: a knock at this address or DHT_KNOCKS_MAX others are waiting, or the address is
+// private and the pool is not crowded.
+bool dht_knock(struct dht *dht, const struct endpoint *to, struct now now);
 // Adds a connected peer, as described by the record it sent: queries it if the tables have a slot
 // for it. This way, connections repair a partitioned DHT.
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now);
@@ -155,6 +166,8 @@ struct dht_stats {
     uint64_t refused_record;  // the node did not prove its id
     uint64_t retries_sent;
     uint64_t other_pools; // answers of seeds that belong to another pool
+    uint64_t knocks_sent;
+    uint64_t knocks_answered; // by nodes that then proved their keys
 };
 void dht_stats(const struct dht *dht, struct dht_stats *stats);
 // Iterates over the nodes of both tables. Start with *cursor = 0.

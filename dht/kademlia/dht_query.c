@@ -4,11 +4,30 @@
 
 static unsigned flags_of(const struct dht *dht, const struct query *query)
 {
+    if (query->purpose == QUERY_KNOCK)
+        return DHT_WANTS_RECORD;
     unsigned flags = dht_is_reachable(dht) ? DHT_CAN_BE_REACHED : 0;
     flags |= query->is_known ? 0 : (unsigned)DHT_WANTS_RECORD;
     flags |= dht->tables[0] != NULL ? (unsigned)DHT_WANTS_IPV4 : 0;
     flags |= dht->tables[1] != NULL ? (unsigned)DHT_WANTS_IPV6 : 0;
     return flags;
+}
+
+// The key that seals the query and its answer. False if the node's key is invalid.
+static bool find_key(struct dht *dht, const struct query *query, struct pair_key *key)
+{
+    if (query->purpose != QUERY_KNOCK)
+        return pair_keys_get(dht->pair_keys, &query->to.key, key);
+    *key = dht->knock_key;
+    return true;
+}
+
+// A first request is padded, so that the answer cannot be larger than the request.
+static size_t padded_size(const struct query *query, uint64_t token)
+{
+    if (query->purpose == QUERY_KNOCK)
+        return DATAGRAM_KNOCK_SIZE;
+    return token == TOKEN_NONE ? DATAGRAM_SIZE_MAX : 0;
 }
 
 static bool send_query(struct dht *dht, const struct query *query, uint64_t token, struct now now)
@@ -22,13 +41,14 @@ static bool send_query(struct dht *dht, const struct query *query, uint64_t toke
                                   .flags = flags_of(dht, query),
                                   .key = query->key,
                                   .port = query->port};
-    struct datagram_head head = {.kind = DATAGRAM_REQUEST,
+    bool is_knock = query->purpose == QUERY_KNOCK;
+    struct datagram_head head = {.kind = is_knock ? DATAGRAM_KNOCK : DATAGRAM_REQUEST,
                                  .transaction = query->transaction,
                                  .token = token,
                                  .sign_key = dht->config.identity->sign_key,
                                  .pow_nonce = dht->config.identity->pow_nonce,
                                  .dht_key = dht->config.identity->dht_key};
-    if (!pair_keys_get(dht->pair_keys, &query->to.key, &key))
+    if (!find_key(dht, query, &key))
         return false;
     if (query->method == DHT_PUT) {
         dht_renew_own(dht, now);
@@ -37,9 +57,7 @@ static bool send_query(struct dht *dht, const struct query *query, uint64_t toke
     buffer_init_fixed(&encoded, message, sizeof message);
     dht_request_encode(&request, &encoded);
     buffer_init_fixed(&out, datagram, sizeof datagram);
-    // A first request is padded, so that the answer cannot be larger than the request.
-    struct datagram_sealing sealing = {&key, &dht->env,
-                                       token == TOKEN_NONE ? DATAGRAM_SIZE_MAX : 0};
+    struct datagram_sealing sealing = {&key, &dht->env, padded_size(query, token)};
     if (!datagram_seal(&head, &sealing, encoded.data, encoded.size, &out))
         return false;
     dht->stats.requests_sent++;
@@ -72,7 +90,8 @@ bool dht_query(struct dht *dht, const struct query *given, struct now now)
     dht->probes_count += query->purpose == QUERY_PROBE;
     bool has_token = node != NULL && now.mono.ms - node->answered.ms < TOKEN_PERIOD_MS;
     if (send_query(dht, query, has_token ? node->token : TOKEN_NONE, now)) {
-        dht_fill_queried(dht, &query->to.key);
+        if (query->purpose != QUERY_KNOCK)
+            dht_fill_queried(dht, &query->to.key);
         dht->queries_deadline = mono_min(dht->queries_deadline, query->late_at);
         return true;
     }
@@ -119,6 +138,22 @@ static void lose(struct dht *dht, struct query *query, struct now now)
         dht_search_lost(&lost);
 }
 
+bool dht_verify_record(struct dht *dht, const struct query *query, const struct dht_answer *answer,
+                       struct node_record *record, struct now now)
+{
+    enum record_verdict verdict = record_verify(answer->record.data, answer->record.size,
+                                                dht->config.membership, now.wall, record);
+    // The node is a member, but its record is not valid at this time. Nodes sign a new record every
+    // half hour, so one of the two clocks is wrong.
+    if ((query->purpose == QUERY_BOOT || query->is_seed) &&
+        (verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR)) {
+        int64_t signed_ms = 1000 * ((int64_t)record->expiry - RECORD_LIFETIME_SECONDS);
+        dht->reported.ahead_ms = now.wall.ms - signed_ms;
+        dht->reported.clock_ms = now.wall.ms - now.mono.ms;
+    }
+    return verdict == RECORD_VALID;
+}
+
 // Checks that the record belongs to the key that sealed the answer, and that its id solves the
 // identity puzzle.
 static bool prove_id(struct dht *dht, struct query *query, const struct dht_answer *answer,
@@ -127,17 +162,8 @@ static bool prove_id(struct dht *dht, struct query *query, const struct dht_answ
     struct node_record record;
     if (query->is_known)
         return true;
-    enum record_verdict verdict = record_verify(answer->record.data, answer->record.size,
-                                                dht->config.membership, now.wall, &record);
-    // The node is a member, but its record is not valid at this time. Nodes sign a new record every
-    // half hour, so one of the two clocks is wrong.
-    if (query->purpose == QUERY_BOOT &&
-        (verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR)) {
-        int64_t signed_ms = 1000 * ((int64_t)record.expiry - RECORD_LIFETIME_SECONDS);
-        dht->reported.ahead_ms = now.wall.ms - signed_ms;
-        dht->reported.clock_ms = now.wall.ms - now.mono.ms;
-    }
-    if (verdict != RECORD_VALID || !dht_key_equal(&record.dht_key, &query->to.key))
+    if (!dht_verify_record(dht, query, answer, &record, now) ||
+        !dht_key_equal(&record.dht_key, &query->to.key))
         return false;
     record_node_id(&record, &query->id);
     if (query->has_id_start && id_start_of(&query->id.hash).value != query->to.id_start.value)
@@ -231,7 +257,7 @@ void dht_receive_answer(struct dht *dht, const struct endpoint *from,
     if (query == NULL)
         return;
     // A forged answer must not end the query.
-    if (!pair_keys_get(dht->pair_keys, &query->to.key, &key) ||
+    if (!find_key(dht, query, &key) ||
         !datagram_open(datagram.data, datagram.size, &key, message, &size)) {
         dht->stats.refused_sealing++;
         if (is_of_other_pool(dht, query, datagram)) {
@@ -247,6 +273,12 @@ void dht_receive_answer(struct dht *dht, const struct endpoint *from,
     }
     if (answer.status == DHT_TOKEN_WANTED && repeat(dht, query, answer.token, now))
         return;
+    if (query->purpose == QUERY_KNOCK) {
+        struct query knock = *query;
+        remove_query(dht, query);
+        dht_knock_answered(dht, &knock, &answer, now);
+        return;
+    }
     if (!prove_id(dht, query, &answer, now)) {
         dht->stats.refused_record++;
         lose(dht, query, now);
@@ -255,6 +287,8 @@ void dht_receive_answer(struct dht *dht, const struct endpoint *from,
     keep_usable(dht, &answer);
     struct query answered = *query;
     remove_query(dht, query);
+    if (answered.purpose == QUERY_PROOF)
+        dht_knock_proven(dht, &answered, &answer, now);
     accept_answer(dht, &answered, &answer, now);
 }
 

@@ -52,11 +52,9 @@ static void answer_retry(struct dht *dht, const struct asked *asked)
     dht->events.send(dht->config.context, asked->from, out.data, out.size);
 }
 
-// Token and identity puzzle are checked before the key exchange. A cached key costs nothing.
-static bool find_key(struct dht *dht, struct asked *asked, struct now now)
+// Checks the identity puzzle of an unknown sender, and its token if there are many such senders.
+static bool admit_stranger(struct dht *dht, const struct asked *asked, struct now now)
 {
-    if (pair_keys_find(dht->pair_keys, &asked->head->dht_key, &asked->key))
-        return true;
     if (!node_puzzle_is_solved(&asked->head->sign_key, asked->head->pow_nonce,
                                dht->config.membership->puzzle_bits)) {
         dht->stats.refused_puzzle++;
@@ -66,7 +64,15 @@ static bool find_key(struct dht *dht, struct asked *asked, struct now now)
         answer_retry(dht, asked);
         return false;
     }
-    return pair_keys_get(dht->pair_keys, &asked->head->dht_key, &asked->key);
+    return true;
+}
+
+// Strangers are checked before the key exchange. A cached key costs nothing.
+static bool find_key(struct dht *dht, struct asked *asked, struct now now)
+{
+    const struct dht_key *sender = &asked->head->dht_key;
+    return pair_keys_find(dht->pair_keys, sender, &asked->key) ||
+           (admit_stranger(dht, asked, now) && pair_keys_get(dht->pair_keys, sender, &asked->key));
 }
 
 static void send_answer(struct dht *dht, const struct asked *asked, struct dht_answer *answer)
@@ -248,6 +254,24 @@ static void answer_request(struct dht *dht, const struct dht_request *request,
     send_answer(dht, asked, &answer);
 }
 
+// The knock is opened first, as that needs no key exchange: one that is not of this pool does not
+// even get a retry. Its sender is not probed, because nothing proves the keys in its head.
+static void answer_knock(struct dht *dht, struct asked *asked, struct bytes_view datagram,
+                         struct now now)
+{
+    uint8_t message[DATAGRAM_SIZE_MAX];
+    size_t size;
+    struct dht_request request;
+    asked->key = dht->knock_key;
+    if (!datagram_open(datagram.data, datagram.size, &asked->key, message, &size) ||
+        !dht_request_decode(message, size, &request) || request.method != DHT_PING) {
+        dht->stats.refused_sealing++;
+        return;
+    }
+    if (admit_stranger(dht, asked, now))
+        answer_request(dht, &request, asked, now);
+}
+
 void dht_receive_request(struct dht *dht, const struct endpoint *from,
                          const struct datagram_head *head, struct bytes_view datagram,
                          struct now now)
@@ -261,8 +285,13 @@ void dht_receive_request(struct dht *dht, const struct endpoint *from,
         dht->stats.refused_rate++;
         return;
     }
-    if (dht_key_equal(&head->dht_key, &dht->config.identity->dht_key) ||
-        !find_key(dht, &asked, now))
+    if (dht_key_equal(&head->dht_key, &dht->config.identity->dht_key))
+        return;
+    if (head->kind == DATAGRAM_KNOCK) {
+        answer_knock(dht, &asked, datagram, now);
+        return;
+    }
+    if (!find_key(dht, &asked, now))
         return;
     if (!datagram_open(datagram.data, datagram.size, &asked.key, message, &size)) {
         dht->stats.refused_sealing++;

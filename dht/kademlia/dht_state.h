@@ -1,6 +1,6 @@
 // Internals of the DHT engine, for dht*.c only. Files: own queries (dht_query.c), requests of other
-// nodes (dht_serve.c), searches (dht_search.c), joining (dht_fill.c), and periodic work
-// (dht_upkeep.c).
+// nodes (dht_serve.c), searches (dht_search.c), own knocks (dht_knock.c), joining (dht_fill.c), and
+// periodic work (dht_upkeep.c).
 #ifndef SHOAL_DHT_KADEMLIA_DHT_STATE_H
 #define SHOAL_DHT_KADEMLIA_DHT_STATE_H
 
@@ -29,7 +29,9 @@ enum query_purpose {
     QUERY_FILL,  // to a node that may fill a free slot
     QUERY_SEARCH,
     QUERY_PUT,
-    QUERY_DIAL_BACK
+    QUERY_DIAL_BACK,
+    QUERY_KNOCK, // to an address without a key
+    QUERY_PROOF  // the PING after a knock
 };
 
 struct dht_search;
@@ -41,6 +43,7 @@ struct query {
     struct hint to;
     bool has_id_start; // false for a seed: its id is not known yet
     bool is_known;     // in a table; `id` is proven
+    bool is_seed;      // of QUERY_KNOCK and QUERY_PROOF: the operator gave the address
     struct node_id id;
     unsigned method;
     struct hash256 key;
@@ -151,6 +154,7 @@ struct dht {
     size_t searches_count;
     uint64_t next_number;
     struct rates rates;
+    struct pair_key knock_key;
     struct query queries[QUERIES_MAX];
     struct dial_back dials[DIALS_MAX];
     struct hint seeds[DHT_SEEDS_MAX];
@@ -183,6 +187,21 @@ void dht_receive_retry(struct dht *dht, const struct endpoint *from,
 void dht_queries_tick(struct dht *dht, struct now now);
 struct mono_time dht_queries_deadline(struct dht *dht);
 
+// Verifies the record in the answer to a query. Notes a wrong clock that a seed or saved node
+// shows.
+bool dht_verify_record(struct dht *dht, const struct query *query, const struct dht_answer *answer,
+                       struct node_record *record, struct now now);
+
+// Knocks, in dht_knock.c.
+void dht_knock_at_seed(struct dht *dht, const struct endpoint *seed, struct now now);
+// The knock has ended with this answer.
+void dht_knock_answered(struct dht *dht, const struct query *knock, const struct dht_answer *answer,
+                        struct now now);
+// The PING after a knock has ended with a valid answer. Call before the node enters the table.
+void dht_knock_proven(struct dht *dht, const struct query *proof, const struct dht_answer *answer,
+                      struct now now);
+
+// Handles a request or a knock.
 void dht_receive_request(struct dht *dht, const struct endpoint *from,
                          const struct datagram_head *head, struct bytes_view datagram,
                          struct now now);
@@ -215,6 +234,8 @@ void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count);
 // Queries candidates for free slots. True while answers are outstanding.
 bool dht_fill_pump(struct dht *dht, struct now now);
 
+// Asks a seed, a saved node or a knocked one for the nodes nearest to us.
+void dht_boot_from(struct dht *dht, const struct hint *node, bool has_id_start, struct now now);
 // A node of earlier days answered after joining: queries the nodes it returned that are unknown.
 void dht_upkeep_answered(struct dht *dht, const struct dht_answer *answer, struct now now);
 void dht_upkeep_tick(struct dht *dht, struct now now);

@@ -32,28 +32,43 @@ static bool is_booting(const struct dht *dht)
     return false;
 }
 
+void dht_boot_from(struct dht *dht, const struct hint *node, bool has_id_start, struct now now)
+{
+    struct query query = {.purpose = QUERY_BOOT,
+                          .to = *node,
+                          .has_id_start = has_id_start,
+                          .method = DHT_FIND,
+                          .key = dht->config.identity->id.hash};
+    dht_query(dht, &query, now);
+}
+
+static void query_seed(struct dht *dht, const struct hint *seed, struct now now)
+{
+    static const struct dht_key unknown;
+    if (dht_key_equal(&seed->key, &unknown))
+        dht_knock_at_seed(dht, &seed->endpoint, now);
+    else
+        dht_boot_from(dht, seed, false, now);
+}
+
+static void query_saved(struct dht *dht, const struct contact *saved, struct now now)
+{
+    const struct hint hint = hint_of(saved);
+    dht_boot_from(dht, &hint, true, now);
+}
+
 void dht_query_seeds(struct dht *dht, struct now now)
 {
-    struct query query = {
-        .purpose = QUERY_BOOT, .method = DHT_FIND, .key = dht->config.identity->id.hash};
-    for (size_t i = 0; i < dht->seeds_count; i++) {
-        query.to = dht->seeds[i];
-        dht_query(dht, &query, now);
-    }
+    for (size_t i = 0; i < dht->seeds_count; i++)
+        query_seed(dht, &dht->seeds[i], now);
     dht_plan(dht);
 }
 
 static void query_all(struct dht *dht, struct now now)
 {
-    struct query query = {.purpose = QUERY_BOOT,
-                          .has_id_start = true,
-                          .method = DHT_FIND,
-                          .key = dht->config.identity->id.hash};
     dht_query_seeds(dht, now);
-    for (size_t i = 0; i < dht->saved_count; i++) {
-        query.to = hint_of(&dht->saved[i]);
-        dht_query(dht, &query, now);
-    }
+    for (size_t i = 0; i < dht->saved_count; i++)
+        query_saved(dht, &dht->saved[i], now);
     dht->join.state = JOIN_ASKING;
     dht_fill_begin(dht);
     dht->join.since = now.mono;
@@ -137,8 +152,6 @@ static void join_tick(struct dht *dht, struct now now)
 static void query_earlier_node(struct dht *dht, struct now now)
 {
     struct upkeep *upkeep = &dht->upkeep;
-    struct query query = {
-        .purpose = QUERY_BOOT, .method = DHT_FIND, .key = dht->config.identity->id.hash};
     bool is_silent = now.mono.ms - dht->answered.ms > SILENCE_MS;
     upkeep->seeds_at.ms = now.mono.ms + (is_silent ? SEEDS_LOST_MS : SEEDS_MS);
     upkeep->is_seeds_turn = !upkeep->is_seeds_turn;
@@ -147,9 +160,10 @@ static void query_earlier_node(struct dht *dht, struct now now)
     if (count == 0)
         return;
     size_t chosen = (size_t)env_random_below(&dht->env, count);
-    query.to = is_seed ? dht->seeds[chosen] : hint_of(&dht->saved[chosen]);
-    query.has_id_start = !is_seed;
-    dht_query(dht, &query, now);
+    if (is_seed)
+        query_seed(dht, &dht->seeds[chosen], now);
+    else
+        query_saved(dht, &dht->saved[chosen], now);
 }
 
 // A random saved node is replaced by one from the table.
@@ -281,7 +295,8 @@ struct mono_time dht_upkeep_deadline(const struct dht *dht)
     }
     if (dht->join.state == JOIN_ASKING) {
         struct mono_time answers = {dht->join.since.ms + BOOT_WAIT_MS};
-        deadline = mono_min(deadline, nodes_count(dht) > 0 ? answers : dht->join.again_at);
+        struct mono_time again = is_booting(dht) ? MONO_NEVER : dht->join.again_at;
+        deadline = mono_min(deadline, nodes_count(dht) > 0 ? answers : again);
     }
     if (dht->join.state == JOIN_DONE) {
         deadline = mono_min(deadline, dht->upkeep.own_search_at);

@@ -296,6 +296,12 @@ bool peers_view(const struct peers *peers, uint32_t peer, struct peers_view *vie
     return true;
 }
 
+bool peers_is_connected(const struct peers *peers, const struct transport_key *key)
+{
+    static const struct node_id unknown;
+    return peers_find_node(peers, &unknown, key) != NULL;
+}
+
 size_t peers_count(const struct peers *peers, enum peer_way way)
 {
     size_t count = 0;

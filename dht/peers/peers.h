@@ -76,7 +76,8 @@ void peers_free(struct peers *peers);
 bool peers_add_record(struct peers *peers, const struct node_record *record, const uint8_t *bytes,
                       size_t size, struct now now);
 // A peer given by endpoint and transport key: always dialled first, and again whenever it is lost.
-// False if there are already PEERS_FIXED_MAX. A seed is dialled only after its record has arrived.
+// It replaces one with the same endpoint. False if there are already PEERS_FIXED_MAX. A seed is
+// dialled only after its record has arrived.
 bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
                      const struct transport_key *key);
 // Appends up to count_max encoded records for a PEERS message, each as u16 size || bytes. Private
@@ -177,6 +178,7 @@ struct peers_view {
     bool has_work;
 };
 bool peers_view(const struct peers *peers, uint32_t peer, struct peers_view *view);
+bool peers_is_connected(const struct peers *peers, const struct transport_key *key);
 size_t peers_count(const struct peers *peers, enum peer_way way);
 // Iterates over the bans, one per node. Start with *cursor = 0. Includes bans that have ended,
 // `until` in the past, but still count for the length of the next one.

@@ -217,13 +217,16 @@ static size_t draw(const struct peers *peers, const struct dial_choice *found)
 bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
                      const struct transport_key *key)
 {
-    if (peers->fixed_count == PEERS_FIXED_MAX || endpoint->address.family == IP_NONE)
+    size_t index = 0;
+    while (index < peers->fixed_count && !endpoint_equal(&peers->fixed[index].endpoint, endpoint))
+        index++;
+    if (index == PEERS_FIXED_MAX || endpoint->address.family == IP_NONE)
         return false;
     if (is_fixed(peers, key))
         return true;
-    peers->fixed =
-        peers_grow(peers->fixed, peers->fixed_count, &peers->fixed_capacity, sizeof *peers->fixed);
-    peers->fixed[peers->fixed_count++] = (struct fixed_peer){.endpoint = *endpoint, .key = *key};
+    peers->fixed = peers_grow(peers->fixed, index, &peers->fixed_capacity, sizeof *peers->fixed);
+    peers->fixed[index] = (struct fixed_peer){.endpoint = *endpoint, .key = *key};
+    peers->fixed_count += index == peers->fixed_count;
     peers_look_again(peers);
     return true;
 }
@@ -252,10 +255,9 @@ struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_
 static bool dial_fixed(struct peers *peers, struct now now, struct mono_time *later,
                        struct peers_dial *dial)
 {
-    const struct node_id unknown = {{{0}}};
     for (size_t i = 0; i < peers->fixed_count; i++) {
         struct fixed_peer *fixed = &peers->fixed[i];
-        if (peers_find_node(peers, &unknown, &fixed->key) != NULL || is_dialled(peers, &fixed->key))
+        if (peers_is_connected(peers, &fixed->key) || is_dialled(peers, &fixed->key))
             continue;
         bool is_banned = peers_is_banned(peers, &fixed->endpoint.address, now) ||
                          peers_is_banned_node(peers, NULL, &fixed->key, now);

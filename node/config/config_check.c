@@ -144,13 +144,13 @@ bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
 bool seed_name_parse(const char *text, struct seed_name *seed, const char **wrong)
 {
     const char *slash = strrchr(text, '/');
+    size_t size = slash == NULL ? strlen(text) : (size_t)(slash - text);
     memset(seed, 0, sizeof(*seed));
-    *wrong = "has no /KEY at the end";
-    if (slash == NULL || !host_port_parse((struct text_span){text, (size_t)(slash - text)},
-                                          seed->host, &seed->port, wrong))
+    if (!host_port_parse((struct text_span){text, size}, seed->host, &seed->port, wrong))
         return false;
+    seed->has_key = slash != NULL;
     *wrong = "has no key of 64 hex digits after the slash";
-    return hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key));
+    return slash == NULL || hex_decode(slash + 1, strlen(slash + 1), seed->key, sizeof(seed->key));
 }
 
 bool config_check_seed(const char *value, char wrong[CONFIG_MESSAGE_SIZE])

@@ -33,11 +33,12 @@ bool config_check_receiver(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 // A fall-back pool (pool_url.h).
 bool config_check_pool(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 
-// HOST:PORT/KEY: a bootstrap node and its DHT key.
+// HOST:PORT or HOST:PORT/KEY: a bootstrap node and its DHT key.
 struct seed_name {
     char host[CONFIG_HOST_SIZE]; // a name or an IP address; IPv6 without brackets
     uint16_t port;
-    uint8_t key[32];
+    bool has_key;
+    uint8_t key[32]; // zeros without one
 };
 // False with the reason.
 bool seed_name_parse(const char *text, struct seed_name *seed, const char **wrong);

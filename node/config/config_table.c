@@ -58,10 +58,11 @@ static const struct config_row rows[] = {
      .range = "a writable directory",
      .help = "Directory for the share-chain, found blocks, accounts and the control socket. Each "
              "pool needs its own"},
-    {"seed", "", CONFIG_SEEDS, FIELD(seed), "", NO_RANGE, .value_name = "HOST:PORT/KEY",
-     .range = "HOST:PORT/KEY, as \"shoal dht\" prints it on a running node",
+    {"seed", "", CONFIG_SEEDS, FIELD(seed), "", NO_RANGE, .value_name = "HOST:PORT[/KEY]",
+     .range = "HOST:PORT, or HOST:PORT/KEY as \"shoal dht\" prints it on a running node",
      .help = "Bootstrap node to join the pool through. Repeat for several; one reachable node is "
-             "enough. \"shoal dht\" on a running node prints its own line"},
+             "enough. \"shoal dht\" on a running node prints its own line. The key is needed only "
+             "for a node of an older release, or to keep a private pool hidden"},
     {"first-node", "", CONFIG_SWITCH, FIELD(is_first_node), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1", .old_name = "found",
      .help = "First node of a new pool: mine without peers. Replace it with a seed when the pool "

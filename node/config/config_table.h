@@ -16,7 +16,7 @@ enum config_kind {
     CONFIG_ADDRESSES,
     CONFIG_SOCKETS,   // IP:PORT
     CONFIG_PUBLICS,   // IP or IP:PORT
-    CONFIG_SEEDS,     // HOST:PORT/KEY
+    CONFIG_SEEDS,     // HOST:PORT[/KEY]
     CONFIG_ORIGINS,   // http://HOST:PORT without a path
     CONFIG_POOLS,     // fall-back pools: stratum+tcp://HOST:PORT
     CONFIG_RECEIVERS, // of notifications; never shown

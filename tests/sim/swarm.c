@@ -61,9 +61,11 @@ static void send_datagram(void *context, const struct endpoint *to, const uint8_
     host_send(node->host, to, data, size);
 }
 
-static void connect_to(void *context, uint32_t stream, const struct endpoint *to)
+static void connect_to(void *context, uint32_t stream, const struct endpoint *to,
+                       bool is_from_listener)
 {
     const struct swarm_node *node = context;
+    (void)is_from_listener;
     host_connect(node->host, stream, to);
 }
 

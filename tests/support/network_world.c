@@ -151,8 +151,10 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
         fly(node->world, &flight, data, size);
 }
 
-static void on_connect(void *context, uint32_t stream, const struct endpoint *to)
+static void on_connect(void *context, uint32_t stream, const struct endpoint *to,
+                       bool is_from_listener)
 {
+    (void)is_from_listener;
     struct net_node *node = context;
     size_t index = index_of(node->world, to);
     struct net_flight flight = {.kind = FLIGHT_CONNECT, .from = node->index, .to = index};

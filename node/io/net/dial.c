@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/un.h>
+#include <unistd.h>
 #include "node/base/memory.h"
 
 #define TIMEOUT_DEFAULT_MS 10000
@@ -62,9 +63,13 @@ static int connect_tcp(struct net_connection *connection, uv_connect_t *request,
     if (result != 0)
         result = uv_ip6_addr(options->host, options->port, (struct sockaddr_in6 *)&address);
     uv_tcp_init(&connection->loop->uv, &connection->uv.tcp);
-    return result != 0 ? result
-                       : uv_tcp_connect(request, &connection->uv.tcp,
-                                        (const struct sockaddr *)&address, on_connect);
+    if (result != 0)
+        return result;
+    int bound = options->from == NULL ? -1 : net_listener_share_port(options->from);
+    if (bound >= 0 && uv_tcp_open(&connection->uv.tcp, bound) != 0)
+        close(bound);
+    return uv_tcp_connect(request, &connection->uv.tcp, (const struct sockaddr *)&address,
+                          on_connect);
 }
 
 struct net_connection *net_connect(struct net_loop *loop, const struct net_connect_options *options,

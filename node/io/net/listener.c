@@ -20,10 +20,10 @@ struct net_listener {
     } uv;
     struct net_loop *loop;
     struct net_listen_options options;
-    struct net_timer *retry; // runs while a connection waits to be accepted
-    char *address;           // as configured, for messages
-    char *path;              // file of the unix socket, removed on closing
-    uint16_t port;
+    struct net_timer *retry;  // runs while a connection waits to be accepted
+    char *address;            // as configured, for messages
+    char *path;               // file of the unix socket, removed on closing
+    struct net_address bound; // of a TCP listener
     // Highest descriptor for connections; the rest is reserved for the daemon and the disk
     int descriptor_max;
     size_t connections_count;
@@ -190,12 +190,8 @@ static int bind_tcp(struct net_listener *listener, struct net_target *target)
         result = uv_listen(&listener->uv.stream, BACKLOG, on_connection);
     struct sockaddr_storage bound = {0};
     int size = sizeof(bound);
-    if (result == 0 &&
-        uv_tcp_getsockname(&listener->uv.tcp, (struct sockaddr *)&bound, &size) == 0) {
-        struct net_address address;
-        net_address_from_socket((const struct sockaddr *)&bound, &address);
-        listener->port = address.port;
-    }
+    if (result == 0 && uv_tcp_getsockname(&listener->uv.tcp, (struct sockaddr *)&bound, &size) == 0)
+        net_address_from_socket((const struct sockaddr *)&bound, &listener->bound);
     return result;
 }
 
@@ -289,9 +285,45 @@ struct net_connection *net_listener_adopt(struct net_listener *listener, int des
     return connection;
 }
 
+static bool switch_on(int descriptor, int level, int option)
+{
+    const int on = 1;
+    return setsockopt(descriptor, level, option, &on, sizeof(on)) == 0;
+}
+
+// Linux lets a socket bind a listening port if both have SO_REUSEPORT and one owner. A listener
+// gets the option only here, after listen: so the listener of a second node lacks it and cannot
+// bind.
+int net_listener_share_port(const struct net_listener *listener)
+{
+    struct sockaddr_storage address = {0};
+    socklen_t size = sizeof(address);
+    uv_os_fd_t listening = -1;
+    if (uv_fileno(&listener->uv.handle, &listening) != 0 ||
+        getsockname(listening, (struct sockaddr *)&address, &size) != 0 ||
+        !switch_on(listening, SOL_SOCKET, SO_REUSEPORT))
+        return -1;
+    int descriptor = socket(address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (descriptor < 0)
+        return -1;
+    // SO_REUSEADDR lets a restarted node listen while this connection is in TIME_WAIT.
+    if (switch_on(descriptor, SOL_SOCKET, SO_REUSEADDR) &&
+        switch_on(descriptor, SOL_SOCKET, SO_REUSEPORT) &&
+        (address.ss_family != AF_INET6 || switch_on(descriptor, IPPROTO_IPV6, IPV6_V6ONLY)) &&
+        bind(descriptor, (const struct sockaddr *)&address, size) == 0)
+        return descriptor;
+    close(descriptor);
+    return -1;
+}
+
+enum ip_family net_listener_family(const struct net_listener *listener)
+{
+    return listener->bound.ip.family;
+}
+
 uint16_t net_listener_port(const struct net_listener *listener)
 {
-    return listener->port;
+    return listener->bound.port;
 }
 
 size_t net_listener_connections(const struct net_listener *listener)

@@ -74,6 +74,7 @@ struct net_listener *net_listener_open(struct net_loop *loop,
 void net_listener_close(struct net_listener *listener);
 // Connections that the system keeps for a listener until they are accepted (net.core.somaxconn).
 size_t net_backlog_max(void);
+enum ip_family net_listener_family(const struct net_listener *listener);
 uint16_t net_listener_port(const struct net_listener *listener);
 size_t net_listener_connections(const struct net_listener *listener);     // currently open
 uint64_t net_listener_refused_count(const struct net_listener *listener); // above a limit
@@ -102,6 +103,9 @@ struct net_connect_options {
     uint16_t port;
     int64_t timeout_ms;    // 0 = 10 s
     size_t send_bytes_max; // as in net_listen_options
+    // Connect from the address and port of this TCP listener, which has the family of `host`. Other
+    // programs still cannot listen there. NULL, or if the system refuses: from any port.
+    const struct net_listener *from;
 };
 // Connects. The first event is `connected`, or `closed` if it fails.
 struct net_connection *net_connect(struct net_loop *loop, const struct net_connect_options *options,

@@ -119,6 +119,8 @@ void net_connection_deliver(struct net_connection *connection, const uint8_t *da
 void net_connection_fail(struct net_connection *connection, const char *reason);
 // listener.c: called when one of its connections is freed.
 void net_listener_forget(struct net_listener *listener);
+// A new socket that is bound to the listener's address and port, to connect from. -1 on failure.
+int net_listener_share_port(const struct net_listener *listener);
 // Passes an accepted connection to the owner of the listener.
 void net_listener_hand_on(struct net_connection *connection);
 // Resets a connection without a valid PROXY header on a listener that requires one.

@@ -156,7 +156,18 @@ bool swarm_find_server(struct swarm *swarm, char host[SWARM_HOST_SIZE], uint16_t
     return true;
 }
 
-static void on_connect(void *context, uint32_t number, const struct endpoint *to)
+// The first listener of a family has the address from which datagrams leave.
+static const struct net_listener *find_listener(const struct swarm *swarm, enum ip_family family)
+{
+    for (size_t i = 0; i < swarm->listeners_count; i++) {
+        if (net_listener_family(swarm->listeners[i]) == family)
+            return swarm->listeners[i];
+    }
+    return NULL;
+}
+
+static void on_connect(void *context, uint32_t number, const struct endpoint *to,
+                       bool is_from_listener)
 {
     struct swarm *swarm = context;
     char host[IP_TEXT_SIZE];
@@ -165,6 +176,8 @@ static void on_connect(void *context, uint32_t number, const struct endpoint *to
                                           .port = to->port,
                                           .timeout_ms = DIAL_TIMEOUT_MS,
                                           .send_bytes_max = SEND_BYTES_MAX};
+    if (is_from_listener)
+        options.from = find_listener(swarm, to->address.family);
     struct swarm_stream *stream = memory_new(1, sizeof(*stream));
     *stream = (struct swarm_stream){.swarm = swarm, .endpoint = *to};
     stream->connection = net_connect(swarm->core->loop, &options, &stream_events, stream);

@@ -348,6 +348,11 @@ size_t net_backlog_max(void)
     return 65535;
 }
 
+enum ip_family net_listener_family(const struct net_listener *listener)
+{
+    return listener->binding.address.ip.family;
+}
+
 uint16_t net_listener_port(const struct net_listener *listener)
 {
     return listener->binding.address.port;

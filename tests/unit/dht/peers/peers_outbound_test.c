@@ -256,9 +256,13 @@ static void fixed_peers_come_first_and_stay(void **state)
     assert_int_equal(dial.role, PEER_ROLE_SEED);
     for (unsigned n = 1; n < PEERS_FIXED_MAX; n++) {
         key = key_of(500 + n);
+        endpoint.port++;
         assert_true(peers_add_fixed(pool.peers, &endpoint, &key));
     }
     key = key_of(600);
+    assert_true(peers_add_fixed(pool.peers, &endpoint, &key)); // replaces the last one
+    key = key_of(601);
+    endpoint.port++;
     assert_false(peers_add_fixed(pool.peers, &endpoint, &key));
     pool_close(&pool);
 }

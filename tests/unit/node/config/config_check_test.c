@@ -47,7 +47,8 @@ static const struct {
     const char *value;
     const char *what;
 } wrong_values[] = {
-    {"seed", "here:8400", "no /KEY at the end"},
+    {"seed", "here", "no valid port"},
+    {"seed", "2001:db8::5:8400", "no valid host"},
     {"seed", "here:8400/", "no key of 64"},
     {"seed", "here:8400/0123", "no key of 64"},
     {"seed", "here:8400/" KEY "00", "no key of 64"},
@@ -151,6 +152,10 @@ static void seed_is_taken_apart(void **state)
     (void)state;
     struct seed_name seed;
     const char *wrong;
+    assert_true(seed_name_parse("[2001:db8::6]:8402", &seed, &wrong));
+    assert_string_equal(seed.host, "2001:db8::6");
+    assert_int_equal(seed.port, 8402);
+    assert_false(seed.has_key);
     assert_true(seed_name_parse("[2001:db8::5]:8401/" KEY, &seed, &wrong));
     assert_string_equal(seed.host, "2001:db8::5");
     assert_int_equal(seed.port, 8401);
