@@ -84,20 +84,22 @@ static bool normalise_url(char url[CONFIG_TEXT_SIZE], const char *user, const ch
     return false;
 }
 
-// Finds the seeds in a pasted text, such as `--seed HOST:PORT/KEY` or the output of `shoal dht`.
+// Finds the seeds in a pasted text, such as `--seed HOST:PORT` or the output of `shoal dht`. In a
+// text with a key, addresses without one are not seeds.
 static bool normalise_seed(struct setup_wish *wish, struct setup_problem *problem)
 {
     static const char between[] = " \t\r\n,;=\"'";
-    char pasted[sizeof(wish->seed)], wrong[CONFIG_MESSAGE_SIZE] = "has no HOST:PORT/KEY";
+    char pasted[sizeof(wish->seed)], wrong[CONFIG_MESSAGE_SIZE] = "has no HOST:PORT";
     size_t size = 0;
     bool is_any = wish->seed[0] != '\0', is_found = false;
+    char mark = strchr(wish->seed, '/') != NULL ? '/' : ':';
     memcpy(pasted, wish->seed, sizeof(pasted));
     wish->seed[0] = '\0';
     for (char *word = pasted; *word != '\0';) {
         size_t word_size = strcspn(word, between);
         char *next = word + word_size + (word[word_size] != '\0');
         word[word_size] = '\0';
-        if (strchr(word, '/') != NULL && config_check_seed(word, wrong)) {
+        if (strchr(word, mark) != NULL && config_check_seed(word, wrong)) {
             size += (size_t)snprintf(wish->seed + size, sizeof(wish->seed) - size, "%s%s",
                                      is_found ? ", " : "", word);
             is_found = true;
@@ -108,8 +110,8 @@ static bool normalise_seed(struct setup_wish *wish, struct setup_problem *proble
         return true;
     problem->about = "seed";
     snprintf(problem->text, sizeof(problem->text),
-             "The seed %.200s. A running node of the pool shows its line on the page Peers, and "
-             "by \"shoal dht\": HOST:PORT/KEY, with a key of 64 digits.",
+             "The seed %.200s. Enter HOST:PORT of a running node of the pool, or the line that it "
+             "shows on the page Peers and by \"shoal dht\".",
              wrong);
     return false;
 }

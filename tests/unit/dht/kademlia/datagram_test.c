@@ -187,7 +187,7 @@ static void heads_that_are_none_are_refused(void **state)
         assert_false(datagram_head_decode(rig.bytes, i, &head));
     rig.bytes[0] = 0;
     assert_false(datagram_head_decode(rig.bytes, rig.size, &head));
-    rig.bytes[0] = 4;
+    rig.bytes[0] = 5;
     assert_false(datagram_head_decode(rig.bytes, rig.size, &head));
     assert_true(datagram_head_decode(larger, sizeof larger - 1, &head));
     assert_false(datagram_head_decode(larger, sizeof larger, &head));

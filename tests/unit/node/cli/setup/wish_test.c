@@ -54,7 +54,7 @@ static void wrong_answer_names_its_part_of_the_page(void **state)
         {"{\"url\":\"http://a:99999\"}", "daemon"},
         {"{\"url\":\"a\\nupnp = 1\"}", "daemon"},
         {"{\"aux_url\":\"a:99999\"}", "daemon"},
-        {"{\"seed\":\"pool.example:8400\"}", "seed"},
+        {"{\"seed\":\"pool.example\"}", "seed"},
         {"{\"seed\":\"pool.example:8400/abc\"}", "seed"},
         {"{\"pool_file\":\"0\"}", "pool"},
         {"{\"secret\":\"hush\"}", "pool"},
@@ -77,6 +77,12 @@ static void seeds_are_found_in_pasted_text(void **state)
                                     "\",\"pool_name\":\"My Home_2\"}"));
     assert_string_equal(fixture.wish.seed, SEED1 ", " SEED2);
     assert_string_equal(fixture.wish.pool_name, "my-home-2");
+    setup_wish_clear(&fixture.wish);
+    assert_true(read_wish(&fixture, "{\"seed\":\"--seed pool.example:8400 [2001:db8::1]:84\"}"));
+    assert_string_equal(fixture.wish.seed, "pool.example:8400, [2001:db8::1]:84");
+    setup_wish_clear(&fixture.wish);
+    assert_true(read_wish(&fixture, "{\"seed\":\"address 192.0.2.1:8400, line " SEED1 "\"}"));
+    assert_string_equal(fixture.wish.seed, SEED1);
     setup_wish_clear(&fixture.wish);
 }
 
