@@ -196,7 +196,7 @@ static bool next_flag(struct config_reader *reader, int argc, const char *const 
     if (is_off && has_value)
         return config_reader_fail(reader, "--%s takes no value", flag->name);
     const char *next = *i + 1 < argc ? argv[*i + 1] : NULL;
-    bool is_bare = row->kind == CONFIG_SWITCH && (is_off || next == NULL || next[0] == '-');
+    bool is_bare = config_row_is_switch(row) && (is_off || next == NULL || next[0] == '-');
     if (!has_value && is_bare) {
         flag->value = is_off ? "0" : "1";
         *i += 1;

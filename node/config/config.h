@@ -45,6 +45,9 @@ enum config_reload {
     CONFIG_DASHBOARD,   // restarts the HTTP server
 };
 
+// A switch whose default depends on the pool, which the configuration does not know.
+enum config_choice { CONFIG_AUTO, CONFIG_OFF, CONFIG_ON };
+
 struct config_list {
     size_t count;
     char items[CONFIG_LIST_MAX][CONFIG_TEXT_SIZE];
@@ -76,6 +79,8 @@ struct config {
     bool setup; // serve a page for the first start while pool or daemon are missing
     char setup_code[65];
     bool upnp;
+    enum config_choice rendezvous;      // auto: on in built-in pools
+    struct config_list rendezvous_node; // "host:port"; replaces the bootstrap hosts
     struct config_daemons daemon;
     struct config_daemons aux_daemon; // without URLs: no merged mining
     // Without the auxiliary chain, miners with an address there are disconnected.

@@ -160,6 +160,16 @@ bool config_check_seed(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
     return seed_name_parse(value, &seed, &text) || fail(wrong, text);
 }
 
+bool config_check_host(const char *value, char wrong[CONFIG_MESSAGE_SIZE])
+{
+    char host[CONFIG_HOST_SIZE];
+    uint16_t port;
+    const char *text;
+    if (!host_port_parse(text_span_of(value), host, &port, &text))
+        return fail(wrong, text);
+    return strchr(host, ':') == NULL || fail(wrong, "is an IPv6 address");
+}
+
 bool config_parse_secret(const char *text, uint8_t secret[CONFIG_SECRET_SIZE])
 {
     uint8_t any = 0;

@@ -28,6 +28,8 @@ bool config_check_url(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 // http[s]://host[:port] as browsers send it in the header Origin: without the default port.
 bool config_check_origin(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 bool config_check_seed(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
+// HOST:PORT of a node of the mainline DHT, which is used with IPv4 only.
+bool config_check_host(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 // A receiver of notifications (receiver.h).
 bool config_check_receiver(const char *value, char wrong[CONFIG_MESSAGE_SIZE]);
 // A fall-back pool (pool_url.h).

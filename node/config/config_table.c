@@ -63,6 +63,15 @@ static const struct config_row rows[] = {
      .help = "Bootstrap node to join the pool through. Repeat for several; one reachable node is "
              "enough. \"shoal dht\" on a running node prints its own line. The key is needed only "
              "for a node of an older release, or to keep a private pool hidden"},
+    {"rendezvous", "", CONFIG_CHOICE, FIELD(rendezvous), "auto", NO_RANGE, .value_name = "0|1|auto",
+     .range = "0, 1 or auto",
+     .help = "Find the other nodes of the pool in BitTorrent's mainline DHT, so that no seed is "
+             "needed. DHT nodes see the address of this node, and firewalls report the traffic as "
+             "BitTorrent. auto: 1 in built-in pools or if the invitation says so, else 0"},
+    {"rendezvous-node", "", CONFIG_HOSTS, FIELD(rendezvous_node), "", NO_RANGE,
+     .value_name = "HOST:PORT", .range = "a host name or IPv4 address, and a port",
+     .help = "Node of the mainline DHT to use instead of its public bootstrap hosts. Repeat for "
+             "several. Regtest and devchain have no bootstrap hosts"},
     {"first-node", "", CONFIG_SWITCH, FIELD(is_first_node), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1", .old_name = "found",
      .help = "First node of a new pool: mine without peers. Replace it with a seed when the pool "
@@ -288,7 +297,7 @@ const struct config_row *config_flag_find(const char *name, bool *is_off)
     *is_off = row == NULL && strncmp(name, "no-", 3) == 0;
     if (*is_off)
         row = config_row_find(name + 3);
-    return *is_off && row != NULL && row->kind != CONFIG_SWITCH ? NULL : row;
+    return *is_off && row != NULL && !config_row_is_switch(row) ? NULL : row;
 }
 
 const struct config_row *config_row_nearest(const char *typed)
@@ -311,16 +320,17 @@ const char *config_row_key(const struct config_row *row)
 
 // The checks of list items, except those that may be any text.
 static config_check *const item_checks[] = {
-    [CONFIG_URLS] = config_check_url,
-    [CONFIG_ADDRESSES] = config_check_address,
-    [CONFIG_SOCKETS] = config_check_socket,
-    [CONFIG_PUBLICS] = config_check_public,
-    [CONFIG_SEEDS] = config_check_seed,
-    [CONFIG_ORIGINS] = config_check_origin,
-    [CONFIG_RECEIVERS] = config_check_receiver,
-    [CONFIG_POOLS] = config_check_pool,
-    [CONFIG_FORM] = NULL,
+    [CONFIG_URLS] = config_check_url,       [CONFIG_ADDRESSES] = config_check_address,
+    [CONFIG_SOCKETS] = config_check_socket, [CONFIG_PUBLICS] = config_check_public,
+    [CONFIG_SEEDS] = config_check_seed,     [CONFIG_HOSTS] = config_check_host,
+    [CONFIG_ORIGINS] = config_check_origin, [CONFIG_RECEIVERS] = config_check_receiver,
+    [CONFIG_POOLS] = config_check_pool,     [CONFIG_FORM] = NULL,
 };
+
+bool config_row_is_switch(const struct config_row *row)
+{
+    return row->kind == CONFIG_SWITCH || row->kind == CONFIG_CHOICE;
+}
 
 bool config_row_is_list(const struct config_row *row)
 {
@@ -464,6 +474,14 @@ static bool set_switch(const char *value, bool *field)
     return *field || strcmp(value, "0") == 0;
 }
 
+static bool set_choice(const char *value, enum config_choice *field)
+{
+    bool is_on;
+    bool is_switch = set_switch(value, &is_on);
+    *field = !is_switch ? CONFIG_AUTO : is_on ? CONFIG_ON : CONFIG_OFF;
+    return is_switch || strcmp(value, "auto") == 0;
+}
+
 static bool set_key(char *field, size_t size, const char *value, char *wrong)
 {
     uint8_t secret[CONFIG_SECRET_SIZE];
@@ -502,6 +520,7 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
     case CONFIG_SOCKETS:
     case CONFIG_PUBLICS:
     case CONFIG_SEEDS:
+    case CONFIG_HOSTS:
     case CONFIG_ORIGINS:
     case CONFIG_POOLS:
     case CONFIG_RECEIVERS:
@@ -509,6 +528,8 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
         return add_items(row, value, field, wrong);
     case CONFIG_SWITCH:
         return set_switch(value, field);
+    case CONFIG_CHOICE:
+        return set_choice(value, field);
     case CONFIG_COUNT:
         return set_count(row, value, field, wrong);
     case CONFIG_NUMBER:

@@ -17,11 +17,13 @@ enum config_kind {
     CONFIG_SOCKETS,   // IP:PORT
     CONFIG_PUBLICS,   // IP or IP:PORT
     CONFIG_SEEDS,     // HOST:PORT[/KEY]
+    CONFIG_HOSTS,     // HOST:PORT, without IPv6
     CONFIG_ORIGINS,   // http://HOST:PORT without a path
     CONFIG_POOLS,     // fall-back pools: stratum+tcp://HOST:PORT
     CONFIG_RECEIVERS, // of notifications; never shown
     CONFIG_TEXTS,
     CONFIG_SWITCH, // bool, 0 or 1; a flag without a value means 1
+    CONFIG_CHOICE, // enum config_choice: the same, or auto
     CONFIG_COUNT,  // uint32_t in min..max
     CONFIG_NUMBER, // double in min..max, or 0 if zero_means is set
     CONFIG_MASK,   // uint32_t as 8 hex digits
@@ -59,6 +61,8 @@ const struct config_row *config_flag_find(const char *name, bool *is_off);
 const struct config_row *config_row_nearest(const char *typed);
 // The key's name in documents of the API: the old one if there is one, for existing clients.
 const char *config_row_key(const struct config_row *row);
+// True if its flag needs no value.
+bool config_row_is_switch(const struct config_row *row);
 bool config_row_is_list(const struct config_row *row);
 bool config_row_is_secret(const struct config_row *row);
 // True if the value may contain any character: a name, a password, a path.

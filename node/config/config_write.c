@@ -8,6 +8,8 @@
 
 static const char *const level_names[] = {
     [LOG_ERROR] = "error", [LOG_WARN] = "warn", [LOG_INFO] = "info", [LOG_DEBUG] = "debug"};
+static const char *const choice_names[] = {
+    [CONFIG_AUTO] = "auto", [CONFIG_OFF] = "0", [CONFIG_ON] = "1"};
 static const char *const form_names[] = {[LOG_FORM_TEXT] = "text", [LOG_FORM_JSON] = "json"};
 
 // User and password stand between // and @.
@@ -55,6 +57,7 @@ void config_row_write(const struct config_row *row, const struct config *config,
     case CONFIG_SOCKETS:
     case CONFIG_PUBLICS:
     case CONFIG_SEEDS:
+    case CONFIG_HOSTS:
     case CONFIG_ORIGINS:
     case CONFIG_POOLS:
     case CONFIG_TEXTS:
@@ -62,6 +65,9 @@ void config_row_write(const struct config_row *row, const struct config *config,
         return;
     case CONFIG_SWITCH:
         write_text(out, *(const bool *)field ? "1" : "0");
+        return;
+    case CONFIG_CHOICE:
+        write_text(out, choice_names[*(const enum config_choice *)field]);
         return;
     case CONFIG_COUNT:
         write_format(out, "%u", *(const uint32_t *)field);

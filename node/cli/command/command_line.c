@@ -209,7 +209,7 @@ static bool add_key(struct gathering *gathering, const struct config_row *row, b
         return refuse(gathering->line, "--%s: too many flags", row->name);
     gathering->flags[gathering->flags_count++] = flag;
     bool has_value = strchr(flag, '=') != NULL;
-    bool is_bare = row->kind == CONFIG_SWITCH && (is_off || next == NULL || next[0] == '-');
+    bool is_bare = config_row_is_switch(row) && (is_off || next == NULL || next[0] == '-');
     if (has_value || is_bare || next == NULL)
         return true;
     gathering->flags[gathering->flags_count++] = next;

@@ -6,6 +6,7 @@
 #include "node/base/memory.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm_state.h"
+#include "sharechain/pool_built_in.h"
 
 #define STRANGERS_LOG_MS 60000 // between two log lines about refused connections
 
@@ -245,14 +246,17 @@ static void begin(struct swarm *swarm)
     log_begin(swarm);
 }
 
+static bool needs_seed(const struct swarm *swarm)
+{
+    return !swarm->has_saved && !swarm->has_rendezvous && !swarm->core->config->is_first_node;
+}
+
 void swarm_begin_if_ready(struct swarm *swarm)
 {
     if (swarm->network != NULL || swarm->is_stopping || !swarm->has_identity ||
         swarm->seeds_pending > 0)
         return;
-    bool has_way =
-        swarm->resolved_count > 0 || swarm->has_saved || swarm->core->config->is_first_node;
-    if (has_way)
+    if (swarm->resolved_count > 0 || !needs_seed(swarm))
         begin(swarm);
     else
         log_plain(swarm->core->log, LOG_ERROR, "network",
@@ -357,11 +361,16 @@ static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     struct buffer saved;
     swarm->has_saved = load_saved(swarm, &saved);
     buffer_clear(&saved);
-    if (swarm->has_saved || swarm->seeds_count > 0 || swarm->core->config->is_first_node)
+    if (swarm->seeds_count > 0 || !needs_seed(swarm))
         return true;
-    snprintf(error, NODE_ERROR_SIZE,
-             "seed: missing; give --seed HOST:PORT/KEY (run \"shoal dht\" on a node of the pool to "
-             "see its line), or --first-node if this is the first node of a new pool");
+    snprintf(
+        error, NODE_ERROR_SIZE,
+        "seed: missing; give --seed HOST:PORT of a node of the pool (\"shoal dht\" there shows "
+        "its line), %s",
+        pool_is_built_in(swarm->core->pool)
+            ? "or --rendezvous 1 to search for nodes in the mainline DHT"
+            : "--rendezvous 1 if its nodes use that, or --first-node if this is the first "
+              "node of a new pool");
     return false;
 }
 
@@ -396,6 +405,7 @@ struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatc
     swarm->core = core;
     swarm->stopwatch = stopwatch;
     swarm->events = *events;
+    swarm->has_rendezvous = swarm_wants_rendezvous(core->config, core->pool);
     return swarm;
 }
 

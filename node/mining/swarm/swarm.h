@@ -35,6 +35,9 @@ struct swarm_events {
                           size_t size);
 };
 
+// The value of `rendezvous` in this pool: whether nodes are searched for in the mainline DHT.
+bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool);
+
 // Until it is open, the swarm has no peers and refuses no work.
 struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
                         const struct swarm_events *events);

@@ -85,6 +85,8 @@ struct swarm {
     struct network_seed resolved[SWARM_SEEDS_MAX];
     size_t resolved_count;
     bool has_saved;
+    // Rendezvous
+    bool has_rendezvous;
     // The share-chain
     uint8_t work_salt[RECORD_SALT_SIZE];
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];

@@ -113,6 +113,8 @@ static const char *const other_values[][2] = {
     {"pool", "q"},
     {"data", "/elsewhere"},
     {"seed", "seed.example:8400/" KEY},
+    {"rendezvous", "0"},
+    {"rendezvous-node", "dht.example:6881"},
     {"first-node", "1"},
     {"secret", KEY},
     {"setup", "1"},

@@ -114,7 +114,7 @@ static void node_that_knows_nobody_is_told_what_to_give(void **state)
 {
     struct test *test = *state;
     assert_false(try_open(test));
-    assert_non_null(strstr(test->error, "seed: missing; give --seed HOST:PORT/KEY"));
+    assert_non_null(strstr(test->error, "seed: missing; give --seed HOST:PORT"));
     assert_non_null(strstr(test->error, "--first-node"));
 }
 
