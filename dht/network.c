@@ -9,9 +9,10 @@
 #include "node/base/log.h"
 #include "node/base/memory.h"
 
-#define SAVED_VERSION  2
+#define SAVED_VERSION  2 // without rendezvous, which earlier releases can read
+#define SAVED_MAINLINE 3 // the version with it
 #define SAVED_CHECKSUM 16
-#define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + 64)
+#define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 64)
 #define SETTLE_ROUNDS  (4 * STREAMS_MAX + 4 * RELAY_QUEUE_MAX) // more rounds are an endless loop
 
 static void make_parts(struct network *network, struct now now)
@@ -27,10 +28,11 @@ static void make_parts(struct network *network, struct now now)
     network_make_gossip(network);
     network_make_sync(network);
     network_make_dht(network, now);
+    network_make_rendezvous(network);
 }
 
 // saved = u8 version, u32 size || state of the DHT, u32 size || state of the peers, own addresses
-// (absent in version 1), checksum over all bytes before it
+// (from version 2), nodes of the mainline DHT (from version 3), checksum over all bytes before it
 static bool load(struct network *network, struct now now)
 {
     const struct network_config *config = &network->config;
@@ -46,13 +48,17 @@ static bool load(struct network *network, struct now now)
     size_t peers_size = read_u32(&reader);
     const uint8_t *peers = read_view(&reader, peers_size);
     struct ip own[2] = {{.family = IP_NONE}, {.family = IP_NONE}};
-    if (version == SAVED_VERSION)
+    if (version >= SAVED_VERSION)
         network_read_addresses(&reader, own);
+    size_t mainline_size = version == SAVED_MAINLINE ? reader.left : 0;
+    const uint8_t *mainline = read_view(&reader, mainline_size);
     if (memcmp(sum, config->saved + size, sizeof sum) != 0 || version == 0 ||
-        version > SAVED_VERSION || !reader_is_done(&reader))
+        version > SAVED_MAINLINE || !reader_is_done(&reader))
         return false;
     network_restore_addresses(network, own, now);
     bool is_whole = dht_load(network->dht, dht, dht_size);
+    if (network->mainline != NULL && !mainline_load(network->mainline, mainline, mainline_size))
+        is_whole = false;
     return peers_load(network->peers, peers, peers_size, now) && is_whole;
 }
 
@@ -63,7 +69,7 @@ static void save(struct network *network, struct now now)
     uint8_t sum[SAVED_CHECKSUM];
     buffer_init(&out, SAVED_SIZE_MAX);
     buffer_init(&part, SAVED_SIZE_MAX);
-    write_u8(&out, SAVED_VERSION);
+    write_u8(&out, network->mainline == NULL ? SAVED_VERSION : SAVED_MAINLINE);
     dht_save(network->dht, &part);
     write_u32(&out, (uint32_t)part.size);
     write_bytes(&out, part.data, part.size);
@@ -73,6 +79,8 @@ static void save(struct network *network, struct now now)
     write_u32(&out, (uint32_t)part.size);
     write_bytes(&out, part.data, part.size);
     network_write_addresses(network, &out);
+    if (network->mainline != NULL)
+        mainline_save(network->mainline, &out);
     crypto_generichash(sum, sizeof sum, out.data, out.size, NULL, 0);
     write_bytes(&out, sum, sizeof sum);
     if (out.failed || part.failed)
@@ -179,6 +187,7 @@ static struct mono_time deadline_of(struct network *network)
     deadline = mono_min(deadline, gossip_next_deadline(network->gossip));
     deadline = mono_min(deadline, sync_next_deadline(network->sync));
     deadline = mono_min(deadline, network_dht_deadline(network));
+    deadline = mono_min(deadline, network_rendezvous_deadline(network));
     deadline = mono_min(deadline, network_address_deadline(network));
     deadline = mono_min(deadline, network_punch_deadline(network));
     return mono_min(deadline, network_streams_deadline(network));
@@ -270,6 +279,7 @@ void network_free(struct network *network)
         remove_first(&network->relay_queue);
     gossip_free(network->gossip);
     sync_free(network->sync);
+    mainline_free(network->mainline);
     dht_free(network->dht);
     peers_free(network->peers);
     half_open_free(network->half_open);
@@ -290,6 +300,7 @@ void network_tick(struct network *network, struct now now)
     if (mono_is_due(dht_next_deadline(network->dht), now))
         dht_tick(network->dht, now);
     network_dht_tick(network, now);
+    network_rendezvous_tick(network, now);
     network_address_tick(network, now);
     if (mono_is_due(gossip_next_deadline(network->gossip), now))
         gossip_tick(network->gossip, now);
@@ -410,7 +421,10 @@ void network_datagram(struct network *network, const struct endpoint *from, cons
     if (network->is_stopped)
         return;
     begin(network, now);
-    dht_receive(network->dht, from, data, size, now);
+    if (network->mainline != NULL && mainline_is_datagram(data, size))
+        mainline_receive(network->mainline, from, data, size, now);
+    else
+        dht_receive(network->dht, from, data, size, now);
     settle(network, now);
 }
 
@@ -467,6 +481,15 @@ void network_knock(struct network *network, const struct endpoint *to, struct no
         return;
     begin(network, now);
     dht_knock(network->dht, to, now);
+    settle(network, now);
+}
+
+void network_add_bootstrap(struct network *network, const struct endpoint *endpoint, struct now now)
+{
+    if (network->is_stopped || network->mainline == NULL)
+        return;
+    begin(network, now);
+    mainline_add_bootstrap(network->mainline, endpoint, now);
     settle(network, now);
 }
 

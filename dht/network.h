@@ -13,6 +13,7 @@
 #include "dht/gossip/chain.h"
 #include "dht/gossip/gossip.h"
 #include "dht/kademlia/dht.h"
+#include "dht/mainline/mainline.h"
 #include "dht/transport/identity.h"
 #include "dht/transport/transport.h"
 #include "dht/peers/peers.h"
@@ -50,6 +51,9 @@ struct network_events {
     void (*close)(void *context, uint32_t stream, bool is_graceful);
     // State to keep over a restart; pass it to network_new next time.
     void (*save)(void *context, const uint8_t *data, size_t size);
+    // Rendezvous has no saved node that answers. The caller resolves the bootstrap hosts and passes
+    // their addresses to network_add_bootstrap, after this call. May be NULL without rendezvous.
+    void (*bootstrap_wanted)(void *context, struct now now);
     // Events.
     void (*peer_opened)(void *context, uint32_t peer, struct now now);
     void (*peer_closed)(void *context, uint32_t peer, const char *reason, struct now now);
@@ -92,6 +96,7 @@ struct network_config {
     bool has_ipv4;
     bool has_ipv6;
     bool is_crowded;     // see dht.h
+    bool has_rendezvous; // find nodes in the mainline DHT; begins with network_set_topic_block
     bool is_entry_point; // advertise this node as an entry point
     bool serves_miners;  // advertise that this node gives work to miners of others
     bool is_first_node;  // --first-node: first node of a new pool, synced without peers
@@ -142,8 +147,12 @@ void network_add_seed(struct network *network, const struct network_seed *seed, 
 // port (docs/wire.md, Two nodes behind routers).
 void network_knock(struct network *network, const struct endpoint *to, struct now now);
 // The coin header that topic keys depend on (docs/p2p.md): the latest one at a height divisible by
-// 144 that is six blocks deep.
-void network_set_topic_block(struct network *network, const struct hash256 *block);
+// 144 that is six blocks deep. `before` is the one that preceded it in this role, or NULL.
+void network_set_topic_block(struct network *network, const struct hash256 *block,
+                             const struct hash256 *before);
+// An address of a bootstrap host of the mainline DHT, see `bootstrap_wanted`. IPv6 is ignored.
+void network_add_bootstrap(struct network *network, const struct endpoint *endpoint,
+                           struct now now);
 // A share of this node was credited; `salt` is that of its node tag. The node record uses it as
 // proof of work.
 void network_set_work(struct network *network, const struct hash256 *share_id,
@@ -201,6 +210,23 @@ struct network_stats {
     size_t memory;                      // of connections and queues, in bytes
 };
 void network_stats(const struct network *network, struct network_stats *stats);
+
+// What rendezvous has achieved. The last three states tell why a node has no peer.
+enum rendezvous_state {
+    RENDEZVOUS_OFF,
+    RENDEZVOUS_CONNECTED,      // the node has a peer
+    RENDEZVOUS_LOOKING,        // the first look-ups or the first knocks are under way
+    RENDEZVOUS_NO_DHT,         // no DHT node answered the latest look-ups
+    RENDEZVOUS_NONE_FOUND,     // no other node is announced
+    RENDEZVOUS_NONE_REACHABLE, // addresses were found, but no connection came of them
+};
+struct rendezvous_view {
+    enum rendezvous_state state;
+    bool is_searching; // fewer than three peers have an address in their records
+    struct mainline_stats stats;
+};
+void network_rendezvous(const struct network *network, struct rendezvous_view *view);
+
 // The engines inside, read-only, for status output.
 const struct dht *network_dht(const struct network *network);
 struct peers *network_peers(struct network *network);

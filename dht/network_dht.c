@@ -141,12 +141,15 @@ void network_make_dht(struct network *network, struct now now)
     network_fix_configured(network, now);
 }
 
-void network_set_topic_block(struct network *network, const struct hash256 *block)
+void network_set_topic_block(struct network *network, const struct hash256 *block,
+                             const struct hash256 *before)
 {
     bool is_first = !network->has_topic;
     assert(!network->is_busy);
     network->is_deadline_old = true;
     dht_set_block(network->dht, block);
+    if (network->mainline != NULL)
+        mainline_set_block(network->mainline, block, before, network->now);
     network->has_topic = true;
     network->publish_at = network->now.mono;
     if (is_first && network->has_joined)

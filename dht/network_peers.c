@@ -205,6 +205,7 @@ static void identify(struct stream *stream, const struct node_record *record, st
         return;
     if (peers_identify(network->peers, stream->number, record) && proves_work(network, record))
         peers_proved_work(network->peers, stream->number);
+    stream->has_address = (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0;
     struct contact contact = {.key = record->dht_key, .endpoint = record->ipv4};
     record_node_id(record, &contact.id);
     if ((record->flags & RECORD_HAS_IPV4) != 0)

@@ -2,7 +2,7 @@
 //
 // Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages and
 // answers (network_messages.c), DHT (network_dht.c), own address and clock (network_address.c),
-// connections through routers (network_punch.c).
+// connections through routers (network_punch.c), mainline DHT (network_rendezvous.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -89,6 +89,7 @@ struct stream {
     bool has_clock;            // the peer has sent its time
     bool is_punch;             // dialled from the listening port, not for network->peers
     bool lets_peer_begin;      // of such a stream: it waits PUNCH_LISTEN_MS for the first bytes
+    bool has_address;          // in the record that the peer sent about itself
     size_t queued;             // bytes in the connection's queue, as last reported by the caller
     size_t answer_size;        // of the last answer, until the connection has taken all of it
     struct mono_time answered; // time of the last answer
@@ -213,6 +214,7 @@ struct network {
     struct peers *peers;
     struct gossip *gossip;
     struct sync *sync;
+    struct mainline *mainline; // NULL: no rendezvous
     bool wants_dial;
     bool is_busy; // inside a call of the caller
     bool is_stopped;
@@ -232,10 +234,11 @@ struct network {
     struct mono_time deadline;
     bool is_deadline_old; // must be computed again
     struct mono_time save_at;
-    struct mono_time alone_at;   // time of the next `alone`; MONO_NEVER while there is a peer
-    struct mono_time silent_at;  // deadline for a share from any peer; MONO_NEVER without peers
-    struct mono_time clock_at;   // next comparison of clocks
-    struct mono_time publish_at; // when to publish our record under new topic keys
+    struct mono_time alone_at;    // time of the next `alone`; MONO_NEVER while there is a peer
+    struct mono_time silent_at;   // deadline for a share from any peer; MONO_NEVER without peers
+    struct mono_time clock_at;    // next comparison of clocks
+    struct mono_time publish_at;  // when to publish our record under new topic keys
+    struct mono_time standing_at; // from then on, a tick updates the standing for rendezvous
     struct discovery discovery;
     struct address_check check;
     struct own_address addresses[2]; // IPv4, IPv6
@@ -343,6 +346,11 @@ void network_punch_done(const struct stream *opened, const struct transport_key 
 bool network_is_punching(const struct network *network, const struct endpoint *endpoint);
 size_t network_punches_running(const struct network *network);
 struct mono_time network_punch_deadline(const struct network *network);
+
+// network_rendezvous.c.
+void network_make_rendezvous(struct network *network);
+void network_rendezvous_tick(struct network *network, struct now now);
+struct mono_time network_rendezvous_deadline(const struct network *network);
 
 // network_address.c.
 // Events of the DHT; `context` is the network.

@@ -31,6 +31,7 @@ for upper in LAYERS[LAYERS.index("node/mining") :]:
 NETWORK: dict[str, list[str]] = {
     "dht/transport": [],
     "dht/kademlia": ["dht/transport"],
+    "dht/mainline": ["dht/transport"],
     "dht/peers": ["dht/transport"],
     "dht/gossip": ["dht/transport"],
     "dht/sync": ["dht/transport", "dht/gossip"],

@@ -85,6 +85,13 @@ void swarm_hasher_open(struct swarm *swarm)
     chain_port_set_hasher(swarm->port, &(struct chain_port_hasher){swarm->hasher, hash_for_port});
 }
 
+static const struct header_node *header_or_anchor(struct header_chain *headers, int64_t height)
+{
+    const struct header_node *anchor = header_chain_anchor(headers);
+    return height > anchor->height ? header_node_ancestor(header_chain_best(headers), height)
+                                   : anchor;
+}
+
 // The latest header at a height divisible by TOPIC_BLOCKS that is NETWORK_BLOCK_DEPTH deep; in a
 // short chain the pool's anchor header.
 static void follow_headers(struct swarm *swarm)
@@ -96,13 +103,12 @@ static void follow_headers(struct swarm *swarm)
     swarm->best = best;
     int64_t height = best->height - NETWORK_BLOCK_DEPTH;
     height -= height < 0 ? 0 : height % TOPIC_BLOCKS;
-    const struct header_node *anchor = header_chain_anchor(headers);
-    const struct header_node *node =
-        height > anchor->height ? header_node_ancestor(best, height) : anchor;
+    const struct header_node *node = header_or_anchor(headers, height);
     if (hash_equal(&node->id, &swarm->topic_block))
         return;
     swarm->topic_block = node->id;
-    network_set_topic_block(swarm->network, &swarm->topic_block);
+    network_set_topic_block(swarm->network, &swarm->topic_block,
+                            &header_or_anchor(headers, height - TOPIC_BLOCKS)->id);
 }
 
 // Names the newest share of this node that the best chain credits.

@@ -1,5 +1,6 @@
 add_subdirectory(transport)
 add_subdirectory(kademlia)
+add_subdirectory(mainline)
 add_subdirectory(peers)
 add_subdirectory(gossip)
 add_subdirectory(sync)

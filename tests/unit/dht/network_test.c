@@ -504,7 +504,7 @@ static size_t records_kept(bool are_entry_points)
         node->config.public_ipv4 = node->endpoint;
         node->config.is_entry_point = are_entry_points;
         net_start(node);
-        network_set_topic_block(node->network, &block);
+        network_set_topic_block(node->network, &block, NULL);
         net_run(world, 100);
     }
     net_run(world, 60000);

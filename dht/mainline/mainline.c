@@ -1,0 +1,415 @@
+// The schedule of rendezvous, and the course of a round.
+#include "dht/mainline/mainline.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include "dht/mainline/mainline_found.h"
+#include "dht/mainline/mainline_lookup.h"
+#include "node/base/memory.h"
+
+#define SEARCH_FIRST_MS 60000  // from the start of a search to its second round; doubles up to:
+#define SEARCH_LAST_MS  480000 // and from then on:
+#define ANNOUNCE_MS     900000 // DHT nodes keep an announcement for half an hour or more
+#define LOOK_UP_MS      21600000
+#define ANNOUNCERS      50    // of a pool, on average
+#define BLOCK_SETTLE_MS 3000  // blocks follow each other while a node loads the coin's headers
+#define BLOCK_WAIT_MS   30000 // at most
+#define RESOLVE_MS      10000 // a round waits this long for bootstrap addresses
+#define KNOCK_AGAIN_MS  20000 // routers close a path for UDP after 30 s or more
+#define NAMERS_MIN      2     // DHT nodes that must name an address for repeated knocks
+#define LOOKUPS_MAX     (2 * MAINLINE_KEYS)
+
+struct round {
+    bool announces;
+    bool knocks;
+    size_t count;                                // of look-ups; 0: no round is running
+    struct mainline_id info_hashes[LOOKUPS_MAX]; // those of the current block first
+    struct mainline_lookup *lookups[LOOKUPS_MAX];
+    struct mainline_found *found;
+    struct mono_time give_up_at; // MONO_NEVER until bootstrap addresses were requested
+};
+
+struct mainline {
+    const struct env *env;
+    struct mainline_config config;
+    struct mainline_id id;
+    struct mainline_standing standing;
+    struct hash256 blocks[2]; // the current one, and the one before
+    size_t blocks_count;
+    struct mainline_saved saved;
+    struct endpoint bootstrap[MAINLINE_BOOTSTRAP_MAX];
+    size_t bootstrap_added;
+
+    struct round round;
+    struct mono_time search_since; // first round of the latest search; MONO_NEVER: none so far
+    struct mono_time search_at;    // next round of a searching node, as is the next
+    struct mono_time block_at;     // for a new block; MONO_NEVER: none
+    struct mono_time block_since;  // first new block after the latest round
+    struct mono_time look_up_at;   // next round of another node, as is the next
+    struct mono_time announce_at;
+    struct mono_time knock_at;
+    struct mainline_result results[MAINLINE_RESULTS_MAX]; // of the latest round that knocked
+    size_t results_count;
+    struct mainline_stats stats;
+};
+
+struct mainline *mainline_new(const struct env *env, const struct mainline_config *config)
+{
+    struct mainline *mainline = memory_new(1, sizeof *mainline);
+    mainline->env = env;
+    mainline->config = *config;
+    mainline->saved.scope = config->scope;
+    mainline->search_since = MONO_NEVER;
+    mainline->block_at = MONO_NEVER;
+    mainline->knock_at = MONO_NEVER;
+    mainline->stats.found_since = MONO_NEVER;
+    env_random_bytes(env, mainline->id.bytes, MAINLINE_ID_SIZE);
+    return mainline;
+}
+
+static void round_clear(struct round *round)
+{
+    for (size_t i = 0; i < round->count; i++)
+        mainline_lookup_free(round->lookups[i]);
+    mainline_found_free(round->found);
+    *round = (struct round){0};
+}
+
+void mainline_free(struct mainline *mainline)
+{
+    if (mainline == NULL)
+        return;
+    round_clear(&mainline->round);
+    free(mainline);
+}
+
+void mainline_save(const struct mainline *mainline, struct buffer *out)
+{
+    mainline_saved_encode(&mainline->saved, out);
+}
+
+bool mainline_load(struct mainline *mainline, const void *data, size_t size)
+{
+    return mainline_saved_decode(&mainline->saved, data, size);
+}
+
+struct mainline_id mainline_info_hash(const struct membership *membership,
+                                      const struct hash256 *block, uint8_t i)
+{
+    static const char label[] = "shoal mainline";
+    crypto_generichash_state state;
+    struct mainline_id info_hash;
+    uint8_t hash[32];
+    crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    crypto_generichash_update(&state, (const uint8_t *)label, sizeof label - 1);
+    crypto_generichash_update(&state, membership->pool_id.bytes, sizeof membership->pool_id.bytes);
+    if (membership->is_private) {
+        crypto_generichash(hash, sizeof hash, membership->secret, sizeof membership->secret, NULL,
+                           0);
+        crypto_generichash_update(&state, hash, sizeof hash);
+    }
+    crypto_generichash_update(&state, block->bytes, sizeof block->bytes);
+    crypto_generichash_update(&state, &i, 1);
+    crypto_generichash_final(&state, hash, sizeof hash); // overwrites the hash of the secret
+    sodium_memzero(&state, sizeof state);
+    memcpy(info_hash.bytes, hash, MAINLINE_ID_SIZE);
+    return info_hash;
+}
+
+static void send_query(struct mainline *mainline, const struct endpoint *to,
+                       const struct krpc_query *query)
+{
+    const struct mainline_events *events = &mainline->config.events;
+    uint8_t bytes[KRPC_QUERY_SIZE_MAX];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    krpc_query_encode(query, &out);
+    assert(!out.failed);
+    events->send(events->context, to, bytes, out.size);
+}
+
+// A query for the info hash of look-up i, with a new transaction.
+static struct krpc_query make_query(const struct mainline *mainline, size_t i)
+{
+    struct krpc_query query = {.id = mainline->id, .info_hash = mainline->round.info_hashes[i]};
+    env_random_bytes(mainline->env, query.transaction.bytes, sizeof query.transaction.bytes);
+    return query;
+}
+
+// Sends the queries that are due. True if all look-ups are done.
+static bool query_all(struct mainline *mainline, struct now now)
+{
+    const struct round *round = &mainline->round;
+    bool is_done = true;
+    for (size_t i = 0; i < round->count; i++) {
+        struct krpc_query query = make_query(mainline, i);
+        struct endpoint to;
+        while (mainline_lookup_next(round->lookups[i], &query.transaction, now, &to)) {
+            send_query(mainline, &to, &query);
+            mainline->stats.queries++;
+            query = make_query(mainline, i);
+        }
+        is_done = is_done && mainline_lookup_is_done(round->lookups[i]);
+    }
+    return is_done;
+}
+
+// The answers are not awaited: the next round repeats the announcement anyway.
+static void announce(struct mainline *mainline, size_t i)
+{
+    struct mainline_holder holders[MAINLINE_HOLDERS_MAX];
+    size_t count = mainline_lookup_holders(mainline->round.lookups[i], holders);
+    for (size_t n = 0; n < count; n++) {
+        struct krpc_query query = make_query(mainline, i);
+        query.token = &holders[n].token;
+        query.port = mainline->standing.own.port;
+        send_query(mainline, &holders[n].endpoint, &query);
+    }
+    mainline->stats.announcements += count;
+}
+
+// Knocks at the results that enough DHT nodes named.
+static void knock(struct mainline *mainline, unsigned namers_min, struct now now)
+{
+    const struct mainline_events *events = &mainline->config.events;
+    mainline->knock_at = MONO_NEVER;
+    for (size_t i = 0; i < mainline->results_count; i++) {
+        const struct mainline_result *result = &mainline->results[i];
+        if (result->namers < namers_min)
+            return;
+        events->knock(events->context, &result->endpoint, now);
+        mainline->stats.knocks++;
+        mainline->knock_at = mono_after(now.mono, KNOCK_AGAIN_MS);
+    }
+}
+
+static void end_round(struct mainline *mainline, struct now now)
+{
+    struct round *round = &mainline->round;
+    struct mainline_stats *stats = &mainline->stats;
+    struct mainline_result results[MAINLINE_RESULTS_MAX];
+    size_t count = mainline_found_rank(round->found, &mainline->standing.own, results);
+    for (size_t i = 0; i < MAINLINE_KEYS; i++) {
+        if (round->announces && mainline->standing.own.port != 0)
+            announce(mainline, i);
+    }
+    if (round->knocks) {
+        memcpy(mainline->results, results, count * sizeof results[0]);
+        mainline->results_count = count;
+        knock(mainline, 1, now);
+    }
+    stats->rounds++;
+    stats->nodes_answered = mainline_found_nodes(round->found);
+    stats->addresses_found = count;
+    stats->found_since = count == 0 ? MONO_NEVER : mono_min(stats->found_since, now.mono);
+    round_clear(round);
+}
+
+static bool is_bootstrapping(const struct round *round)
+{
+    return round->count > 0 && round->give_up_at.ms != MONO_NEVER.ms;
+}
+
+static size_t bootstrap_count(const struct mainline *mainline)
+{
+    size_t added = mainline->bootstrap_added;
+    return added < MAINLINE_BOOTSTRAP_MAX ? added : MAINLINE_BOOTSTRAP_MAX;
+}
+
+// Starts the look-ups anew, as a bootstrap host may be among the saved nodes that failed.
+static void fall_back(struct mainline *mainline, struct now now)
+{
+    const struct mainline_events *events = &mainline->config.events;
+    struct round *round = &mainline->round;
+    round->give_up_at = mono_after(now.mono, RESOLVE_MS);
+    for (size_t i = 0; i < round->count; i++) {
+        mainline_lookup_free(round->lookups[i]);
+        round->lookups[i] = mainline_lookup_new(&round->info_hashes[i], mainline->config.scope);
+        for (size_t n = 0; n < bootstrap_count(mainline); n++)
+            mainline_lookup_add_bootstrap(round->lookups[i], &mainline->bootstrap[n]);
+    }
+    events->bootstrap_wanted(events->context, now);
+    query_all(mainline, now);
+}
+
+static void continue_round(struct mainline *mainline, struct now now)
+{
+    const struct round *round = &mainline->round;
+    if (round->count == 0 || !query_all(mainline, now))
+        return;
+    if (mainline_found_nodes(round->found) > 0 || mono_is_due(round->give_up_at, now))
+        end_round(mainline, now);
+    else if (!is_bootstrapping(round))
+        fall_back(mainline, now);
+}
+
+static void begin_round(struct mainline *mainline, size_t blocks_count, bool announces, bool knocks)
+{
+    const struct mainline_config *config = &mainline->config;
+    struct round *round = &mainline->round;
+    *round = (struct round){.announces = announces,
+                            .knocks = knocks,
+                            .count = blocks_count * MAINLINE_KEYS,
+                            .found = mainline_found_new(mainline->env, config->scope),
+                            .give_up_at = MONO_NEVER};
+    for (size_t i = 0; i < round->count; i++) {
+        round->info_hashes[i] = mainline_info_hash(
+            config->membership, &mainline->blocks[i / MAINLINE_KEYS], (uint8_t)(i % MAINLINE_KEYS));
+        round->lookups[i] = mainline_lookup_new(&round->info_hashes[i], config->scope);
+        for (size_t n = 0; n < mainline->saved.count; n++)
+            mainline_lookup_add(round->lookups[i], &mainline->saved.nodes[n].node);
+    }
+}
+
+// A search has rounds at its start, 1, 2, 4 and 8 minutes after it, and then every 15 minutes.
+static void begin_search_round(struct mainline *mainline, struct now now)
+{
+    mainline->search_since = mono_min(mainline->search_since, now.mono);
+    int64_t next_ms = SEARCH_FIRST_MS;
+    while (next_ms <= now.mono.ms - mainline->search_since.ms)
+        next_ms *= 2;
+    mainline->announce_at = mono_after(now.mono, ANNOUNCE_MS);
+    mainline->look_up_at = mono_after(now.mono, LOOK_UP_MS);
+    mainline->search_at = next_ms <= SEARCH_LAST_MS ? mono_after(mainline->search_since, next_ms)
+                                                    : mainline->announce_at;
+    mainline->block_at = MONO_NEVER;
+    begin_round(mainline, mainline->blocks_count, true, true);
+}
+
+// In a large pool a few announcers are enough, and DHT nodes have room for only some hundred.
+static bool is_announcer(const struct mainline *mainline)
+{
+    const struct mainline_standing *standing = &mainline->standing;
+    return standing->is_reachable &&
+           (standing->population <= ANNOUNCERS ||
+            env_random_below(mainline->env, standing->population) < ANNOUNCERS);
+}
+
+static void begin_routine_round(struct mainline *mainline, struct now now)
+{
+    bool knocks = mono_is_due(mainline->look_up_at, now);
+    bool announces = mono_is_due(mainline->announce_at, now) && is_announcer(mainline);
+    if (knocks)
+        mainline->look_up_at = mono_after(now.mono, LOOK_UP_MS);
+    if (mono_is_due(mainline->announce_at, now))
+        mainline->announce_at = mono_after(now.mono, ANNOUNCE_MS);
+    if (knocks || announces)
+        begin_round(mainline, 1, announces, knocks);
+}
+
+static struct mono_time next_round_at(const struct mainline *mainline)
+{
+    if (mainline->blocks_count == 0 || mainline->round.count > 0)
+        return MONO_NEVER;
+    if (mainline->standing.is_searching)
+        return mono_min(mainline->search_at, mainline->block_at);
+    return mono_min(mainline->look_up_at, mainline->announce_at);
+}
+
+void mainline_set_block(struct mainline *mainline, const struct hash256 *block,
+                        const struct hash256 *before, struct now now)
+{
+    if (mainline->blocks_count > 0 && !hash_equal(block, &mainline->blocks[0])) {
+        if (mainline->block_at.ms == MONO_NEVER.ms)
+            mainline->block_since = now.mono;
+        mainline->block_at = mono_min(mono_after(now.mono, BLOCK_SETTLE_MS),
+                                      mono_after(mainline->block_since, BLOCK_WAIT_MS));
+    }
+    mainline->blocks[0] = *block;
+    mainline->blocks_count = 1;
+    if (before != NULL && !hash_equal(before, block))
+        mainline->blocks[mainline->blocks_count++] = *before;
+}
+
+void mainline_set_standing(struct mainline *mainline, const struct mainline_standing *standing,
+                           struct now now)
+{
+    // A node whose third peer comes and goes continues its search instead of starting many.
+    if (standing->is_searching && !mainline->standing.is_searching &&
+        mono_is_due(mono_after(mainline->search_since, ANNOUNCE_MS), now)) {
+        mainline->search_since = MONO_NEVER;
+        mainline->search_at = now.mono;
+    }
+    mainline->standing = *standing;
+}
+
+void mainline_add_bootstrap(struct mainline *mainline, const struct endpoint *endpoint,
+                            struct now now)
+{
+    const struct round *round = &mainline->round;
+    bool is_known = false;
+    if (endpoint->address.family != IP_V4)
+        return;
+    for (size_t i = 0; i < bootstrap_count(mainline); i++)
+        is_known = is_known || endpoint_equal(&mainline->bootstrap[i], endpoint);
+    if (!is_known)
+        mainline->bootstrap[mainline->bootstrap_added++ % MAINLINE_BOOTSTRAP_MAX] = *endpoint;
+    for (size_t i = 0; i < round->count && is_bootstrapping(round); i++)
+        mainline_lookup_add_bootstrap(round->lookups[i], endpoint);
+    continue_round(mainline, now);
+}
+
+void mainline_receive(struct mainline *mainline, const struct endpoint *from, const void *data,
+                      size_t size, struct now now)
+{
+    struct round *round = &mainline->round;
+    struct krpc_answer answer;
+    if (round->count == 0 || !krpc_answer_decode(data, size, &answer))
+        return;
+    size_t i = 0;
+    while (i < round->count && !mainline_lookup_receive(round->lookups[i], from, &answer))
+        i++;
+    if (i == round->count)
+        return;
+    if (!answer.is_error) {
+        mainline->stats.answers++;
+        mainline_saved_add(&mainline->saved, &(struct mainline_node){answer.id, *from});
+        mainline_found_add(round->found, from, &answer);
+    }
+    continue_round(mainline, now);
+}
+
+static void expire_queries(struct mainline *mainline, struct mainline_lookup *lookup,
+                           struct now now)
+{
+    struct endpoint silent;
+    while (mainline_lookup_expire(lookup, now, &silent)) {
+        mainline_saved_miss(&mainline->saved, &silent);
+        for (size_t i = 0; i < mainline->round.count; i++)
+            mainline_lookup_skip(mainline->round.lookups[i], &silent);
+    }
+}
+
+void mainline_tick(struct mainline *mainline, struct now now)
+{
+    for (size_t i = 0; i < mainline->round.count; i++)
+        expire_queries(mainline, mainline->round.lookups[i], now);
+    if (mono_is_due(next_round_at(mainline), now)) {
+        if (mainline->standing.is_searching)
+            begin_search_round(mainline, now);
+        else
+            begin_routine_round(mainline, now);
+    }
+    continue_round(mainline, now);
+    if (mainline->standing.is_searching && mono_is_due(mainline->knock_at, now))
+        knock(mainline, NAMERS_MIN, now);
+}
+
+struct mono_time mainline_next_deadline(const struct mainline *mainline)
+{
+    const struct round *round = &mainline->round;
+    struct mono_time deadline = next_round_at(mainline);
+    for (size_t i = 0; i < round->count; i++)
+        deadline = mono_min(deadline, mainline_lookup_deadline(round->lookups[i]));
+    // A round without open queries waits for bootstrap addresses.
+    if (round->count > 0 && deadline.ms == MONO_NEVER.ms)
+        deadline = round->give_up_at;
+    return mainline->standing.is_searching ? mono_min(deadline, mainline->knock_at) : deadline;
+}
+
+void mainline_stats(const struct mainline *mainline, struct mainline_stats *stats)
+{
+    *stats = mainline->stats;
+    stats->saved_nodes = mainline->saved.count;
+}

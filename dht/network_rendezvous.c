@@ -1,0 +1,107 @@
+// Connects rendezvous in the mainline DHT to the other engines: tells it how this node stands, and
+// knocks at the endpoints that it finds.
+#include "dht/network_state.h"
+
+#define PEERS_ENOUGH    3     // with an address in their records; a node with fewer is searching
+#define STANDING_MS     1000  // least time between two looks at the peers
+#define CONNECT_WAIT_MS 10000 // from the first knocks until their nodes count as not reachable
+
+static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
+{
+    const struct network *network = context;
+    network->events.send_datagram(network->events.context, to, data, size);
+}
+
+static void on_knock(void *context, const struct endpoint *to, struct now now)
+{
+    struct network *network = context;
+    dht_knock(network->dht, to, now);
+}
+
+static void on_bootstrap_wanted(void *context, struct now now)
+{
+    const struct network *network = context;
+    network->events.bootstrap_wanted(network->events.context, now);
+}
+
+void network_make_rendezvous(struct network *network)
+{
+    const struct membership *membership = network->config.membership;
+    // Not is_crowded: that also holds for private pools on a real chain, which meet in the public
+    // DHT.
+    bool is_test = membership->puzzle_bits == IDENTITY_PUZZLE_BITS_TEST;
+    const struct mainline_config config = {.membership = membership,
+                                           .scope = is_test ? MAINLINE_TEST : MAINLINE_PUBLIC,
+                                           .events = {.context = network,
+                                                      .send = on_send,
+                                                      .knock = on_knock,
+                                                      .bootstrap_wanted = on_bootstrap_wanted}};
+    if (network->config.has_rendezvous)
+        network->mainline = mainline_new(&network->env, &config);
+}
+
+static bool is_searching(const struct network *network)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < network->streams_count && count < PEERS_ENOUGH; i++) {
+        const struct stream *stream = network->summaries[i].stream;
+        count += stream->phase == STREAM_OPEN && stream->has_address;
+    }
+    return count < PEERS_ENOUGH;
+}
+
+static void update_standing(struct network *network, struct now now)
+{
+    // The mainline DHT stores the IPv4 address from which an announcement comes.
+    const struct endpoint *own = &network->addresses[0].current;
+    struct mainline_standing standing = {.is_searching = is_searching(network),
+                                         .is_reachable = own->address.family != IP_NONE,
+                                         .population = dht_population(network->dht),
+                                         .own = *own};
+    if (!standing.is_reachable)
+        standing.own.port = network->config.port;
+    mainline_set_standing(network->mainline, &standing, now);
+    network->standing_at = mono_after(now.mono, STANDING_MS);
+}
+
+// The standing has no deadline of its own: the DHT's upkeep causes a tick every few seconds.
+void network_rendezvous_tick(struct network *network, struct now now)
+{
+    if (network->mainline == NULL)
+        return;
+    if (mono_is_due(mono_min(network->standing_at, network_rendezvous_deadline(network)), now))
+        update_standing(network, now);
+    if (mono_is_due(network_rendezvous_deadline(network), now))
+        mainline_tick(network->mainline, now);
+}
+
+struct mono_time network_rendezvous_deadline(const struct network *network)
+{
+    return network->mainline == NULL ? MONO_NEVER : mainline_next_deadline(network->mainline);
+}
+
+static enum rendezvous_state state_of(const struct network *network,
+                                      const struct mainline_stats *stats)
+{
+    if (network_has_peer(network))
+        return RENDEZVOUS_CONNECTED;
+    if (stats->rounds == 0)
+        return RENDEZVOUS_LOOKING;
+    if (stats->nodes_answered == 0)
+        return RENDEZVOUS_NO_DHT;
+    if (stats->addresses_found == 0)
+        return RENDEZVOUS_NONE_FOUND;
+    return mono_is_due(mono_after(stats->found_since, CONNECT_WAIT_MS), network->now)
+               ? RENDEZVOUS_NONE_REACHABLE
+               : RENDEZVOUS_LOOKING;
+}
+
+void network_rendezvous(const struct network *network, struct rendezvous_view *view)
+{
+    *view = (struct rendezvous_view){.state = RENDEZVOUS_OFF};
+    if (network->mainline == NULL)
+        return;
+    mainline_stats(network->mainline, &view->stats);
+    view->state = state_of(network, &view->stats);
+    view->is_searching = is_searching(network);
+}

@@ -1,0 +1,472 @@
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "dht/mainline/mainline.h"
+#include "node/base/hex.h"
+#include "node/base/memory.h"
+#include "tests/support/mainline_model.h"
+#include "tests/unit/dht/mainline/mainline_fixture.h"
+#include "tests/unit/sharechain/seeded.h"
+
+#define SECOND 1000ll
+#define MINUTE (60 * SECOND)
+#define HOUR   (60 * MINUTE)
+#define NODES  200
+
+struct datagram {
+    struct endpoint to;
+    uint8_t bytes[KRPC_QUERY_SIZE_MAX];
+    size_t size;
+};
+
+// An engine and a model of the DHT that answers at once.
+struct rig {
+    struct seeded seeded;
+    struct env env;
+    enum mainline_scope scope;
+    struct membership membership;
+    struct mainline_model model;
+    struct mainline *mainline;
+    struct mainline_standing standing;
+    struct endpoint own;
+    struct now now;
+    struct datagram *sent; // not delivered yet
+    size_t sent_count;
+    size_t sent_capacity;
+    unsigned resolutions;
+    unsigned resolved;
+    bool is_offline;
+    uint64_t knocks;
+    struct endpoint knocked; // the latest one
+};
+
+static const struct hash256 blocks[3] = {{{1}}, {{2}}, {{3}}};
+
+// All tests check that the engine sends only to acceptable addresses.
+static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
+{
+    struct rig *rig = context;
+    struct model_query query;
+    assert_true(model_query_decode(data, size, &query));
+    assert_true(rig->scope == MAINLINE_TEST || ip_is_public(&to->address) ||
+                endpoint_equal(to, &rig->model.nodes[0].node.endpoint));
+    rig->sent = memory_grow(rig->sent, rig->sent_count, &rig->sent_capacity, sizeof *rig->sent);
+    rig->sent[rig->sent_count] = (struct datagram){.to = *to, .size = size};
+    memcpy(rig->sent[rig->sent_count++].bytes, data, size);
+}
+
+static void on_knock(void *context, const struct endpoint *to, struct now now)
+{
+    struct rig *rig = context;
+    (void)now;
+    assert_true(rig->scope == MAINLINE_TEST || ip_is_public(&to->address));
+    rig->knocks++;
+    rig->knocked = *to;
+}
+
+static void on_bootstrap_wanted(void *context, struct now now)
+{
+    struct rig *rig = context;
+    (void)now;
+    rig->resolutions++;
+}
+
+static void stand(struct rig *rig, bool is_searching, bool is_reachable)
+{
+    rig->standing.is_searching = is_searching;
+    rig->standing.is_reachable = is_reachable;
+    mainline_set_standing(rig->mainline, &rig->standing, rig->now);
+}
+
+static void start(struct rig *rig)
+{
+    const struct mainline_config config = {
+        &rig->membership, rig->scope, {rig, on_send, on_knock, on_bootstrap_wanted}};
+    rig->mainline = mainline_new(&rig->env, &config);
+    mainline_set_block(rig->mainline, &blocks[1], &blocks[0], rig->now);
+    stand(rig, true, false);
+}
+
+// Node 0 is the bootstrap host. On a test chain all nodes are on loopback.
+static void begin(struct rig *rig, enum mainline_scope scope)
+{
+    *rig = (struct rig){.seeded = {1}, .scope = scope, .standing.own.port = 8400};
+    rig->env = seeded_env(&rig->seeded);
+    rig->own = endpoint_at(scope == MAINLINE_TEST ? "127.0.0.1" : "30.0.0.1", 8400);
+    mainline_model_init(&rig->model, &rig->env, NODES);
+    for (size_t i = 0; i < NODES; i++) {
+        bool is_public = scope == MAINLINE_PUBLIC;
+        const struct endpoint at =
+            is_public ? public_endpoint(i) : endpoint_at("127.0.0.1", (uint16_t)(7000 + i));
+        mainline_model_add(&rig->model, &at, MODEL_HONEST, is_public);
+    }
+    mainline_model_aim(&rig->model, NULL, 0);
+    start(rig);
+}
+
+static void end(struct rig *rig)
+{
+    mainline_free(rig->mainline);
+    mainline_model_clear(&rig->model);
+    seeded_env_clear(&rig->env);
+    free(rig->sent);
+}
+
+static void deliver(struct rig *rig, struct datagram datagram)
+{
+    const struct model_arrival arrival = {rig->own, {datagram.bytes, datagram.size}, rig->now.mono};
+    uint8_t bytes[MODEL_ANSWER_MAX];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    for (size_t i = 0; i < rig->model.count && !rig->is_offline; i++) {
+        struct model_node *node = &rig->model.nodes[i];
+        if (endpoint_equal(&node->node.endpoint, &datagram.to) &&
+            mainline_model_answer(&rig->model, node, &arrival, &out))
+            mainline_receive(rig->mainline, &datagram.to, bytes, out.size, rig->now);
+    }
+}
+
+static void run_until(struct rig *rig, int64_t ms)
+{
+    for (;;) {
+        for (; rig->resolved < rig->resolutions; rig->resolved++)
+            mainline_add_bootstrap(rig->mainline, &rig->model.nodes[0].node.endpoint, rig->now);
+        for (size_t i = 0; i < rig->sent_count; i++)
+            deliver(rig, rig->sent[i]);
+        rig->sent_count = 0;
+        int64_t due_ms = mainline_next_deadline(rig->mainline).ms;
+        if (due_ms > ms)
+            break;
+        rig->now.mono.ms = due_ms > rig->now.mono.ms ? due_ms : rig->now.mono.ms;
+        mainline_tick(rig->mainline, rig->now);
+    }
+    rig->now.mono.ms = ms;
+}
+
+static struct mainline_stats stats_of(const struct rig *rig)
+{
+    struct mainline_stats stats;
+    mainline_stats(rig->mainline, &stats);
+    return stats;
+}
+
+// Another node announces itself at the first `count` DHT nodes, for ever.
+static void plant(struct rig *rig, const struct hash256 *block, struct endpoint other, size_t count)
+{
+    for (uint8_t i = 0; i < MAINLINE_KEYS; i++) {
+        const struct model_announcement announcement = {
+            mainline_info_hash(&rig->membership, block, i), other, MONO_NEVER};
+        for (size_t n = 0; n < count; n++)
+            model_node_store(&rig->model.nodes[n], &announcement);
+    }
+}
+
+// Number of our announcements under the keys of this block.
+static size_t count_announced(const struct rig *rig, const struct hash256 *block)
+{
+    const struct mainline_id keys[] = {mainline_info_hash(&rig->membership, block, 0),
+                                       mainline_info_hash(&rig->membership, block, 1)};
+    size_t count = 0;
+    for (size_t i = 0; i < rig->model.count; i++) {
+        for (size_t n = 0; n < rig->model.nodes[i].stored_count; n++) {
+            const struct model_announcement *stored = &rig->model.nodes[i].stored[n];
+            count += endpoint_equal(&stored->endpoint, &rig->own) &&
+                     (memcmp(&stored->info_hash, &keys[0], MAINLINE_ID_SIZE) == 0 ||
+                      memcmp(&stored->info_hash, &keys[1], MAINLINE_ID_SIZE) == 0);
+        }
+    }
+    return count;
+}
+
+static void assert_round_at(struct rig *rig, int64_t ms)
+{
+    uint64_t rounds = stats_of(rig).rounds;
+    run_until(rig, ms - 1);
+    assert_int_equal(stats_of(rig).rounds, rounds);
+    run_until(rig, ms);
+    assert_int_equal(stats_of(rig).rounds, rounds + 1);
+}
+
+// The expected values are from Python's hashlib.
+static void info_hash_depends_on_pool_secret_block_and_number(void **state)
+{
+    (void)state;
+    struct membership membership = {.pool_id = {{9}}};
+    char text[2 * MAINLINE_ID_SIZE + 1];
+    struct mainline_id hash = mainline_info_hash(&membership, &blocks[0], 1);
+    hex_encode(hash.bytes, MAINLINE_ID_SIZE, text);
+    assert_string_equal(text, "c2c15b325f037f84acb636c1163dceb9ce18d6e9");
+    membership.is_private = true;
+    membership.secret[0] = 5;
+    hash = mainline_info_hash(&membership, &blocks[0], 0);
+    hex_encode(hash.bytes, MAINLINE_ID_SIZE, text);
+    assert_string_equal(text, "5969e2cb446dea60c1f81d36ebcf50c8b4c8deeb");
+}
+
+static void searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15(void **state)
+{
+    (void)state;
+    static const int64_t minutes[] = {0, 1, 2, 4, 8, 23, 38};
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
+        assert_round_at(&rig, minutes[i] * MINUTE);
+        assert_int_equal(stats_of(&rig).announcements, 16 * (i + 1));
+    }
+    assert_true(count_announced(&rig, &blocks[1]) >= 16);
+    assert_int_equal(count_announced(&rig, &blocks[0]), 0);
+    // Its own announcements are no result.
+    assert_int_equal(rig.knocks + stats_of(&rig).addresses_found, 0);
+    assert_int_equal(rig.resolutions, 1);
+    end(&rig);
+}
+
+static void only_a_searching_node_finds_nodes_of_the_block_before(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    plant(&rig, &blocks[0], public_endpoint(999), NODES);
+    run_until(&rig, 0);
+    assert_int_equal(rig.knocks, 1);
+    stand(&rig, false, false);
+    assert_round_at(&rig, 6 * HOUR);
+    assert_int_equal(rig.knocks, 1);
+    end(&rig);
+}
+
+static void searching_node_follows_new_blocks_with_few_rounds(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    run_until(&rig, 10 * MINUTE);
+    mainline_set_block(rig.mainline, &blocks[2], &blocks[1], rig.now);
+    assert_round_at(&rig, 10 * MINUTE + 3 * SECOND);
+    assert_int_equal(count_announced(&rig, &blocks[2]), 16);
+    uint64_t rounds = stats_of(&rig).rounds;
+    for (size_t i = 0; i < 60; i++) {
+        mainline_set_block(rig.mainline, &blocks[i % 2], NULL, rig.now);
+        run_until(&rig, rig.now.mono.ms + SECOND);
+    }
+    assert_int_equal(stats_of(&rig).rounds, rounds + 2);
+    end(&rig);
+}
+
+static void other_nodes_knock_every_six_hours_and_announce_only_if_reachable(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    plant(&rig, &blocks[1], public_endpoint(999), NODES);
+    run_until(&rig, 0);
+    stand(&rig, false, false);
+    assert_round_at(&rig, 6 * HOUR);
+    assert_int_equal(rig.knocks, 2);
+    assert_int_equal(stats_of(&rig).announcements, 16);
+    rig.standing.population = 50;
+    stand(&rig, false, true);
+    for (int64_t i = 1; i <= 24; i++) {
+        assert_round_at(&rig, 6 * HOUR + i * 15 * MINUTE);
+        assert_int_equal(stats_of(&rig).announcements, 16 * (i + 1));
+        assert_int_equal(rig.knocks, i < 24 ? 2 : 3);
+    }
+    end(&rig);
+}
+
+static void about_50_nodes_of_a_large_pool_announce(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    rig.standing.population = 500;
+    stand(&rig, false, true);
+    run_until(&rig, 250 * HOUR);
+    assert_in_range(stats_of(&rig).announcements / 16, 70, 130);
+    end(&rig);
+}
+
+static void node_that_loses_its_peers_searches_again_but_not_each_time(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    run_until(&rig, 0);
+    stand(&rig, false, false);
+    run_until(&rig, HOUR);
+    stand(&rig, true, false);
+    run_until(&rig, HOUR);
+    assert_int_equal(stats_of(&rig).rounds, 2);
+    stand(&rig, false, false);
+    stand(&rig, true, false);
+    assert_round_at(&rig, HOUR + MINUTE);
+    end(&rig);
+}
+
+static void knocks_repeat_at_addresses_that_two_nodes_named_until_the_next_round(void **state)
+{
+    (void)state;
+    const struct endpoint named_twice = public_endpoint(999);
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    plant(&rig, &blocks[1], named_twice, NODES);
+    plant(&rig, &blocks[1], public_endpoint(998), 1); // by the bootstrap host, under both keys
+    run_until(&rig, 20 * SECOND - 1);
+    assert_int_equal(rig.knocks, 2);
+    run_until(&rig, 40 * SECOND);
+    assert_int_equal(rig.knocks, 4);
+    assert_true(endpoint_equal(&rig.knocked, &named_twice));
+    for (size_t i = 0; i < NODES; i++)
+        rig.model.nodes[i].stored_count = 0;
+    run_until(&rig, MINUTE);
+    rig.knocks = 0;
+    run_until(&rig, HOUR);
+    assert_int_equal(rig.knocks, 0);
+    end(&rig);
+}
+
+static void restart(struct rig *rig)
+{
+    struct buffer saved;
+    buffer_init(&saved, MAINLINE_SAVED_SIZE_MAX);
+    mainline_save(rig->mainline, &saved);
+    mainline_free(rig->mainline);
+    start(rig);
+    assert_true(mainline_load(rig->mainline, saved.data, saved.size));
+    buffer_clear(&saved);
+}
+
+static void bootstrap_hosts_are_wanted_only_if_no_saved_node_answers(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    run_until(&rig, 0);
+    // Other keys lead to other nodes.
+    for (uint8_t i = 1; i <= 3; i++) {
+        mainline_set_block(rig.mainline, &(struct hash256){{i, 1}}, &blocks[2], rig.now);
+        run_until(&rig, 3 * SECOND * i);
+    }
+    run_until(&rig, 10 * SECOND);
+    restart(&rig);
+    assert_int_equal(stats_of(&rig).saved_nodes, 64);
+    run_until(&rig, 10 * SECOND);
+    assert_int_equal(stats_of(&rig).announcements, 16);
+    assert_int_equal(rig.resolutions, 1);
+    restart(&rig);
+    rig.is_offline = true;
+    // The look-ups share the saved nodes: three queries each, every two seconds.
+    run_until(&rig, 20 * SECOND);
+    assert_int_equal(rig.resolutions, 1);
+    while (rig.resolutions == 1)
+        run_until(&rig, rig.now.mono.ms + SECOND);
+    assert_true(rig.now.mono.ms <= 30 * SECOND);
+    // The first query to the bootstrap host was lost as well.
+    rig.is_offline = false;
+    run_until(&rig, rig.now.mono.ms + 2 * SECOND);
+    assert_int_equal(stats_of(&rig).announcements, 16);
+    end(&rig);
+}
+
+static void round_without_any_answer_ends_and_the_next_one_succeeds(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    rig.is_offline = true;
+    assert_round_at(&rig, 10 * SECOND);
+    assert_int_equal(stats_of(&rig).nodes_answered, 0);
+    assert_int_equal(stats_of(&rig).queries, 4 * 3);
+    rig.is_offline = false;
+    assert_round_at(&rig, MINUTE);
+    assert_true(stats_of(&rig).nodes_answered >= 8);
+    end(&rig);
+}
+
+static void private_dht_on_loopback_works_on_test_chains_only(void **state)
+{
+    (void)state;
+    for (enum mainline_scope scope = MAINLINE_PUBLIC; scope <= MAINLINE_TEST; scope++) {
+        struct rig rig;
+        begin(&rig, MAINLINE_TEST);
+        plant(&rig, &blocks[1], endpoint_at("127.0.0.1", 8401), NODES);
+        rig.scope = scope;
+        restart(&rig);
+        run_until(&rig, 0);
+        assert_int_equal(rig.knocks, scope == MAINLINE_TEST);
+        // The operator's own bootstrap node is used in any case.
+        assert_int_equal(count_announced(&rig, &blocks[1]), scope == MAINLINE_TEST ? 16 : 2);
+        end(&rig);
+    }
+}
+
+static void dht_of_liars_causes_bounded_traffic(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    struct mainline_id keys[MODEL_KEYS_MAX];
+    for (uint8_t i = 0; i < MODEL_KEYS_MAX; i++)
+        keys[i] = mainline_info_hash(&rig.membership, &blocks[i / 2], i % 2);
+    for (size_t i = 1; i < NODES; i++)
+        rig.model.nodes[i].role = MODEL_SPY + i % 4;
+    mainline_model_aim(&rig.model, keys, MODEL_KEYS_MAX);
+    run_until(&rig, 20 * MINUTE);
+    const struct mainline_stats stats = stats_of(&rig);
+    assert_int_equal(stats.addresses_found, 32);
+    assert_in_range(stats.rounds, 1, 5);
+    assert_true(stats.queries <= stats.rounds * 4 * 100);
+    assert_true(stats.announcements <= stats.rounds * 2 * 16);
+    assert_true(rig.knocks <= 32 * (stats.rounds + 20 * 3));
+    end(&rig);
+}
+
+static void queries_of_other_nodes_get_no_answer(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    mainline_tick(rig.mainline, rig.now);
+    mainline_add_bootstrap(rig.mainline, &rig.model.nodes[0].node.endpoint, rig.now);
+    const struct datagram echo = rig.sent[0];
+    rig.sent_count = 0;
+    mainline_receive(rig.mainline, &echo.to, echo.bytes, echo.size, rig.now);
+    assert_int_equal(rig.sent_count + stats_of(&rig).answers, 0);
+    end(&rig);
+}
+
+static void node_without_a_peer_port_does_not_announce(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    rig.standing.own.port = 0;
+    stand(&rig, true, false);
+    assert_round_at(&rig, 0);
+    assert_int_equal(stats_of(&rig).announcements, 0);
+    end(&rig);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(info_hash_depends_on_pool_secret_block_and_number),
+        cmocka_unit_test(searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15),
+        cmocka_unit_test(only_a_searching_node_finds_nodes_of_the_block_before),
+        cmocka_unit_test(searching_node_follows_new_blocks_with_few_rounds),
+        cmocka_unit_test(other_nodes_knock_every_six_hours_and_announce_only_if_reachable),
+        cmocka_unit_test(about_50_nodes_of_a_large_pool_announce),
+        cmocka_unit_test(node_that_loses_its_peers_searches_again_but_not_each_time),
+        cmocka_unit_test(knocks_repeat_at_addresses_that_two_nodes_named_until_the_next_round),
+        cmocka_unit_test(bootstrap_hosts_are_wanted_only_if_no_saved_node_answers),
+        cmocka_unit_test(round_without_any_answer_ends_and_the_next_one_succeeds),
+        cmocka_unit_test(private_dht_on_loopback_works_on_test_chains_only),
+        cmocka_unit_test(dht_of_liars_causes_bounded_traffic),
+        cmocka_unit_test(queries_of_other_nodes_get_no_answer),
+        cmocka_unit_test(node_without_a_peer_port_does_not_announce),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
