@@ -205,7 +205,6 @@ bool address_encode(const struct chain_params *params, const struct script *scri
     return false;
 }
 
-#define CHECKSUM_SIZE  6
 #define CONSTANT_PLAIN 1u
 #define CONSTANT_M     0x2bc830a3u
 
@@ -255,17 +254,34 @@ static enum bech32_result check_characters(const char *text, size_t size)
     return has_upper && has_lower ? BECH32_MIXED_CASE : BECH32_OK;
 }
 
+int bech32_value(char c)
+{
+    const char *at = memchr(alphabet, to_lower(c), sizeof(alphabet) - 1);
+    return at == NULL ? -1 : (int)(at - alphabet);
+}
+
+size_t bech32m_find_end(const char *prefix, const uint8_t *values, size_t count)
+{
+    uint32_t state = polymod_prefix(prefix);
+    size_t end = 0;
+    for (size_t n = 1; n <= count; n++) {
+        state = polymod_step(state, values[n - 1]);
+        if (state == CONSTANT_M && n >= BECH32_CHECKSUM_SIZE)
+            end = n;
+    }
+    return end;
+}
+
 // Reads values including the checksum at the end; *state is the state of the code.
 static bool read_values(const char *text, size_t size, uint8_t *values, uint32_t *state)
 {
     for (size_t i = 0; i < size; i++) {
-        const char *at = strchr(alphabet, to_lower(text[i]));
-        if (at == NULL)
+        int value = bech32_value(text[i]);
+        if (value < 0)
             return false;
-        uint8_t value = (uint8_t)(at - alphabet);
-        *state = polymod_step(*state, value);
-        if (i + CHECKSUM_SIZE < size)
-            values[i] = value;
+        *state = polymod_step(*state, (uint8_t)value);
+        if (i + BECH32_CHECKSUM_SIZE < size)
+            values[i] = (uint8_t)value;
     }
     return true;
 }
@@ -284,10 +300,10 @@ enum bech32_result bech32_decode(const char *text, size_t size, struct bech32 *o
         return BECH32_NO_SEPARATOR;
     size_t prefix_size = separator - 1;
     size_t data_size = size - separator;
-    if (prefix_size == 0 || data_size < CHECKSUM_SIZE)
+    if (prefix_size == 0 || data_size < BECH32_CHECKSUM_SIZE)
         return BECH32_BAD_LENGTH;
 
-    *out = (struct bech32){.values_count = data_size - CHECKSUM_SIZE};
+    *out = (struct bech32){.values_count = data_size - BECH32_CHECKSUM_SIZE};
     for (size_t i = 0; i < prefix_size; i++)
         out->prefix[i] = to_lower(text[i]);
     uint32_t state = polymod_prefix(out->prefix);
@@ -299,25 +315,29 @@ enum bech32_result bech32_decode(const char *text, size_t size, struct bech32 *o
     return BECH32_OK;
 }
 
+void bech32_write(enum bech32_variant variant, const char *prefix, const uint8_t *values,
+                  size_t count, char *out)
+{
+    char *at = mempcpy(out, prefix, strlen(prefix));
+    *at++ = '1';
+    uint32_t state = polymod_prefix(prefix);
+    for (size_t i = 0; i < count; i++) {
+        state = polymod_step(state, values[i]);
+        *at++ = alphabet[values[i]];
+    }
+    for (unsigned i = 0; i < BECH32_CHECKSUM_SIZE; i++)
+        state = polymod_step(state, 0);
+    state ^= variant == BECH32M ? CONSTANT_M : CONSTANT_PLAIN;
+    for (unsigned i = 0; i < BECH32_CHECKSUM_SIZE; i++)
+        *at++ = alphabet[state >> 5 * (BECH32_CHECKSUM_SIZE - 1 - i) & 31];
+    *at = '\0';
+}
+
 bool bech32_encode(const struct bech32 *bech32, char *out)
 {
-    size_t prefix_size = strlen(bech32->prefix);
-    if (prefix_size + 1 + bech32->values_count + CHECKSUM_SIZE > BECH32_SIZE_MAX)
+    if (strlen(bech32->prefix) + 1 + bech32->values_count + BECH32_CHECKSUM_SIZE > BECH32_SIZE_MAX)
         return false;
-    memcpy(out, bech32->prefix, prefix_size);
-    char *at = out + prefix_size;
-    *at++ = '1';
-    uint32_t state = polymod_prefix(bech32->prefix);
-    for (size_t i = 0; i < bech32->values_count; i++) {
-        state = polymod_step(state, bech32->values[i]);
-        *at++ = alphabet[bech32->values[i]];
-    }
-    for (unsigned i = 0; i < CHECKSUM_SIZE; i++)
-        state = polymod_step(state, 0);
-    state ^= bech32->variant == BECH32M ? CONSTANT_M : CONSTANT_PLAIN;
-    for (unsigned i = 0; i < CHECKSUM_SIZE; i++)
-        *at++ = alphabet[state >> 5 * (CHECKSUM_SIZE - 1 - i) & 31];
-    *at = '\0';
+    bech32_write(bech32->variant, bech32->prefix, bech32->values, bech32->values_count, out);
     return true;
 }
 

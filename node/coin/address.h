@@ -61,6 +61,18 @@ enum bech32_result bech32_decode(const char *text, size_t size, struct bech32 *o
 // if the text would be longer.
 bool bech32_encode(const struct bech32 *bech32, char *out);
 
+// The parts of both, without the limit of 90 characters, for invitations.
+
+#define BECH32_CHECKSUM_SIZE 6
+
+// The value of a character in either case; -1 if the alphabet does not have it.
+int bech32_value(char c);
+// The largest n for which the first n values end with a valid bech32m checksum; 0 if there is none.
+size_t bech32m_find_end(const char *prefix, const uint8_t *values, size_t count);
+// Writes prefix, separator, values, checksum and a terminating zero.
+void bech32_write(enum bech32_variant variant, const char *prefix, const uint8_t *values,
+                  size_t count, char *out);
+
 // Converts five-bit values to bytes. False if there are more than out_max bytes, or if the
 // remaining bits are five or more or not zero.
 bool bech32_to_bytes(const uint8_t *values, size_t count, uint8_t *out, size_t out_max,

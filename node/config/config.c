@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include "node/config/config_check.h"
 #include "node/config/config_reader.h"
+#include "node/config/invitation_text.h"
 #include "node/base/text/text.h"
 
 #define VARIABLE_PREFIX "SHOAL_"
@@ -30,6 +31,7 @@ bool config_reader_fail(struct config_reader *reader, const char *format, ...)
     vsnprintf(reader->error->text, sizeof(reader->error->text), format, args);
     va_end(args);
     make_printable(reader->error->text);
+    invitation_text_hide(reader->error->text, sizeof(reader->error->text));
     return false;
 }
 
@@ -46,12 +48,6 @@ void config_reader_warn(struct config_reader *reader, const char *format, ...)
     warnings->count++;
 }
 
-// False if the value may contain a password: messages do not repeat it.
-static bool is_showable(const struct config_row *row, const char *value)
-{
-    return !config_row_is_secret(row) && !(row->kind == CONFIG_URLS && strchr(value, '@') != NULL);
-}
-
 static bool set_row(struct config_reader *reader, const struct config_row *row, const char *value,
                     const char *where)
 {
@@ -59,7 +55,7 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
     if (config_row_set(row, value, reader->config, wrong))
         return true;
     plain_text_note(text_span_of(value), note);
-    if (is_showable(row, value))
+    if (!config_row_is_secret_value(row, text_span_of(value)))
         snprintf(shown, sizeof(shown), "\"%.120s\"", value);
     return config_reader_fail(reader, "%s: %s (%s) %s%smust be %s%s", row->name, shown, where,
                               wrong, wrong[0] == '\0' ? "" : "; ", row->range, note);
@@ -220,7 +216,7 @@ static bool read_flags(struct config_reader *reader, int argc, const char *const
         snprintf(where, sizeof(where), "flag --%s", flag.name);
         if (!config_reader_set(reader, flag.row, text_span_of(flag.value), where))
             return false;
-        if (is_showable(flag.row, flag.value))
+        if (!config_row_is_secret_value(flag.row, text_span_of(flag.value)))
             continue;
         char variable[64];
         config_variable(flag.row->name, variable);
@@ -267,7 +263,8 @@ static const struct config_row *find_missing(const struct config *config)
 {
     const struct config_row *row;
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
-        bool is_default_file = row->kind == CONFIG_PATH && config->given[i] == CONFIG_LAYER_DEFAULT;
+        bool is_default_file =
+            row->kind == CONFIG_POOL_VALUE && config->given[i] == CONFIG_LAYER_DEFAULT;
         if (row->is_required && (config_row_is_empty(row, config) ||
                                  (is_default_file && access(row->default_text, F_OK) != 0)))
             return row;
@@ -355,7 +352,7 @@ static bool read_layers(struct config_reader *reader, int argc, const char *cons
     memset(reader->config, 0, sizeof(*reader->config));
     reader->error->text[0] = '\0';
     return set_defaults(reader) && read_file(reader, argc, argv) && read_environment(reader) &&
-           read_flags(reader, argc, argv) && read_setup(reader);
+           read_flags(reader, argc, argv) && read_setup(reader) && config_from_invitation(reader);
 }
 
 bool config_read_partly(int argc, const char *const *argv, struct config *config,

@@ -42,9 +42,8 @@ static bool set_value(struct ini_source *source, const char *name, struct text_s
                          "ambiguous \" #\" or \" ;\": put the value in quotes, or the comment on "
                          "its own line");
     value = plain_text_trim(value);
-    bool may_be_secret = config_row_is_secret(row) ||
-                         (row->kind == CONFIG_URLS && memchr(value.at, '@', value.size) != NULL);
-    source->has_secrets = source->has_secrets || (may_be_secret && value.size > 0);
+    source->has_secrets =
+        source->has_secrets || (value.size > 0 && config_row_is_secret_value(row, value));
     return config_reader_set(source->reader, row, value, where);
 }
 
@@ -80,14 +79,14 @@ static bool read_line(struct ini_source *source, struct text_span line)
     return set_value(source, name, (struct text_span){line.at + size + 1, line.size - size - 1});
 }
 
-static void warn_if_readable(struct ini_source *source)
+void config_file_warn_if_readable(struct config_reader *reader, const char *path)
 {
     struct stat status;
-    if (!source->has_secrets || stat(source->path, &status) != 0 || (status.st_mode & S_IROTH) == 0)
+    if (stat(path, &status) != 0 || (status.st_mode & S_IROTH) == 0)
         return;
-    config_reader_warn(source->reader,
+    config_reader_warn(reader,
                        "%s contains a password and is readable by all users; run \"chmod o= %s\"",
-                       source->path, source->path);
+                       path, path);
 }
 
 static bool read_lines(struct ini_source *source, const struct buffer *text)
@@ -122,6 +121,7 @@ bool config_file_read(struct config_reader *reader, const char *path)
     is_read = is_read && read_lines(&source, &text);
     wipe(&file);
     wipe(&text);
-    warn_if_readable(&source);
+    if (source.has_secrets)
+        config_file_warn_if_readable(reader, path);
     return is_read;
 }

@@ -1,6 +1,6 @@
 // State shared by the readers of file, environment and flags. A later layer overrides an earlier
-// one; within one layer only lists may be set more than once. Used by config.c and config_file.c
-// only.
+// one; within one layer only lists may be set more than once. Used by config.c, config_file.c
+// and config_from_invitation.c only.
 #ifndef SHOAL_NODE_CONFIG_CONFIG_READER_H
 #define SHOAL_NODE_CONFIG_CONFIG_READER_H
 
@@ -26,5 +26,11 @@ bool config_reader_unknown(struct config_reader *reader, const char *name, const
 
 // config_file.c: reads the INI file. False with *error. Warns if other users can read its secrets.
 bool config_file_read(struct config_reader *reader, const char *path);
+// For a file with a secret.
+void config_file_warn_if_readable(struct config_reader *reader, const char *path);
+
+// config_from_invitation.c: after all layers, adds the settings of an invitation in `pool`. False
+// with *error if they contradict the others.
+bool config_from_invitation(struct config_reader *reader);
 
 #endif

@@ -5,9 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_check.h"
+#include "node/config/invitation_text.h"
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
 #include "node/base/text/text.h"
@@ -50,10 +52,12 @@ static const struct config_row rows[] = {
     {"config", "", CONFIG_PATH, FIELD(config_file), "", NO_RANGE, .value_name = "FILE",
      .range = "a readable file",
      .help = "Configuration file (INI). Cannot be set in the file itself"},
-    {"pool", "", CONFIG_PATH, FIELD(pool), "/etc/shoal/pool", NO_RANGE, .is_required = true,
-     .value_name = "FILE", .range = "the path of a pool file (\"shoal pool new\" creates one)",
-     .help = "Pool file: the rules of the pool, the same on all its nodes. \"shoal pool new\" "
-             "creates one"},
+    {"pool", "", CONFIG_POOL_VALUE, FIELD(pool), "/etc/shoal/pool", NO_RANGE, .is_required = true,
+     .value_name = "FILE",
+     .range = "the path of a pool file, the name of a built-in pool, or an invitation",
+     .help = "The pool to join: a pool file (\"shoal pool new\" creates one), the name of a "
+             "built-in pool (bitcoin, litecoin, testnet4), or an invitation (\"shoal invite\" "
+             "prints one). An invitation with a secret is a password: set it in the file"},
     {"data", "", CONFIG_PATH, FIELD(data), "~/.shoal", NO_RANGE, .value_name = "DIR",
      .range = "a writable directory",
      .help = "Directory for the share-chain, found blocks, accounts and the control socket. Each "
@@ -342,10 +346,25 @@ bool config_row_is_secret(const struct config_row *row)
     return row->kind == CONFIG_SECRET || row->kind == CONFIG_KEY || row->kind == CONFIG_RECEIVERS;
 }
 
+bool config_row_is_secret_value(const struct config_row *row, struct text_span value)
+{
+    struct invitation invitation;
+    char ignored[INVITATION_ERROR_SIZE];
+    if (row->kind == CONFIG_URLS)
+        return memchr(value.at, '@', value.size) != NULL;
+    if (row->kind != CONFIG_POOL_VALUE)
+        return config_row_is_secret(row);
+    bool is_secret = invitation_text_read(value, &invitation, ignored) == INVITATION_REFUSED ||
+                     invitation.secret[0] != '\0';
+    invitation_clear(&invitation);
+    return is_secret;
+}
+
 bool config_row_is_free_text(const struct config_row *row)
 {
     return row->kind == CONFIG_TEXT || row->kind == CONFIG_SECRET || row->kind == CONFIG_PATH ||
-           row->kind == CONFIG_TEXTS || row->kind == CONFIG_RECEIVERS;
+           row->kind == CONFIG_POOL_VALUE || row->kind == CONFIG_TEXTS ||
+           row->kind == CONFIG_RECEIVERS;
 }
 
 static void *field_of(const struct config_row *row, struct config *config)
@@ -389,6 +408,23 @@ static bool set_path(char *field, size_t size, const char *value, char *wrong)
     if (path_size < 0 || (size_t)path_size >= sizeof(path))
         return fail(wrong, "is too long");
     return set_text(field, size, path, wrong);
+}
+
+// An invitation is kept without the text around it, so it fits and stays on one line.
+static bool set_pool_value(char *field, size_t size, const char *value, char *wrong)
+{
+    struct invitation invitation;
+    char error[INVITATION_ERROR_SIZE];
+    if (access(value, F_OK) == 0)
+        return set_path(field, size, value, wrong);
+    enum invitation_result result = invitation_text_read(text_span_of(value), &invitation, error);
+    assert(size >= INVITATION_TEXT_SIZE);
+    memset(field, 0, size);
+    bool is_set = result == INVITATION_OK && invitation_encode(&invitation, field);
+    invitation_clear(&invitation);
+    if (result == INVITATION_REFUSED)
+        snprintf(wrong, CONFIG_MESSAGE_SIZE, "is refused: %s", error);
+    return result == INVITATION_ABSENT ? set_path(field, size, value, wrong) : is_set;
 }
 
 static bool add_item(const struct config_row *row, struct text_span item, struct config_list *list,
@@ -510,6 +546,8 @@ bool config_row_set(const struct config_row *row, const char *value, struct conf
         return set_key(field, row->size, value, wrong);
     case CONFIG_PATH:
         return set_path(field, row->size, value, wrong);
+    case CONFIG_POOL_VALUE:
+        return set_pool_value(field, row->size, value, wrong);
     case CONFIG_ADDRESS:
         if (!set_text(field, row->size, value, wrong))
             return false;

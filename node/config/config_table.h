@@ -4,15 +4,17 @@
 #ifndef SHOAL_NODE_CONFIG_CONFIG_TABLE_H
 #define SHOAL_NODE_CONFIG_CONFIG_TABLE_H
 
+#include "node/base/plain_text.h"
 #include "node/config/config.h"
 
 enum config_kind {
     CONFIG_TEXT,
-    CONFIG_SECRET,  // text, never shown
-    CONFIG_KEY,     // 64 hex digits, never shown; may be empty
-    CONFIG_PATH,    // a leading ~/ is the home directory
-    CONFIG_ADDRESS, // IP:PORT or unix:PATH; may be empty
-    CONFIG_URLS,    // list
+    CONFIG_SECRET,     // text, never shown
+    CONFIG_KEY,        // 64 hex digits, never shown; may be empty
+    CONFIG_PATH,       // a leading ~/ is the home directory
+    CONFIG_POOL_VALUE, // a path or name, or an invitation, which is never shown if it has a secret
+    CONFIG_ADDRESS,    // IP:PORT or unix:PATH; may be empty
+    CONFIG_URLS,       // list
     CONFIG_ADDRESSES,
     CONFIG_SOCKETS,   // IP:PORT
     CONFIG_PUBLICS,   // IP or IP:PORT
@@ -65,6 +67,8 @@ const char *config_row_key(const struct config_row *row);
 bool config_row_is_switch(const struct config_row *row);
 bool config_row_is_list(const struct config_row *row);
 bool config_row_is_secret(const struct config_row *row);
+// True if this value of the row may contain a password: messages do not repeat it.
+bool config_row_is_secret_value(const struct config_row *row, struct text_span value);
 // True if the value may contain any character: a name, a password, a path.
 bool config_row_is_free_text(const struct config_row *row);
 void config_row_clear_list(const struct config_row *row, struct config *config);

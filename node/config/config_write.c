@@ -43,6 +43,9 @@ void config_row_write(const struct config_row *row, const struct config *config,
     case CONFIG_ADDRESS:
         write_text(out, field);
         return;
+    case CONFIG_POOL_VALUE:
+        write_text(out, config_row_is_secret_value(row, text_span_of(field)) ? "***" : field);
+        return;
     case CONFIG_SECRET:
     case CONFIG_KEY:
         write_text(out, *(const char *)field == '\0' ? "" : "***");
@@ -102,7 +105,8 @@ void config_row_write_whole(const struct config_row *row, const struct config *c
     const void *field = (const uint8_t *)config + row->offset;
     if (row->kind == CONFIG_PATH)
         write_path(field, out);
-    else if (row->kind == CONFIG_SECRET || row->kind == CONFIG_KEY)
+    else if (row->kind == CONFIG_SECRET || row->kind == CONFIG_KEY ||
+             row->kind == CONFIG_POOL_VALUE)
         write_text(out, field);
     else if (row->kind == CONFIG_URLS || row->kind == CONFIG_RECEIVERS)
         write_list(field, true, out);

@@ -22,6 +22,7 @@ endforeach()
 foreach(decoder pool share skeleton)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_sharechain)
 endforeach()
+shoal_fuzzer(invitation_fuzz SOURCES invitation_fuzz.c LINKS shoal_config shoal_sharechain)
 shoal_fuzzer(stratum_line_fuzz SOURCES stratum_line_fuzz.c ../support/deaf_stratum.c
   LINKS shoal_stratum)
 shoal_fuzzer(login_fields_fuzz SOURCES login_fields_fuzz.c LINKS shoal_stratum)

@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_table.h"
+#include "node/config/invitation_text.h"
 #include "node/cli/setup/setup.h"
 #include "node/base/text/text.h"
 #include "sharechain/pool.h"
@@ -39,6 +40,7 @@ int command_fail(int status, const char *format, ...)
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
     // Messages often quote pasted text.
+    invitation_text_hide(text, sizeof(text));
     buffer_init_fixed(&safe, bytes, sizeof(bytes));
     text_write_safe(&safe, text);
     fprintf(stderr, "shoal: %.*s\n", (int)safe.size, (const char *)safe.data);

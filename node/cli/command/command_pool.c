@@ -50,6 +50,23 @@ static struct pool_gains gains_since_1(const struct pool *pool)
     return gains;
 }
 
+// What an invitation has besides its pool; nothing for other values.
+static void advise_on_invitation(const char *value)
+{
+    struct invitation invitation;
+    char ignored[INVITATION_ERROR_SIZE];
+    if (invitation_text_read_value(value, &invitation, ignored) != INVITATION_OK)
+        return;
+    for (size_t i = 0; i < invitation.seeds_count; i++)
+        advise("The invitation has the seed %s.", invitation.seeds[i]);
+    if (invitation.has_rendezvous)
+        advise("The invitation turns on rendezvous. " INVITATION_RENDEZVOUS_PUBLIC);
+    if (invitation.secret[0] != '\0')
+        advise("The invitation has the secret of a private pool, so it is a password. Arguments "
+               "and flags are visible to all users of this machine; a file is not.");
+    invitation_clear(&invitation);
+}
+
 static int show_command(const struct command_line *line)
 {
     struct pool pool;
@@ -68,12 +85,13 @@ static int show_command(const struct command_line *line)
     int status = command_print_table(table, NULL);
     hash_to_hex(&pool.id, id);
     printf("\npool_id %s\n", id);
+    advise_on_invitation(line->arguments[0]);
     if (pool.version < POOL_VERSION_MAX)
         advise("This pool uses protocol version %u. Version %u needs less memory and disk, and "
                "recovers sooner when a large miner leaves. %s\"shoal pool upgrade %s NEW-FILE\" "
                "creates a successor.",
                pool.version, POOL_VERSION_MAX, pool.version == 1 ? gains_since_1(&pool).text : "",
-               line->arguments[0]);
+               pool_value_shown(line->arguments[0]));
     return status;
 }
 
@@ -86,6 +104,7 @@ static int check_command(const struct command_line *line)
     hash_to_hex(&pool.id, id);
     printf("%s\n", id);
     advise("pool \"%s\" on %s; all its nodes must have this pool id", pool.name, pool.chain->name);
+    advise_on_invitation(line->arguments[0]);
     return EXIT_OK;
 }
 
@@ -275,7 +294,7 @@ static void advise_on_move(const struct pool *old, const char *old_path, const c
            "2. Announce a time at which all nodes and miners move. Move together: work recorded\n"
            "   in the old pool is paid only by blocks found there.\n"
            "3. At that time, start one node with the new file, a new data directory and\n"
-           "   --first-node, and the others with its seed line (\"shoal dht\").\n"
+           "   --first-node, and the others with its invitation (\"shoal invite\").\n"
            "4. Keep a node of the old pool running for one payout window, at most %s here,\n"
            "   for miners that have not moved yet.\n"
            "A node with the old file cannot connect to the new pool.",
@@ -316,7 +335,7 @@ static int upgrade_command(const struct command_line *line)
         return command_fail(EXIT_FAILED,
                             "the pool in \"%.300s\" already uses version %u, the "
                             "newest one",
-                            old_path, old.version);
+                            pool_value_shown(old_path), old.version);
     if (!command_line_has(line, "daemon"))
         return command_fail(EXIT_MISUSED, "daemon: missing; --daemon URL reads the new anchor from "
                                           "a running coin daemon");
@@ -330,7 +349,7 @@ static int upgrade_command(const struct command_line *line)
         advise("Grains per link: %u instead of %u. Expected earnings stay the same.",
                pool.grains_per_link, old.grains_per_link);
     advise_on_aux_chain(&pool);
-    advise_on_move(&old, old_path, new_path);
+    advise_on_move(&old, pool_value_shown(old_path), new_path);
     return EXIT_OK;
 }
 

@@ -29,6 +29,12 @@ static const struct command_option workers_options[] = {
     {0},
 };
 
+static const struct command_option invite_options[] = {
+    {"address", "HOST[:PORT]", "name or address at which the other node reaches this one", false},
+    {"json", NULL, "print the whole document as JSON", false},
+    {0},
+};
+
 static const struct command_option audit_options[] = {
     {"limit", "N", "maximum number of entries. Default: 50", false},
     {0},
@@ -172,6 +178,14 @@ const struct command command_table[] = {
     {"dht", COMMAND_GROUP_ASK, "", "show peer discovery and this node's --seed line",
      .description = TABLE_THEN_JSON, .keys = COMMAND_KEYS_DATA, .options = json_option,
      .run = command_query},
+    {"invite", COMMAND_GROUP_ASK, "", "print an invitation with which another node joins the pool",
+     .description =
+         "The other node takes it as \"pool\", or on its first-start page. It contains the rules "
+         "of the pool, its secret, this node as a seed if it is reachable, and the setting "
+         "rendezvous. With a secret it is a password.\n\nThe exit status is 1 if this node is not "
+         "reachable and rendezvous is off. A node without peers may not know its address: set "
+         "peer-public, or use --address.",
+     .keys = COMMAND_KEYS_DATA, .options = invite_options, .run = command_invite},
     {"chain", COMMAND_GROUP_ASK, "", "show the share-chain and its synchronisation",
      .description = TABLE_THEN_JSON, .keys = COMMAND_KEYS_DATA, .options = json_option,
      .run = command_query},

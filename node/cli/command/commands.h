@@ -16,6 +16,7 @@ command_run command_node, command_config, command_pool;
 // status, miners, blocks and the other documents of report.h.
 command_run command_query;
 command_run command_top;
+command_run command_invite;
 // payouts, also of past blocks.
 command_run command_payouts;
 // statement: parts of a sum for the workers of an address.

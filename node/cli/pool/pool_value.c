@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "sharechain/pool_built_in.h"
+#include "sharechain/pool_canonical.h"
 
 // A broken link counts: its owner meant a file, and did not choose a public pool.
 static bool is_file(const char *path)
@@ -11,7 +12,8 @@ static bool is_file(const char *path)
     return stat(path, &status) == 0 ? !S_ISDIR(status.st_mode) : lstat(path, &status) == 0;
 }
 
-bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_ERROR_SIZE])
+static bool read_file_or_name(const char *value, struct pool *pool,
+                              char error[POOL_FILE_ERROR_SIZE])
 {
     if (strchr(value, '/') != NULL || is_file(value))
         return pool_file_read(value, pool, error);
@@ -21,4 +23,50 @@ bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_
     snprintf(error + size, POOL_FILE_ERROR_SIZE - size,
              "; the built-in pools are " POOL_BUILT_IN_NAMES);
     return false;
+}
+
+bool pool_value_of_invitation(const struct invitation *invitation, struct pool *pool,
+                              char error[POOL_FILE_ERROR_SIZE])
+{
+    struct pool_error wrong;
+    if (pool_canonical_read(invitation->pool, invitation->pool_size, pool, &wrong))
+        return true;
+    snprintf(error, POOL_FILE_ERROR_SIZE, "the pool of the invitation is not valid: %s%s%s",
+             wrong.key, wrong.key[0] == '\0' ? "" : ": ", wrong.text);
+    return false;
+}
+
+bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_ERROR_SIZE])
+{
+    struct invitation invitation;
+    char wrong[INVITATION_ERROR_SIZE];
+    bool is_read = false;
+    switch (invitation_text_read_value(value, &invitation, wrong)) {
+    case INVITATION_OK:
+        is_read = pool_value_of_invitation(&invitation, pool, error);
+        break;
+    case INVITATION_ABSENT:
+        is_read = read_file_or_name(value, pool, error);
+        break;
+    case INVITATION_REFUSED:
+        if (is_file(value))
+            snprintf(error, POOL_FILE_ERROR_SIZE, "%.300s: %s", value, wrong);
+        else
+            snprintf(error, POOL_FILE_ERROR_SIZE, "%s", wrong);
+        break;
+    }
+    if (!is_read)
+        invitation_text_hide(error, POOL_FILE_ERROR_SIZE);
+    invitation_clear(&invitation);
+    return is_read;
+}
+
+const char *pool_value_shown(const char *value)
+{
+    struct invitation invitation;
+    char ignored[INVITATION_ERROR_SIZE];
+    bool is_invitation = !is_file(value) && invitation_text_read_value(
+                                                value, &invitation, ignored) != INVITATION_ABSENT;
+    invitation_clear(&invitation);
+    return is_invitation ? "INVITATION" : value;
 }

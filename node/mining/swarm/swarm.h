@@ -118,6 +118,10 @@ struct swarm_view {
 };
 void swarm_view(struct swarm *swarm, struct swarm_view *view);
 
+// Where other nodes reach this one: the configured address, else the one that peers confirmed, that
+// the router forwards, or that the node listens on. No address if none of these is known.
+struct endpoint swarm_own_endpoint(struct swarm *swarm);
+
 #define SWARM_SEED_TEXT_SIZE 160
 // HOST:PORT/KEY, by which other nodes use this one as a seed. HOST is "ADDRESS" until the public
 // address is known.

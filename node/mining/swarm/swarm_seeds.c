@@ -97,8 +97,7 @@ static bool has_host(const struct endpoint *endpoint)
     return endpoint->address.family != IP_NONE;
 }
 
-// The configured address, else the learned one, else that of the listener.
-static struct endpoint own_endpoint(struct swarm *swarm)
+struct endpoint swarm_own_endpoint(struct swarm *swarm)
 {
     struct endpoint own = swarm->public_ipv4;
     if (!has_host(&own))
@@ -108,6 +107,8 @@ static struct endpoint own_endpoint(struct swarm *swarm)
         network_stats(swarm->network, &stats);
         own = has_host(&stats.own_ipv4) ? stats.own_ipv4 : stats.own_ipv6;
     }
+    if (!has_host(&own))
+        own = swarm->mapped;
     const struct config_list *listen = &swarm->core->config->peer_listen;
     for (size_t i = 0; i < listen->count && !has_host(&own); i++) {
         static const uint8_t any[16] = {0};
@@ -120,7 +121,7 @@ static struct endpoint own_endpoint(struct swarm *swarm)
 
 void swarm_seed_text(struct swarm *swarm, char out[SWARM_SEED_TEXT_SIZE])
 {
-    struct endpoint own = own_endpoint(swarm);
+    struct endpoint own = swarm_own_endpoint(swarm);
     char host[ENDPOINT_TEXT_SIZE], key[65];
     if (has_host(&own))
         endpoint_to_text(&own, host);

@@ -13,6 +13,7 @@
 #include "node/cli/pool/pool_file.h"
 #include "node/coin/pow/target.h"
 #include "tests/unit/node/cli/command/command_run.h"
+#include "tests/unit/node/config/invitation_sample.h"
 
 #define WHOLE                                                                                      \
     "--chain", "regtest", "--name", "reef", "--hashrate", "1M", "--anchor-height", "0",            \
@@ -261,6 +262,29 @@ static void pool_on_a_test_chain_fits_one_core(void **state)
     }
 }
 
+static void show_and_check_take_an_invitation_and_do_not_repeat_it(void **state)
+{
+    (void)state;
+    static struct said said;
+    static const char sample[] = SAMPLE;
+    char head[sizeof(sample)], tail[sizeof(sample)], part[13];
+    snprintf(part, sizeof(part), "%.12s", sample + SAMPLE_SECRET_AT);
+    assert_int_equal(run(&(struct run){"pool", ARGV("check", sample)}, &said), EXIT_OK);
+    assert_string_equal(said.out, SAMPLE_POOL_ID "\n");
+    assert_int_equal(run(&(struct run){"pool", ARGV("show", sample)}, &said), EXIT_OK);
+    assert_non_null(strstr(said.out, "pool_id " SAMPLE_POOL_ID));
+    assert_non_null(strstr(said.error, SAMPLE_SEED));
+    assert_non_null(strstr(said.error, "it is a password"));
+    assert_null(strstr(said.error, SAMPLE_SECRET));
+    // A shell splits an invitation that is wrapped and not in quotes.
+    snprintf(head, sizeof(head), "%.*s", SAMPLE_SECRET_AT, sample);
+    snprintf(tail, sizeof(tail), "%s", sample + SAMPLE_SECRET_AT);
+    assert_fails(&(struct run){"pool", ARGV("check", head)}, EXIT_FAILED, "cut short");
+    assert_int_equal(run(&(struct run){"pool", ARGV("check", head, tail)}, &said), EXIT_MISUSED);
+    assert_non_null(strstr(said.error, "as one line or in quotes"));
+    assert_null(strstr(said.error, part));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -269,6 +293,7 @@ int main(void)
         cmocka_unit_test(new_pool_has_the_grains_and_the_window_of_its_chain),
         cmocka_unit_test(pool_of_version_1_is_shown_with_its_upgrade),
         cmocka_unit_test(pool_new_refuses_what_is_wrong),
+        cmocka_unit_test(show_and_check_take_an_invitation_and_do_not_repeat_it),
         cmocka_unit_test(pool_check_names_file_line_and_key),
         cmocka_unit_test(secret_is_new_each_time_and_taken_by_the_configuration),
         cmocka_unit_test(easiest_bits_fit_a_tenth_of_the_hashrate),
