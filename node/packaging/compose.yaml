@@ -1,7 +1,7 @@
 # Runs a node next to a coin daemon on the same machine. Copy the pool file to this folder as "pool",
 # then run here:
 #     echo 'DAEMON=http://user:password@127.0.0.1:8332' >.env
-#     echo 'SEED=HOST:PORT/KEY' >>.env
+#     echo 'SEED=HOST:PORT' >>.env
 #     docker compose up -d
 #     docker compose exec node shoal status
 # SEED is a running node of the pool, as "shoal dht" prints it there. For the first node of a new

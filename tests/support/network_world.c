@@ -28,6 +28,7 @@ struct net_end {
 struct net_pipe {
     struct net_end ends[2]; // the caller, then the other side
     bool is_cut;            // data was lost
+    bool is_punch;          // from the caller's listening port, and not established yet
 };
 
 struct net_world *net_world_new(uint64_t seed)
@@ -114,7 +115,7 @@ static size_t new_pipe(struct net_world *world, size_t from, uint32_t stream, si
         world->pipes = realloc(world->pipes, world->pipes_capacity * sizeof world->pipes[0]);
         assert(world->pipes != NULL);
     }
-    world->pipes[world->pipes_count] = (struct net_pipe){{{from, stream}, {to, 0}}, false};
+    world->pipes[world->pipes_count] = (struct net_pipe){.ends = {{from, stream}, {to, 0}}};
     return world->pipes_count++;
 }
 
@@ -147,20 +148,23 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
     struct net_node *node = context;
     size_t index = index_of(node->world, to);
     struct net_flight flight = {.kind = FLIGHT_DATAGRAM, .from = node->index, .to = index};
-    if (index != NET_NODES_MAX)
-        fly(node->world, &flight, data, size);
+    if (index == NET_NODES_MAX)
+        return;
+    node->sent_to |= UINT64_C(1) << index;
+    fly(node->world, &flight, data, size);
 }
 
 static void on_connect(void *context, uint32_t stream, const struct endpoint *to,
                        bool is_from_listener)
 {
-    (void)is_from_listener;
     struct net_node *node = context;
     size_t index = index_of(node->world, to);
     struct net_flight flight = {.kind = FLIGHT_CONNECT, .from = node->index, .to = index};
+    node->punches += is_from_listener;
     if (index == NET_NODES_MAX)
         return; // the connection attempt stays unanswered
     flight.pipe = new_pipe(node->world, node->index, stream, index);
+    node->world->pipes[flight.pipe].is_punch = is_from_listener && !node->changes_ports;
     if (node->world->nodes[index].is_said_open) {
         node->world->pipes[flight.pipe].ends[1].node = NET_NODES_MAX;
         flight = (struct net_flight){
@@ -429,12 +433,36 @@ static void trace(struct net_world *world, const struct net_flight *flight)
     memcpy(&world->trace, hash, sizeof world->trace);
 }
 
+// Simultaneous open: two dials between the same two ports become one connection.
+static bool meet_own_dial(struct net_world *world, const struct net_flight *flight)
+{
+    struct net_node *node = &world->nodes[flight->to];
+    struct net_pipe *pipe = &world->pipes[flight->pipe];
+    for (size_t i = 0; i < world->pipes_count && pipe->is_punch; i++) {
+        struct net_pipe *own = &world->pipes[i];
+        if (!own->is_punch || own->ends[0].node != flight->to || own->ends[1].node != flight->from)
+            continue;
+        const struct net_flight answer = {
+            .kind = FLIGHT_CONNECTED, .from = flight->to, .to = flight->from, .pipe = flight->pipe};
+        pipe->ends[1] = own->ends[0];
+        pipe->is_punch = false;
+        *own = (struct net_pipe){{{NET_NODES_MAX, 0}, {NET_NODES_MAX, 0}}, .is_cut = true};
+        fly(world, &answer, NULL, 0);
+        network_connected(node->network, pipe->ends[1].stream, net_now(node));
+        return true;
+    }
+    return false;
+}
+
 static void arrive_at_listener(struct net_world *world, const struct net_flight *flight)
 {
     struct net_node *node = &world->nodes[flight->to];
-    // The source port of a connection differs from the listener's port.
     struct endpoint from = world->nodes[flight->from].endpoint;
-    from.port = (uint16_t)(40000 + flight->pipe % 20000);
+    if (meet_own_dial(world, flight) || node->has_filter)
+        return;
+    if (!world->pipes[flight->pipe].is_punch)
+        from.port = (uint16_t)(40000 + flight->pipe % 20000);
+    world->pipes[flight->pipe].is_punch = false;
     uint32_t stream = node->network == NULL || node->is_closed_in
                           ? 0
                           : network_accepted(node->network, &from, net_now(node));
@@ -485,7 +513,7 @@ static void arrive(struct net_world *world, const struct net_flight *flight)
         arrive_at_listener(world, flight);
     else if (is_stream)
         arrive_at_stream(world, flight);
-    else if (node->network != NULL)
+    else if (node->network != NULL && (!node->has_filter || (node->sent_to >> flight->from & 1)))
         network_datagram(node->network, &from->endpoint, flight->data, flight->size, net_now(node));
 }
 

@@ -32,14 +32,20 @@ struct net_node {
     struct network_config config; // for the next start; filled in by net_add
     bool is_said_open;            // dial-backs to it are reported as successful
     bool is_closed_in;            // behind a router: refuses inbound connections
-    int64_t clock_error_ms;       // of its wall clock
-    unsigned side;                // nodes on different sides cannot reach each other
-    uint8_t *saved;               // last saved state
+    // Behind a router that drops all but answers: datagrams of nodes that it has sent to, and a
+    // connection between two listening ports that it is dialling itself.
+    bool has_filter;
+    bool changes_ports;     // its connections never leave from the listening port
+    uint64_t sent_to;       // one bit per node
+    int64_t clock_error_ms; // of its wall clock
+    unsigned side;          // nodes on different sides cannot reach each other
+    uint8_t *saved;         // last saved state
     size_t saved_size;
     // Events:
     unsigned peers; // connected now
     unsigned opened, closed, banned, strangers, alone, clock_wrong, saves, blocks;
     unsigned aux_blocks;
+    unsigned punches;             // dials from the listening port
     char reason[NET_REASON_SIZE]; // of the last peer that was closed or banned
     struct endpoint learned;      // the last reported public address
     bool was_reachable;

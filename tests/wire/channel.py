@@ -10,7 +10,7 @@ FRAME_MAX = 16384
 FRAMES_PER_KEY = 256
 FIRST, NEXT = 2, 3
 DATAGRAM_MAX = 1200
-REQUEST, ANSWER, RETRY = 1, 2, 3
+REQUEST, ANSWER, RETRY, KNOCK = 1, 2, 3, 4
 
 
 def nonce(number: int) -> bytes:
@@ -24,6 +24,11 @@ def pair_key(pool: bytes, secret: bytes, other_secret: bytes) -> bytes:
     return blake2b_256(b"shoal datagram", b"\0", pool, x25519(secret, public), *ends)
 
 
+def knock_key(pool: bytes) -> bytes:
+    """Seals the knocks of a public pool, and their answers."""
+    return blake2b_256(b"shoal knock", b"\0", pool)
+
+
 class Datagram(NamedTuple):
     kind: int
     token: int | None  # of a request or a retry datagram
@@ -33,17 +38,17 @@ class Datagram(NamedTuple):
 
 
 def open_datagram(key: bytes, data: bytes) -> Datagram:
-    """`key` is that of the pair."""
+    """`key` is that of the pair, or the knock key."""
     reader = Reader(data)
     kind, token, identity = reader.uint(1), None, None
     if kind == RETRY:
         transaction, token = reader.take(8), reader.uint(8)
         text = b""
-    elif kind in (REQUEST, ANSWER):
-        token = reader.uint(8) if kind == REQUEST else None
+    elif kind in (REQUEST, ANSWER, KNOCK):
+        token = None if kind == ANSWER else reader.uint(8)
         long_nonce = reader.take(24)
         transaction = long_nonce[:8]
-        if kind == REQUEST:
+        if kind != ANSWER:
             identity = reader.take(32), reader.take(8), reader.take(32)
         associated = data[: reader.at]
         text = unseal(key, long_nonce, reader.rest(), associated)

@@ -189,6 +189,7 @@ MESSAGES = {
 DATAGRAMS = {
     1: "request method flags key port value",
     2: "answer status token asker record nodes4 nodes6 values",
+    4: "knock method flags key port value",
 }
 
 

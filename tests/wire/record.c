@@ -1,6 +1,7 @@
 // build/tests/record: a conversation of six nodes, as docs/wire.md describes it, for
-// tests/wire/run. They find each other by datagrams, four join late and fetch the chain, a block is
-// found, one stops. Everything is seeded, so that the same bytes come each time.
+// tests/wire/run. They find each other by datagrams, four join late and fetch the chain, one of
+// them by a knock, a block is found, one stops. Everything is seeded, so that the same bytes come
+// each time.
 //
 // A line for each fact, words separated by blanks, bytes in hex:
 //   pool ID                              the pool id
@@ -112,6 +113,9 @@ int main(void)
     net_start(&world->nodes[1]);
     net_run(world, 5000);
     mine(world, 2, SHARES_BEFORE);
+    const struct network_seed without_key = {.endpoint = world->nodes[0].endpoint};
+    world->nodes[NODES - 1].config.seeds = &without_key;
+    world->nodes[NODES - 1].config.seeds_count = 1;
     for (size_t i = 2; i < NODES; i++)
         net_start(&world->nodes[i]);
     net_run(world, 30000);

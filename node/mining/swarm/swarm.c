@@ -55,14 +55,8 @@ static void log_peer(struct swarm *swarm, uint32_t number, const char *event, co
 }
 
 // `reason` NULL: the peer has connected.
-static void publish_peer(struct swarm *swarm, struct swarm_peer *peer, const char *reason)
+static void publish_peer(struct swarm *swarm, const struct swarm_peer *peer, const char *reason)
 {
-    struct network_peer_view view;
-    uint32_t cursor = 0;
-    while (reason == NULL && network_next_peer(swarm->network, &cursor, &view)) {
-        if (view.peer.connection.peer == peer->number)
-            peer->id = view.peer.connection.id.hash;
-    }
     core_publish(swarm->core,
                  &(struct event){.kind = reason == NULL ? EVENT_PEER_UP : EVENT_PEER_DOWN,
                                  .peer = {&peer->id, peer->is_inbound},
@@ -76,10 +70,12 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
     swarm->has_had_peers = true;
     swarm->is_alone = false;
     struct swarm_peer *slot = find_peer(swarm, 0);
-    const struct swarm_stream *stream = swarm_stream_find(swarm, peer);
-    if (slot != NULL && stream != NULL)
-        *slot = (struct swarm_peer){
-            .number = peer, .endpoint = stream->endpoint, .is_inbound = stream->is_inbound};
+    struct peers_view view;
+    if (slot != NULL && peers_view(network_peers(swarm->network), peer, &view))
+        *slot = (struct swarm_peer){.number = peer,
+                                    .endpoint = view.connection.endpoint,
+                                    .is_inbound = view.connection.way == PEER_INBOUND,
+                                    .id = view.connection.id.hash};
     log_peer(swarm, peer, "peer connected", "");
     if (slot != NULL)
         publish_peer(swarm, slot, NULL);
@@ -383,11 +379,11 @@ static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     chain_port_table(swarm->port, &swarm->chain);
     swarm_hasher_open(swarm);
     read_membership(swarm);
-    swarm_problem_init(swarm);
     if (!swarm_seeds_init(swarm, error) || !has_way_to_peers(swarm, error) ||
         !swarm_listen(swarm, error) || !read_public(swarm, error) ||
         !swarm_identity_open(swarm, error))
         return false;
+    swarm_problem_init(swarm);
     if (!wants_mapping(swarm))
         return true;
     struct net_port_map_options options = {

@@ -9,6 +9,17 @@
 #define LINKS_MANY     2000  // a sync takes at least five seconds then
 #define SYNC_LONG_MS   20000
 
+// Nothing tells why a knock has no answer.
+static const char *knock_advice(const struct swarm *swarm)
+{
+    for (size_t i = 0; i < swarm->seeds_count; i++) {
+        if (!swarm->seeds[i].name.has_key)
+            return " A seed without a key does not answer if it has another pool or secret, or "
+                   "runs an older release: give it as HOST:PORT/KEY.";
+    }
+    return "";
+}
+
 void swarm_problem_init(struct swarm *swarm)
 {
     char id[2 * POOL_ID_SHOWN + 1];
@@ -23,14 +34,16 @@ void swarm_problem_init(struct swarm *swarm)
              "FILE\" prints the pool id, which must be the same on all nodes and begins with %s "
              "here.%s%s",
              id, upgraded, is_private ? " Then compare the secret." : "");
-    snprintf(swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
-             "Compare the pool file first: \"shoal pool check FILE\" prints the pool id, which "
-             "must be the same on all nodes and begins with %s here.%s%s Then check that the seeds "
-             "run, and that \"shoal dht\" there prints the same seed lines. Use --first-node only "
-             "on the first node of a new pool.",
-             id, upgraded,
-             is_private ? " Then compare the secret."
-                        : " A private pool also needs its secret, and this node has none.");
+    snprintf(
+        swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
+        "Compare the pool file first: \"shoal pool check FILE\" prints the pool id, which "
+        "must be the same on all nodes and begins with %s here.%s%s Then check that the seeds "
+        "run, and that \"shoal dht\" there prints the same seed lines.%s Use --first-node only "
+        "on the first node of a new pool.",
+        id, upgraded,
+        is_private ? " Then compare the secret."
+                   : " A private pool also needs its secret, and this node has none.",
+        knock_advice(swarm));
 }
 
 static const char lost_advice[] =

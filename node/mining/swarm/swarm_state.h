@@ -20,7 +20,6 @@ struct swarm_stream {
     struct swarm *swarm;
     struct net_connection *connection;
     uint32_t number; // 0 once the engine has closed it
-    struct endpoint endpoint;
     bool is_inbound;
     bool has_received;
     uint32_t shares_owed; // for the stopwatch: shares of ours since the last write, one bit each
@@ -100,7 +99,7 @@ struct swarm {
     const struct header_node *best;
     struct hash256 topic_block;
     uint64_t blocks_arrived;
-    char other_pool_advice[400], no_peer_advice[560];
+    char other_pool_advice[400], no_peer_advice[700];
 };
 
 // swarm_streams.c.
@@ -123,6 +122,7 @@ bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_identity_close(struct swarm *swarm);
 
 // swarm_problem.c.
+// Needs the seeds.
 void swarm_problem_init(struct swarm *swarm);
 // True for a while after an upgrade (swarm_continue).
 bool swarm_is_continued(const struct swarm *swarm);

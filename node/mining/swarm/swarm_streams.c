@@ -139,8 +139,7 @@ static void on_accepted(void *context, struct net_connection *connection)
         return;
     }
     struct swarm_stream *stream = memory_new(1, sizeof(*stream));
-    *stream = (struct swarm_stream){
-        .swarm = swarm, .connection = connection, .endpoint = from, .is_inbound = true};
+    *stream = (struct swarm_stream){.swarm = swarm, .connection = connection, .is_inbound = true};
     remember(stream, number);
     net_connection_begin(connection, &stream_events, stream);
 }
@@ -179,7 +178,7 @@ static void on_connect(void *context, uint32_t number, const struct endpoint *to
     if (is_from_listener)
         options.from = find_listener(swarm, to->address.family);
     struct swarm_stream *stream = memory_new(1, sizeof(*stream));
-    *stream = (struct swarm_stream){.swarm = swarm, .endpoint = *to};
+    *stream = (struct swarm_stream){.swarm = swarm};
     stream->connection = net_connect(swarm->core->loop, &options, &stream_events, stream);
     remember(stream, number);
 }

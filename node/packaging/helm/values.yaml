@@ -5,7 +5,7 @@ pool: ""
 # the pods: kubectl rollout restart statefulset NAME
 config: {}
   # SHOAL_DAEMON: http://user:password@bitcoind:8332
-  # SHOAL_SEED: HOST:PORT/KEY
+  # SHOAL_SEED: HOST:PORT
   # SHOAL_FIRST_NODE: 1
 
 # Image built from node/packaging/Dockerfile.

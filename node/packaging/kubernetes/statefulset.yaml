@@ -2,7 +2,7 @@
 #     kubectl create configmap shoal-pool --from-file=pool=mine.pool
 #     kubectl create secret generic shoal-config \
 #         --from-literal=SHOAL_DAEMON=http://user:password@bitcoind:8332 \
-#         --from-literal=SHOAL_SEED=HOST:PORT/KEY
+#         --from-literal=SHOAL_SEED=HOST:PORT
 #     kubectl apply -f statefulset.yaml
 # The Secret can contain every configuration key as an environment variable. The first node of a new
 # pool needs SHOAL_FIRST_NODE=1 instead of SHOAL_SEED. The Helm chart in ../helm creates the same.

@@ -12,6 +12,23 @@
 #define WORLD_HOSTS_MAX 64
 #define WORLD_NEVER     INT64_MAX
 
+#define ROUTER_FLOWS_MAX     64
+#define ROUTER_FORWARDED_MAX 4
+
+// Datagrams between a port of the host and a remote address.
+struct router_flow {
+    struct net_address remote;
+    uint16_t inside, outside;
+    int64_t until_ms;
+};
+
+struct host_router {
+    bool is_there, keeps_ports;
+    size_t forwarded_count;
+    uint16_t forwarded[ROUTER_FORWARDED_MAX];
+    struct router_flow flows[ROUTER_FLOWS_MAX];
+};
+
 struct host {
     const char *name, *ip_text;
     struct ip ip;
@@ -21,6 +38,7 @@ struct host {
     uint16_t last_port;   // of those that the system selects
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
+    struct host_router router;
 };
 
 // What a node's process has besides its loop; see shoal.c.
@@ -116,6 +134,15 @@ void binding_close(struct binding *binding);
 void *binding_find(enum binding_kind kind, const struct host *host,
                    const struct net_address *address);
 void *binding_find_path(const char *path);
+
+// router.c
+// Whether an unsolicited packet for this port arrives.
+bool router_admits(const struct route *route, uint16_t port);
+// The source port that the receiver sees of a new connection, or of a datagram.
+uint16_t router_source_port(const struct route *route, uint16_t port);
+uint16_t router_send(const struct route *route, uint16_t port, const struct net_address *to);
+// Whether a datagram from route->source arrives. Changes *port to that of the host.
+bool router_receive(const struct route *route, uint16_t *port);
 
 // tcp.c
 void connections_check_routes(void);

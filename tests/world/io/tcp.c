@@ -38,7 +38,8 @@ struct net_listener {
     bool is_closed; // it is freed with its last connection
 };
 
-enum stream_state { DIALING, ARRIVED, OPEN, ENDED };
+// MET: a dial of the other side has connected it, and its owner does not know yet.
+enum stream_state { DIALING, MET, ARRIVED, OPEN, ENDED };
 
 struct net_connection {
     TAILQ_ENTRY(net_connection) link;
@@ -51,7 +52,8 @@ struct net_connection {
     const struct net_connection_events *events;
     void *context;
     struct net_address peer;
-    const char *path; // dialed
+    const char *path;  // dialed
+    uint16_t own_port; // as the peer sees it, if it dials from a listener; else 0
     const char *reason;
     size_t send_bytes_max;
     int64_t give_up_ms; // while dialing, or while the route is cut; otherwise 0
@@ -239,39 +241,77 @@ static struct net_connection *join(struct net_listener *listener, struct socket 
     return connection;
 }
 
-static void dial(struct net_connection *connection)
+static void report_connected(struct net_connection *connection)
 {
-    struct route route = route_to(connection->loop->host, &connection->peer);
-    if (!route_is_open(&route)) {
-        wait_for_route(connection, DIAL_AGAIN_MS);
-        return;
-    }
-    struct net_listener *listener = connection->path != NULL
-                                        ? binding_find_path(connection->path)
-                                        : binding_find(BINDING_STREAM, route.to, &connection->peer);
-    if (listener == NULL) {
-        end(connection, "connection refused", false);
-        return;
-    }
-    struct socket *own = socket_new(&route), *other = socket_new(&route);
-    own->peer = other;
-    other->peer = own;
-    route.source.port = route.source.is_unix ? 0 : host_select_port(route.from);
-    struct net_connection *arrived = join(listener, other, &route.source);
-    arrived->state = ARRIVED;
-    timer_start_in(arrived->timer, 0);
-    use_socket(connection, own);
     connection->state = OPEN;
     connection->give_up_ms = 0;
     if (connection->events->connected != NULL)
         connection->events->connected(connection->context, connection);
 }
 
+static void report_met(struct net_connection *connection)
+{
+    timer_start_in(connection->timer, 0); // for bytes that have arrived meanwhile
+    report_connected(connection);
+}
+
+// Simultaneous open: a dial between the same two ports, in the other direction.
+static struct net_connection *find_opposite(const struct net_connection *connection,
+                                            const struct route *route)
+{
+    struct net_connection *other;
+    TAILQ_FOREACH(other, &connections, link)
+    {
+        if (other != connection && other->state == DIALING && other->loop->host == route->to &&
+            other->own_port != 0 && other->own_port == connection->peer.port &&
+            net_address_equal(&other->peer, &route->source))
+            return other;
+    }
+    return NULL;
+}
+
+static void dial(struct net_connection *connection)
+{
+    struct route route = route_to(connection->loop->host, &connection->peer);
+    route.source.port = connection->own_port;
+    struct net_connection *arrived = find_opposite(connection, &route);
+    if (!route_is_open(&route) ||
+        (arrived == NULL && !router_admits(&route, connection->peer.port))) {
+        wait_for_route(connection, DIAL_AGAIN_MS);
+        return;
+    }
+    struct net_listener *listener = connection->path != NULL
+                                        ? binding_find_path(connection->path)
+                                        : binding_find(BINDING_STREAM, route.to, &connection->peer);
+    if (listener == NULL && arrived == NULL) {
+        end(connection, "connection refused", false);
+        return;
+    }
+    struct socket *own = socket_new(&route), *other = socket_new(&route);
+    own->peer = other;
+    other->peer = own;
+    if (route.source.port == 0 && !route.source.is_unix)
+        route.source.port = host_select_port(route.from);
+    if (arrived != NULL) {
+        use_socket(arrived, other);
+        arrived->state = MET;
+    } else {
+        arrived = join(listener, other, &route.source);
+        arrived->state = ARRIVED;
+    }
+    timer_start_in(arrived->timer, 0);
+    use_socket(connection, own);
+    report_connected(connection);
+}
+
 static void on_timer(void *context, struct now now)
 {
     (void)now;
-    static void (*const steps[])(struct net_connection * connection) = {
-        [DIALING] = dial, [ARRIVED] = accept_arrived, [OPEN] = serve, [ENDED] = report_end};
+    static void (*const steps[])(struct net_connection * connection) = {[DIALING] = dial,
+                                                                        [MET] = report_met,
+                                                                        [ARRIVED] = accept_arrived,
+                                                                        [OPEN] = serve,
+                                                                        [ENDED] = report_end};
     struct net_connection *connection = context;
     steps[connection->state](connection);
 }
@@ -313,7 +353,10 @@ struct net_connection *net_connect(struct net_loop *loop, const struct net_conne
         end(connection, "invalid argument", false);
         return connection;
     }
-    timer_start_in(connection->timer, 2 * route_to(loop->host, &connection->peer).delay_ms);
+    const struct route route = route_to(loop->host, &connection->peer);
+    if (options->from != NULL)
+        connection->own_port = router_source_port(&route, net_listener_port(options->from));
+    timer_start_in(connection->timer, 2 * route.delay_ms);
     return connection;
 }
 

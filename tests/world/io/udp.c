@@ -1,4 +1,5 @@
-// node/io/net/udp.h. A datagram is lost only if its route is cut or nobody listens.
+// node/io/net/udp.h. A datagram is lost only if its route is cut, a router drops it, or nobody
+// listens.
 #include "node/io/net/udp.h"
 #include <stdlib.h>
 #include <string.h>
@@ -77,14 +78,17 @@ void net_udp_send(struct net_udp *udp, const struct net_address *to, const void 
 {
     const struct net_loop *loop = udp->binding.loop;
     struct route route = route_to(loop->host, to);
-    struct net_udp *receiver = binding_find(BINDING_DATAGRAM, route.to, to);
+    struct net_address inside = *to;
     udp->stats.sent++;
-    if (receiver == NULL || loop->is_dead || !route_is_open(&route))
+    route.source.port = router_send(&route, net_udp_port(udp), to);
+    if (loop->is_dead || !route_is_open(&route) || !router_receive(&route, &inside.port))
+        return;
+    struct net_udp *receiver = binding_find(BINDING_DATAGRAM, route.to, &inside);
+    if (receiver == NULL)
         return;
     struct flying_datagram *datagram = memory_resize(NULL, 1, sizeof(*datagram) + size);
     datagram->arrival_ms = the_world->elapsed_ms + route.delay_ms;
     datagram->from = route.source;
-    datagram->from.port = net_udp_port(udp);
     datagram->size = size;
     memcpy(datagram->data, data, size);
     if (STAILQ_EMPTY(&receiver->incoming))

@@ -337,6 +337,50 @@ static void who_sends_no_header_to_a_proxied_listener_is_reset(void **state)
     close(client);
 }
 
+// Returns the port from which a second listener sees the connection come.
+static uint16_t connect_from_listener(struct world *world)
+{
+    char error[NET_ERROR_SIZE];
+    const struct net_listen_options other = {
+        .address = "127.0.0.1:0", .accepted = world_accept, .context = world, .log = world->log};
+    struct net_listener *called = net_listener_open(world->loop, &other, error);
+    assert_non_null(called);
+    const struct net_connect_options options = {
+        .host = "127.0.0.1", .port = net_listener_port(called), .from = world->listener};
+    size_t accepted = world->accepted_count;
+    net_connect(world->loop, &options, &side_events, &world->client);
+    while (world->accepted_count == accepted)
+        world_run_for(world, 1);
+    net_listener_close(called);
+    return net_connection_peer(world->server.connection)->port;
+}
+
+static void connections_leave_from_the_listening_port_which_stays_taken(void **state)
+{
+    (void)state;
+    struct world world;
+    char address[32], error[NET_ERROR_SIZE];
+    world_init(&world, "127.0.0.1:0", 0);
+    uint16_t port = net_listener_port(world.listener);
+    assert_int_equal(net_listener_family(world.listener), IP_V4);
+    assert_int_equal(connect_from_listener(&world), port);
+    assert_int_equal(connect_from_listener(&world), port);
+    snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
+    const struct net_listen_options same = {
+        .address = address, .accepted = world_accept, .context = &world, .log = world.log};
+    assert_null(net_listener_open(world.loop, &same, error));
+    assert_non_null(strstr(error, "the port is in use"));
+    int client = plain_client(port);
+    while (net_listener_connections(world.listener) == 0)
+        world_run_for(&world, 1);
+    // After a restart, while these connections still exist.
+    net_listener_close(world.listener);
+    world.listener = net_listener_open(world.loop, &same, error);
+    assert_non_null(world.listener);
+    close(client);
+    world_clear(&world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -353,6 +397,7 @@ int main(void)
         cmocka_unit_test(extensions_of_a_proxy_header_are_skipped),
         cmocka_unit_test(proxied_connection_may_be_refused_by_its_receiver),
         cmocka_unit_test(who_sends_no_header_to_a_proxied_listener_is_reset),
+        cmocka_unit_test(connections_leave_from_the_listening_port_which_stays_taken),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
