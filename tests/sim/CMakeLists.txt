@@ -1,12 +1,12 @@
 # build/tests/sim: the network's engines under a virtual clock.
 shoal_program(sim
   SOURCES main.c chain_compare.c coin_model.c datagrams.c dht_liar.c dht_net.c
-    events.c full_node.c geography.c histogram.c mesh.c miner.c pipe.c random.c report.c
-    scenario.c scenario_attack.c scenario_catch_up.c scenario_chain.c scenario_churn.c
+    events.c full_node.c geography.c histogram.c mainline_net.c mesh.c miner.c pipe.c random.c
+    report.c scenario.c scenario_attack.c scenario_catch_up.c scenario_chain.c scenario_churn.c
     scenario_dht.c scenario_gossip.c scenario_hashrate.c scenario_rival.c scenario_serve.c
-    scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c sim.c
+    scenario_strangers.c scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c sim.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
-  LINKS shoal_mining shoal_dht share_maker crypto_model m)
+  LINKS shoal_mining shoal_dht share_maker mainline_model crypto_model m)
 # Proof of work has a stand-in (work_model.h), and memory is counted (tests/support/heap.h).
 foreach(function sha256d_80 sha256d_80_many malloc calloc realloc free)
   target_link_options(sim PRIVATE "LINKER:--wrap=${function}")

@@ -8,6 +8,7 @@
 
 #define STARTS_MS     200
 #define DAEMON_US     2000000 // all daemons have a new block within this time
+#define TOPIC_BLOCKS  144
 #define SMALL_BLOCK_S 120
 #define EASIEST_PART  10 // as in `shoal pool new`: the easiest target fits a tenth of the hashrate
 
@@ -16,6 +17,28 @@ static void *or_abort(void *memory)
     if (memory == NULL)
         abort();
     return memory;
+}
+
+void full_net_topic_blocks(const struct full_net *net, struct hash256 blocks[2])
+{
+    int64_t height = COIN_ANCHOR_HEIGHT + (int64_t)net->coin.count - NETWORK_BLOCK_DEPTH;
+    for (int64_t i = 0; i < 2; i++) {
+        int64_t count = (height / TOPIC_BLOCKS - i) * TOPIC_BLOCKS - COIN_ANCHOR_HEIGHT;
+        header_id(coin_model_header(&net->coin, count < 0 ? 0 : (size_t)count), &blocks[i]);
+    }
+}
+
+// Only rendezvous needs the topic keys; the other scenarios have seeds.
+static void follow_topic(struct full_node *node)
+{
+    struct hash256 blocks[2];
+    if (node->net->swarm.bootstrap == NULL || node->swarm_node->network == NULL)
+        return;
+    full_net_topic_blocks(node->net, blocks);
+    if (hash_equal(&blocks[0], &node->topic_block))
+        return;
+    node->topic_block = blocks[0];
+    network_set_topic_block(node->swarm_node->network, &blocks[0], &blocks[1]);
 }
 
 static void follow_daemon(void *context)
@@ -29,6 +52,7 @@ static void follow_daemon(void *context)
         sharechain_add_header(node->chain, coin->headers[node->headers_count++]);
     header_id(coin_model_header(coin, coin->count), &id);
     chain_port_set_daemon_tip(node->port, &id);
+    follow_topic(node);
     miner_renew(node);
     host_wake(node->swarm_node->host);
 }
@@ -201,6 +225,8 @@ void full_node_start(struct full_node *node)
     if (node->chain == NULL)
         full_node_open(node);
     swarm_node_start(node->swarm_node);
+    node->topic_block = (struct hash256){{0}};
+    follow_topic(node);
 }
 
 void full_node_stop(struct full_node *node)

@@ -45,7 +45,8 @@ struct full_node {
     struct chain_port *port;
     struct network_chain table;
     struct miner miner;
-    size_t headers_count; // that its daemon has given to the chain
+    size_t headers_count;       // that its daemon has given to the chain
+    struct hash256 topic_block; // that its network has
     // Makes the node hostile by changing its table; NULL: honest.
     void (*twist)(struct full_node *node, struct network_chain *table);
     struct network_chain honest; // the original table, for `twist`
@@ -87,6 +88,9 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
 // shares a link.
 struct full_net *full_net_new_long(const struct scenario_run *run, struct full_options options);
 void full_net_free(struct full_net *net, const struct scenario_run *run);
+
+// The block of the topic keys, and the one before it.
+void full_net_topic_blocks(const struct full_net *net, struct hash256 blocks[2]);
 
 // Adds a node that is down. options may be NULL.
 struct full_node *full_net_add(struct full_net *net, const struct host_options *options);

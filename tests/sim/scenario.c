@@ -39,6 +39,8 @@ const struct scenario scenarios[] = {
     {"old-anchors", "a peer sends detached links on old anchors", 5, 5, scenario_old_anchors},
     {"retarget", "nodes join after a fourfold retarget, and after ten windows", 3, 3,
      scenario_retarget},
+    {"strangers", "nodes without seeds meet in a mainline DHT with liars; 70 % are unreachable",
+     200, 20, scenario_strangers},
     {"decade", "ten years with outages, retargets and halvings", 3, 3, scenario_decade},
     {"replay", "the same seed gives the same run", 60, 40, scenario_replay},
 };

@@ -65,6 +65,7 @@ void scenario_withheld(const struct scenario_run *run);
 void scenario_foreign_pool(const struct scenario_run *run);
 void scenario_old_anchors(const struct scenario_run *run);
 void scenario_retarget(const struct scenario_run *run);
+void scenario_strangers(const struct scenario_run *run);
 void scenario_decade(const struct scenario_run *run);
 
 #endif

@@ -7,6 +7,7 @@
 #define SAVED_MAX      (1u << 20)
 #define SEEN_MAX       1024 // shares; the node remembers more
 #define RECORDS_MAX    64
+#define RESOLVE_US     100000
 
 static void *or_abort(void *memory)
 {
@@ -35,6 +36,14 @@ void swarm_clear(struct swarm *swarm)
     free(swarm->nodes);
 }
 
+void swarm_use_rendezvous(struct swarm *swarm, const struct endpoint *bootstrap, size_t count)
+{
+    swarm->bootstrap = bootstrap;
+    swarm->bootstrap_count = count;
+    // The puzzle of the test chains would switch off the protections of rendezvous.
+    swarm->membership.puzzle_bits = IDENTITY_PUZZLE_BITS_TEST + 1;
+}
+
 struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *options)
 {
     struct swarm_node *node = or_abort(calloc(1, sizeof *node));
@@ -58,7 +67,22 @@ static void send_datagram(void *context, const struct endpoint *to, const uint8_
                           size_t size)
 {
     const struct swarm_node *node = context;
+    node->swarm->private_datagrams += !ip_is_public(&to->address);
     host_send(node->host, to, data, size);
+}
+
+static void add_bootstrap(void *context)
+{
+    const struct swarm_node *node = context;
+    for (size_t i = 0; i < node->swarm->bootstrap_count; i++)
+        network_add_bootstrap(node->network, &node->swarm->bootstrap[i], sim_now(node->host));
+}
+
+static void resolve(void *context, struct now now)
+{
+    struct swarm_node *node = context;
+    (void)now;
+    host_at(node->host, node->swarm->sim->now_us + RESOLVE_US, add_bootstrap, node);
 }
 
 static void connect_to(void *context, uint32_t stream, const struct endpoint *to,
@@ -241,6 +265,7 @@ static struct network_events events_of(struct swarm_node *node)
         .write = write_to,
         .close = close_stream,
         .save = keep,
+        .bootstrap_wanted = resolve,
         .peer_opened = note_opened,
         .peer_closed = note_closed,
         .peer_banned = note_banned,
@@ -265,11 +290,12 @@ void swarm_node_start(struct swarm_node *node)
                                     .saved_size = node->saved.size,
                                     .port = SIM_PORT,
                                     .has_ipv4 = true,
+                                    .has_rendezvous = swarm->bootstrap != NULL,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_first_node = node->is_first,
                                     .gossip_seen_max = SEEN_MAX,
                                     .records_max = RECORDS_MAX};
-    for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count; i++) {
+    for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count && !config.has_rendezvous; i++) {
         const struct swarm_node *seed = node->seed == NULL ? swarm->nodes[i] : node->seed;
         if (seed != node && (node->seed == NULL || i == 0))
             seeds[config.seeds_count++] =

@@ -40,6 +40,9 @@ struct swarm {
     struct swarm_node **nodes;
     size_t count;
     size_t capacity;
+    const struct endpoint *bootstrap; // of the mainline DHT; NULL: no rendezvous
+    size_t bootstrap_count;
+    uint64_t private_datagrams; // sent to addresses that are not public
     // Runs other duties of a node after each tick; NULL: none.
     void (*tick)(struct swarm_node *node, struct now now);
     struct mono_time (*next_deadline)(const struct swarm_node *node);
@@ -47,6 +50,9 @@ struct swarm {
 
 void swarm_init(struct swarm *swarm, struct sim *sim, const struct hash256 *pool_id);
 void swarm_clear(struct swarm *swarm);
+// Makes it a public pool on a real chain, whose nodes have no seeds and meet by rendezvous. Call it
+// before adding nodes. `bootstrap` is borrowed.
+void swarm_use_rendezvous(struct swarm *swarm, const struct endpoint *bootstrap, size_t count);
 
 // Adds a node without a chain; it is not started.
 struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *options);
