@@ -88,9 +88,12 @@ void network_punch_done(const struct stream *opened, const struct transport_key 
     }
 }
 
-static bool is_wanted(const struct network *network, const struct peers_dial *dial, struct now now)
+// As with other outbound peers, one network must not get many of the slots.
+static bool is_wanted(const struct network *network, const struct punch *punch, struct now now)
 {
+    const struct peers_dial *dial = &punch->dial;
     return !peers_is_connected(network->peers, &dial->key) &&
+           (punch->is_seed || !peers_is_network_taken(network->peers, &dial->endpoint.address)) &&
            !peers_is_banned(network->peers, &dial->endpoint.address, now) &&
            !peers_is_banned_node(network->peers, &dial->id, &dial->key, now);
 }
@@ -116,7 +119,7 @@ static bool advance(struct network *network, struct punch *punch, struct now now
     struct punches *punches = &network->punches;
     if (network_stream(network, punch->stream) != NULL)
         return true;
-    if (!is_wanted(network, &punch->dial, now))
+    if (!is_wanted(network, punch, now))
         return false;
     if (mono_is_due(punch->until, now)) {
         punches->failed += punch->is_running;

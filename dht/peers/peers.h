@@ -106,6 +106,9 @@ struct peers_dial {
 // peers_opened, whatever its result, or peers_failed.
 bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dial);
 void peers_failed(struct peers *peers, const struct transport_key *key, struct now now);
+// Whether an outbound connection or dial goes to the /16 or /32 of this address. Never in crowded
+// pools.
+bool peers_is_network_taken(const struct peers *peers, const struct ip *address);
 // An outbound connection to close because others are better: the trial has ended, or a rotation is
 // due. Call it until it returns false. The peer is removed at once; the caller closes the
 // connection with PEER_BYE_NOT_NEEDED.

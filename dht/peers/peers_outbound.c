@@ -84,6 +84,22 @@ static void find_taken(const struct peers *peers, const struct connected_peer *l
         taken->groups[taken->count++] = peers->dials[i].wide;
 }
 
+static bool is_taken(const struct taken *taken, struct address_group wide)
+{
+    for (size_t i = 0; i < taken->count; i++) {
+        if (taken->groups[i].value == wide.value)
+            return true;
+    }
+    return false;
+}
+
+bool peers_is_network_taken(const struct peers *peers, const struct ip *address)
+{
+    struct taken taken;
+    find_taken(peers, NULL, &taken);
+    return is_taken(&taken, address_group_wide(address));
+}
+
 static bool is_dialled(const struct peers *peers, const struct transport_key *key)
 {
     for (size_t i = 0; i < peers->dials_count; i++) {
@@ -157,12 +173,7 @@ static bool is_eligible(const struct peers *peers, const struct book_node *node,
 {
     if (book_end(node) <= wall_seconds(now.wall) && node->kept_rank == 0)
         return false;
-    uint64_t wide = book_wide(node).value;
-    for (size_t i = 0; i < taken->count; i++) {
-        if (taken->groups[i].value == wide)
-            return false;
-    }
-    return !is_ours(peers, node);
+    return !is_taken(taken, book_wide(node)) && !is_ours(peers, node);
 }
 
 static bool is_better(const struct book_node *a, const struct book_node *b, enum wish wish)

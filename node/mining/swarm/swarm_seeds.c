@@ -27,9 +27,9 @@ static void add_address(struct swarm *swarm, const struct net_address *address,
 {
     struct network_seed seed = {.endpoint = swarm_endpoint(address)};
     memcpy(seed.key.bytes, key, sizeof(seed.key.bytes));
-    // All nodes may share one list of seeds, so it may contain this node.
+    // All nodes may share one list of seeds, so it may contain this node. Without a key that is not
+    // known here; the node ignores its own knock.
     bool is_own = memcmp(key, swarm->identity.dht_key.bytes, sizeof(seed.key.bytes)) == 0;
-    swarm->is_own_seed = swarm->is_own_seed || is_own;
     if (!is_own && swarm->network != NULL)
         network_add_seed(swarm->network, &seed, net_loop_now(swarm->core->loop));
     if (is_own || swarm->resolved_count == SWARM_SEEDS_MAX)

@@ -80,7 +80,6 @@ struct swarm {
     struct swarm_seed seeds[CONFIG_LIST_MAX];
     size_t seeds_count;
     size_t seeds_pending;
-    bool is_own_seed; // the list contains this node
     struct network_seed resolved[SWARM_SEEDS_MAX];
     size_t resolved_count;
     bool has_saved;

@@ -231,6 +231,21 @@ static void banned_node_and_peer_are_not_dialled(void **state)
     net_world_free(world);
 }
 
+static void network_of_an_outbound_peer_is_not_dialled_again(void **state)
+{
+    (void)state;
+    struct net_world *world = strangers(12, 3, false);
+    world->nodes[2].endpoint.address.bytes[1] = world->nodes[1].endpoint.address.bytes[1];
+    world->nodes[2].endpoint.address.bytes[2]++;
+    for (size_t i = 1; i < 3; i++) {
+        knock(&world->nodes[0], &world->nodes[i]);
+        net_run(world, 2 * SECOND_MS);
+    }
+    assert_int_equal(stats_of(&world->nodes[0]).dht.knocks_answered, 2);
+    assert_int_equal(world->nodes[0].punches, 1);
+    net_world_free(world);
+}
+
 static void seed_without_a_key_is_found_again_with_a_new_identity(void **state)
 {
     (void)state;
@@ -294,6 +309,7 @@ int main(void)
         cmocka_unit_test(four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn),
         cmocka_unit_test(node_with_an_address_enters_the_book_and_is_dialled_as_usual),
         cmocka_unit_test(banned_node_and_peer_are_not_dialled),
+        cmocka_unit_test(network_of_an_outbound_peer_is_not_dialled_again),
         cmocka_unit_test(seed_without_a_key_is_found_again_with_a_new_identity),
         cmocka_unit_test(seed_without_an_address_stays_a_fixed_peer),
         cmocka_unit_test(seed_without_a_key_shows_a_wrong_clock),
