@@ -20,7 +20,7 @@
 #define NAMERS_MIN      2     // DHT nodes that must name an address for repeated knocks
 #define LOOKUPS_MAX     (2 * MAINLINE_KEYS)
 
-struct round {
+struct mainline_round {
     bool announces;
     bool knocks;
     size_t count;                                // of look-ups; 0: no round is running
@@ -41,7 +41,7 @@ struct mainline {
     struct endpoint bootstrap[MAINLINE_BOOTSTRAP_MAX];
     size_t bootstrap_added;
 
-    struct round round;
+    struct mainline_round round;
     struct mono_time search_since; // first round of the latest search; MONO_NEVER: none so far
     struct mono_time search_at;    // next round of a searching node, as is the next
     struct mono_time block_at;     // for a new block; MONO_NEVER: none
@@ -68,12 +68,12 @@ struct mainline *mainline_new(const struct env *env, const struct mainline_confi
     return mainline;
 }
 
-static void round_clear(struct round *round)
+static void round_clear(struct mainline_round *round)
 {
     for (size_t i = 0; i < round->count; i++)
         mainline_lookup_free(round->lookups[i]);
     mainline_found_free(round->found);
-    *round = (struct round){0};
+    *round = (struct mainline_round){0};
 }
 
 void mainline_free(struct mainline *mainline)
@@ -140,7 +140,7 @@ static struct krpc_query make_query(const struct mainline *mainline, size_t i)
 // Sends the queries that are due. True if all look-ups are done.
 static bool query_all(struct mainline *mainline, struct now now)
 {
-    const struct round *round = &mainline->round;
+    const struct mainline_round *round = &mainline->round;
     bool is_done = true;
     for (size_t i = 0; i < round->count; i++) {
         struct krpc_query query = make_query(mainline, i);
@@ -186,7 +186,7 @@ static void knock(struct mainline *mainline, unsigned namers_min, struct now now
 
 static void end_round(struct mainline *mainline, struct now now)
 {
-    struct round *round = &mainline->round;
+    struct mainline_round *round = &mainline->round;
     struct mainline_stats *stats = &mainline->stats;
     struct mainline_result results[MAINLINE_RESULTS_MAX];
     size_t count = mainline_found_rank(round->found, &mainline->standing.own, results);
@@ -206,7 +206,7 @@ static void end_round(struct mainline *mainline, struct now now)
     round_clear(round);
 }
 
-static bool is_bootstrapping(const struct round *round)
+static bool is_bootstrapping(const struct mainline_round *round)
 {
     return round->count > 0 && round->give_up_at.ms != MONO_NEVER.ms;
 }
@@ -221,7 +221,7 @@ static size_t bootstrap_count(const struct mainline *mainline)
 static void fall_back(struct mainline *mainline, struct now now)
 {
     const struct mainline_events *events = &mainline->config.events;
-    struct round *round = &mainline->round;
+    struct mainline_round *round = &mainline->round;
     round->give_up_at = mono_after(now.mono, RESOLVE_MS);
     for (size_t i = 0; i < round->count; i++) {
         mainline_lookup_free(round->lookups[i]);
@@ -235,7 +235,7 @@ static void fall_back(struct mainline *mainline, struct now now)
 
 static void continue_round(struct mainline *mainline, struct now now)
 {
-    const struct round *round = &mainline->round;
+    const struct mainline_round *round = &mainline->round;
     if (round->count == 0 || !query_all(mainline, now))
         return;
     if (mainline_found_nodes(round->found) > 0 || mono_is_due(round->give_up_at, now))
@@ -247,12 +247,12 @@ static void continue_round(struct mainline *mainline, struct now now)
 static void begin_round(struct mainline *mainline, size_t blocks_count, bool announces, bool knocks)
 {
     const struct mainline_config *config = &mainline->config;
-    struct round *round = &mainline->round;
-    *round = (struct round){.announces = announces,
-                            .knocks = knocks,
-                            .count = blocks_count * MAINLINE_KEYS,
-                            .found = mainline_found_new(mainline->env, config->scope),
-                            .give_up_at = MONO_NEVER};
+    struct mainline_round *round = &mainline->round;
+    *round = (struct mainline_round){.announces = announces,
+                                     .knocks = knocks,
+                                     .count = blocks_count * MAINLINE_KEYS,
+                                     .found = mainline_found_new(mainline->env, config->scope),
+                                     .give_up_at = MONO_NEVER};
     for (size_t i = 0; i < round->count; i++) {
         round->info_hashes[i] = mainline_info_hash(
             config->membership, &mainline->blocks[i / MAINLINE_KEYS], (uint8_t)(i % MAINLINE_KEYS));
@@ -337,7 +337,7 @@ void mainline_set_standing(struct mainline *mainline, const struct mainline_stan
 void mainline_add_bootstrap(struct mainline *mainline, const struct endpoint *endpoint,
                             struct now now)
 {
-    const struct round *round = &mainline->round;
+    const struct mainline_round *round = &mainline->round;
     bool is_known = false;
     if (endpoint->address.family != IP_V4)
         return;
@@ -353,7 +353,7 @@ void mainline_add_bootstrap(struct mainline *mainline, const struct endpoint *en
 void mainline_receive(struct mainline *mainline, const struct endpoint *from, const void *data,
                       size_t size, struct now now)
 {
-    struct round *round = &mainline->round;
+    struct mainline_round *round = &mainline->round;
     struct krpc_answer answer;
     if (round->count == 0 || !krpc_answer_decode(data, size, &answer))
         return;
@@ -398,7 +398,7 @@ void mainline_tick(struct mainline *mainline, struct now now)
 
 struct mono_time mainline_next_deadline(const struct mainline *mainline)
 {
-    const struct round *round = &mainline->round;
+    const struct mainline_round *round = &mainline->round;
     struct mono_time deadline = next_round_at(mainline);
     for (size_t i = 0; i < round->count; i++)
         deadline = mono_min(deadline, mainline_lookup_deadline(round->lookups[i]));

@@ -6,7 +6,7 @@
 #define ENTRIES_MAX 1024
 #define NAMERS_MAX  448 // more than a round has queries
 
-struct entry {
+struct found_entry {
     struct mainline_result result;
     uint64_t lot;                       // decides between equals
     uint64_t named_by[NAMERS_MAX / 64]; // bit set of indexes into `namers`
@@ -20,7 +20,7 @@ struct mainline_found {
     size_t namers_count;
     size_t count;
     struct endpoint namers[NAMERS_MAX];
-    struct entry entries[ENTRIES_MAX];
+    struct found_entry entries[ENTRIES_MAX];
 };
 
 struct mainline_found *mainline_found_new(const struct env *env, enum mainline_scope scope)
@@ -59,7 +59,7 @@ static size_t namer_of(struct mainline_found *found, const struct endpoint *from
 }
 
 // NULL if there is no room.
-static struct entry *entry_of(struct mainline_found *found, const struct endpoint *endpoint)
+static struct found_entry *entry_of(struct mainline_found *found, const struct endpoint *endpoint)
 {
     for (size_t i = 0; i < found->count; i++) {
         if (endpoint_equal(&found->entries[i].result.endpoint, endpoint))
@@ -67,10 +67,10 @@ static struct entry *entry_of(struct mainline_found *found, const struct endpoin
     }
     size_t slot = found->count < ENTRIES_MAX ? found->count++
                                              : (size_t)env_random_below(found->env, ENTRIES_MAX);
-    struct entry *entry = &found->entries[slot];
+    struct found_entry *entry = &found->entries[slot];
     if (entry->result.namers > 1)
         return NULL;
-    *entry = (struct entry){.result.endpoint = *endpoint, .lot = env_random_u64(found->env)};
+    *entry = (struct found_entry){.result.endpoint = *endpoint, .lot = env_random_u64(found->env)};
     return entry;
 }
 
@@ -84,7 +84,7 @@ void mainline_found_add(struct mainline_found *found, const struct endpoint *fro
     for (size_t i = 0; i < answer->values_count && namer < NAMERS_MAX; i++) {
         if (!mainline_endpoint_is_usable(&answer->values[i], found->scope))
             continue;
-        struct entry *entry = entry_of(found, &answer->values[i]);
+        struct found_entry *entry = entry_of(found, &answer->values[i]);
         if (entry == NULL || (entry->named_by[namer / 64] & bit) != 0)
             continue;
         entry->named_by[namer / 64] |= bit;
@@ -99,8 +99,8 @@ size_t mainline_found_nodes(const struct mainline_found *found)
 
 static int compare_entries(const void *left, const void *right)
 {
-    const struct entry *a = left;
-    const struct entry *b = right;
+    const struct found_entry *a = left;
+    const struct found_entry *b = right;
     if (a->result.namers != b->result.namers)
         return a->result.namers > b->result.namers ? -1 : 1;
     return (a->lot > b->lot) - (a->lot < b->lot);

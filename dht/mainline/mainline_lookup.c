@@ -10,9 +10,9 @@
 #define BOOTSTRAP_TRIES  3
 #define MISSES_TOLERATED 2 // honest nodes name dead ones, too
 
-enum progress { WAITING, ASKED, ANSWERED, FAILED };
+enum candidate_state { WAITING, ASKED, ANSWERED, FAILED };
 
-struct query {
+struct sent_query {
     struct endpoint to;
     struct krpc_transaction transaction;
     struct mono_time deadline; // MONO_NEVER: closed
@@ -20,14 +20,14 @@ struct query {
     unsigned misses;           // nodes of its answer that failed
 };
 
-struct candidate {
+struct mainline_candidate {
     struct mainline_id distance; // the largest for a bootstrap node, until it answers
     struct endpoint endpoint;
-    enum progress progress;
+    enum candidate_state state;
     bool is_valid; // its id, by BEP 42
     uint8_t retries;
-    struct query *source; // whose answer named it; NULL: a saved or bootstrap node
-    struct query *query;  // the latest one to it
+    struct sent_query *source; // whose answer named it; NULL: a saved or bootstrap node
+    struct sent_query *query;  // the latest one to it
 };
 
 struct mainline_lookup {
@@ -39,8 +39,8 @@ struct mainline_lookup {
     size_t invalid_count; // queries to nodes with invalid ids
     size_t queries_count;
     size_t count;
-    struct query queries[MAINLINE_QUERIES_MAX];
-    struct candidate candidates[CANDIDATES_MAX]; // nearest first
+    struct sent_query queries[MAINLINE_QUERIES_MAX];
+    struct mainline_candidate candidates[CANDIDATES_MAX]; // nearest first
 };
 
 struct mainline_lookup *mainline_lookup_new(const struct mainline_id *info_hash,
@@ -59,11 +59,11 @@ void mainline_lookup_free(struct mainline_lookup *lookup)
 
 static bool is_not_farther(const void *item, const void *distance)
 {
-    const struct candidate *candidate = item;
+    const struct mainline_candidate *candidate = item;
     return memcmp(candidate->distance.bytes, distance, MAINLINE_ID_SIZE) <= 0;
 }
 
-static void insert(struct mainline_lookup *lookup, const struct candidate *candidate)
+static void insert(struct mainline_lookup *lookup, const struct mainline_candidate *candidate)
 {
     if (lookup->count == CANDIDATES_MAX)
         return;
@@ -74,15 +74,17 @@ static void insert(struct mainline_lookup *lookup, const struct candidate *candi
     lookup->candidates[i] = *candidate;
 }
 
-static struct candidate take(struct mainline_lookup *lookup, struct candidate *candidate)
+static struct mainline_candidate take(struct mainline_lookup *lookup,
+                                      struct mainline_candidate *candidate)
 {
-    struct candidate taken = *candidate;
+    struct mainline_candidate taken = *candidate;
     size_t after = (size_t)(&lookup->candidates[--lookup->count] - candidate);
     memmove(candidate, candidate + 1, after * sizeof *candidate);
     return taken;
 }
 
-static struct candidate *find(struct mainline_lookup *lookup, const struct endpoint *endpoint)
+static struct mainline_candidate *find(struct mainline_lookup *lookup,
+                                       const struct endpoint *endpoint)
 {
     for (size_t i = 0; i < lookup->count; i++) {
         if (endpoint_equal(&lookup->candidates[i].endpoint, endpoint))
@@ -91,7 +93,7 @@ static struct candidate *find(struct mainline_lookup *lookup, const struct endpo
     return NULL;
 }
 
-static void set_id(const struct mainline_lookup *lookup, struct candidate *candidate,
+static void set_id(const struct mainline_lookup *lookup, struct mainline_candidate *candidate,
                    const struct mainline_id *id)
 {
     const struct mainline_node node = {*id, candidate->endpoint};
@@ -100,9 +102,9 @@ static void set_id(const struct mainline_lookup *lookup, struct candidate *candi
 }
 
 static void add(struct mainline_lookup *lookup, const struct mainline_node *node,
-                struct query *source)
+                struct sent_query *source)
 {
-    struct candidate candidate = {.endpoint = node->endpoint, .source = source};
+    struct mainline_candidate candidate = {.endpoint = node->endpoint, .source = source};
     if (!mainline_endpoint_is_usable(&node->endpoint, lookup->scope))
         return;
     for (size_t i = 0; i < lookup->count; i++) {
@@ -121,7 +123,7 @@ void mainline_lookup_add(struct mainline_lookup *lookup, const struct mainline_n
 
 void mainline_lookup_add_bootstrap(struct mainline_lookup *lookup, const struct endpoint *endpoint)
 {
-    struct candidate candidate = {
+    struct mainline_candidate candidate = {
         .endpoint = *endpoint, .is_valid = true, .retries = BOOTSTRAP_TRIES - 1};
     memset(candidate.distance.bytes, 0xff, MAINLINE_ID_SIZE);
     if (find(lookup, endpoint) == NULL)
@@ -130,32 +132,32 @@ void mainline_lookup_add_bootstrap(struct mainline_lookup *lookup, const struct 
 
 void mainline_lookup_skip(struct mainline_lookup *lookup, const struct endpoint *endpoint)
 {
-    struct candidate *candidate = find(lookup, endpoint);
-    if (candidate != NULL && candidate->progress == WAITING && candidate->query == NULL &&
+    struct mainline_candidate *candidate = find(lookup, endpoint);
+    if (candidate != NULL && candidate->state == WAITING && candidate->query == NULL &&
         candidate->retries == 0)
-        candidate->progress = FAILED;
+        candidate->state = FAILED;
 }
 
 // The state of a walk over the candidates, from the nearest on.
-struct walk {
+struct lookup_walk {
     size_t answered;
     size_t answered_valid;
     bool expects_valid; // one of the valid nodes that were passed may still answer
     bool expects_any;   // the same for the 8 nearest of any id
     // The next node to query:
-    struct candidate *valid;
-    struct candidate *nearest; // among the 8 nearest, with an invalid id
-    struct candidate *other;
+    struct mainline_candidate *valid;
+    struct mainline_candidate *nearest; // among the 8 nearest, with an invalid id
+    struct mainline_candidate *other;
 };
 
 // A liar names near nodes that do not exist. They wait for the nodes that others have named.
-static unsigned distrust(const struct candidate *candidate)
+static unsigned distrust(const struct mainline_candidate *candidate)
 {
     return candidate->source == NULL ? 0 : candidate->source->misses / MISSES_TOLERATED;
 }
 
 // The one to query first; either may be NULL.
-static struct candidate *better(struct candidate *a, struct candidate *b)
+static struct mainline_candidate *better(struct mainline_candidate *a, struct mainline_candidate *b)
 {
     if (a == NULL || b == NULL)
         return a == NULL ? b : a;
@@ -165,20 +167,20 @@ static struct candidate *better(struct candidate *a, struct candidate *b)
 }
 
 // Passes the candidates up to the 8th valid node that has answered.
-static struct walk walk_nearest(struct mainline_lookup *lookup)
+static struct lookup_walk walk_nearest(struct mainline_lookup *lookup)
 {
-    struct walk walk = {0};
+    struct lookup_walk walk = {0};
     for (size_t i = 0; i < lookup->count && walk.answered_valid < MAINLINE_NEAREST; i++) {
-        struct candidate *at = &lookup->candidates[i];
+        struct mainline_candidate *at = &lookup->candidates[i];
         bool is_nearest = walk.answered < MAINLINE_NEAREST;
-        struct candidate **next = at->is_valid ? &walk.valid
-                                  : is_nearest ? &walk.nearest
-                                               : &walk.other;
-        walk.answered += at->progress == ANSWERED;
-        walk.answered_valid += at->progress == ANSWERED && at->is_valid;
-        walk.expects_valid |= at->progress <= ASKED && at->is_valid;
-        walk.expects_any |= at->progress == ASKED && is_nearest;
-        if (at->progress == WAITING)
+        struct mainline_candidate **next = at->is_valid ? &walk.valid
+                                           : is_nearest ? &walk.nearest
+                                                        : &walk.other;
+        walk.answered += at->state == ANSWERED;
+        walk.answered_valid += at->state == ANSWERED && at->is_valid;
+        walk.expects_valid |= at->state <= ASKED && at->is_valid;
+        walk.expects_any |= at->state == ASKED && is_nearest;
+        if (at->state == WAITING)
             *next = better(*next, at);
     }
     return walk;
@@ -190,17 +192,17 @@ static void begin_closing(struct mainline_lookup *lookup)
     size_t nearer = 0;
     lookup->is_closing = true;
     for (size_t i = 0; i < lookup->count; i++) {
-        struct candidate *at = &lookup->candidates[i];
-        if (at->progress == WAITING && nearer >= MAINLINE_NEAREST)
-            at->progress = FAILED;
-        nearer += at->progress != FAILED;
+        struct mainline_candidate *at = &lookup->candidates[i];
+        if (at->state == WAITING && nearer >= MAINLINE_NEAREST)
+            at->state = FAILED;
+        nearer += at->state != FAILED;
     }
 }
 
 // The node to query next, or NULL. Closes the open queries once none of them matters.
-static struct candidate *choose(struct mainline_lookup *lookup)
+static struct mainline_candidate *choose(struct mainline_lookup *lookup)
 {
-    struct walk walk = walk_nearest(lookup);
+    struct lookup_walk walk = walk_nearest(lookup);
     if (walk.expects_valid)
         return better(walk.valid, lookup->invalid_count < INVALID_QUERIES ? walk.nearest : NULL);
     if (walk.answered_valid < MAINLINE_NEAREST)
@@ -221,14 +223,15 @@ bool mainline_lookup_next(struct mainline_lookup *lookup,
                           const struct krpc_transaction *transaction, struct now now,
                           struct endpoint *to)
 {
-    struct candidate *candidate = lookup->open_count < MAINLINE_PARALLEL ? choose(lookup) : NULL;
+    struct mainline_candidate *candidate =
+        lookup->open_count < MAINLINE_PARALLEL ? choose(lookup) : NULL;
     if (candidate == NULL || lookup->queries_count == MAINLINE_QUERIES_MAX)
         return false;
-    candidate->progress = ASKED;
+    candidate->state = ASKED;
     candidate->query = &lookup->queries[lookup->queries_count++];
-    *candidate->query = (struct query){.to = candidate->endpoint,
-                                       .transaction = *transaction,
-                                       .deadline = mono_after(now.mono, MAINLINE_QUERY_MS)};
+    *candidate->query = (struct sent_query){.to = candidate->endpoint,
+                                            .transaction = *transaction,
+                                            .deadline = mono_after(now.mono, MAINLINE_QUERY_MS)};
     lookup->open_count++;
     lookup->invalid_count += !candidate->is_valid;
     *to = candidate->endpoint;
@@ -236,33 +239,34 @@ bool mainline_lookup_next(struct mainline_lookup *lookup,
 }
 
 // Returns the node that was queried.
-static struct candidate *close_query(struct mainline_lookup *lookup, struct query *query)
+static struct mainline_candidate *close_query(struct mainline_lookup *lookup,
+                                              struct sent_query *query)
 {
-    struct candidate *candidate = find(lookup, &query->to);
+    struct mainline_candidate *candidate = find(lookup, &query->to);
     assert(candidate != NULL);
     query->deadline = MONO_NEVER;
     lookup->open_count--;
     return candidate;
 }
 
-static void fail(const struct mainline_lookup *lookup, struct candidate *candidate)
+static void fail(const struct mainline_lookup *lookup, struct mainline_candidate *candidate)
 {
-    candidate->progress = FAILED;
+    candidate->state = FAILED;
     if (candidate->source != NULL)
         candidate->source->misses++;
     if (candidate->retries > 0 && !lookup->has_answer) {
         candidate->retries--;
-        candidate->progress = WAITING;
+        candidate->state = WAITING;
     }
 }
 
-static void accept_answer(struct mainline_lookup *lookup, struct candidate *asked,
+static void accept_answer(struct mainline_lookup *lookup, struct mainline_candidate *asked,
                           const struct krpc_answer *answer)
 {
     // The node's own id counts, not the one by which it was named.
-    struct candidate candidate = take(lookup, asked);
+    struct mainline_candidate candidate = take(lookup, asked);
     set_id(lookup, &candidate, &answer->id);
-    candidate.progress = ANSWERED;
+    candidate.state = ANSWERED;
     candidate.query->token = answer->token;
     insert(lookup, &candidate);
     lookup->has_answer = true;
@@ -274,7 +278,7 @@ bool mainline_lookup_receive(struct mainline_lookup *lookup, const struct endpoi
                              const struct krpc_answer *answer)
 {
     for (size_t i = 0; i < lookup->queries_count; i++) {
-        struct query *query = &lookup->queries[i];
+        struct sent_query *query = &lookup->queries[i];
         if (query->deadline.ms == MONO_NEVER.ms || !endpoint_equal(&query->to, from) ||
             memcmp(&query->transaction, &answer->transaction, sizeof query->transaction) != 0)
             continue;
@@ -290,7 +294,7 @@ bool mainline_lookup_receive(struct mainline_lookup *lookup, const struct endpoi
 bool mainline_lookup_expire(struct mainline_lookup *lookup, struct now now, struct endpoint *silent)
 {
     for (size_t i = 0; i < lookup->queries_count; i++) {
-        struct query *query = &lookup->queries[i];
+        struct sent_query *query = &lookup->queries[i];
         if (!mono_is_due(query->deadline, now))
             continue;
         fail(lookup, close_query(lookup, query));
@@ -319,8 +323,8 @@ size_t mainline_lookup_holders(const struct mainline_lookup *lookup,
     size_t count = 0;
     size_t valid_count = 0;
     for (size_t i = 0; i < lookup->count && valid_count < MAINLINE_NEAREST; i++) {
-        const struct candidate *at = &lookup->candidates[i];
-        if (at->progress != ANSWERED || at->query->token.size == 0 ||
+        const struct mainline_candidate *at = &lookup->candidates[i];
+        if (at->state != ANSWERED || at->query->token.size == 0 ||
             (!at->is_valid && count >= MAINLINE_NEAREST))
             continue;
         valid_count += at->is_valid;
