@@ -182,6 +182,7 @@ static struct mono_time deadline_of(struct network *network)
     struct mono_time deadline = mono_min(network->wake_at, network->save_at);
     deadline = mono_min(deadline, mono_min(network->alone_at, network->silent_at));
     deadline = mono_min(deadline, network->clock_at);
+    deadline = mono_min(deadline, network->switch_at);
     deadline = mono_min(deadline, dht_next_deadline(network->dht));
     deadline = mono_min(deadline, peers_next_deadline(network->peers));
     deadline = mono_min(deadline, gossip_next_deadline(network->gossip));
@@ -235,6 +236,7 @@ struct network *network_new(const struct env *env, const struct network_config *
     network->upload.rate = UPLOAD_GUESSED;
     network->wake_at = now.mono;
     network->publish_at = MONO_NEVER;
+    network->switch_at = MONO_NEVER;
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
     network->silent_at = MONO_NEVER;
     network->alone_at.ms = now.mono.ms + NETWORK_ALONE_MS;
@@ -313,10 +315,13 @@ void network_tick(struct network *network, struct now now)
         network_peers_tick(network, now);
     if (mono_is_due(network->alone_at, now)) {
         network->alone_at.ms = now.mono.ms + NETWORK_ALONE_MS;
+        network->was_synced = network->was_synced && !network->config.needs_peers;
         network->events.alone(network->events.context, now);
     }
     if (mono_is_due(network->clock_at, now))
         network_check_clock(network, now);
+    if (mono_is_due(network->switch_at, now))
+        network_count_switch(network, now);
     // Perhaps all current peers relay nothing; then our own shares do not spread either. If the
     // pool is merely idle, a few more connections cost little.
     if (mono_is_due(network->silent_at, now)) {

@@ -24,6 +24,7 @@
 #define NETWORK_ALONE_MS     120000 // `alone` is reported after this time without a peer
 #define NETWORK_CLOCK_MS     30000  // larger clock errors are reported; other nodes accept 60 s
 #define NETWORK_CLOCK_LOG_MS 60000  // between two `clock_wrong`
+#define NETWORK_SWITCH_MS    5000   // between two counts of the votes for `rules_change`
 #define NETWORK_SILENT_MS    30000  // without a share from any peer; then connect to more peers
 #define NETWORK_SAVE_MS      300000 // between two `save`
 #define NETWORK_BLOCK_DEPTH  6      // depth of the block that topic keys depend on, see docs/p2p.md
@@ -67,6 +68,8 @@ struct network_events {
     void (*alone)(void *context, struct now now);
     // network_clock_ahead_ms is not 0. Repeated every NETWORK_CLOCK_LOG_MS.
     void (*clock_wrong)(void *context, int64_t ahead_ms, struct now now);
+    // Most peers know a change of rules at this coin height, and this node does not. May be NULL.
+    void (*rules_change)(void *context, uint32_t height, struct now now);
     // Enough nodes report this as our public address; is_reachable: another node connected to it.
     void (*address_learned)(void *context, const struct endpoint *endpoint, bool is_reachable,
                             struct now now);
@@ -101,6 +104,9 @@ struct network_config {
     bool serves_miners;  // advertise that this node gives work to miners of others
     bool is_first_node;  // --first-node: first node of a new pool, synced without peers
     bool was_synced;     // a moment ago, by another process
+    bool needs_peers;    // from `alone` on, it is not synced until it has synced with a peer again
+    // Coin height of the newest change of rules that this node knows; 0: none
+    uint32_t switch_height;
     size_t inbound_max;  // 0: default of peers.h; same for the next one
     size_t outbound_max;
     size_t gossip_seen_max;

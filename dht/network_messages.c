@@ -263,6 +263,7 @@ static void receive_hello(struct stream *stream, const struct peer_message *mess
 {
     stream->tip = message->tip;
     network_receive_clock(stream, message->time, now);
+    network_receive_switch(stream, message->switch_height, now);
     if (stream->phase == STREAM_GREETING)
         network_open_peer(stream, now);
     if (stream->phase == STREAM_OPEN)

@@ -131,6 +131,7 @@ void network_send_hello(struct stream *stream, struct now now)
                                        .version = PEER_VERSION,
                                        .port = network->config.port,
                                        .time = (uint32_t)wall_seconds(now.wall),
+                                       .switch_height = network->config.switch_height,
                                        .tip = network->tip};
     stream->hello_sent = now.mono;
     if (network_send(stream, TRANSPORT_LANE_URGENT, &hello))

@@ -116,6 +116,7 @@ struct stream {
     struct chain_tip tip;                           // from the peer's last HELLO
     int64_t ahead_ms; // how far our clock was ahead of the peer's at its last HELLO
     int64_t clock_ms; // our wall clock less the monotonic one at that time
+    uint32_t switch_height; // from its last HELLO
     struct endpoint endpoint;
     struct peers_dial dial; // of an outbound connection: the node we dialled
     uint64_t ticket;        // of a dial-back
@@ -237,6 +238,8 @@ struct network {
     struct mono_time alone_at;    // time of the next `alone`; MONO_NEVER while there is a peer
     struct mono_time silent_at;   // deadline for a share from any peer; MONO_NEVER without peers
     struct mono_time clock_at;    // next comparison of clocks
+    struct mono_time switch_at;   // next count of the claims of a change of rules, or MONO_NEVER
+    uint32_t update_before;       // height of the last `rules_change`
     struct mono_time publish_at;  // when to publish our record under new topic keys
     struct mono_time standing_at; // from then on, a tick updates the standing for rendezvous
     struct discovery discovery;
@@ -384,5 +387,11 @@ bool network_is_clock_witness(const struct stream *stream, struct now now);
 // Stores the time of the peer's HELLO; 0: not given.
 void network_receive_clock(struct stream *stream, uint32_t seconds, struct now now);
 void network_check_clock(struct network *network, struct now now);
+
+// network_switch.c.
+
+// Stores the element `switch` of the peer's HELLO.
+void network_receive_switch(struct stream *stream, uint32_t height, struct now now);
+void network_count_switch(struct network *network, struct now now);
 
 #endif

@@ -16,6 +16,7 @@
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
+#include "sharechain/pool_built_in.h"
 #include "sharechain/store_copy.h"
 
 #define STOP_WAIT_MS 1500
@@ -90,6 +91,24 @@ static void on_replaced(void *context)
     node->options.replaced(node->options.context);
 }
 
+// A first node would mint a chain of its own beside that of the public pool.
+static bool check_built_in(const struct node_options *options, char error[NODE_ERROR_SIZE])
+{
+    if (!pool_is_built_in(options->pool))
+        return true;
+    if (options->config->is_first_node) {
+        snprintf(error, NODE_ERROR_SIZE,
+                 "first-node: not allowed in the built-in pool %s; remove the setting. Without "
+                 "peers, miners mine solo",
+                 options->pool->name);
+        return false;
+    }
+    log_event(options->log, LOG_WARN, "node", "joining a public pool",
+              LOG_TEXT("pool", options->pool->name),
+              LOG_TEXT("what_becomes_public", POOL_BUILT_IN_PUBLIC));
+    return true;
+}
+
 static bool open_store(struct node *node, char error[NODE_ERROR_SIZE])
 {
     const struct node_options *options = &node->options;
@@ -111,6 +130,8 @@ static void make_mining(struct node *node)
     struct sharechain *sharechain = sharechain_new(&node->env, options->pool, store, &events);
     node->core = (struct node_core){.config = options->config,
                                     .pool = options->pool,
+                                    .is_built_in = pool_is_built_in(options->pool),
+                                    .switch_height = options->switch_height,
                                     .loop = options->loop,
                                     .log = options->log,
                                     .env = &node->env,
@@ -214,7 +235,7 @@ static bool open_servers(struct node *node, char error[NODE_ERROR_SIZE])
 static bool open_parts(struct node *node, char error[NODE_ERROR_SIZE])
 {
     struct takeover *takeover = node->options.takeover;
-    if (!open_store(node, error))
+    if (!check_built_in(&node->options, error) || !open_store(node, error))
         return false;
     make_mining(node);
     struct swarm *swarm = node->mining.swarm;

@@ -54,8 +54,8 @@ static struct link *mint_anchor(struct sharechain *chain, const struct header_no
 
 static void mint_body(struct sharechain *chain, struct link *anchor, struct mint *mint)
 {
-    size_t count;
-    struct hash256 *ids = loose_choose(chain, anchor, &count);
+    size_t count = 0;
+    struct hash256 *ids = mint->is_alone ? NULL : loose_choose(chain, anchor, &count);
     struct buffer bytes;
     buffer_init(&bytes, 9 + 32 * count);
     body_encode(ids, count, &bytes);
@@ -150,7 +150,8 @@ static enum mint_result mint_fill(struct sharechain *chain, const struct mint_sp
     mint->info.link_bits = link_required_bits(chain, anchor, prev);
     memcpy(mint->info.node_tag, spec->node_tag, SHARE_NODE_TAG_SIZE);
     mint_targets(chain->pool, mint);
-    mint->is_detached = is_detached(anchor, prev);
+    mint->is_alone = spec->is_alone;
+    mint->is_detached = spec->is_alone || is_detached(anchor, prev);
     if (!mint_plans(chain, anchor, prev, mint))
         return MINT_WINDOW_INCOMPLETE;
     mint_header_times(chain, prev, mint);
@@ -333,6 +334,7 @@ static void mint_fields(struct codec *codec, struct mint *mint, struct bytes_vie
     codec_hash(codec, "witness_commitment", &mint->witness_commitment);
     codec_bool(codec, "is_solo", &mint->is_solo);
     codec_bool(codec, "is_detached", &mint->is_detached);
+    codec_bool(codec, "is_alone", &mint->is_alone);
     codec_bool(codec, "has_aux_work", &mint->has_aux_work);
     aux_work_fields(codec, &mint->aux_work);
     codec_bool(codec, "is_aux_solo", &mint->is_aux_solo);

@@ -399,6 +399,7 @@ struct mint_spec {
     const struct aux_work *aux_work;
     struct wall_time now;
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
+    bool is_alone; // only for solo jobs, which need no links: the chain may be incomplete
 };
 
 enum mint_result {
@@ -431,6 +432,7 @@ struct mint {
     bool is_solo; // each miner's own script receives the whole value: the window is empty, or the
                   // share detached
     bool is_detached;         // its weight will not be credited (section 5)
+    bool is_alone;            // as in mint_spec; implies is_detached, and makes no shares
     bool is_proven;           // a share that arrived with this mint passed the full coinbase check
     struct payout_plan *plan; // NULL with is_detached
     bool has_aux_work;        // the pool has an auxiliary chain

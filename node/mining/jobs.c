@@ -49,7 +49,7 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     if (base->aux_template == NULL && merged_refuses(work->merged, request->payee))
         return false;
     const struct payee paid = jobs_payee(base, request->payee);
-    if (request->is_solo) {
+    if (request->is_solo || mint->is_alone) {
         solo_commitment(base, &paid, commitment, own_prefix);
         return !own_prefix->failed;
     }

@@ -31,7 +31,8 @@ static void on_tip_changed(void *context, const struct new_tip *tip)
     }
     swarm_tip_changed(mining->swarm);
     core_publish(mining->core, &(struct event){.kind = EVENT_LINK, .link = tip});
-    work_want(&mining->work);
+    if (!work_is_alone(&mining->work)) // solo jobs depend on no link, and a sync brings many
+        work_want(&mining->work);
 }
 
 struct sharechain_events mining_chain_events(struct mining *mining)

@@ -1,6 +1,7 @@
-// Solo by choice (docs/miners.md): jobs on the node's own template whose block pays only the miner
-// that finds it. They are no shares: the share-chain and the peers do not receive them. The Stratum
-// engine decides when a miner gets one; own_shares.c submits the blocks.
+// Solo jobs: jobs on the node's own template whose block pays only the miner that finds it. They
+// are no shares: the share-chain and the peers do not receive them. A miner gets one by its own
+// choice (docs/miners.md), or while its node is alone in a built-in pool (work.c). own_shares.c
+// submits the blocks.
 #ifndef SHOAL_NODE_MINING_SOLO_H
 #define SHOAL_NODE_MINING_SOLO_H
 

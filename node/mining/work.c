@@ -29,10 +29,27 @@
 
 #define LOST_HEADER_EVERY_MS 60000
 
+bool work_is_alone(const struct node_work *work)
+{
+    return work->mint != NULL && work->mint->is_alone && !hash_is_zero(&work->prev);
+}
+
+// In a built-in pool, miners without a fall-back pool mine solo while the network refuses work.
+// Returns the reason; NULL if they do not.
+static const char *solo_reason(const struct node_work *work)
+{
+    bool may_mine_solo = work->core->is_built_in && work->core->config->upstream_url.count == 0;
+    return may_mine_solo ? swarm_refuses_work(work->swarm) : NULL;
+}
+
+// Solo work ends without an event when a sync has come close enough, so the timer polls.
 static void on_timer(void *context, struct now now)
 {
-    (void)now;
-    work_want(context);
+    struct node_work *work = context;
+    if (!mono_is_due(work->renew_at, now) && solo_reason(work) != NULL)
+        net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
+    else
+        work_want(work);
 }
 
 void work_open(struct node_work *work)
@@ -67,6 +84,7 @@ void work_leave_to_next_block(struct node_work *work)
 {
     struct mono_time now = net_loop_now(work->core->loop).mono;
     work->is_wanted = false;
+    work->renew_at = now;
     net_timer_start(work->timer, mono_after(now, NEXT_BLOCK_MS));
 }
 
@@ -330,7 +348,7 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work_stop(work, reason);
 }
 
-static struct mint *make_mint(struct node_work *work)
+static struct mint *make_mint(struct node_work *work, bool is_alone)
 {
     const struct block_template *block_template = work->block_template;
     struct mint_spec spec = {
@@ -339,6 +357,7 @@ static struct mint *make_mint(struct node_work *work)
         .has_witness = block_template->has_witness,
         .witness_commitment = block_template->witness_commitment,
         .now = net_loop_now(work->core->loop).wall,
+        .is_alone = is_alone,
     };
     struct aux_work aux_work;
     if (merged_work(work->merged, &aux_work))
@@ -471,10 +490,10 @@ static bool store_has_room(struct node_work *work)
 
 // Work that the pool would not credit is not served. Checked every second, logged when the reason
 // changes.
-static bool may_mint(struct node_work *work)
+static bool may_serve(struct node_work *work, bool is_alone)
 {
     const char *refusal = clock_refuses_work(work->clock, work->block_template);
-    if (refusal == NULL)
+    if (refusal == NULL && !is_alone)
         refusal = swarm_refuses_work(work->swarm);
     if (refusal != NULL && refusal != work->refusal_logged)
         log_event(work->core->log, LOG_WARN, "work", "not serving miners",
@@ -493,10 +512,22 @@ static bool may_mint(struct node_work *work)
     return refusal == NULL;
 }
 
+static void log_solo(struct node_work *work, const char *reason)
+{
+    if (reason != NULL && reason != work->solo_logged)
+        log_event(work->core->log, LOG_WARN, "work",
+                  "miners mine solo until the node has synced with a peer",
+                  LOG_TEXT("reason", reason));
+    if (reason == NULL && work->solo_logged != NULL)
+        log_plain(work->core->log, LOG_INFO, "work", "synced with a peer, miners work for the pool");
+    work->solo_logged = reason;
+}
+
 void work_make(struct node_work *work)
 {
     work->is_wanted = false;
     struct now now = net_loop_now(work->core->loop);
+    work->renew_at = now.mono;
     net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
     fetch_lost_header(work, now);
     const char *refusal = work_drain_reason(work);
@@ -504,16 +535,20 @@ void work_make(struct node_work *work)
         work_stop(work, refusal);
         return;
     }
-    if (!may_mint(work) || work->block_template == NULL ||
+    const char *solo = solo_reason(work);
+    if (!may_serve(work, solo != NULL) || work->block_template == NULL ||
         (work->mint == NULL && merged_is_awaited(work->merged)) || !store_has_room(work))
         return;
     watch_daemon_chain(work);
-    struct mint *mint = make_mint(work);
+    struct mint *mint = make_mint(work, solo != NULL);
     if (mint == NULL)
         return;
     if (template_agrees(work, mint)) {
         serve(work, mint);
-        net_timer_start(work->timer, mono_after(now.mono, WORK_AGE_MAX_MS));
+        log_solo(work, solo);
+        work->renew_at = mono_after(now.mono, WORK_AGE_MAX_MS);
+        if (solo == NULL)
+            net_timer_start(work->timer, work->renew_at);
     } else {
         wait_for_template(work, mint);
     }

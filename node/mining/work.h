@@ -43,6 +43,7 @@ struct node_work {
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
     struct net_timer *timer; // next renewal or retry
+    struct mono_time renew_at; // of the work that is served
     bool is_wanted;          // create new work at the end of this turn
     bool is_drained;         // the operator has sent the miners away
     bool is_paused_for_store;
@@ -58,6 +59,7 @@ struct node_work {
     enum mint_result mint_logged;
     struct mono_time mint_log_again_at;
     const char *refusal_logged; // why no work is created; NULL if it is
+    const char *solo_logged;    // why all work is solo; NULL if it is not
     struct mono_time chain_log_again_at;
 };
 
@@ -65,6 +67,8 @@ void work_open(struct node_work *work);
 void work_close(struct node_work *work);
 // Requests new work at the end of this turn of the loop.
 void work_want(struct node_work *work);
+// True while all miners get solo jobs, because this node of a built-in pool may not mint.
+bool work_is_alone(const struct node_work *work);
 // Called after a found block: the next work waits for the daemon's template on it.
 void work_leave_to_next_block(struct node_work *work);
 // The daemons were replaced: pending requests to the old ones get no answer.

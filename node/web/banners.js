@@ -61,6 +61,17 @@ function versionAlarms({ banner, daemons: { warning } }) {
         [{ tone: 'warn', title: 'A coin daemon is too old', text: sentence(warning) }];
 }
 
+/**
+ * A change of the pool's rules, if a worse problem takes the node's own banner.
+ * @param {Api['Status']} status
+ * @returns {Banner[]}
+ */
+function ruleAlarms({ banner, network }) {
+    const warning = network?.rule_change ?? null;
+    return warning === null || banner?.code === 'rule_change' ? [] :
+        [{ tone: 'warn', title: 'Update this node', text: sentence(warning) }];
+}
+
 /** @param {Api['Status']} status @param {Api['Daemons']} daemons */
 function isStarting(status, daemons) {
     return status.job === null && daemons.daemons.some((daemon) => daemon.state === 'checking');
@@ -117,7 +128,7 @@ export function alarmsOf({ isLost, status, daemons }) {
                                  meaningOfAuxLoss(status));
     return [...(status.stratum.is_paused ? [pauseAlarm(status)] : []),
             ...ownBanner(status, lost.length > 0, auxLost.length > 0), ...lost, ...auxLost,
-            ...versionAlarms(status)];
+            ...ruleAlarms(status), ...versionAlarms(status)];
 }
 
 /**
@@ -147,6 +158,8 @@ const FIRST = {
  * @returns {Banner[]}
  */
 function payoutNotices(job, tip) {
+    if (job.is_alone)
+        return [{ tone: 'info', title: 'Solo mining', text: job.explanation }];
     if (job.is_detached)
         return [{ tone: 'info', title: tip.height === 0 ? 'New pool' : 'Credits are paused',
                   text: job.explanation }];

@@ -135,6 +135,11 @@ static struct outlook make_outlook(const struct report_sources *sources,
                 "No work yet: the node waits for a block template, or is still syncing."};
     double value = (double)mint->coinbase_value;
     struct outlook outlook = {.expected_sats = (uint64_t)(part * value)};
+    if (mint->is_alone) {
+        outlook.explanation = "Miners mine solo until this node has synced with a peer: a block "
+                              "pays only the miner that finds it.";
+        return outlook;
+    }
     if (mint->is_solo) {
         outlook.expected_sats = (uint64_t)(part_of_newest(sources, script) * value);
         outlook.explanation =

@@ -47,8 +47,12 @@ static void explain_detached(const struct report_sources *sources, const struct 
 static void explain_job(const struct report_sources *sources, const struct mint *mint, char *out,
                         size_t size)
 {
-    int64_t left = mint->is_solo ? solo_blocks_left(sources, mint) : 0;
-    if (mint->is_detached)
+    int64_t left = mint->is_solo && !mint->is_detached ? solo_blocks_left(sources, mint) : 0;
+    if (mint->is_alone)
+        snprintf(out, size,
+                 "Miners mine solo until this node has synced with a peer. A block pays only the "
+                 "miner that finds it, and the pool does not record this work.");
+    else if (mint->is_detached)
         explain_detached(sources, mint, out, size);
     else if (mint->is_solo && left < 0)
         snprintf(
@@ -119,7 +123,7 @@ struct job_row {
     uint64_t value_sats;
     uint32_t link_height;
     size_t grains, outputs;
-    bool is_stale, is_solo, is_detached;
+    bool is_stale, is_solo, is_detached, is_alone;
     bool has_blocks_left;
     int64_t solo_blocks_left;
     char explanation[320];
@@ -140,8 +144,11 @@ static const struct column job_columns[] = {
            "True while a block pays only the miner that finds it."),
     COLUMN("is_detached", job_row, is_detached, BOOL,
            "True if the pool found no link for five blocks: nothing is credited now."),
+    COLUMN("is_alone", job_row, is_alone, BOOL,
+           "True if miners mine solo, because this node of a built-in pool is not synced with a "
+           "peer."),
     COLUMN("solo_blocks_left", job_row, solo_blocks_left, INTEGER,
-           "Blocks until credits are paid; -1: no credits yet; null: not `is_solo`.",
+           "Blocks until credits are paid; -1: no credits yet; null: not `is_solo`, or `is_alone`.",
            .null = UNLESS(job_row, has_blocks_left)),
     COLUMN("explanation", job_row, explanation, TEXT,
            "What the next block pays, and why, in one or two sentences."),
@@ -170,7 +177,8 @@ void report_put_job(struct sink *sink, const void *parent)
         .grains = mint->grains_count,
         .outputs = mint->is_solo ? 1 : payout_plan_count(mint->plan),
         .is_solo = mint->is_solo,
-        .is_detached = mint->is_detached,
+        .is_detached = mint->is_detached && !mint->is_alone,
+        .is_alone = mint->is_alone,
         .has_blocks_left = mint->is_solo && !mint->is_detached,
         .expected_s = expected_s(sources, block_template == NULL ? 0 : block_template->bits),
     };

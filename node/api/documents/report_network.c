@@ -63,7 +63,7 @@ struct network_row {
     size_t peers;
     struct sync_row sync;
     bool may_mint;
-    const char *problem;
+    const char *problem, *rule_change;
 };
 
 static const struct column network_columns[] = {
@@ -74,12 +74,15 @@ static const struct column network_columns[] = {
            "One of: not begun, alone, comparing, proving, fetching, done."),
     COLUMN_CATCHING_UP(network_row, sync.progress, sync.progress.is_behind),
     COLUMN("may_mint", network_row, may_mint, BOOL,
-           "True if miners get work; false while the node catches up or has no peers."),
+           "True if work counts for the pool; false while the node catches up or has no peers."),
     COLUMN("is_alone", network_row, network.view.is_alone, BOOL,
            "True if the node has had no peer for some time."),
     COLUMN("is_first", network_row, network.view.is_first, BOOL,
            "True if it is the only node of a new pool."),
     COLUMN("problem", network_row, problem, TEXT, "Problem of the network; null: none.",
+           .null = IF_UNSET),
+    COLUMN("rule_change", network_row, rule_change, TEXT,
+           "Warning before a change of the pool's rules that this version lacks; null: none.",
            .null = IF_UNSET),
 };
 const struct schema report_network_schema = SCHEMA(network_row, network_columns);
@@ -93,6 +96,7 @@ void report_put_network(struct sink *sink, const void *parent)
     report_network_read(sources, &row.network);
     row.peers = row.network.stats.inbound + row.network.stats.outbound;
     row.sync = make_sync(&row.network);
+    row.rule_change = swarm_rules_problem(sources->swarm).text;
     SINK_PUT(sink, &row);
 }
 
@@ -212,7 +216,7 @@ static const struct column chain_columns[] = {
     COLUMN("may_mint", chain_page, may_mint, BOOL,
            "True if miners get work; false while the node catches up or has no peers."),
     COLUMN("problem", chain_page, problem, TEXT,
-           "Why miners get no work, and what to do; null: they do.", .null = IF_ZERO),
+           "Why miners get no work of the pool, and what to do; null: they do.", .null = IF_ZERO),
     NESTED("sync", chain_page, sync, sync_schema, "How far the node has caught up with its peers."),
     NESTED("gossip", chain_page, network, gossip_schema,
            "How shares spread through this node, since the start."),

@@ -111,6 +111,24 @@ static void find_network(const struct report_sources *sources, const struct prob
     add_problem(list, &(struct report_problem){"network", "warning", network.text, advice, false});
 }
 
+static void find_solo(const struct report_sources *sources, const struct problem_list *list)
+{
+    if (work_is_alone(sources->work))
+        add_problem(list, &(struct report_problem){
+                              "solo", "warning", "miners mine solo",
+                              "A block pays only the miner that finds it. Miners return to the "
+                              "pool by themselves when this node has synced with a peer.",
+                              false});
+}
+
+static void find_rule_change(const struct report_sources *sources, const struct problem_list *list)
+{
+    struct swarm_problem rules = swarm_rules_problem(sources->swarm);
+    if (rules.text != NULL)
+        add_problem(list, &(struct report_problem){"rule_change", "warning", rules.text,
+                                                   rules.advice, false});
+}
+
 // The worst problem first, and causes before their effects: a wrong clock stops daemons and
 // separates the node from its peers.
 void report_each_problem(const struct report_sources *sources, report_problem_seen *seen,
@@ -147,10 +165,12 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
                         "Run \"shoal undrain\" or restart the node to serve miners again.", true});
     find_network(sources, &list);
     find_upstream(sources, &list);
+    find_solo(sources, &list);
     if (totals.is_paused && has_begun)
         add_problem(&list, &(struct report_problem){"paused", "error", totals.pause_reason,
                                                     report_pause_effect(sources),
                                                     drained != NULL || sources->core->is_stopping});
+    find_rule_change(sources, &list);
     find_old_daemon(&daemons, &list);
     if (miner_book_is_full(sources->miner_book, net_loop_now(sources->loop)))
         add_problem(&list,
@@ -182,10 +202,15 @@ static void put_first(void *context, const struct report_problem *problem)
     struct first_problem *first = context;
     if (first->is_put)
         return;
+    const struct report_sources *sources = first->sink->context;
     char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
     bool is_away =
-        strcmp(problem->code, "upstream") != 0 && report_upstream_host(first->sink->context, host);
-    snprintf(text, sizeof(text), is_away ? "%s Miners work for %s." : "%s", problem->text, host);
+        strcmp(problem->code, "upstream") != 0 && report_upstream_host(sources, host);
+    bool is_solo = strcmp(problem->code, "solo") != 0 && work_is_alone(sources->work);
+    if (is_away)
+        snprintf(text, sizeof(text), "%s Miners work for %s.", problem->text, host);
+    else
+        snprintf(text, sizeof(text), "%s%s", problem->text, is_solo ? " Miners mine solo." : "");
     struct report_problem banner = *problem;
     banner.text = text;
     if (is_away)

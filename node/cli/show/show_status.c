@@ -164,6 +164,8 @@ static void show_nodes(struct json_value document, struct show_out *out)
                                                    : sync.value);
     if (!is_in_banner(document, network, "problem"))
         show_problem_of(out, "", "", network, "problem");
+    if (!json_text_equals(json_get(json_get(document, "banner"), "code"), "rule_change"))
+        show_problem_of(out, "", "", network, "rule_change");
 }
 
 static void show_pool(struct json_value document, struct show_out *out)

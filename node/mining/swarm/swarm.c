@@ -150,6 +150,12 @@ static void on_clock_wrong(void *context, int64_t ahead_ms, struct now now)
     swarm->events.clock_wrong(swarm->events.context, ahead_ms);
 }
 
+static void on_rules_change(void *context, uint32_t height, struct now now)
+{
+    (void)now;
+    swarm_rules_change(context, height);
+}
+
 static void on_address_learned(void *context, const struct endpoint *endpoint, bool is_reachable,
                                struct now now)
 {
@@ -210,6 +216,8 @@ static void begin(struct swarm *swarm)
         .serves_miners = config->stratum_public,
         .is_first_node = config->is_first_node,
         .was_synced = swarm_is_continued(swarm),
+        .needs_peers = swarm->core->is_built_in,
+        .switch_height = swarm->core->switch_height,
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,
         .events = {.save = on_save,
@@ -220,6 +228,7 @@ static void begin(struct swarm *swarm)
                    .sync_changed = on_sync_changed,
                    .alone = on_alone,
                    .clock_wrong = on_clock_wrong,
+                   .rules_change = on_rules_change,
                    .address_learned = on_address_learned,
                    .block_arrived = on_block_arrived},
     };

@@ -65,6 +65,8 @@ struct swarm_problem {
     bool stops_work;
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
+// The warning before a change of rules that this version lacks. It stays until a restart.
+struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // The text of a problem that stops mining; NULL if mining may go on.
 const char *swarm_refuses_work(const struct swarm *swarm);
 // True while a sync lacks so many links that mining starts later than after an ordinary outage.

@@ -99,6 +99,7 @@ struct swarm {
     struct hash256 topic_block;
     uint64_t blocks_arrived;
     char other_pool_advice[400], no_peer_advice[700];
+    char rule_change[64]; // the warning; empty: none
 };
 
 // swarm_streams.c.
@@ -127,6 +128,9 @@ void swarm_problem_init(struct swarm *swarm);
 bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);
+
+// swarm_rules.c: most peers know a change of rules at this coin height.
+void swarm_rules_change(struct swarm *swarm, uint32_t height);
 
 // swarm_chain.c.
 void swarm_hasher_open(struct swarm *swarm);
