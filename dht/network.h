@@ -107,7 +107,7 @@ struct network_config {
     bool needs_peers;    // from `alone` on, it is not synced until it has synced with a peer again
     // Coin height of the newest change of rules that this node knows; 0: none
     uint32_t switch_height;
-    size_t inbound_max;  // 0: default of peers.h; same for the next one
+    size_t inbound_max; // 0: default of peers.h; same for the next one
     size_t outbound_max;
     size_t gossip_seen_max;
     size_t records_max;

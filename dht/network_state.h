@@ -114,8 +114,8 @@ struct stream {
     struct token_bucket serve;
     unsigned expected[PEER_TYPES_END - PEER_HELLO]; // outstanding answers to our requests, by type
     struct chain_tip tip;                           // from the peer's last HELLO
-    int64_t ahead_ms; // how far our clock was ahead of the peer's at its last HELLO
-    int64_t clock_ms; // our wall clock less the monotonic one at that time
+    int64_t ahead_ms;       // how far our clock was ahead of the peer's at its last HELLO
+    int64_t clock_ms;       // our wall clock less the monotonic one at that time
     uint32_t switch_height; // from its last HELLO
     struct endpoint endpoint;
     struct peers_dial dial; // of an outbound connection: the node we dialled

@@ -274,7 +274,7 @@ static const struct config_row *find_missing(const struct config *config)
 
 bool config_is_complete(const struct config *config)
 {
-    return find_missing(config) == NULL;
+    return find_missing(config) == NULL && config->daemon.urls.count > 0;
 }
 
 static bool check_required(struct config_reader *reader)

@@ -81,8 +81,8 @@ struct config {
     bool upnp;
     enum config_choice rendezvous;      // auto: on in built-in pools
     struct config_list rendezvous_node; // "host:port"; replaces the bootstrap hosts
-    struct config_daemons daemon;
-    struct config_daemons aux_daemon; // without URLs: no merged mining
+    struct config_daemons daemon;       // without URLs: the node looks for both on this machine
+    struct config_daemons aux_daemon;
     // Without the auxiliary chain, miners with an address there are disconnected.
     bool aux_required;
     struct config_list peer_listen; // "0.0.0.0:8400"; empty: outbound connections only
@@ -131,7 +131,7 @@ bool config_read(int argc, const char *const *argv, struct config *config,
 // The same without the check for required keys, for commands that only need the data directory.
 bool config_read_partly(int argc, const char *const *argv, struct config *config,
                         struct config_error *error);
-// True if no required key is missing.
+// True if pool and daemon are set, so that a first start in a browser has nothing to ask.
 bool config_is_complete(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/configuration.md contains it.
 void config_write_help(struct buffer *out, size_t width);

@@ -95,18 +95,20 @@ static const struct config_row rows[] = {
              "app's password to their owner"},
     {"upnp", "", CONFIG_SWITCH, FIELD(upnp), "1", NO_RANGE, .value_name = "0|1", .range = "0 or 1",
      .help = "Forward the peer port on the home router by UPnP"},
-    {"daemon", "", CONFIG_URLS, FIELD(daemon.urls), "", NO_RANGE, .is_required = true,
-     .value_name = "URL", .range = "a URL such as http://127.0.0.1:8332",
+    {"daemon", "", CONFIG_URLS, FIELD(daemon.urls), "", NO_RANGE, .value_name = "URL",
+     .range = "a URL such as http://127.0.0.1:8332",
      .help =
          "RPC address of a coin daemon: http://[user:password@]host[:port]. Repeat for several, "
          "in order of preference. Flags are visible to all users of the machine: set passwords "
-         "in the file",
+         "in the file. Without it, the node looks for a daemon on this machine, at the usual port "
+         "and with the usual cookie files",
      .reload = CONFIG_DAEMONS},
     DAEMON_ROWS("daemon", "daemon", daemon, CONFIG_DAEMONS),
     {"aux-daemon", "aux", CONFIG_URLS, FIELD(aux_daemon.urls), "", NO_RANGE, .value_name = "URL",
      .range = "a URL such as http://127.0.0.1:22555",
      .help = "RPC address of a daemon of the pool's auxiliary chain, such as dogecoind: "
              "http://[user:password@]host[:port]. Repeat for several, in order of preference. "
+             "Without this key and the key daemon, the node looks for one on this machine. "
              "Without one, miners earn the pool's own coin only",
      .reload = CONFIG_AUX_DAEMONS},
     DAEMON_ROWS("aux-daemon", "aux", aux_daemon, CONFIG_AUX_DAEMONS),

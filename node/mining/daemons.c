@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/coin/aux_block.h"
 #include "node/coin/coinbase.h"
+#include "node/io/daemon/local.h"
 
 // Work from a replaced daemon is served for a minute at most, but a daemon that is down may take
 // long to accept a block.
@@ -14,17 +15,27 @@
 // longer than one of the own chain (protocol section 9).
 #define AUX_UNSAFE_AFTER_MS 600000
 
-static void fill_daemons(const struct config_daemons *settings, struct backend_config *backend)
+static struct backend *open_backend(const struct node_daemons *daemons,
+                                    const struct config_daemons *settings,
+                                    struct backend_config config, char error[NODE_ERROR_SIZE])
 {
-    backend->daemons_count = settings->urls.count;
-    backend->poll_ms = (int64_t)settings->poll_s * 1000;
-    for (size_t i = 0; i < settings->urls.count; i++)
-        backend->daemons[i] = (struct backend_daemon_config){
-            .url = settings->urls.items[i],
+    char local[LOCAL_URL_SIZE];
+    bool is_local = settings->urls.count == 0;
+    local_url(config.params, local);
+    config.daemons_count = is_local ? 1 : settings->urls.count;
+    for (size_t i = 0; i < config.daemons_count; i++)
+        config.daemons[i] = (struct backend_daemon_config){
+            .url = is_local ? local : settings->urls.items[i],
             .user = settings->user,
             .password = settings->password,
             .cookie_file = settings->cookie[0] == '\0' ? NULL : settings->cookie,
+            .is_local = is_local,
         };
+    if (is_local)
+        log_event(daemons->core->log, LOG_INFO, "backend",
+                  "no daemon is configured, looking on this machine",
+                  LOG_TEXT("chain", config.params->name), LOG_TEXT("daemon", local));
+    return backend_new(daemons->core->loop, daemons->core->env, &config, &daemons->events, error);
 }
 
 // A fall-back pool has other work for miners, so the end of the own work must be noticed in time.
@@ -58,10 +69,11 @@ static struct backend *open_own(const struct node_daemons *daemons, char error[N
         .coinbase_sigops = coinbase_sigops_max(daemons->core->pool->outputs),
         .header_floor = daemons->core->pool->anchor_height,
         .unsafe_after_ms = daemons_unsafe_after_ms(daemons->core->config),
+        .poll_ms = daemons_poll_ms(daemons->core->config),
     };
-    fill_daemons(&daemons->core->config->daemon, &config);
-    config.poll_ms = daemons_poll_ms(daemons->core->config);
-    return backend_new(daemons->core->loop, daemons->core->env, &config, &daemons->events, error);
+    if (daemons->core->is_built_in)
+        header_id(daemons->core->pool->anchor_header, &config.anchor);
+    return open_backend(daemons, &daemons->core->config->daemon, config, error);
 }
 
 // It fetches no headers.
@@ -76,9 +88,9 @@ static struct backend *open_aux(const struct node_daemons *daemons, char error[N
         .coinbase_sigops = coinbase_sigops_max(aux->outputs),
         .unsafe_after_ms = AUX_UNSAFE_AFTER_MS,
         .template_age_max_ms = AUX_UNSAFE_AFTER_MS,
+        .poll_ms = INT64_C(1000) * daemons->core->config->aux_daemon.poll_s,
     };
-    fill_daemons(&daemons->core->config->aux_daemon, &config);
-    return backend_new(daemons->core->loop, daemons->core->env, &config, &daemons->events, error);
+    return open_backend(daemons, &daemons->core->config->aux_daemon, config, error);
 }
 
 bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
@@ -91,18 +103,32 @@ bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE])
                  NODE_DAEMONS_LEFT_MAX);
         return false;
     }
-    struct backend *backend = NULL;
-    if (!is_aux || daemons->core->config->aux_daemon.urls.count > 0) {
-        backend = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
-        if (backend == NULL)
+    const struct config *config = daemons->core->config;
+    bool is_needed = !is_aux || config->aux_daemon.urls.count > 0;
+    struct backend *opened = NULL;
+    if (is_needed || config->daemon.urls.count == 0) {
+        opened = is_aux ? open_aux(daemons, error) : open_own(daemons, error);
+        if (opened == NULL)
             return false;
     }
+    struct backend *backend = is_needed ? opened : NULL;
+    backend_free(daemons->sought);
+    daemons->sought = is_needed ? NULL : opened;
     if (daemons->backend != NULL) {
         struct mono_time until = mono_after(net_loop_now(daemons->core->loop).mono, LEFT_FOR_MS);
         backend_take_over(backend, daemons->backend);
         daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
     }
     daemons->backend = backend;
+    return true;
+}
+
+bool daemons_adopt(struct node_daemons *daemons)
+{
+    if (daemons->sought == NULL)
+        return false;
+    daemons->backend = daemons->sought;
+    daemons->sought = NULL;
     return true;
 }
 
@@ -140,5 +166,6 @@ void daemons_close(struct node_daemons *daemons)
         backend_free(daemons->left[i].backend);
     daemons->left_count = 0;
     backend_free(daemons->backend);
-    daemons->backend = NULL;
+    backend_free(daemons->sought);
+    daemons->backend = daemons->sought = NULL;
 }

@@ -22,6 +22,8 @@ struct node_daemons {
     struct backend_events events; // of each backend
     // State
     struct backend *backend; // in use; NULL without a daemon of the auxiliary chain
+    // Polls the usual port for a daemon of the auxiliary chain, until daemons_adopt; else NULL
+    struct backend *sought;
     struct daemons_left {
         struct backend *backend;
         struct mono_time until;
@@ -29,8 +31,12 @@ struct node_daemons {
     size_t left_count;
 };
 
-// Opens the configured daemons, in place of those in use; if it fails, they stay.
+// Opens the configured daemons, in place of those in use; if it fails, they stay. Without the key
+// `daemon`, it looks on this machine for each coin that has no configured daemon.
 bool daemons_open(struct node_daemons *daemons, char error[NODE_ERROR_SIZE]);
+// The sought daemon has a template, and counts as a configured one from now on. False if none is
+// sought.
+bool daemons_adopt(struct node_daemons *daemons);
 // Time for which miners keep work that no daemon confirms: a minute, or less if a fall-back pool
 // has other work for them.
 int64_t daemons_unsafe_after_ms(const struct config *config);

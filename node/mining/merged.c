@@ -38,14 +38,19 @@ bool merged_open(struct node_merged *merged, char error[NODE_ERROR_SIZE])
             merged->core->log, LOG_WARN, "merged",
             "no daemon of the auxiliary chain: miners earn the pool's own coin only",
             LOG_TEXT("aux_chain", merged->core->pool->aux_chain->params.name),
-            LOG_TEXT("what_to_do", "set aux-daemon to the RPC address of a daemon of that chain"));
+            LOG_TEXT("what_to_do",
+                     merged->daemons->sought != NULL
+                         ? "start a daemon of that chain on this machine, or set aux-daemon; the "
+                           "node keeps looking"
+                         : "set aux-daemon to the RPC address of a daemon of that chain"));
     }
     return true;
 }
 
 void merged_continue(struct node_merged *merged, struct block_template *block_template)
 {
-    if (block_template == NULL || merged->daemons->backend == NULL)
+    if (block_template == NULL ||
+        (merged->daemons->backend == NULL && !daemons_adopt(merged->daemons)))
         return;
     backend_continue(merged->daemons->backend, block_template);
     swarm_aux_tip(merged->swarm, &block_template->prev, block_template->bits);

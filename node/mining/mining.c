@@ -208,6 +208,8 @@ static void follow_books(struct mining *mining, struct now now)
 
 void mining_turn_ended(struct mining *mining, struct now now)
 {
+    if (mining->merged.block_template != NULL && daemons_adopt(&mining->aux_daemons))
+        blocks_resume(&mining->aux_blocks);
     if (mining->work.is_wanted && !mining->core->is_stopping)
         work_make(&mining->work);
     chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);

@@ -519,7 +519,8 @@ static void log_solo(struct node_work *work, const char *reason)
                   "miners mine solo until the node has synced with a peer",
                   LOG_TEXT("reason", reason));
     if (reason == NULL && work->solo_logged != NULL)
-        log_plain(work->core->log, LOG_INFO, "work", "synced with a peer, miners work for the pool");
+        log_plain(work->core->log, LOG_INFO, "work",
+                  "synced with a peer, miners work for the pool");
     work->solo_logged = reason;
 }
 

@@ -42,10 +42,10 @@ struct node_work {
     struct address_parts parts;            // for the grain shift
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
-    struct net_timer *timer; // next renewal or retry
+    struct net_timer *timer;   // next renewal or retry
     struct mono_time renew_at; // of the work that is served
-    bool is_wanted;          // create new work at the end of this turn
-    bool is_drained;         // the operator has sent the miners away
+    bool is_wanted;            // create new work at the end of this turn
+    bool is_drained;           // the operator has sent the miners away
     bool is_paused_for_store;
     struct hash256 lost_header; // the last damaged one that the daemon was asked for
     struct mono_time lost_header_due;

@@ -364,6 +364,8 @@ static void insert_genesis(struct chain *chain)
     genesis_write(chain->options.params->name, chain->options.bits, chain->options.genesis_time,
                   &bytes);
     assert(!bytes.failed);
+    if (chain->options.genesis_header != NULL)
+        memcpy(bytes.data, chain->options.genesis_header, HEADER_SIZE);
     struct block_entry *genesis = insert(chain, bytes.data, bytes.size);
     buffer_clear(&bytes);
     // The coinbase of genesis pays funds above the subsidy, so it is connected without the usual

@@ -36,6 +36,8 @@ struct chain_options {
     enum block_kind kind;
     uint32_t bits;         // canonical
     uint32_t genesis_time; // s
+    // Replaces the header of block 0, to pose as a real chain; NULL: none. Only chain_new reads it.
+    const uint8_t *genesis_header;
     enum bip54_state bip54;
     // Stores a valid block before it is connected; false on failure. NULL: blocks are not stored.
     bool (*store)(void *context, const uint8_t *bytes, size_t size);

@@ -72,6 +72,7 @@ struct daemon *daemon_new(const struct env *env, const struct daemon_options *op
                                   .kind = options->kind,
                                   .bits = options->bits,
                                   .genesis_time = options->genesis_time,
+                                  .genesis_header = options->genesis_header,
                                   .bip54 = options->bip54,
                                   .store = keep,
                                   .store_context = daemon};

@@ -20,6 +20,7 @@ struct daemon_options {
     enum block_kind kind;
     uint32_t bits;
     uint32_t genesis_time;
+    const uint8_t *genesis_header; // as in struct chain_options
     enum bip54_state bip54;
     uint32_t version;      // in getnetworkinfo; 0: that of devchain
     double spacing;        // target time between blocks, for the rate of transactions

@@ -31,6 +31,7 @@ struct shoal {
     struct world *world;
     struct host *host;
     struct pool pool;
+    uint32_t switch_height;
     const char *data;
     const char *argv[2];
     const char *settings; // the text of the configuration file
@@ -117,6 +118,7 @@ static struct node *start_node(struct process *process, char error[POOL_FILE_ERR
                                          .pool = &process->pool,
                                          .loop = process->loop,
                                          .log = process->log,
+                                         .switch_height = process->shoal->switch_height,
                                          .takeover = takeover_new(),
                                          .replaced = on_replaced,
                                          .context = process};
@@ -243,6 +245,11 @@ void shoal_seed(struct shoal *shoal, struct shoal *seed)
     const char *key = strchr(text_at(shoal_ask(seed, "dht"), "own.seed"), '/');
     shoal_configure(shoal, "first-node =\nseed = %s:%d%s", host_ip(seed->host), SHOAL_PEER_PORT,
                     key);
+}
+
+void shoal_set_switch(struct shoal *shoal, uint32_t height)
+{
+    shoal->switch_height = height;
 }
 
 bool shoal_try_start(struct shoal *shoal)

@@ -23,6 +23,9 @@ __attribute__((format(printf, 2, 3))) void shoal_configure(struct shoal *shoal, 
 // Makes the running node `seed` the seed of this one. A node without a seed is a first node.
 void shoal_seed(struct shoal *shoal, struct shoal *seed);
 
+// From its next start on, the node is a release that changes the rules at this coin height.
+void shoal_set_switch(struct shoal *shoal, uint32_t height);
+
 // False if the node refuses to start; its log says why.
 bool shoal_try_start(struct shoal *shoal);
 void shoal_start(struct shoal *shoal);

@@ -204,8 +204,7 @@ static void put_first(void *context, const struct report_problem *problem)
         return;
     const struct report_sources *sources = first->sink->context;
     char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
-    bool is_away =
-        strcmp(problem->code, "upstream") != 0 && report_upstream_host(sources, host);
+    bool is_away = strcmp(problem->code, "upstream") != 0 && report_upstream_host(sources, host);
     bool is_solo = strcmp(problem->code, "solo") != 0 && work_is_alone(sources->work);
     if (is_away)
         snprintf(text, sizeof(text), "%s Miners work for %s.", problem->text, host);

@@ -241,8 +241,10 @@ static bool read_anchor(struct rpc_client *client, struct pool *pool)
 static bool client_open(struct rpc_client *client, const struct pool_daemon *daemon,
                         const struct chain_params *chain)
 {
-    struct backend_daemon_config config = {daemon->url, daemon->user, daemon->password,
-                                           daemon->cookie_file};
+    struct backend_daemon_config config = {.url = daemon->url,
+                                           .user = daemon->user,
+                                           .password = daemon->password,
+                                           .cookie_file = daemon->cookie_file};
     char problem[BACKEND_ERROR_SIZE];
     client->loop = net_loop_new();
     if (client->loop == NULL) {

@@ -1,10 +1,8 @@
 #include "node/cli/setup/daemons.h"
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-
-#define COIN_WORD_SIZE 32
+#include "node/io/daemon/local.h"
 
 static bool is_usual_port(const struct chain_params *chain, const char *url)
 {
@@ -23,12 +21,6 @@ bool setup_daemon_check(const struct pool_daemon *daemon, const struct chain_par
     return is_good;
 }
 
-// The word in the names of the daemon's directories: "bitcoin" for bitcoind.
-static void coin_word(const struct chain_params *chain, char word[COIN_WORD_SIZE])
-{
-    snprintf(word, COIN_WORD_SIZE, "%.*s", (int)strlen(chain->daemon_name) - 1, chain->daemon_name);
-}
-
 // The chain that the port suggests, or else the path of the cookie file; NULL: none.
 static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
 {
@@ -38,8 +30,8 @@ static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
             return chain;
     }
     for (size_t i = 0; daemon->cookie_file != NULL && (chain = chain_params_row(i)) != NULL; i++) {
-        char word[COIN_WORD_SIZE];
-        coin_word(chain, word);
+        char word[LOCAL_WORD_SIZE];
+        local_coin_word(chain, word);
         if (strstr(daemon->cookie_file, word) != NULL)
             return chain;
     }
@@ -66,39 +58,16 @@ bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *
     return false;
 }
 
-// The i-th usual place of the cookie file. False past the end.
-static bool cookie_place(const struct chain_params *chain, size_t i, char path[CONFIG_TEXT_SIZE])
-{
-    char coin[COIN_WORD_SIZE], folder[32] = "";
-    const char *home = getenv("HOME");
-    coin_word(chain, coin);
-    if (chain->daemon_folder != NULL)
-        snprintf(folder, sizeof(folder), "%s/", chain->daemon_folder);
-    switch (i) {
-    case 0:
-        snprintf(path, CONFIG_TEXT_SIZE, "%.500s/.%s/%s.cookie", home == NULL ? "" : home, coin,
-                 folder);
-        return true;
-    case 1:
-        snprintf(path, CONFIG_TEXT_SIZE, "/var/lib/%sd/%s.cookie", coin, folder);
-        return true;
-    case 2:
-        snprintf(path, CONFIG_TEXT_SIZE, "/home/%s/.%s/%s.cookie", coin, coin, folder);
-        return true;
-    default:
-        return false;
-    }
-}
-
 bool setup_daemon_find(const struct chain_params *chain, struct setup_daemon *found)
 {
     *found = (struct setup_daemon){.chain = NULL};
-    snprintf(found->url, sizeof(found->url), "http://127.0.0.1:%u", (unsigned)chain->rpc_port);
+    local_url(chain, found->url);
     struct pool_daemon daemon = {.url = found->url};
     bool is_good = setup_daemon_check(&daemon, chain, found);
     if (is_good || !found->state.is_reached)
         return is_good;
-    for (size_t i = 0; !is_good && cookie_place(chain, i, found->cookie); i++) {
+    for (size_t i = 0; !is_good && i < LOCAL_COOKIES_COUNT; i++) {
+        local_cookie_path(chain, i, found->cookie, sizeof(found->cookie));
         daemon.cookie_file = found->cookie;
         is_good = access(found->cookie, R_OK) == 0 && setup_daemon_check(&daemon, chain, found);
     }

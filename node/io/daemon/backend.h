@@ -24,6 +24,9 @@ struct backend_daemon_config {
     const char *user; // NULL or empty: from the URL, else from the cookie file, else none
     const char *password;
     const char *cookie_file; // read before the first call and again after HTTP status 401
+    // No daemon is configured, and `url` is the usual one of this machine (local.h). Without other
+    // credentials, the usual cookie files are tried.
+    bool is_local;
 };
 
 // Durations of 0 select the default, which is given in the comment.
@@ -53,6 +56,7 @@ struct backend_config {
     int64_t backoff_max_ms; // 5 s: the longest delay until a daemon that is back is used
     int64_t submit_for_ms;  // retry submission to a daemon for this long; 10 min
     int64_t header_floor;   // height of the pool's anchor header; no header below it is fetched
+    struct hash256 anchor;  // a daemon must have this block at header_floor; zero: no check
 };
 
 // Result of submitting a block to one daemon.

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/plain_text.h"
+#include "node/io/daemon/local.h"
 
 #define FILE_SIZE_MAX 384
 
@@ -59,13 +60,15 @@ static ssize_t read_file(const char *path, char bytes[FILE_SIZE_MAX])
     return size;
 }
 
-void cookie_read(struct cookie *cookie)
+// Returns the errno of a file that cannot be read, else 0.
+static int read_path(struct cookie *cookie)
 {
     char bytes[FILE_SIZE_MAX], text[2 * FILE_SIZE_MAX];
     ssize_t size = read_file(cookie->path, bytes);
     if (size < 0) {
-        cookie_describe_unread(cookie->params, cookie->path, errno, cookie->error);
-        return;
+        int reason = errno;
+        cookie_describe_unread(cookie->params, cookie->path, reason, cookie->error);
+        return reason;
     }
     struct buffer plain;
     buffer_init_fixed(&plain, text, sizeof(text) - 1);
@@ -77,4 +80,49 @@ void cookie_read(struct cookie *cookie)
                  cookie->path, cookie->params->daemon_name);
     explicit_bzero(bytes, sizeof(bytes));
     explicit_bzero(text, sizeof(text));
+    return 0;
+}
+
+static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
+{
+    struct buffer text;
+    buffer_init_fixed(&text, cookie->error, DAEMON_ERROR_SIZE - 1);
+    write_format(&text, "%s on this machine needs a password, and no cookie file fits (tried",
+                 cookie->params->daemon_name);
+    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++)
+        write_format(&text, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, paths[i]);
+    const char *key = local_config_key(cookie->params);
+    write_format(&text, "): set %s-cookie, or %s-user and %s-password", key, key, key);
+    cookie->error[text.size] = '\0';
+}
+
+static void search(struct cookie *cookie)
+{
+    char paths[LOCAL_COOKIES_COUNT][COOKIE_PATH_SIZE];
+    size_t first = 0;
+    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
+        local_cookie_path(cookie->params, i, paths[i], COOKIE_PATH_SIZE);
+        first = strcmp(paths[i], cookie->path) == 0 ? i : first;
+    }
+    describe_search(cookie, paths);
+    for (size_t i = 0; i < LOCAL_COOKIES_COUNT && cookie->error[0] != '\0'; i++) {
+        struct cookie other = {.params = cookie->params};
+        memcpy(other.path, paths[(first + i) % LOCAL_COOKIES_COUNT], COOKIE_PATH_SIZE);
+        int reason = read_path(&other);
+        bool is_new =
+            strcmp(other.user, cookie->user) != 0 || strcmp(other.password, cookie->password) != 0;
+        if (other.error[0] == '\0' && is_new)
+            *cookie = other;
+        else if (reason == EACCES) // a daemon of another user
+            memcpy(cookie->error, other.error, DAEMON_ERROR_SIZE);
+        explicit_bzero(&other, sizeof(other));
+    }
+}
+
+void cookie_read(struct cookie *cookie)
+{
+    if (cookie->is_searched)
+        search(cookie);
+    else
+        (void)read_path(cookie);
 }

@@ -12,12 +12,14 @@
 struct cookie {
     char path[COOKIE_PATH_SIZE];
     const struct chain_params *params; // of the daemon, for the error
-    // Filled in by cookie_read.
+    bool is_searched;                  // cookie_read chooses `path` among the usual ones (local.h)
+    // Filled in by cookie_read. Before a search: the last ones, which the daemon has rejected.
     char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
     char error[DAEMON_ERROR_SIZE]; // empty: the file was read
 };
 
-// Reads the file, and blocks meanwhile.
+// Reads the file, and blocks meanwhile. A search begins at `path` and takes the first file with
+// other credentials, so that a file left by a stopped daemon does not hide the right one.
 void cookie_read(struct cookie *cookie);
 // Describes why the file cannot be read (`reason`, an errno) and what works with the daemon of this
 // chain. params is NULL if the chain is not known.

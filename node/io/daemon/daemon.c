@@ -5,12 +5,14 @@
 #include <string.h>
 #include "node/base/limits.h"
 #include "node/base/memory.h"
+#include "node/io/daemon/local.h"
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,
                         const struct chain_params *params, char error[BACKEND_ERROR_SIZE])
 {
     memset(client, 0, sizeof(*client));
     client->params = params;
+    client->is_local = config->is_local;
     if (!http_url_parse(config->url, params->rpc_port, &client->url)) {
         // Do not repeat the URL, it may contain a password.
         snprintf(error, BACKEND_ERROR_SIZE,
@@ -44,6 +46,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
         }
         snprintf(client->cookie_file, sizeof(client->cookie_file), "%s", config->cookie_file);
     }
+    client->searches_cookie = config->is_local && !has_cookie_file;
     return true;
 }
 
@@ -53,6 +56,21 @@ void daemon_client_clear(struct daemon_client *client)
     (void)net_lane_free(client->reader, 0); // a blocked thread uses only its own data
     client->reader = NULL;
     explicit_bzero(&client->url, sizeof(client->url));
+}
+
+static void describe_refused(const struct daemon_client *client, char error[DAEMON_ERROR_SIZE])
+{
+    const struct chain_params *params = client->params;
+    const char *with = params->daemon_rpc_option == NULL ? "" : " with ";
+    const char *option = params->daemon_rpc_option == NULL ? "" : params->daemon_rpc_option;
+    if (client->is_local)
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "no %s found on this machine (tried %s): start it%s%s, or set %s to its URL",
+                 params->daemon_name, client->shown, with, option, local_config_key(params));
+    else
+        snprintf(error, DAEMON_ERROR_SIZE,
+                 "connection refused by %s: start %s%s%s, or correct the URL", client->shown,
+                 params->daemon_name, with, option);
 }
 
 static void describe_failure(const struct daemon_client *client, const struct daemon_call *call,
@@ -67,10 +85,7 @@ static void describe_failure(const struct daemon_client *client, const struct da
         snprintf(error, DAEMON_ERROR_SIZE, "host name in %s not found: correct the URL", url);
         break;
     case HTTP_REFUSED:
-        snprintf(
-            error, DAEMON_ERROR_SIZE, "connection refused by %s: start %s%s%s, or correct the URL",
-            url, name, client->params->daemon_rpc_option == NULL ? "" : " with ",
-            client->params->daemon_rpc_option == NULL ? "" : client->params->daemon_rpc_option);
+        describe_refused(client, error);
         break;
     case HTTP_TIMED_OUT:
         snprintf(error, DAEMON_ERROR_SIZE,
@@ -264,6 +279,7 @@ static void on_cookie(void *context, void *data)
         if (error[0] == '\0' && is_new) {
             memcpy(client->url.user, cookie->user, sizeof(cookie->user));
             memcpy(client->url.password, cookie->password, sizeof(cookie->password));
+            memcpy(client->cookie_file, cookie->path, sizeof(cookie->path));
             client->cookies_count++;
         }
         cookie_free(cookie);
@@ -291,6 +307,9 @@ static bool wait_for_cookie(struct daemon_call *call, char error[DAEMON_ERROR_SI
         struct cookie *cookie = memory_new(1, sizeof(*cookie));
         memcpy(cookie->path, client->cookie_file, sizeof(cookie->path));
         cookie->params = client->params;
+        cookie->is_searched = client->searches_cookie;
+        memcpy(cookie->user, client->url.user, sizeof(cookie->user));
+        memcpy(cookie->password, client->url.password, sizeof(cookie->password));
         const struct net_task task = {.run = read_cookie,
                                       .done = on_cookie,
                                       .free_data = cookie_free,
@@ -316,7 +335,8 @@ static void on_answer(void *context, const struct http_answer *answer)
     struct daemon_call *call = context;
     char error[DAEMON_ERROR_SIZE];
     call->exchange = NULL;
-    if (answer->status != 401 || call->has_retried || call->client->cookie_file[0] == '\0') {
+    bool has_file = call->client->cookie_file[0] != '\0' || call->client->searches_cookie;
+    if (answer->status != 401 || call->has_retried || !has_file) {
         report(call, answer);
         return;
     }

@@ -17,6 +17,8 @@ struct daemon_client {
     struct http_url url;                // with the current user and password
     char shown[128];                    // the URL for messages, truncated if it is long
     char cookie_file[COOKIE_PATH_SIZE]; // empty: user and password are configured
+    bool is_local;                      // as in struct backend_daemon_config
+    bool searches_cookie;               // cookie_file is the last one tried; empty before the first
     unsigned cookies_count;             // number of different cookies read so far
     struct net_lane *reader;            // of the cookie file; NULL before the first reading
     bool is_reading;

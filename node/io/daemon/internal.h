@@ -40,6 +40,8 @@ struct coin_daemon {
     int64_t backoff_ms;
     uint64_t failures_count;
     struct mono_time good_since;   // since it recovered from its last failure
+    bool has_anchor;               // since its last failure, it has shown the configured anchor
+    bool is_found;                 // a local daemon has been usable
     bool is_syncing;               // it reports that it is syncing
     bool is_unasked;               // it has not reported its sync state since it started
     bool is_behind;                // another daemon has had a better tip for behind_after_ms

@@ -22,8 +22,12 @@ static void set_error(struct coin_daemon *daemon, const char *error)
     snprintf(daemon->error, sizeof(daemon->error), "%s", error);
     if (strcmp(daemon->logged, daemon->error) != 0) {
         memcpy(daemon->logged, daemon->error, sizeof(daemon->logged));
-        log_event(daemon->backend->env->log, LOG_ERROR, "backend", "coin daemon not usable",
-                  LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", daemon->error));
+        // Miners need no daemon of the auxiliary chain unless one was configured or found.
+        bool is_optional =
+            daemon->client.is_local && !daemon->is_found && daemon->backend->config.is_aux;
+        log_event(daemon->backend->env->log, is_optional ? LOG_WARN : LOG_ERROR, "backend",
+                  "coin daemon not usable", LOG_TEXT("daemon", daemon->client.shown),
+                  LOG_TEXT("problem", daemon->error));
     }
 }
 
@@ -40,8 +44,10 @@ void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const
     daemon->failures_count++;
     daemon->is_template_fault = is_template_fault;
     daemon->fault_state = state;
-    if (!is_template_fault)
-        daemon->version_at.ms = 0; // it may restart with another configuration
+    if (!is_template_fault) { // it may restart with another configuration
+        daemon->version_at.ms = 0;
+        daemon->has_anchor = false;
+    }
     daemon->is_behind = false;
     daemon->behind_since = MONO_NEVER;
     daemon->has_batch = true; // try batches again: the daemon may have been replaced
@@ -160,6 +166,64 @@ static bool read_info(struct coin_daemon *daemon, struct json_value info, char c
     return true;
 }
 
+static void on_anchor(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    const struct backend_config *config = &daemon->backend->config;
+    char error[DAEMON_ERROR_SIZE], found[65] = "", wanted[65];
+    struct rpc_reply reply;
+    if (answer->body == NULL) {
+        coin_daemon_unanswered(daemon, answer, false);
+        return;
+    }
+    struct json *json = daemon_parse_reply(&daemon->client, answer, "getblockhash", &reply, error);
+    if (json == NULL) {
+        coin_daemon_fail(daemon, DAEMON_DOWN, error, false);
+        return;
+    }
+    struct hash256 id;
+    daemon->has_anchor = json_to_text(reply.result, found, sizeof(found)) &&
+                         hash_from_display(&id, found) && hash_equal(&id, &config->anchor);
+    json_free(json);
+    if (daemon->has_anchor) {
+        daemon->probe_at = net_loop_now(daemon->backend->loop).mono;
+        backend_wake(daemon->backend);
+        return;
+    }
+    hash_to_display(&config->anchor, wanted);
+    snprintf(error, sizeof(error),
+             "%.80s has another block at height %lld than the pool's anchor (%.64s instead of %s): "
+             "use a %s on the chain %s",
+             daemon->client.shown, (long long)config->header_floor, found, wanted,
+             config->params->daemon_name, config->params->name);
+    coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error, false);
+}
+
+// Other coins and forks report the same name of the chain. True if the daemon is asked; the probe
+// is repeated if it passes.
+static bool ask_for_anchor(struct coin_daemon *daemon)
+{
+    const struct backend_config *config = &daemon->backend->config;
+    if (daemon->has_anchor || hash_is_zero(&config->anchor) ||
+        daemon->height < config->header_floor)
+        return false;
+    json_write_i64(call_slot_begin(&daemon->probe, "getblockhash"), NULL, config->header_floor);
+    call_slot_send(&daemon->probe, daemon, config->request_timeout_ms, on_anchor, false);
+    return true;
+}
+
+static void note_found(struct coin_daemon *daemon)
+{
+    if (!daemon->client.is_local || daemon->is_found)
+        return;
+    daemon->is_found = true;
+    daemon->logged[0] = '\0'; // in place of "works again"
+    log_event(daemon->backend->env->log, LOG_INFO, "backend", "coin daemon found on this machine",
+              LOG_TEXT("chain", daemon->backend->config.params->name),
+              LOG_TEXT("daemon", daemon->client.shown),
+              LOG_TEXT("cookie_file", daemon->client.cookie_file));
+}
+
 static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
 {
     struct now now = net_loop_now(daemon->backend->loop);
@@ -186,6 +250,9 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
         coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error, false);
         return;
     }
+    if (ask_for_anchor(daemon))
+        return;
+    note_found(daemon);
     if (daemon->state != DAEMON_READY || daemon->is_unasked || (was_syncing && !daemon->is_syncing))
         submit_hurry(daemon->backend, daemon);
     daemon->is_unasked = false;

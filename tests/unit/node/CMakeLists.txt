@@ -53,6 +53,7 @@ shoal_test_folder(api/server node_fixture)
 shoal_test_folder(cli/backup shoal_cli)
 shoal_test_folder(cli/client shoal_cli)
 shoal_test_folder(cli/command shoal_cli daemon_fixture)
+shoal_test_folder(cli/pool shoal_cli)
 shoal_test_folder(cli/setup shoal_cli)
 shoal_test_folder(cli/show shoal_cli)
 

@@ -18,7 +18,8 @@
 struct coin_daemon {
     struct world *world;
     struct net_loop *loop;
-    const char *url;
+    struct host *host;
+    uint16_t port;
     const char *login;
     struct daemon *core;
     struct http *server; // NULL while stopped
@@ -76,7 +77,7 @@ static void relay_both_ways(struct coin_daemon *daemon)
 void coin_daemon_start(struct coin_daemon *daemon)
 {
     const struct http_options options = {.bind = "0.0.0.0",
-                                         .port = COIN_DAEMON_PORT,
+                                         .port = daemon->port,
                                          .password = daemon->login,
                                          .tick_ms = 5 * SECOND,
                                          .requested = relay,
@@ -97,6 +98,13 @@ void coin_daemon_require(struct coin_daemon *daemon, const char *login)
 {
     coin_daemon_stop(daemon);
     daemon->login = login;
+    coin_daemon_start(daemon);
+}
+
+void coin_daemon_use_usual_port(struct coin_daemon *daemon)
+{
+    coin_daemon_stop(daemon);
+    daemon->port = daemon->core->options.params->rpc_port;
     coin_daemon_start(daemon);
 }
 
@@ -136,7 +144,8 @@ static struct coin_daemon *make(struct world *world, const char *name,
     struct coin_daemon *daemon = memory_new(1, sizeof *daemon);
     daemon->world = world;
     daemon->loop = host_loop(host);
-    daemon->url = world_text(world, "http://%s:%d/", host_ip(host), COIN_DAEMON_PORT);
+    daemon->host = host;
+    daemon->port = COIN_DAEMON_PORT;
     daemon->core = daemon_new(world_env(world), options, net_loop_now(daemon->loop), error);
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);
@@ -159,6 +168,15 @@ struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
     return make(world, name, &options);
 }
 
+struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *name,
+                                             const struct pool *pool)
+{
+    struct daemon_options options = options_for(pool->chain->name);
+    options.bits = EASIEST_BITS;
+    options.genesis_header = pool->anchor_header;
+    return make(world, name, &options);
+}
+
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version)
 {
     daemon->core->options.version = version;
@@ -175,7 +193,7 @@ void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b)
 
 const char *coin_daemon_url(const struct coin_daemon *daemon)
 {
-    return daemon->url;
+    return world_text(daemon->world, "http://%s:%d/", host_ip(daemon->host), daemon->port);
 }
 
 struct pool coin_daemon_pool(const struct coin_daemon *daemon)

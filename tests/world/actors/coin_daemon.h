@@ -24,6 +24,10 @@ struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const
 // A daemon of "devchain" on which every second hash is a block, so that whole periods are cheap.
 struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
                                           enum bip54_state state);
+// A daemon whose block 0 is the anchor of this built-in pool of a test chain. Every second hash is
+// a block, and so is every link.
+struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *name,
+                                             const struct pool *pool);
 // The member "version" of its getnetworkinfo.
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
 // From now on, the two exchange their blocks at once while both run.
@@ -38,6 +42,8 @@ void coin_daemon_stop(struct coin_daemon *daemon);
 void coin_daemon_start(struct coin_daemon *daemon);
 // Restarts it. `login` is "user:password", or NULL to accept everyone as a new daemon does.
 void coin_daemon_require(struct coin_daemon *daemon, const char *login);
+// Restarts it on the port that daemons of its chain usually have.
+void coin_daemon_use_usual_port(struct coin_daemon *daemon);
 // Replaces the fault, for one RPC or for all if `method` is NULL.
 void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
 

@@ -192,7 +192,8 @@ static void every_key_can_be_set_in_every_layer(void **state)
         const char *key = other_values[i][0], *value = other_values[i][1];
         const struct config_row *row = config_row_find(key);
         char variable[64], flag[64], text[256];
-        bool is_required = row->is_required; // the flag in REQUIRED would override it
+        // The flag in REQUIRED would override it.
+        bool is_required = row->is_required || strcmp(key, "daemon") == 0;
         const char *const pool[] = {"--pool", "p"}, *const daemon[] = {"--daemon",
                                                                        "http://127.0.0.1:8332"};
         const char *const *first = strcmp(key, "pool") == 0 ? daemon : pool;
@@ -225,8 +226,8 @@ static void every_key_can_be_set_in_every_layer(void **state)
 static void required_keys_are_asked_for(void **state)
 {
     struct fixture *fixture = *state;
-    assert_false(READ(fixture, "--pool", "p"));
-    assert_says(fixture, "daemon: missing; set --daemon URL, SHOAL_DAEMON or ");
+    assert_true(READ(fixture, "--pool", "p"));
+    assert_false(config_is_complete(&fixture->config)); // a first start asks for the daemon
     assert_false(READ(fixture, "--daemon", "http://a"));
     assert_says(fixture, "pool: missing; set --pool FILE, SHOAL_POOL or ");
     assert_false(READ(fixture, "--daemon", "http://a", "--pool", ""));

@@ -65,7 +65,8 @@ static void values_in_force_are_printed(void **state)
     assert_int_equal(run(&what, &said), EXIT_OK);
     assert_non_null(strstr(said.error, "daemon-cookie: cannot read the cookie file /nowhere/c"));
     what.argv = ARGV("--pool", "p");
-    assert_fails(&what, EXIT_MISUSED, "daemon: missing");
+    assert_int_equal(run(&what, &said), EXIT_OK); // the node looks for a daemon
+    assert_non_null(strstr(said.error, "the built-in pools are bitcoin, litecoin"));
 }
 
 // In roff a hyphen is \\-.

@@ -1,0 +1,187 @@
+// The policy of built-in pools: a node mines for the pool only while it is synced with a peer.
+#include <string.h>
+#include "sharechain/pool_built_in.h"
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+#include "tests/world/scenes/cluster.h"
+
+// Regtest has no bootstrap hosts, so the node finds no peers by itself.
+static struct shoal *add_node(const struct scene *scene, const char *name)
+{
+    struct shoal *node = scene_add_node(scene, name);
+    shoal_configure(node, "first-node =");
+    return node;
+}
+
+// The nodes read the pool from a file: its id makes it built-in.
+static struct scene prepare(struct world *world, const char *name)
+{
+    struct scene scene = {.world = world};
+    assert_true(pool_built_in_find(name, &scene.pool));
+    scene.daemon = coin_daemon_new_built_in(world, "daemon", &scene.pool);
+    if (scene.pool.aux_chain != NULL)
+        scene.aux_daemon = coin_daemon_new(world, "aux-daemon", scene.pool.aux_chain->params.name);
+    scene.node = add_node(&scene, "node");
+    return scene;
+}
+
+static bool works_for_the_pool(struct shoal *node)
+{
+    struct json_value job = value_at(shoal_ask(node, "status"), "job");
+    return json_is_present(job) && !truth_at(job, "is_alone");
+}
+
+static struct shoal *start_peer(const struct scene *scene)
+{
+    struct shoal *peer = add_node(scene, "peer");
+    shoal_seed(peer, scene->node);
+    shoal_start(peer);
+    world_until(scene->world, works_for_the_pool(peer) && works_for_the_pool(scene->node), MINUTE);
+    world_advance(scene->world, SECOND);
+    return peer;
+}
+
+// Finds a block, and checks that it pays the rig alone and is no share.
+static void assert_mines_solo(const struct scene *scene)
+{
+    int64_t links = node_height(scene->node), height = coin_daemon_height(scene->daemon) + 1;
+    int64_t shares = integer_at(shoal_ask(scene->node, "status"), "found.shares");
+    // On regtest, even the easiest solo job is harder than a block.
+    struct rig_share share = rig_find_difficulty(scene->rig, rig_difficulty(scene->rig));
+    assert_string_equal(rig_send(scene->rig, &share), "accepted");
+    struct coin_block block = coin_daemon_block(scene->daemon, height);
+    assert_int_equal(coin_daemon_paid(scene->daemon, height, rig_address(scene->rig)),
+                     block.value_sats);
+    assert_int_equal(node_height(scene->node), links);
+    assert_int_equal(integer_at(shoal_ask(scene->node, "status"), "found.shares"), shares);
+}
+
+WORLD_TEST(node_of_a_built_in_pool_mines_solo_until_it_has_a_peer)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = prepare(world, "regtest");
+    shoal_configure(scene.node, "pool = RegTest\nnotify-away = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    assert_int_equal(shoal_logged(scene.node, POOL_BUILT_IN_PUBLIC), 1);
+    assert_mines_solo(&scene);
+    assert_true(shoal_logged(scene.node, "miners mine solo") > 0);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners mine solo.");
+    assert_contains(shoal_run(scene.node, "status --check"), "Miners mine solo");
+    assert_int_equal(client_get(client_new(scene.node, "monitor"), "/readyz").status, 200);
+    world_until(world, inbox_count(hook, "Miners mine solo.") == 1, 2 * MINUTE);
+
+    struct shoal *peer = start_peer(&scene);
+    assert_true(json_is_null(value_at(shoal_ask(scene.node, "status"), "banner")));
+    assert_int_equal(shoal_logged(scene.node, "miners work for the pool"), 1);
+    rig_submit(scene.rig, SHARE_BLOCK); // on the same connection
+    world_until(world, node_height(peer) == 1, 10 * SECOND);
+    world_until(world, inbox_count(hook, "\"solved\"") == 1, 2 * MINUTE);
+}
+
+WORLD_TEST(two_minutes_without_a_peer_mean_solo_until_the_next_sync)
+{
+    struct scene scene = prepare(world, "regtest");
+    scene_start(&scene);
+    struct shoal *peer = start_peer(&scene);
+    shoal_stop(peer);
+    world_advance(world, 110 * SECOND);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    assert_int_equal(node_height(scene.node), 1);
+    world_advance(world, 11 * SECOND);
+    assert_mines_solo(&scene);
+
+    shoal_start(peer);
+    world_until(world, works_for_the_pool(scene.node) && works_for_the_pool(peer), MINUTE);
+    world_advance(world, SECOND);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_until(world, node_height(peer) == 2, 10 * SECOND);
+}
+
+WORLD_TEST(payout_window_gets_nothing_from_a_node_that_is_alone)
+{
+    struct scene scene = prepare(world, "regtest");
+    scene_start(&scene);
+    struct shoal *peer = start_peer(&scene);
+    struct rig *absent = rig_start(peer, "bo.rig");
+    for (int i = 0; i < 10; i++) {
+        rig_submit(absent, SHARE_BLOCK);
+        world_advance(world, 2 * SECOND);
+    }
+    assert_false(truth_at(shoal_ask(scene.node, "status"), "job.is_solo"));
+    shoal_stop(peer);
+    shoal_stop(scene.node);
+    scene_start(&scene);
+    assert_mines_solo(&scene);
+    assert_true(shoal_upgrade(scene.node));
+    assert_mines_solo(&scene);
+}
+
+WORLD_TEST(solo_jobs_of_a_lone_node_are_merged_and_renewed_every_half_minute)
+{
+    struct scene scene = prepare(world, "litecoin-regtest");
+    scene_start(&scene);
+    world_advance(world, 10 * SECOND);
+    int64_t jobs = integer_at(shoal_ask(scene.node, "status"), "stratum.jobs_sent");
+    world_advance(world, 100 * SECOND);
+    assert_in_range(integer_at(shoal_ask(scene.node, "status"), "stratum.jobs_sent") - jobs, 2, 8);
+    struct rig_share share = rig_find_difficulty(scene.rig, 1.0 / 256); // an auxiliary block
+    assert_string_equal(rig_send(scene.rig, &share), "accepted");
+    assert_int_equal(coin_daemon_paid(scene.aux_daemon, 1, rig_aux_address(scene.rig)),
+                     coin_daemon_block(scene.aux_daemon, 1).value_sats);
+}
+
+WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
+{
+    struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
+    struct scene scene = prepare(world, "regtest");
+    shoal_configure(scene.node, "upstream-url = %s\nupstream-back = 10", foreign_pool_url(foreign));
+    shoal_start(scene.node);
+    struct rig *rig = rig_new(scene.node, &(struct rig_options){.name = "ana.rig"});
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), MINUTE);
+    assert_true(rig_works_on(rig, foreign_pool_tip(foreign)));
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners work for");
+    assert_int_equal(shoal_logged(scene.node, "miners mine solo"), 0);
+
+    struct shoal *peer = start_peer(&scene);
+    world_until(world, rig_works_on(rig, coin_daemon_tip(scene.daemon).id), MINUTE);
+    shoal_stop(peer);
+    world_until(world, rig_works_on(rig, foreign_pool_tip(foreign)), 3 * MINUTE);
+}
+
+WORLD_TEST(built_in_pool_has_no_first_node)
+{
+    struct scene scene = prepare(world, "regtest");
+    shoal_configure(scene.node, "first-node = 1");
+    assert_false(shoal_try_start(scene.node));
+    assert_contains(shoal_log(scene.node), "first-node: not allowed in the built-in pool regtest");
+}
+
+WORLD_TEST(name_of_a_built_in_pool_in_another_pool_file_has_no_effect)
+{
+    struct pool_error error;
+    struct scene scene = prepare(world, "regtest");
+    scene.pool.outputs--;
+    assert_true(pool_finish(&scene.pool, &error));
+    scene.node = scene_add_node(&scene, "founder");
+    scene_start(&scene);
+    assert_true(works_for_the_pool(scene.node));
+    assert_int_equal(shoal_logged(scene.node, "public pool"), 0);
+}
+
+WORLD_TEST(daemon_with_another_anchor_is_refused_and_the_next_one_used)
+{
+    struct scene scene = prepare(world, "regtest");
+    struct coin_daemon *other = coin_daemon_new(world, "other", "regtest");
+    coin_daemon_mine(other, 1);
+    shoal_configure(scene.node, "daemon = %s, %s", coin_daemon_url(other),
+                    coin_daemon_url(scene.daemon));
+    scene_start(&scene);
+    struct json_value refused = value_at(shoal_ask(scene.node, "daemons"), "daemons.0");
+    assert_string_equal(text_at(refused, "state"), "wrong chain");
+    assert_contains(text_at(refused, "error"), "another block at height 0 than the pool's anchor");
+    assert_contains(text_at(refused, "error"), coin_daemon_block(other, 0).id);
+    assert_true(rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id));
+}

@@ -1,0 +1,141 @@
+// A node without a configured daemon looks for the daemons on its own machine.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include "tests/world/actors/scene.h"
+#include "tests/world/command.h"
+
+struct home {
+    const char *before; // NULL: HOME was not set
+};
+
+static void restore_home(void *context)
+{
+    struct home *home = context;
+    if (home->before == NULL)
+        unsetenv("HOME");
+    else
+        setenv("HOME", home->before, 1);
+    free(home);
+}
+
+// The world's folder is the home directory until the test ends.
+static void use_own_home(struct world *world)
+{
+    struct home *home = calloc(1, sizeof(*home));
+    assert_non_null(home);
+    const char *before = getenv("HOME");
+    home->before = before == NULL ? NULL : world_text(world, "%s", before);
+    world_at_end(world, restore_home, home);
+    setenv("HOME", world_folder(world), 1);
+}
+
+static struct coin_daemon *add_local_daemon(struct world *world, const char *chain)
+{
+    struct coin_daemon *daemon = coin_daemon_new(world, "node", chain);
+    coin_daemon_use_usual_port(daemon);
+    return daemon;
+}
+
+// Restarts the daemon with a new cookie.
+static const char *renew_cookie(struct world *world, struct coin_daemon *daemon, const char *login)
+{
+    const char *folder = world_text(world, "%s/.devchain", world_folder(world));
+    const char *path = world_text(world, "%s/.cookie", folder);
+    (void)mkdir(folder, 0700);
+    FILE *file = fopen(path, "w");
+    assert_non_null(file);
+    fputs(login, file);
+    assert_int_equal(fclose(file), 0);
+    coin_daemon_require(daemon, login);
+    return path;
+}
+
+static bool advises(struct shoal *node, const char *text)
+{
+    struct json_value banner = value_at(shoal_ask(node, "status"), "banner");
+    return json_is_present(banner) && strstr(text_at(banner, "advice"), text) != NULL;
+}
+
+WORLD_TEST(node_finds_a_daemon_that_starts_later_and_its_cookie_file)
+{
+    use_own_home(world);
+    struct scene scene = {.world = world, .daemon = add_local_daemon(world, "devchain")};
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    shoal_configure(scene.node, "daemon =");
+    coin_daemon_stop(scene.daemon);
+    shoal_start(scene.node);
+    world_until(world, advises(scene.node, "on this machine (tried http://127.0.0.1:18643"),
+                MINUTE);
+
+    coin_daemon_require(scene.daemon, "user:configured");
+    world_until(world, advises(scene.node, "/.devchain/.cookie, /var/lib/"), 10 * SECOND);
+    assert_true(advises(scene.node, "set daemon-cookie, or daemon-user and daemon-password"));
+
+    const char *path = renew_cookie(world, scene.daemon, "__cookie__:first");
+    scene_await_work(scene.node);
+    assert_int_equal(shoal_logged(scene.node, "coin daemon found on this machine"), 1);
+    assert_contains(shoal_log(scene.node), world_text(world, "cookie_file=%s", path));
+    struct rig *rig = rig_start(scene.node, "ana.rig");
+    renew_cookie(world, scene.daemon, "__cookie__:second");
+    rig_submit(rig, SHARE_BLOCK);
+    world_until(world, coin_daemon_height(scene.daemon) == 1, 10 * SECOND);
+    assert_null(strstr(shoal_log(scene.node), "__cookie__"));
+}
+
+WORLD_TEST(node_uses_a_configured_password_for_the_daemon_that_it_finds)
+{
+    struct scene scene = {.world = world, .daemon = add_local_daemon(world, "devchain")};
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    coin_daemon_require(scene.daemon, "ana:secret");
+    shoal_configure(scene.node, "daemon =\ndaemon-user = ana\ndaemon-password = secret");
+    scene_start(&scene);
+    assert_true(rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id));
+}
+
+static struct scene prepare_merged(struct world *world)
+{
+    struct pool_error error;
+    struct scene scene = {.world = world, .daemon = add_local_daemon(world, "devchain-scrypt")};
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.pool.aux_chain = aux_chain_by_name("devchain-aux");
+    assert_true(pool_finish(&scene.pool, &error));
+    scene.node = scene_add_node(&scene, "node");
+    return scene;
+}
+
+static bool mines_aux(struct shoal *node)
+{
+    return json_is_present(value_at(shoal_ask(node, "status"), "job.aux.height"));
+}
+
+WORLD_TEST(miners_earn_one_coin_until_the_auxiliary_daemon_is_found)
+{
+    struct scene scene = prepare_merged(world);
+    shoal_configure(scene.node, "daemon =");
+    scene_start(&scene);
+    world_advance(world, 15 * MINUTE);
+    assert_true(rig_is_connected(scene.rig)); // despite its address there, and aux-required
+    assert_true(json_is_null(value_at(shoal_ask(scene.node, "status"), "banner")));
+    assert_int_equal(shoal_logged(scene.node, "miners earn the pool's own coin only"), 1);
+    assert_int_equal(shoal_logged(scene.node, "(tried http://127.0.0.1:20643"), 1);
+
+    struct coin_daemon *aux = add_local_daemon(world, "devchain-aux");
+    world_until(world, mines_aux(scene.node), 10 * SECOND);
+    assert_true(shoal_upgrade(scene.node));
+    rig_submit(scene.rig, SHARE_AUX_BLOCK);
+    assert_true(coin_daemon_paid(aux, 1, rig_aux_address(scene.rig)) > 0);
+    assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:20643");
+}
+
+WORLD_TEST(node_with_a_configured_daemon_looks_for_no_other)
+{
+    struct scene scene = prepare_merged(world);
+    add_local_daemon(world, "devchain-aux");
+    scene_start(&scene);
+    world_advance(world, MINUTE);
+    assert_false(mines_aux(scene.node));
+}
