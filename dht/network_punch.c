@@ -7,7 +7,7 @@
 #include <string.h>
 #include "dht/network_state.h"
 
-#define PUNCH_MS       60000 // of attempts for one node; also the longest wait since its last answer
+#define PUNCH_MS       60000 // of attempts for one node; also its longest wait after an answer
 #define RUNNING_MAX    4
 #define ATTEMPT_GAP_MS 1000 // from start to start, if attempts are refused at once
 

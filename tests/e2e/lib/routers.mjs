@@ -97,8 +97,8 @@ export class Home {
 
     // Makes a port reachable from the internet, for TCP and UDP.
     forward(port) {
-        return nft(this.router, 'add rule ip router forwarded iifname "wan" ' +
-                                `meta l4proto { tcp, udp } th dport ${port} dnat to ${this.address}`);
+        const packets = `iifname "wan" meta l4proto { tcp, udp } th dport ${port}`;
+        return nft(this.router, `add rule ip router forwarded ${packets} dnat to ${this.address}`);
     }
 
     // What listens on this loopback port of the script appears on the home's loopback, too.

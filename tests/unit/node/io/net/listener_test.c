@@ -338,15 +338,19 @@ static void who_sends_no_header_to_a_proxied_listener_is_reset(void **state)
 }
 
 // Returns the port from which a second listener sees the connection come.
-static uint16_t connect_from_listener(struct world *world)
+static uint16_t connect_from_listener(struct world *world, const struct net_listener *from,
+                                      const char *host)
 {
     char error[NET_ERROR_SIZE];
-    const struct net_listen_options other = {
-        .address = "127.0.0.1:0", .accepted = world_accept, .context = world, .log = world->log};
+    const struct net_listen_options other = {.address = strchr(host, ':') != NULL ? "[::1]:0"
+                                                                                  : "127.0.0.1:0",
+                                             .accepted = world_accept,
+                                             .context = world,
+                                             .log = world->log};
     struct net_listener *called = net_listener_open(world->loop, &other, error);
     assert_non_null(called);
     const struct net_connect_options options = {
-        .host = "127.0.0.1", .port = net_listener_port(called), .from = world->listener};
+        .host = host, .port = net_listener_port(called), .from = from};
     size_t accepted = world->accepted_count;
     net_connect(world->loop, &options, &side_events, &world->client);
     while (world->accepted_count == accepted)
@@ -363,8 +367,8 @@ static void connections_leave_from_the_listening_port_which_stays_taken(void **s
     world_init(&world, "127.0.0.1:0", 0);
     uint16_t port = net_listener_port(world.listener);
     assert_int_equal(net_listener_family(world.listener), IP_V4);
-    assert_int_equal(connect_from_listener(&world), port);
-    assert_int_equal(connect_from_listener(&world), port);
+    assert_int_equal(connect_from_listener(&world, world.listener, "127.0.0.1"), port);
+    assert_int_equal(connect_from_listener(&world, world.listener, "127.0.0.1"), port);
     snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)port);
     const struct net_listen_options same = {
         .address = address, .accepted = world_accept, .context = &world, .log = world.log};
@@ -378,6 +382,28 @@ static void connections_leave_from_the_listening_port_which_stays_taken(void **s
     world.listener = net_listener_open(world.loop, &same, error);
     assert_non_null(world.listener);
     close(client);
+    world_clear(&world);
+}
+
+static void ipv6_connection_leaves_from_the_listening_port(void **state)
+{
+    (void)state;
+    struct world world;
+    char error[NET_ERROR_SIZE];
+    world_init(&world, "127.0.0.1:0", 0);
+    const struct net_listen_options options = {.address = "[::1]:0",
+                                               .is_ipv6_only = true,
+                                               .accepted = world_accept,
+                                               .context = &world,
+                                               .log = world.log};
+    struct net_listener *ipv6 = net_listener_open(world.loop, &options, error);
+    if (ipv6 == NULL) { // this machine has no IPv6
+        world_clear(&world);
+        skip();
+    }
+    assert_int_equal(net_listener_family(ipv6), IP_V6);
+    assert_int_equal(connect_from_listener(&world, ipv6, "::1"), net_listener_port(ipv6));
+    net_listener_close(ipv6);
     world_clear(&world);
 }
 
@@ -398,6 +424,7 @@ int main(void)
         cmocka_unit_test(proxied_connection_may_be_refused_by_its_receiver),
         cmocka_unit_test(who_sends_no_header_to_a_proxied_listener_is_reset),
         cmocka_unit_test(connections_leave_from_the_listening_port_which_stays_taken),
+        cmocka_unit_test(ipv6_connection_leaves_from_the_listening_port),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
