@@ -168,7 +168,8 @@ void network_announce_record(struct network *network, struct now now)
 void network_greet(struct stream *stream, const struct node_record *record, struct now now)
 {
     stream->is_admitted = admit(stream, record, now);
-    network_punch_done(stream, record == NULL ? &stream->dial.key : &record->transport_key);
+    network_punch_done(stream->network,
+                       record == NULL ? &stream->dial.key : &record->transport_key);
     if (!stream->is_admitted)
         return;
     network_send_hello(stream, now);

@@ -56,11 +56,12 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
         punch = &punches->items[punches->count++];
         punch->is_running = false;
     }
-    // A running one is not prolonged, so that other nodes get their turn.
-    if (punch != NULL && !punch->is_running)
-        *punch = wanted;
-    else
+    if (punch == NULL)
         fix_seed(network, &wanted);
+    else if (punch->is_running) // is not prolonged, so that other nodes get their turn
+        punch->is_seed = punch->is_seed || (is_seed && has_key(punch, &wanted.dial.key));
+    else
+        *punch = wanted;
     network->wants_dial = true;
 }
 
@@ -72,16 +73,25 @@ static void remove_punch(struct network *network, struct punch *punch)
     memmove(punch, punch + 1, (size_t)(punches->items + punches->count - punch) * sizeof *punch);
 }
 
-void network_punch_done(const struct stream *opened, const struct transport_key *key)
+// An ordinary dial may run beside an attempt. If both succeeded, the peer would keep the newer
+// connection and we the older one. It has not admitted those that are ended here.
+static void end_dials(struct network *network, const struct punch *punch)
 {
-    struct network *network = opened->network;
+    for (size_t i = 0; i < network->streams_count; i++) {
+        struct stream *stream = network->summaries[i].stream;
+        if (stream->kind == STREAM_OUTBOUND && stream->phase < STREAM_GREETING &&
+            has_key(punch, &stream->dial.key))
+            network_end(stream, peer_bye_text(PEER_BYE_DUPLICATE));
+    }
+}
+
+void network_punch_done(struct network *network, const struct transport_key *key)
+{
     for (size_t i = 0; i < network->punches.count; i++) {
         struct punch *punch = &network->punches.items[i];
         if (!has_key(punch, key))
             continue;
-        struct stream *attempt = network_stream(network, punch->stream);
-        if (attempt != NULL && attempt != opened && attempt->phase < STREAM_GREETING)
-            network_end(attempt, peer_bye_text(PEER_BYE_DUPLICATE));
+        end_dials(network, punch);
         remove_punch(network, punch);
         network->wants_dial = true;
         return;

@@ -344,7 +344,7 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
 // Starts the attempts that are due.
 void network_punch(struct network *network, struct now now);
 // A handshake with this node is complete, so the attempts to reach it end.
-void network_punch_done(const struct stream *opened, const struct transport_key *key);
+void network_punch_done(struct network *network, const struct transport_key *key);
 // Whether this address is being dialled from the listening port.
 bool network_is_punching(const struct network *network, const struct endpoint *endpoint);
 size_t network_punches_running(const struct network *network);

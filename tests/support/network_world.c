@@ -188,6 +188,8 @@ static size_t on_write(void *context, uint32_t stream, const uint8_t *data, size
     }
     struct net_pipe *pipe = find_pipe(node->world, node->index, stream, &end);
     assert(pipe != NULL);
+    if (node->written_ms == 0)
+        node->written_ms = node->world->now.mono.ms;
     struct net_flight flight = {.kind = FLIGHT_BYTES,
                                 .from = node->index,
                                 .to = pipe->ends[1 - end].node,

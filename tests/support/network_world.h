@@ -50,7 +50,8 @@ struct net_node {
     struct endpoint learned;      // the last reported public address
     bool was_reachable;
     int64_t learned_ms;
-    int64_t opened_ms; // time of the first peer
+    int64_t written_ms; // time of its first bytes on a stream
+    int64_t opened_ms;  // time of the first peer
     enum sync_phase phase;
 };
 

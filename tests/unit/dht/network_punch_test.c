@@ -11,24 +11,6 @@
 #define MINUTE_MS 60000
 #define DELAY_MS  55 // the longest of the world
 
-// The first bytes of a connection, and who sent them.
-static struct {
-    struct net_world *world;
-    size_t sender;
-    int64_t ms;
-} first;
-
-static void watch(size_t from, size_t to, const size_t *pipe, const void *data, size_t size)
-{
-    (void)to;
-    (void)data;
-    if (pipe == NULL || first.ms != 0)
-        return;
-    assert_int_equal(size, TRANSPORT_HANDSHAKE_1);
-    first.sender = from;
-    first.ms = first.world->now.mono.ms;
-}
-
 // Strangers: none has a seed.
 static struct net_world *strangers(uint64_t seed, size_t count, bool has_filter)
 {
@@ -38,9 +20,6 @@ static struct net_world *strangers(uint64_t seed, size_t count, bool has_filter)
         node->has_filter = has_filter;
         node->network = network_new(&world->env, &node->config, net_now(node));
     }
-    first.world = world;
-    first.ms = 0;
-    world->watch = watch;
     return world;
 }
 
@@ -88,12 +67,12 @@ static void two_dials_become_one_connection_that_the_smaller_key_begins(void **s
         knock(early, late);
         net_run(world, 19 * SECOND_MS);
         assert_int_equal(stats_of(early).punches, 1);
-        assert_int_equal(first.ms, 0);
+        assert_int_equal(early->written_ms + late->written_ms, 0);
         int64_t knocked_ms = world->now.mono.ms;
         knock(late, early);
         net_run(world, SECOND_MS);
-        assert_int_equal(first.sender, with_key(world, true)->index);
-        assert_in_range(first.ms - knocked_ms, 0, 6 * DELAY_MS);
+        assert_int_equal(only_peer(with_key(world, true)).peer.connection.way, PEER_OUTBOUND);
+        assert_in_range(with_key(world, true)->written_ms - knocked_ms, 0, 6 * DELAY_MS);
         assert_joined(early, late);
         assert_int_equal(stats_of(early).accepted + stats_of(late).accepted, 0);
         net_run(world, 10 * MINUTE_MS);
@@ -114,8 +93,8 @@ static void larger_key_waits_a_second_if_a_listener_accepts_its_dial(void **stat
         int64_t knocked_ms = world->now.mono.ms;
         knock(caller, called);
         net_run(world, 2 * SECOND_MS);
-        assert_int_equal(first.sender, caller->index);
-        assert_in_range(first.ms - knocked_ms - (is_smaller ? 0 : SECOND_MS), 0, 6 * DELAY_MS);
+        assert_in_range(caller->written_ms - knocked_ms - (is_smaller ? 0 : SECOND_MS), 0,
+                        6 * DELAY_MS);
         assert_int_equal(caller->punches, 1);
         assert_int_equal(only_peer(caller).peer.connection.way, PEER_OUTBOUND);
         assert_joined(caller, called);
@@ -138,6 +117,25 @@ static void of_two_connections_one_stays(void **state)
         net_run(world, 3 * SECOND_MS);
         assert_joined(early, late);
         assert_in_range(early->punches + late->punches, 1, 2);
+        net_world_free(world);
+    }
+}
+
+static void attempt_and_ordinary_dial_do_not_end_each_other(void **state)
+{
+    (void)state;
+    for (int64_t lead_ms = 0; lead_ms <= 4 * DELAY_MS; lead_ms += 10) {
+        struct net_world *world = strangers(3, 2, false);
+        struct net_node *node = with_key(world, true), *seed = with_key(world, false);
+        node->has_filter = true;
+        knock(node, seed);
+        net_run(world, lead_ms);
+        network_add_seed(node->network,
+                         &(struct network_seed){seed->endpoint, seed->identity.dht_key},
+                         net_now(node));
+        net_run(world, 3 * SECOND_MS);
+        assert_joined(node, seed);
+        assert_int_equal(node->closed + seed->closed, 0);
         net_world_free(world);
     }
 }
@@ -274,6 +272,7 @@ static void seed_without_an_address_stays_a_fixed_peer(void **state)
                      net_now(node));
     net_run(world, 2 * MINUTE_MS);
     assert_int_equal(node->opened, 1);
+    assert_int_equal(stats_of(node).dialled, 1);
     net_stop(seed);
     net_start(seed);
     net_run(world, SECOND_MS);
@@ -304,6 +303,7 @@ int main(void)
         cmocka_unit_test(two_dials_become_one_connection_that_the_smaller_key_begins),
         cmocka_unit_test(larger_key_waits_a_second_if_a_listener_accepts_its_dial),
         cmocka_unit_test(of_two_connections_one_stays),
+        cmocka_unit_test(attempt_and_ordinary_dial_do_not_end_each_other),
         cmocka_unit_test(attempts_last_five_seconds_and_end_after_a_minute),
         cmocka_unit_test(refused_attempts_are_a_second_apart),
         cmocka_unit_test(four_nodes_are_dialled_at_a_time_and_the_next_gets_its_turn),
