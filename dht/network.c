@@ -257,6 +257,15 @@ struct network *network_new(const struct env *env, const struct network_config *
     return network;
 }
 
+void network_save(struct network *network, struct now now)
+{
+    if (network->is_stopped)
+        return;
+    begin(network, now);
+    save(network, now);
+    settle(network, now);
+}
+
 void network_stop(struct network *network, struct now now)
 {
     if (network->is_stopped)

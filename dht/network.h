@@ -116,6 +116,8 @@ struct network_config {
 // Damaged `saved` bytes are ignored, with a warning in the log.
 struct network *network_new(const struct env *env, const struct network_config *config,
                             struct now now);
+// Calls `save` now, instead of at its time.
+void network_save(struct network *network, struct now now);
 // Sends BYE to all peers. Bytes written by this call are sent before the streams close.
 void network_stop(struct network *network, struct now now);
 void network_free(struct network *network);

@@ -56,6 +56,18 @@ function figures(peers, dht) {
     ];
 }
 
+/** @param {Api['Dht']['rendezvous']} rendezvous @returns {Fact} */
+function rendezvousRow(rendezvous) {
+    const { state } = rendezvous;
+    if (!rendezvous.is_enabled)
+        return { label: 'Rendezvous', tone: 'idle', words: state, note: 'the node uses seeds' };
+    return { label: 'Rendezvous', words: state,
+             tone: state === 'connected' ? 'ok' : state === 'searching' ? 'idle' : 'warn',
+             note: `${counted(rendezvous.nodes_answered, 'DHT node')} answered, ` +
+                 `${counted(rendezvous.addresses_found, 'address', 'addresses')} found, ` +
+                 `${counted(rendezvous.knocks_answered, 'knock')} answered` };
+}
+
 /** @param {Api['Dht']} dht @returns {Fact[]} */
 function dhtRows(dht) {
     const { own, requests } = dht;
@@ -67,10 +79,12 @@ function dhtRows(dht) {
           note: [own.ipv4, own.ipv6].filter(Boolean).join(', ') ||
               (own.port === 0 ? 'accepts no connections' : `port ${own.port}`) },
         { label: 'DHT', tone: dht.is_joined ? 'ok' : dht.is_private ? 'idle' : 'warn',
-          words: dht.is_private ? 'private: uses only the configured seeds' :
+          words: dht.is_private && !dht.rendezvous.is_enabled ?
+              'private: uses only the configured seeds' :
               dht.is_joined ? 'joined' : 'not joined yet',
           note: `${counted(dht.records, 'record')} stored, ${counted(dht.searches, 'search',
               'searches')} running` },
+        rendezvousRow(dht.rendezvous),
         { label: 'Requests', words: `${count(requests.answered)} answered`,
           note: `${count(requests.sent)} sent, ${count(requests.lost)} lost, ` +
               `${count(requests.refused_rate)} over the rate limit` },

@@ -6,7 +6,8 @@ file(GLOB scene_sources CONFIGURE_DEPENDS scenes/*.c)
 # The linker takes a file from a library only for a symbol that is still missing. So the files of
 # io/ replace those of node/io, and a function that they lack shows as a duplicate symbol.
 add_executable(world_test ${sources} ${scene_sources})
-target_link_libraries(world_test PRIVATE shoal_cli devchain_http miner_core PkgConfig::CMOCKA)
+target_link_libraries(world_test PRIVATE shoal_cli devchain_http miner_core mainline_model
+  PkgConfig::CMOCKA)
 target_link_options(world_test PRIVATE -Wl,--wrap=store_lmdb_open)
 set_target_properties(world_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
 add_dependencies(unit_tests world_test)

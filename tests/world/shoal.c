@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/io/private_file.h"
+#include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/cli/pool/pool_value.h"
 #include "node/mining/upgrade/takeover.h"
@@ -250,6 +252,20 @@ void shoal_seed(struct shoal *shoal, struct shoal *seed)
 void shoal_set_switch(struct shoal *shoal, uint32_t height)
 {
     shoal->switch_height = height;
+}
+
+void shoal_give_identity(struct shoal *shoal)
+{
+    static const char hex[] =
+        "73686f616c6b657901966af94f937e2c8570aa255d70783596406b4215e3320214951a0337bc51bc75"
+        "9d9494fe21a17c8cd6e2ddcbe69ff90bd229d16e075074a913a37f169f624209ecde8cc3e02c9d15f2"
+        "b51836bb57aa63eaa153c355fbfea6b3f32aa8621308bd23c6664d0ae92f9610da14646b4179b0";
+    uint8_t bytes[sizeof(hex) / 2];
+    char error[PRIVATE_FILE_ERROR_SIZE];
+    const char *path = world_text(shoal_world(shoal), "%s/identity.key", shoal_data(shoal));
+    assert_true(hex_decode(hex, sizeof(hex) - 1, bytes, sizeof(bytes)));
+    assert_int_equal(mkdir(shoal_data(shoal), 0700), 0);
+    assert_true(private_file_write(path, bytes, sizeof(bytes), error));
 }
 
 bool shoal_try_start(struct shoal *shoal)

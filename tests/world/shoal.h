@@ -22,6 +22,8 @@ __attribute__((format(printf, 2, 3))) void shoal_configure(struct shoal *shoal, 
                                                            ...);
 // Makes the running node `seed` the seed of this one. A node without a seed is a first node.
 void shoal_seed(struct shoal *shoal, struct shoal *seed);
+// Before the first start in a pool of Litecoin's main chain, where a new identity takes seconds.
+void shoal_give_identity(struct shoal *shoal);
 
 // From its next start on, the node is a release that changes the rules at this coin height.
 void shoal_set_switch(struct shoal *shoal, uint32_t height);

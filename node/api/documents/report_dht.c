@@ -8,6 +8,8 @@ struct dht_page {
     char seed[SWARM_SEED_TEXT_SIZE];
     char ipv4[ENDPOINT_TEXT_SIZE], ipv6[ENDPOINT_TEXT_SIZE];
     bool is_entry_point;
+    struct rendezvous_view rendezvous;
+    const char *rendezvous_state;
 };
 
 static const struct column identity_columns[] = {
@@ -75,6 +77,36 @@ static const struct column datagrams_columns[] = {
 };
 static const struct schema datagrams_schema = SCHEMA(net_udp_stats, datagrams_columns);
 
+static const struct column rendezvous_columns[] = {
+    COLUMN("is_enabled", dht_page, network.view.has_rendezvous, BOOL,
+           "True if the node searches for other nodes in BitTorrent's mainline DHT."),
+    COLUMN("state", dht_page, rendezvous_state, TEXT,
+           "`off`, `searching`, `connected`, `DHT not reachable`, `no other node found` or "
+           "`nodes found, none reachable`."),
+    COLUMN("nodes_answered", dht_page, rendezvous.stats.nodes_answered, COUNT,
+           "Nodes of the mainline DHT that answered the latest look-up.",
+           .metric = METRIC("shoal_rendezvous_nodes_answered",
+                            "Nodes of the mainline DHT that answered the latest look-up.")),
+    COLUMN("addresses_found", dht_page, rendezvous.stats.addresses_found, COUNT,
+           "Addresses of other nodes of the pool that it found.",
+           .metric = METRIC("shoal_rendezvous_addresses_found",
+                            "Addresses of other nodes that the latest look-up found.")),
+    COLUMN("knocks_sent", dht_page, network.stats.dht.knocks_sent, COUNT,
+           "Knocks since the start, at such addresses and at seeds without a key.",
+           .metric = METRIC_SERIES("shoal_knocks_total", "result", "sent",
+                                   "Knocks at addresses whose key is not known.")),
+    COLUMN("knocks_answered", dht_page, network.stats.dht.knocks_answered, COUNT,
+           "Of these, answered by a node of the pool.",
+           .metric = METRIC_SERIES("shoal_knocks_total", "result", "answered", NULL)),
+    COLUMN("look_ups", dht_page, rendezvous.stats.rounds, COUNT,
+           "Look-ups that have ended since the start."),
+    COLUMN("announcements", dht_page, rendezvous.stats.announcements, COUNT,
+           "Announcements of this node that were sent to DHT nodes since the start."),
+    COLUMN("saved_nodes", dht_page, rendezvous.stats.saved_nodes, COUNT,
+           "DHT nodes that are kept for the next look-up, also over a restart."),
+};
+static const struct schema rendezvous_schema = SCHEMA(dht_page, rendezvous_columns);
+
 static const struct column dht_columns[] = {
     COLUMN("has_begun", dht_page, network.has_begun, BOOL,
            "True once the node has its identity and takes part in the network."),
@@ -100,6 +132,8 @@ static const struct column dht_columns[] = {
     COLUMN("records", dht_page, network.stats.dht.records, COUNT, "Records stored for other nodes.",
            .metric = METRIC("shoal_dht_records", "DHT records stored for other nodes.")),
     GROUP("own", dht_page, own_schema, "This node as others see it."),
+    GROUP("rendezvous", dht_page, rendezvous_schema,
+          "The search for other nodes in the mainline DHT."),
     NESTED("requests", dht_page, network.stats.dht, requests_schema,
            "DHT requests since the start."),
     NESTED("datagrams", dht_page, network.view.datagrams, datagrams_schema,
@@ -119,6 +153,11 @@ static void put_dht(const struct report_sources *sources, struct report_call *ca
         swarm_seed_text(sources->swarm, page.seed);
     report_endpoint_text(&page.network.stats.own_ipv4, page.ipv4);
     report_endpoint_text(&page.network.stats.own_ipv6, page.ipv6);
+    if (page.network.has_begun)
+        network_rendezvous(page.network.view.network, &page.rendezvous);
+    else if (page.network.view.has_rendezvous)
+        page.rendezvous.state = RENDEZVOUS_LOOKING;
+    page.rendezvous_state = swarm_rendezvous_text(page.rendezvous.state);
     SINK_PUT(sink, &page);
 }
 

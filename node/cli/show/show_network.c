@@ -127,6 +127,23 @@ static void show_own(struct json_value document, struct show_out *out)
                   ID_SHOWN, id.value);
 }
 
+// Nodes of earlier releases do not report it.
+static void show_rendezvous(struct json_value document, struct show_out *out)
+{
+    struct json_value rendezvous = json_get(document, "rendezvous");
+    if (!json_is_object(rendezvous))
+        return;
+    show_line(out, "rendezvous", "%s", show_get_text(rendezvous, "state").value);
+    if (show_get_bool(rendezvous, "is_enabled"))
+        show_line(out, "",
+                  "DHT nodes that answered: %" PRId64 "; addresses found: %" PRId64
+                  "; knocks answered: %" PRId64 " of %" PRId64,
+                  show_get_number(rendezvous, "nodes_answered"),
+                  show_get_number(rendezvous, "addresses_found"),
+                  show_get_number(rendezvous, "knocks_answered"),
+                  show_get_number(rendezvous, "knocks_sent"));
+}
+
 void show_dht(struct json_value document, struct show_out *out)
 {
     struct json_value requests = json_get(document, "requests");
@@ -144,6 +161,7 @@ void show_dht(struct json_value document, struct show_out *out)
     show_line(out, "stores", "%" PRId64 " records of other nodes",
               show_get_number(document, "records"));
     show_own(document, out);
+    show_rendezvous(document, out);
     show_line(out, "requests",
               "%" PRId64 " sent, %" PRId64 " lost, %" PRId64 " answered for others",
               show_get_number(requests, "sent"), show_get_number(requests, "lost"),

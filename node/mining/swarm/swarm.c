@@ -6,7 +6,6 @@
 #include "node/base/memory.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm_state.h"
-#include "sharechain/pool_built_in.h"
 
 #define STRANGERS_LOG_MS 60000 // between two log lines about refused connections
 
@@ -21,7 +20,7 @@ static void on_save(void *context, const uint8_t *data, size_t size)
 // Loads the known peers of the last run. Always initialises the buffer.
 static bool load_saved(const struct swarm *swarm, struct buffer *saved)
 {
-    buffer_init(saved, DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + 4096);
+    buffer_init(saved, DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
     return store_get(swarm->core->store, STORE_META, saved_key, sizeof(saved_key) - 1, saved);
 }
 
@@ -191,6 +190,7 @@ static void log_begin(struct swarm *swarm)
                   LOG_TEXT("seed", text));
     log_event(swarm->core->log, LOG_INFO, "network", "connecting to the pool",
               LOG_U64("seeds", swarm->resolved_count),
+              LOG_BOOL("rendezvous", swarm->has_rendezvous),
               LOG_BOOL("found", swarm->core->config->is_first_node),
               LOG_BOOL("private", swarm->membership.is_private));
 }
@@ -212,6 +212,7 @@ static void begin(struct swarm *swarm)
         .has_ipv6 = swarm->udp_ipv6_count > 0,
         .is_crowded = swarm->membership.puzzle_bits == IDENTITY_PUZZLE_BITS_TEST ||
                       swarm->membership.is_private,
+        .has_rendezvous = swarm->has_rendezvous,
         .is_entry_point = config->peer_entry,
         .serves_miners = config->stratum_public,
         .is_first_node = config->is_first_node,
@@ -221,6 +222,7 @@ static void begin(struct swarm *swarm)
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,
         .events = {.save = on_save,
+                   .bootstrap_wanted = swarm_bootstrap_wanted,
                    .peer_opened = on_peer_opened,
                    .peer_closed = on_peer_closed,
                    .peer_banned = on_peer_banned,
@@ -372,7 +374,7 @@ static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         error, NODE_ERROR_SIZE,
         "seed: missing; give --seed HOST:PORT of a node of the pool (\"shoal dht\" there shows "
         "its line), %s",
-        pool_is_built_in(swarm->core->pool)
+        swarm->core->is_built_in
             ? "or --rendezvous 1 to search for nodes in the mainline DHT"
             : "--rendezvous 1 if its nodes use that, or --first-node if this is the first "
               "node of a new pool");
@@ -393,6 +395,7 @@ static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         !swarm_identity_open(swarm, error))
         return false;
     swarm_problem_init(swarm);
+    swarm_rendezvous_open(swarm);
     if (!wants_mapping(swarm))
         return true;
     struct net_port_map_options options = {
@@ -433,6 +436,12 @@ const uint8_t *swarm_node_tag(const struct swarm *swarm)
     return swarm->node_tag;
 }
 
+void swarm_save(struct swarm *swarm)
+{
+    if (swarm->network != NULL)
+        network_save(swarm->network, net_loop_now(swarm->core->loop));
+}
+
 void swarm_stop(struct swarm *swarm)
 {
     if (swarm->is_stopping)
@@ -449,6 +458,7 @@ void swarm_free(struct swarm *swarm)
     if (swarm == NULL)
         return;
     swarm_seeds_clear(swarm);
+    swarm_rendezvous_close(swarm);
     network_free(swarm->network);
     swarm_close_sockets(swarm);
     net_port_map_free(swarm->port_map);
@@ -489,6 +499,7 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         .port = swarm->port,
         .is_private = swarm->membership.is_private,
         .is_first_node = swarm->core->config->is_first_node,
+        .has_rendezvous = swarm->has_rendezvous,
         .has_had_peers = swarm->has_had_peers,
         .is_alone = swarm->is_alone,
         .is_first = swarm_is_first(swarm),

@@ -2,9 +2,9 @@
 // sockets and timers, resolves seeds, maps a port on the router, and keeps the node's identity and
 // saved peers. Decides with the engine whether mining may start (docs/protocol.md, section 9).
 //
-// Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_identity.c
-// (keys), swarm_chain.c (share-chain), swarm_problem.c (problems and advice). mining.c connects it
-// with the other parts.
+// Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_rendezvous.c
+// (mainline DHT), swarm_identity.c (keys), swarm_chain.c (share-chain), swarm_problem.c (problems
+// and advice). mining.c connects it with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
 
@@ -37,6 +37,8 @@ struct swarm_events {
 
 // The value of `rendezvous` in this pool: whether nodes are searched for in the mainline DHT.
 bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool);
+// A state of rendezvous, as documents name it.
+const char *swarm_rendezvous_text(enum rendezvous_state state);
 
 // Until it is open, the swarm has no peers and refuses no work.
 struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,
@@ -50,6 +52,8 @@ bool swarm_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_continue(struct swarm *swarm, struct mono_time until);
 // The tag of this node in new shares, SHARE_NODE_TAG_SIZE bytes.
 const uint8_t *swarm_node_tag(const struct swarm *swarm);
+// Puts the known peers and DHT nodes into the store now, for a process that takes over.
+void swarm_save(struct swarm *swarm);
 // Sends BYE to all peers. The loop must keep running until the queued data is sent.
 void swarm_stop(struct swarm *swarm);
 void swarm_free(struct swarm *swarm);
@@ -108,6 +112,7 @@ struct swarm_view {
     const struct identity *identity; // the id is zero until its proof of work is found
     const struct chain_port *port;
     bool is_private;
+    bool has_rendezvous;
     bool is_first_node;
     bool has_had_peers;     // since the start
     bool is_alone;          // for NETWORK_ALONE_MS

@@ -90,21 +90,54 @@ bool swarm_lacks_many_links(const struct swarm *swarm)
            (stats.sync.is_behind && stats.sync.remaining_ms > SYNC_LONG_MS);
 }
 
+static struct swarm_problem find_other_pool(const struct swarm *swarm)
+{
+    static const char built_in_advice[] =
+        "Use a seed that runs the same built-in pool: \"shoal status\" there names its pool.";
+    return (struct swarm_problem){
+        swarm->membership.is_private ? "the seed has another pool file or secret"
+                                     : "the seed belongs to another pool",
+        swarm->core->is_built_in ? built_in_advice : swarm->other_pool_advice, true};
+}
+
 static struct swarm_problem find_no_peer(const struct swarm *swarm,
                                          const struct network_stats *stats)
 {
     struct link_view tip;
     sharechain_tip(swarm->core->sharechain, &tip);
-    if (swarm->has_had_peers || tip.height > 0) // the pool file is correct
+    bool was_member = swarm->has_had_peers || tip.height > 0; // the pool file is correct
+    if (!was_member && stats->dht.other_pools > 0)
+        return find_other_pool(swarm);
+    struct swarm_problem problem = swarm_rendezvous_problem(swarm, true);
+    if (problem.text != NULL)
+        return problem;
+    if (swarm->has_rendezvous)
+        return (struct swarm_problem){
+            "the node searches for other nodes",
+            "This takes up to two minutes; \"shoal dht\" shows the progress.", true};
+    if (was_member)
         return (struct swarm_problem){
             "no peer is connected, so the latest shares of the pool are missing", lost_advice,
             true};
-    if (stats->dht.other_pools > 0)
-        return (struct swarm_problem){swarm->membership.is_private
-                                          ? "the seed has another pool file or secret"
-                                          : "the seed belongs to another pool",
-                                      swarm->other_pool_advice, true};
-    return (struct swarm_problem){"no node of this pool has answered", swarm->no_peer_advice, true};
+    return (struct swarm_problem){"no node of this pool has answered",
+                                  swarm->core->is_built_in ? lost_advice : swarm->no_peer_advice,
+                                  true};
+}
+
+// For a node that is synced, and so mines also without peers.
+static struct swarm_problem find_alone(const struct swarm *swarm)
+{
+    bool is_first = swarm_is_first(swarm);
+    if (!swarm->is_alone && !is_first)
+        return (struct swarm_problem){.text = NULL};
+    struct swarm_problem problem = swarm_rendezvous_problem(swarm, false);
+    if (problem.text != NULL || is_first)
+        return problem;
+    return (struct swarm_problem){
+        "no peer has been connected for two minutes",
+        "Mining continues: shares are credited if the node reconnects within six blocks. Check the "
+        "internet connection of this machine, and that the seeds run.",
+        false};
 }
 
 bool swarm_is_first(const struct swarm *swarm)
@@ -151,18 +184,12 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
             "progress.",
             false};
     if (network_is_synced(swarm->network))
-        return swarm->is_alone && !swarm_is_first(swarm)
-                   ? (struct swarm_problem){"no peer has been connected for two minutes",
-                                            "Mining continues: shares are credited if the node "
-                                            "reconnects within six blocks. Check the internet "
-                                            "connection of this machine, and that the seeds run.",
-                                            false}
-                   : (struct swarm_problem){.text = NULL};
+        return find_alone(swarm);
     if (stats.sync.phase == SYNC_ALONE)
         return find_no_peer(swarm, &stats);
     return (struct swarm_problem){
         "the node is syncing with the pool",
-        "Mining starts when it is done; \"shoal chain\" shows the progress.", true};
+        "Mining for the pool starts when it is done; \"shoal chain\" shows the progress.", true};
 }
 
 bool swarm_is_continued(const struct swarm *swarm)

@@ -40,6 +40,15 @@ struct swarm_seed {
     const char *failure;         // error of the last lookup, or NULL
 };
 
+// A bootstrap host of the mainline DHT.
+struct swarm_bootstrap {
+    struct swarm *swarm;
+    char name[CONFIG_HOST_SIZE];
+    uint16_t port;
+    struct net_resolve *resolve; // lookup in progress, or NULL
+    bool has_failed;             // the last lookup
+};
+
 struct swarm {
     const struct node_core *core;
     struct stopwatch *stopwatch;
@@ -85,6 +94,9 @@ struct swarm {
     bool has_saved;
     // Rendezvous
     bool has_rendezvous;
+    struct swarm_bootstrap bootstrap[CONFIG_LIST_MAX];
+    size_t bootstrap_count;
+    char unreachable_text[64], unreachable_advice[320];
     // The share-chain
     uint8_t work_salt[RECORD_SALT_SIZE];
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
@@ -116,6 +128,15 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
 bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
+
+// swarm_rendezvous.c.
+// Needs the ports and the public addresses.
+void swarm_rendezvous_open(struct swarm *swarm);
+void swarm_rendezvous_close(struct swarm *swarm);
+// The engine's event; `context` is the swarm.
+void swarm_bootstrap_wanted(void *context, struct now now);
+// Why rendezvous has found no peer; no text if it is off, has found one, or cannot tell yet.
+struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool stops_work);
 
 // swarm_identity.c.
 bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE]);

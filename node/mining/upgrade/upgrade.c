@@ -278,6 +278,7 @@ static void await_load(struct attempt *attempt)
         return;
     }
     store_hold(upgrade->mining->core->store, false);
+    swarm_save(upgrade->mining->swarm);
     books_save(upgrade->mining->books); // so that little is left to save during the switch
     store_flush(upgrade->mining->core->store);
     miners_pause(&upgrade->mining->miners, true);

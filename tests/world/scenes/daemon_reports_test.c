@@ -1,8 +1,5 @@
 // How the node reports daemons that fail or are too old, for the pool's chain and the auxiliary
 // one.
-#include <sys/stat.h>
-#include "node/base/hex.h"
-#include "node/io/private_file.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
@@ -119,21 +116,6 @@ WORLD_TEST(auxiliary_daemon_that_lacks_the_parent_gets_the_block_again)
     assert_int_equal(shoal_logged(scene.node, "answered bad-prevblk"), 1);
 }
 
-// The puzzle of a new identity takes seconds on a main chain. This one was made for this test.
-static void give_identity(struct shoal *node)
-{
-    static const char hex[] =
-        "73686f616c6b657901966af94f937e2c8570aa255d70783596406b4215e3320214951a0337bc51bc75"
-        "9d9494fe21a17c8cd6e2ddcbe69ff90bd229d16e075074a913a37f169f624209ecde8cc3e02c9d15f2"
-        "b51836bb57aa63eaa153c355fbfea6b3f32aa8621308bd23c6664d0ae92f9610da14646b4179b0";
-    uint8_t bytes[sizeof(hex) / 2];
-    char error[PRIVATE_FILE_ERROR_SIZE];
-    const char *path = world_text(shoal_world(node), "%s/identity.key", shoal_data(node));
-    assert_true(hex_decode(hex, sizeof(hex) - 1, bytes, sizeof(bytes)));
-    assert_int_equal(mkdir(shoal_data(node), 0700), 0);
-    assert_true(private_file_write(path, bytes, sizeof(bytes), error));
-}
-
 WORLD_TEST(old_litecoind_is_reported_until_its_upgrade_and_mining_continues)
 {
     struct inbox *hook = inbox_new(world, "hook");
@@ -141,7 +123,7 @@ WORLD_TEST(old_litecoind_is_reported_until_its_upgrade_and_mining_continues)
     coin_daemon_set_version(scene.daemon, 210400);
     scene.pool = coin_daemon_pool(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
-    give_identity(scene.node);
+    shoal_give_identity(scene.node);
     shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
     scene_start(&scene);
     struct client *client = client_with_role(scene.node, "viewer");

@@ -268,6 +268,9 @@ static const struct {
     const char *value;
     const char *what;
 } wrong_values[] = {
+    {"rendezvous", "2", "0, 1 or auto"},
+    {"rendezvous-node", "dht.example", "port"},
+    {"rendezvous-node", "[2001:db8::1]:6881", "is an IPv6 address"},
     {"daemon", "127.0.0.1:8332", "not an http:// or https:// URL"},
     {"daemon", "http://", "not an http:// or https:// URL"},
     {"daemon", "http://:8332", "no host"},
