@@ -4,8 +4,8 @@
 #     docker buildx build --platform linux/amd64,linux/arm64 -f node/packaging/Dockerfile .
 #
 # Without configuration, the node serves a page at port 8080 that asks for it. To configure it
-# without the page, mount the pool file at /etc/shoal/pool, and set the other keys as environment
-# variables: SHOAL_DAEMON, SHOAL_SEED, ... The volume /var/lib/shoal contains the data directory.
+# without the page, set the keys as environment variables: SHOAL_POOL=litecoin, SHOAL_DAEMON, ... A
+# pool file is mounted at /etc/shoal/pool. The volume /var/lib/shoal contains the data directory.
 FROM debian:12-slim AS build
 WORKDIR /src
 COPY tests/support/install tests/support/install

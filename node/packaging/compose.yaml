@@ -6,7 +6,7 @@
 #     docker compose exec node shoal status
 # SEED is a running node of the pool, as "shoal dht" prints it there. For the first node of a new
 # pool, set FIRST_NODE=1 instead. POOL=FILE sets another path of the pool file, relative to this
-# folder.
+# folder. For a public pool or an invitation, set JOIN=litecoin and POOL=/dev/null instead of SEED.
 services:
   node:
     build:
@@ -28,6 +28,7 @@ services:
     security_opt: ["no-new-privileges:true"]
     environment:
       SHOAL_DAEMON: ${DAEMON:?the URL of the coin daemon, in .env}
+      SHOAL_POOL: ${JOIN:-/etc/shoal/pool}
       SHOAL_SEED: ${SEED:-}
       SHOAL_FIRST_NODE: ${FIRST_NODE:-${FOUND:-0}} # FOUND is the old name
     volumes:

@@ -6,7 +6,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
-#include "sharechain/pool.h"
+#include "sharechain/pool_built_in.h"
 
 struct completion_flag {
     const char *name;
@@ -43,7 +43,15 @@ static void visit_flags(const struct command *command, const struct command_verb
         visit(out, &(struct completion_flag){key.flag, "VALUE", key.info.meaning});
 }
 
-enum value_kind { VALUE_NONE, VALUE_FILE, VALUE_DIR, VALUE_CHOICES, VALUE_COMMAND, VALUE_OTHER };
+enum value_kind {
+    VALUE_NONE,
+    VALUE_FILE,
+    VALUE_POOL, // a file, or the name of a built-in pool
+    VALUE_DIR,
+    VALUE_CHOICES,
+    VALUE_COMMAND,
+    VALUE_OTHER
+};
 
 // The kind of a flag's value or of an argument, with or without brackets.
 static enum value_kind value_kind(const char *value)
@@ -56,6 +64,8 @@ static enum value_kind value_kind(const char *value)
         return VALUE_CHOICES;
     if (size == 4 && strncmp(name, "FILE", 4) == 0)
         return VALUE_FILE;
+    if (size == 4 && strncmp(name, "POOL", 4) == 0)
+        return VALUE_POOL;
     if (size == 3 && strncmp(name, "DIR", 3) == 0)
         return VALUE_DIR;
     return size == 7 && strncmp(name, "COMMAND", 7) == 0 ? VALUE_COMMAND : VALUE_OTHER;
@@ -68,6 +78,14 @@ static void write_choices(struct buffer *out, const char *value)
         if (*c != '[' && *c != ']')
             write_u8(out, *c == '|' ? ' ' : (uint8_t)*c);
     }
+}
+
+static void write_pools(struct buffer *out, const char *before, const char *after)
+{
+    write_text(out, before);
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
+        write_format(out, "%s%s", i == 0 ? "" : " ", pool_built_in_name(i));
+    write_text(out, after);
 }
 
 static void bash_flag(struct buffer *out, const struct completion_flag *flag)
@@ -84,6 +102,8 @@ static void bash_value(struct buffer *out, const struct completion_flag *flag)
     write_format(out, "        --%s) ", flag->name);
     if (kind == VALUE_FILE || kind == VALUE_DIR)
         write_text(out, kind == VALUE_FILE ? "_shoal_files -f; " : "_shoal_files -d; ");
+    if (kind == VALUE_POOL)
+        write_pools(out, "_shoal_files -f '", "'; ");
     if (kind == VALUE_CHOICES) {
         write_text(out, "_shoal_words '");
         write_choices(out, flag->value);
@@ -97,6 +117,8 @@ static void bash_words(struct buffer *out, const char *arguments)
     enum value_kind kind = value_kind(arguments);
     if (kind == VALUE_FILE || kind == VALUE_DIR)
         write_text(out, kind == VALUE_FILE ? "        files=-f\n" : "        files=-d\n");
+    if (kind == VALUE_POOL)
+        write_pools(out, "        files=-f words='", "'\n");
     if (kind == VALUE_COMMAND)
         write_text(out, "        words=$commands\n");
     if (kind == VALUE_CHOICES) {
@@ -138,7 +160,7 @@ static const char bash_begin[] =
     "_shoal_words() { mapfile -t COMPREPLY < <(compgen -W \"$1\" -- \"$cur\"); }\n"
     "_shoal_files() {\n"
     "    compopt -o filenames 2>/dev/null\n"
-    "    mapfile -t COMPREPLY < <(compgen \"$1\" -- \"$cur\")\n"
+    "    mapfile -t COMPREPLY < <(compgen \"$1\" -W \"${2-}\" -- \"$cur\")\n"
     "}\n"
     "_shoal() {\n"
     "    local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD-1]}\n"
@@ -159,7 +181,7 @@ static const char bash_end[] = "    *) return ;;\n"
                                "    if [[ $cur == -* ]]; then\n"
                                "        _shoal_words \"$flags\"\n"
                                "    elif [ -n \"$files\" ]; then\n"
-                               "        _shoal_files \"$files\"\n"
+                               "        _shoal_files \"$files\" \"$words\"\n"
                                "    else\n"
                                "        _shoal_words \"$words\"\n"
                                "    fi\n"
@@ -214,6 +236,9 @@ static void zsh_action(struct buffer *out, const char *value)
         return;
     case VALUE_FILE:
         write_text(out, ":file:_files");
+        return;
+    case VALUE_POOL:
+        write_pools(out, ":pool:{compadd ", "; _files}");
         return;
     case VALUE_DIR:
         write_text(out, ":directory:_files -/");
@@ -317,6 +342,9 @@ static void fish_flag(struct buffer *out, const struct completion_flag *flag)
     case VALUE_FILE:
         write_text(out, " -r -F");
         break;
+    case VALUE_POOL:
+        write_pools(out, " -r -F -a '", "'");
+        break;
     case VALUE_DIR:
         write_text(out, " -x -a '(__fish_complete_directories)'");
         break;
@@ -355,11 +383,13 @@ static void fish_flags(struct buffer *out, const struct command *command,
 static void fish_words(struct buffer *out, const char *name, const char *arguments)
 {
     enum value_kind kind = value_kind(arguments);
-    if (kind != VALUE_FILE && kind != VALUE_CHOICES && kind != VALUE_COMMAND)
+    if (kind != VALUE_FILE && kind != VALUE_POOL && kind != VALUE_CHOICES && kind != VALUE_COMMAND)
         return;
     write_format(out, "complete -c shoal -n '__fish_seen_subcommand_from %s'", name);
     if (kind == VALUE_FILE)
         write_text(out, " -F");
+    else if (kind == VALUE_POOL)
+        write_pools(out, " -F -a '", "");
     else
         write_text(out, " -a '");
     if (kind == VALUE_COMMAND)

@@ -47,9 +47,9 @@ const struct command_verb command_pool_verbs[] = {
      "grains and otherwise the same settings, and "
      "print how to move to it",
      pool_upgrade_options, false},
-    {"show", "FILE",
+    {"show", "POOL",
      "print all keys of a pool file, built-in pool or invitation with their meaning", NULL, false},
-    {"check", "FILE", "check a pool file, built-in pool or invitation, and print its pool id", NULL,
+    {"check", "POOL", "check a pool file, built-in pool or invitation, and print its pool id", NULL,
      false},
     {"secret", "", "create a secret for a private pool; all its nodes need the same one", NULL,
      false},

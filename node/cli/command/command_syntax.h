@@ -25,7 +25,7 @@ enum command_keys {
 
 struct command_option {
     const char *name;    // "json" is the flag --json
-    const char *value;   // "FILE", "DIR" or "text|json" (completed by shells), or another word;
+    const char *value;   // "FILE", "POOL", "DIR" or "a|b" (completed by shells), or another word;
                          // NULL: no value. "WORD...": the option may be repeated
     const char *meaning; // lower-case first letter, no full stop at the end
     bool is_required;

@@ -60,9 +60,11 @@ const struct command command_table[] = {
      .description =
          "Runs until SIGINT or SIGTERM. The node then asks miners to reconnect, writes all data "
          "to disk and exits; a second signal ends it at once. SIGHUP reloads the configuration, "
-         "as \"shoal reload\" does. The log goes to standard error.\n\nA node needs a pool file "
-         "(--pool), a coin daemon (--daemon) and a running node of the pool (--seed). The first "
-         "node of a new pool takes --first-node instead of --seed.",
+         "as \"shoal reload\" does. The log goes to standard error.\n\n\"shoal node --pool "
+         "litecoin\" joins the public pool of Litecoin; the others are bitcoin and testnet4. "
+         "Without --daemon, the node looks for the coin daemons on this machine.\n\nAny other "
+         "pool needs its invitation, or its pool file and a running node (--seed). The first node "
+         "of a new pool takes --first-node instead of --seed.",
      .keys = COMMAND_KEYS_ALL, .run = command_node},
     {"config", COMMAND_GROUP_RUN, "", "check the configuration and print all values",
      .description = "Reads the configuration as \"shoal node\" does, with the same flags, and "

@@ -1,9 +1,11 @@
 # Pool file, the same on all nodes of the pool: --set-file pool=mine.pool
+# For a public pool or an invitation, set SHOAL_POOL below instead.
 pool: ""
 
 # Configuration keys as environment variables. They are stored in a Secret. After a change, restart
 # the pods: kubectl rollout restart statefulset NAME
 config: {}
+  # SHOAL_POOL: litecoin
   # SHOAL_DAEMON: http://user:password@bitcoind:8332
   # SHOAL_SEED: HOST:PORT
   # SHOAL_FIRST_NODE: 1

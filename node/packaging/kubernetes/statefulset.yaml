@@ -6,6 +6,7 @@
 #     kubectl apply -f statefulset.yaml
 # The Secret can contain every configuration key as an environment variable. The first node of a new
 # pool needs SHOAL_FIRST_NODE=1 instead of SHOAL_SEED. The Helm chart in ../helm creates the same.
+# For a public pool, set SHOAL_POOL=litecoin instead of SHOAL_SEED, and leave the ConfigMap empty.
 apiVersion: v1
 kind: Service
 metadata:

@@ -7,11 +7,11 @@
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
 
-// Regtest has no bootstrap hosts, so the node finds no peers by itself.
+// No DHT node answers, so the node finds no peers by itself.
 static struct shoal *add_node(const struct scene *scene, const char *name)
 {
     struct shoal *node = scene_add_node(scene, name);
-    shoal_configure(node, "first-node =");
+    shoal_configure(node, "first-node =\nrendezvous-node = 127.0.0.1:6881");
     return node;
 }
 

@@ -229,7 +229,7 @@ static void required_keys_are_asked_for(void **state)
     assert_true(READ(fixture, "--pool", "p"));
     assert_false(config_is_complete(&fixture->config)); // a first start asks for the daemon
     assert_false(READ(fixture, "--daemon", "http://a"));
-    assert_says(fixture, "pool: missing; set --pool FILE, SHOAL_POOL or ");
+    assert_says(fixture, "pool: missing; set --pool POOL, SHOAL_POOL or ");
     assert_false(READ(fixture, "--daemon", "http://a", "--pool", ""));
     assert_says(fixture, "pool: missing");
     assert_true(config_read_partly(0, NULL, &fixture->config, &fixture->error));

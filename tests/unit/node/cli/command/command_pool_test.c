@@ -188,7 +188,7 @@ static void pool_check_names_file_line_and_key(void **state)
     what.argv = ARGV("check", "/nowhere");
     assert_fails(&what, EXIT_FAILED, "cannot read \"/nowhere\": No such file");
     what.argv = ARGV("show");
-    assert_fails(&what, EXIT_MISUSED, "FILE is missing: shoal pool show FILE");
+    assert_fails(&what, EXIT_MISUSED, "POOL is missing: shoal pool show POOL");
     what.argv = ARGV("check", "a", "b");
     assert_fails(&what, EXIT_MISUSED, "unexpected argument \"b\"");
     what.argv = ARGV("check", "a", "--name", "b");

@@ -141,6 +141,21 @@ static void every_flag_is_shown_with_hyphens(void **state)
     assert_null(strstr(said.out, "--link_spacing"));
 }
 
+static void shells_complete_the_names_of_built_in_pools(void **state)
+{
+    (void)state;
+    static const char *const wanted[][2] = {{"bash", "--pool) _shoal_files -f 'bitcoin litecoin "},
+                                            {"bash", "files=-f words='bitcoin litecoin "},
+                                            {"zsh", "'1:pool:{compadd bitcoin litecoin "},
+                                            {"fish", "-l pool -r -F -a 'bitcoin litecoin "}};
+    for (size_t i = 0; i < sizeof(wanted) / sizeof(wanted[0]); i++) {
+        struct said said;
+        struct run what = {"completion", ARGV(wanted[i][0])};
+        assert_int_equal(run(&what, &said), EXIT_OK);
+        assert_non_null(strstr(said.out, wanted[i][1]));
+    }
+}
+
 static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state)
 {
     (void)state;
@@ -293,6 +308,7 @@ int main(void)
         cmocka_unit_test(flags_that_may_be_left_out_stand_in_brackets),
         cmocka_unit_test(every_flag_is_shown_with_hyphens),
         cmocka_unit_test(version_names_copyright_and_licence),
+        cmocka_unit_test(shells_complete_the_names_of_built_in_pools),
         cmocka_unit_test(command_that_is_none_is_told_from_one_that_may_be_meant),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
