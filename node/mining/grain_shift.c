@@ -88,7 +88,7 @@ void address_parts_update(struct address_parts *parts, const struct env *env,
                           struct sharechain *chain, const struct mint *mint)
 {
     struct link_view anchor;
-    if (hash_equal(&parts->anchor, &mint->info.anchor) ||
+    if (mint->is_alone || hash_equal(&parts->anchor, &mint->info.anchor) ||
         !sharechain_link(chain, &mint->info.anchor, &anchor))
         return;
     address_parts_clear(parts);
