@@ -34,6 +34,13 @@ void swarm_problem_init(struct swarm *swarm)
              "FILE\" prints the pool id, which must be the same on all nodes and begins with %s "
              "here.%s%s",
              id, upgraded, is_private ? " Then compare the secret." : "");
+    if (swarm->core->is_built_in) {
+        snprintf(swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
+                 "Check the internet connection of this machine, and that the seeds run the same "
+                 "built-in pool.%s",
+                 knock_advice(swarm));
+        return;
+    }
     snprintf(
         swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
         "Compare the pool file first: \"shoal pool check FILE\" prints the pool id, which "
@@ -119,9 +126,7 @@ static struct swarm_problem find_no_peer(const struct swarm *swarm,
         return (struct swarm_problem){
             "no peer is connected, so the latest shares of the pool are missing", lost_advice,
             true};
-    return (struct swarm_problem){"no node of this pool has answered",
-                                  swarm->core->is_built_in ? lost_advice : swarm->no_peer_advice,
-                                  true};
+    return (struct swarm_problem){"no node of this pool has answered", swarm->no_peer_advice, true};
 }
 
 // For a node that is synced, and so mines also without peers.

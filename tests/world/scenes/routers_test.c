@@ -1,4 +1,5 @@
 // Seeds without a key, and nodes behind routers.
+#include "sharechain/pool_built_in.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
 
@@ -27,6 +28,21 @@ WORLD_TEST(node_joins_a_private_pool_by_host_and_port_only_with_the_secret)
     assert_int_equal(node_peers(seed), 1);
     assert_int_equal(integer_at(shoal_ask(guesser, "dht"), "nodes_ipv4"), 0);
     assert_contains(text_at(shoal_ask(guesser, "chain"), "problem"), "A seed without a key");
+}
+
+WORLD_TEST(node_of_a_built_in_pool_says_why_a_seed_without_a_key_may_not_answer)
+{
+    struct scene other = scene_prepare(world), scene = {.world = world};
+    assert_true(pool_built_in_find("litecoin-regtest", &scene.pool));
+    scene.daemon = coin_daemon_new_built_in(world, "litecoind", &scene.pool);
+    struct shoal *node = scene_add_node(&scene, "newcomer");
+    shoal_configure(node, "rendezvous = 0");
+    seed_by_name(node, "seed");
+    shoal_start(scene_add_node(&other, "seed"));
+    shoal_start(node);
+    world_advance(world, MINUTE);
+    assert_contains(text_at(shoal_ask(node, "chain"), "problem"),
+                    "the same built-in pool. A seed without a key");
 }
 
 // Each has the other's router as its seed.
