@@ -54,7 +54,8 @@ static const struct config_row rows[] = {
      .help = "Configuration file (INI). Cannot be set in the file itself"},
     {"pool", "", CONFIG_POOL_VALUE, FIELD(pool), "/etc/shoal/pool", NO_RANGE, .is_required = true,
      .value_name = "POOL",
-     .range = "the path of a pool file, the name of a built-in pool, or an invitation",
+     .range = "a built-in pool (bitcoin, litecoin, testnet4), an invitation, or the path of a "
+              "pool file (\"shoal pool new\" creates one)",
      .help = "The pool to join: a pool file (\"shoal pool new\" creates one), the name of a "
              "built-in pool (bitcoin, litecoin, testnet4), or an invitation (\"shoal invite\" "
              "prints one). An invitation with a secret is a password: set it in the file"},
