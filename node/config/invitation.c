@@ -66,7 +66,7 @@ static void write_fields(const struct invitation *invitation, struct buffer *out
         write_bytes(out, seed, address_size);
     }
     if (invitation->secret[0] != '\0') {
-        write_head(out, FIELD_SECRET, CONFIG_SECRET_SIZE);
+        write_head(out, FIELD_SECRET, INVITATION_SECRET_SIZE);
         write_key(out, invitation->secret);
     }
     if (invitation->has_rendezvous)
@@ -118,10 +118,10 @@ static bool read_seed(struct bytes_view value, struct invitation *invitation,
 static bool read_secret(struct bytes_view value, struct invitation *invitation,
                         char error[INVITATION_ERROR_SIZE])
 {
-    static const uint8_t zeros[CONFIG_SECRET_SIZE] = {0};
+    static const uint8_t zeros[INVITATION_SECRET_SIZE] = {0};
     if (invitation->secret[0] != '\0')
         return fail(error, MALFORMED "it has two secrets");
-    if (value.size != CONFIG_SECRET_SIZE || memcmp(value.data, zeros, value.size) == 0)
+    if (value.size != INVITATION_SECRET_SIZE || memcmp(value.data, zeros, value.size) == 0)
         return fail(error, MALFORMED "its secret is not 32 random bytes");
     hex_encode(value.data, value.size, invitation->secret);
     return true;

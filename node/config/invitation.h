@@ -4,15 +4,16 @@
 #ifndef SHOAL_NODE_CONFIG_INVITATION_H
 #define SHOAL_NODE_CONFIG_INVITATION_H
 
-#include "node/config/config_check.h"
+#include "node/config/host_port.h"
 
-#define INVITATION_PREFIX     "shoal"
-#define INVITATION_TEXT_SIZE  1024 // with the terminating zero
-#define INVITATION_VALUES_MAX 1017 // characters after "shoal1"
-#define INVITATION_FIELD_MAX  255  // bytes of a value
-#define INVITATION_SEEDS_MAX  4
-#define INVITATION_SEED_SIZE  289 // the longest HOST:PORT, a slash, 64 digits and the zero
-#define INVITATION_ERROR_SIZE 240
+#define INVITATION_PREFIX      "shoal"
+#define INVITATION_TEXT_SIZE   1024 // with the terminating zero
+#define INVITATION_VALUES_MAX  1017 // characters after "shoal1"
+#define INVITATION_FIELD_MAX   255  // bytes of a value
+#define INVITATION_SECRET_SIZE 32
+#define INVITATION_SEEDS_MAX   4
+#define INVITATION_SEED_SIZE   289 // the longest HOST:PORT, a slash, 64 digits and the zero
+#define INVITATION_ERROR_SIZE  240
 // What an operator is told before a node joins by an invitation with rendezvous.
 #define INVITATION_RENDEZVOUS_PUBLIC                                                               \
     "Nodes of BitTorrent's public DHT see the IP addresses of the pool's nodes, including this "   \
@@ -23,7 +24,7 @@ struct invitation {
     size_t pool_size;
     char seeds[INVITATION_SEEDS_MAX][INVITATION_SEED_SIZE]; // HOST:PORT/KEY
     size_t seeds_count;
-    char secret[2 * CONFIG_SECRET_SIZE + 1]; // as the key `secret`; "" for none
+    char secret[2 * INVITATION_SECRET_SIZE + 1]; // as the key `secret`; "" for none
     bool has_rendezvous;
 };
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
+#include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "node/coin/address.h"
 #include "node/config/text_file.h"

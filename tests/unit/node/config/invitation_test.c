@@ -17,47 +17,57 @@
 #define SECRET       "\2\40" BYTES_32
 #define FIELDS(text) (const uint8_t *)(text), sizeof(text) - 1
 
-static struct invitation invitation;
-static char error[INVITATION_ERROR_SIZE];
+struct reading {
+    struct invitation invitation;
+    char error[INVITATION_ERROR_SIZE];
+};
 
-static enum invitation_result read_fields(const uint8_t *fields, size_t size)
+static enum invitation_result read_text(const char *text, struct reading *out)
+{
+    return invitation_text_read(text_span_of(text), &out->invitation, out->error);
+}
+
+static enum invitation_result read_fields(const uint8_t *fields, size_t size, struct reading *out)
 {
     uint8_t values[1200];
     char text[1200];
     bech32_write(BECH32M, "shoal", values, bech32_from_bytes(fields, size, values), text);
-    return invitation_text_read(text_span_of(text), &invitation, error);
+    return read_text(text, out);
 }
 
 static void assert_refused(const uint8_t *fields, size_t size, const char *cause)
 {
-    assert_int_equal(read_fields(fields, size), INVITATION_REFUSED);
-    if (strstr(error, cause) == NULL)
-        fail_msg("\"%s\" is not in \"%s\"", cause, error);
+    struct reading got;
+    assert_int_equal(read_fields(fields, size, &got), INVITATION_REFUSED);
+    if (strstr(got.error, cause) == NULL)
+        fail_msg("\"%s\" is not in \"%s\"", cause, got.error);
 }
 
 static void sample_is_read_and_written_byte_for_byte(void **state)
 {
     (void)state;
+    struct reading got;
     char text[INVITATION_TEXT_SIZE];
-    assert_int_equal(invitation_text_read(text_span_of(SAMPLE), &invitation, error), INVITATION_OK);
-    assert_memory_equal(invitation.pool, "\3\4reef\4", 7);
-    assert_int_equal(invitation.seeds_count, 1);
-    assert_string_equal(invitation.seeds[0], SAMPLE_SEED);
-    assert_string_equal(invitation.secret, SAMPLE_SECRET);
-    assert_true(invitation.has_rendezvous);
-    assert_true(invitation_encode(&invitation, text));
+    assert_int_equal(read_text(SAMPLE, &got), INVITATION_OK);
+    assert_memory_equal(got.invitation.pool, "\3\4reef\4", 7);
+    assert_int_equal(got.invitation.seeds_count, 1);
+    assert_string_equal(got.invitation.seeds[0], SAMPLE_SEED);
+    assert_string_equal(got.invitation.secret, SAMPLE_SECRET);
+    assert_true(got.invitation.has_rendezvous);
+    assert_true(invitation_encode(&got.invitation, text));
     assert_string_equal(text, SAMPLE);
 }
 
 static void fields_come_in_any_order_and_unknown_odd_ones_are_skipped(void **state)
 {
     (void)state;
-    assert_int_equal(read_fields(FIELDS("\5\2xy" SECRET SEED POOL "\377\0" SEED SEED SEED)),
+    struct reading got;
+    assert_int_equal(read_fields(FIELDS("\5\2xy" SECRET SEED POOL "\377\0" SEED SEED SEED), &got),
                      INVITATION_OK);
-    assert_int_equal(invitation.pool_size, 1);
-    assert_int_equal(invitation.seeds_count, 4);
-    assert_int_equal(strlen(invitation.secret), 64);
-    assert_false(invitation.has_rendezvous);
+    assert_int_equal(got.invitation.pool_size, 1);
+    assert_int_equal(got.invitation.seeds_count, 4);
+    assert_int_equal(strlen(got.invitation.secret), 64);
+    assert_false(got.invitation.has_rendezvous);
 }
 
 static void malformed_fields_are_refused_with_the_cause(void **state)
@@ -85,29 +95,30 @@ static void malformed_fields_are_refused_with_the_cause(void **state)
 static void checksum_of_plain_bech32_is_refused(void **state)
 {
     (void)state;
+    struct reading got;
     uint8_t values[16];
     char text[32];
     bech32_write(BECH32, "shoal", values, bech32_from_bytes(FIELDS(POOL), values), text);
-    assert_int_equal(invitation_text_read(text_span_of(text), &invitation, error),
-                     INVITATION_REFUSED);
+    assert_int_equal(read_text(text, &got), INVITATION_REFUSED);
 }
 
 // 631 bytes take 1,022 characters, and 632 bytes 1,024.
 static void invitation_has_at_most_1023_characters(void **state)
 {
     (void)state;
+    struct reading got;
     uint8_t fields[632] = {0, 255, [257] = 5, 255, [514] = 5, 115};
     char host[224], text[INVITATION_TEXT_SIZE];
-    assert_int_equal(read_fields(fields, 631), INVITATION_OK);
+    assert_int_equal(read_fields(fields, 631, &got), INVITATION_OK);
     fields[515]++;
     assert_refused(fields, 632, "more than 1,023 characters");
 
-    invitation = (struct invitation){.pool_size = 255};
+    got.invitation = (struct invitation){.pool_size = 255};
     snprintf(host, sizeof(host), "%0221d:1", 0);
-    assert_true(invitation_add_seed(&invitation, text_span_of(host), fields));
-    assert_true(invitation_encode(&invitation, text));
-    assert_true(invitation_add_seed(&invitation, text_span_of(host), fields));
-    assert_false(invitation_encode(&invitation, text));
+    assert_true(invitation_add_seed(&got.invitation, text_span_of(host), fields));
+    assert_true(invitation_encode(&got.invitation, text));
+    assert_true(invitation_add_seed(&got.invitation, text_span_of(host), fields));
+    assert_false(invitation_encode(&got.invitation, text));
 }
 
 int main(void)
