@@ -5,7 +5,9 @@ import { byId, make, partOf, setText, setTone } from './dom.js';
 import { count, sentence } from './units.js';
 
 const POLL_MS = 1000;
+const TYPING_MS = 200; // without input before the invitation is checked
 const PATIENCE = 30; // polls without an answer before the page points to the log
+const CORRECT_ABOVE = 'One answer needs a correction, see above';
 
 /**
  * @typedef {object} Daemon
@@ -19,10 +21,18 @@ const PATIENCE = 30; // polls without an answer before the page points to the lo
  */
 
 /**
+ * @typedef {object} Pool
+ * @property {string} name
+ * @property {string} chain
+ * @property {string | null} becomes_public - What others see of a node that joins; null: nothing.
+ */
+
+/**
  * @typedef {object} State - The configuration so far.
  * @property {boolean} has_account
- * @property {{ name: string, chain: string }} [pool]
- * @property {boolean} has_peers - Seeds are configured, or the node is the first of its pool.
+ * @property {Pool} [pool]
+ * @property {{ chains: string[], becomes_public: string }} public - The built-in pools.
+ * @property {boolean} has_peers - The node has seeds or rendezvous, or is the first of its pool.
  * @property {{ coin: string, aux_coin: string, program: string, port: number }[]} merged
  * @property {Daemon} [daemon] - The configured one.
  * @property {Daemon[]} [found] - Those on the node's machine.
@@ -39,9 +49,13 @@ const codeInput = byId('code');
 let code = '';
 /** @type {Daemon[]} */
 let found = [];
+/** @type {State['public']} */
+let publicPools = { chains: [], becomes_public: '' };
+let describedInvitation = ''; // the text whose pool the page shows
+let typingTimer = 0;
 
 /**
- * @param {string} task - find, test or finish.
+ * @param {string} task - find, test, invitation or finish.
  * @param {object} body
  * @returns {Promise<{ document?: any, problem?: { detail: string, parameter?: string } }>}
  */
@@ -88,17 +102,38 @@ function chosenDaemon() {
     return found[Number(answerTo('found') || -1)];
 }
 
+/**
+ * Offers the public pool of a chain. The page never selects it: only the owner does.
+ * @param {string | null} chain - Null if the daemon is not known yet.
+ */
+function showPublicPool(chain) {
+    /** @type {HTMLInputElement} */
+    const option = byId('public');
+    option.disabled = chain !== null && !publicPools.chains.includes(chain);
+    setText(byId('public-title'), option.disabled ? 'Join the public pool' :
+        `Join the public pool of ${chain ?? 'your coin'}`);
+    setText(byId('public-note'), option.disabled ? `${chain} has none` :
+        `Open to all miners, without an operator. ${publicPools.becomes_public}`);
+    if (option.disabled && ['', 'public'].includes(answerTo('kind'))) {
+        /** @type {HTMLInputElement} */ (byId('new')).checked = true;
+        showPoolKind();
+    }
+}
+
 function showDaemonFields() {
     const daemon = chosenDaemon();
     byId('daemon-fields').hidden = daemon !== undefined && daemon.problem === null;
     if (daemon !== undefined)
         /** @type {HTMLInputElement} */ (answers.elements.namedItem('url')).value = daemon.url;
     showOutcome(byId('daemon'), '');
+    showPublicPool(daemon?.chain ?? null);
 }
 
 /** @param {State} state */
 function fillDaemon(state) {
     found = state.found ?? [];
+    publicPools = state.public;
+    showPublicPool(state.daemon?.chain ?? null);
     if (state.daemon !== undefined) {
         byId('daemon-fields').hidden = testButton.hidden = true;
         showOutcome(byId('daemon'), describe(state.daemon),
@@ -126,6 +161,13 @@ function fillAuxDaemon({ merged }) {
     byId('aux_url').setAttribute('placeholder', `http://192.168.1.20:${merged[0].port}`);
 }
 
+/** @param {Pool} [pool] - Without one, the notice is removed. */
+function showWhatBecomesPublic(pool) {
+    const text = pool?.becomes_public ?? '';
+    byId('becomes-public').hidden = text === '';
+    setText(byId('becomes-public'), text && `What becomes public: ${text}`);
+}
+
 /** @param {State} state */
 function fillPool({ pool, has_peers: hasPeers }) {
     if (pool === undefined)
@@ -134,14 +176,41 @@ function fillPool({ pool, has_peers: hasPeers }) {
     byId('peers').hidden = hasPeers;
     byId('alone').hidden = false;
     showOutcome(byId('pool'), `${pool.name}, on ${pool.chain}`, 'ok');
+    showWhatBecomesPublic(pool);
+}
+
+/** @returns {Promise<Pool | undefined>} The pool, if the invitation is valid and still chosen. */
+async function describeInvitation() {
+    clearTimeout(typingTimer);
+    const invitation = answerTo('invitation');
+    const { document, problem } = await request('invitation', { invitation });
+    if (invitation !== answerTo('invitation') || answerTo('kind') !== 'invitation')
+        return undefined;
+    const pool = document?.pool;
+    describedInvitation = problem ? '' : invitation;
+    showOutcome(byId('pool'), problem?.detail ?? `Invitation to the ${document.is_private ?
+        'private ' : ''}pool “${pool.name}”, on ${pool.chain}`, problem ? 'bad' : 'ok');
+    showWhatBecomesPublic(pool);
+    return pool;
+}
+
+function forgetInvitation() {
+    clearTimeout(typingTimer);
+    describedInvitation = '';
+    showOutcome(byId('pool'), '');
+    showWhatBecomesPublic();
+    if (answerTo('kind') === 'invitation' && answerTo('invitation') !== '')
+        typingTimer = setTimeout(describeInvitation, TYPING_MS);
 }
 
 function showPoolKind() {
-    const isNew = answerTo('kind') === 'new';
-    byId('new-pool').hidden = !isNew;
-    byId('old-pool').hidden = isNew;
-    if (!byId('pool-fields').hidden)
-        byId('peers').hidden = isNew;
+    if (byId('pool-fields').hidden)
+        return;
+    const kind = answerTo('kind');
+    byId('invited-pool').hidden = kind !== 'invitation';
+    byId('new-pool').hidden = kind !== 'new';
+    byId('old-pool').hidden = byId('peers').hidden = kind !== 'join';
+    forgetInvitation();
 }
 
 // The bytes as hex digits: the node recognises the encoding of the file.
@@ -165,13 +234,21 @@ function daemonAnswers() {
         { url, user, password, ...aux };
 }
 
-async function allAnswers() {
-    const { kind, pool_name, hashrate, seed, secret, account, account_password } =
+async function poolAnswers() {
+    const { kind, invitation, pool_name, hashrate, seed, secret } =
         Object.fromEntries(new FormData(answers));
-    const file = kind === 'join' ? await poolFile() : '';
-    return { ...daemonAnswers(), account, account_password,
-             seed: byId('peers').hidden ? '' : seed,
-             ...(kind === 'join' ? { pool_file: file, secret } : { pool_name, hashrate }) };
+    if (byId('pool-fields').hidden)
+        return { seed };
+    if (kind === 'public')
+        return { is_public: true };
+    if (kind === 'invitation')
+        return { invitation };
+    return kind === 'join' ? { pool_file: await poolFile(), seed, secret } : { pool_name, hashrate };
+}
+
+async function allAnswers() {
+    const { account, account_password } = Object.fromEntries(new FormData(answers));
+    return { ...daemonAnswers(), ...await poolAnswers(), account, account_password };
 }
 
 async function test() {
@@ -181,6 +258,7 @@ async function test() {
     testButton.disabled = false;
     showOutcome(byId('daemon'), problem?.detail ?? describe(document.daemon),
                 problem ? 'bad' : 'ok');
+    showPublicPool(document?.daemon.chain ?? chosenDaemon()?.chain ?? null);
 }
 
 /** @param {{ detail: string, parameter?: string }} problem */
@@ -188,13 +266,33 @@ function showProblem({ detail, parameter = '' }) {
     const card = byId(parameter === 'seed' ? 'pool' : parameter) ?? byId('outcome');
     showOutcome(card, detail);
     if (card !== byId('outcome'))
-        showOutcome(byId('outcome'), 'One answer needs a correction, see above');
+        showOutcome(byId('outcome'), CORRECT_ABOVE);
     card.scrollIntoView({ block: 'center' });
+}
+
+/** @returns {Promise<boolean>} Whether a pool is chosen, and the page has said what becomes public. */
+async function isPoolChosen() {
+    const kind = answerTo('kind');
+    if (kind === '' && !byId('pool-fields').hidden) {
+        showProblem({ detail: 'Choose a pool', parameter: 'pool' });
+        return false;
+    }
+    if (kind !== 'invitation' || answerTo('invitation') === describedInvitation)
+        return true;
+    const pool = await describeInvitation();
+    if (pool?.becomes_public === null)
+        return true;
+    showOutcome(byId('outcome'), pool === undefined ? CORRECT_ABOVE :
+        'Read above what becomes public, then start the node', pool === undefined ? 'bad' : 'idle');
+    byId('pool').scrollIntoView({ block: 'center' });
+    return false;
 }
 
 /** @param {SubmitEvent} event */
 async function finish(event) {
     event.preventDefault();
+    if (!await isPoolChosen())
+        return;
     for (const id of ['pool', 'account'])
         showOutcome(byId(id), '');
     finishButton.disabled = true;
@@ -294,4 +392,5 @@ byId('code-form').addEventListener('submit', (event) => {
 });
 testButton.addEventListener('click', test);
 answers.addEventListener('submit', finish);
-answers.addEventListener('change', showPoolKind);
+partOf(byId('pool-fields'), 'fieldset').addEventListener('change', showPoolKind);
+byId('invitation').addEventListener('input', forgetInvitation);

@@ -284,6 +284,18 @@ bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_para
     return is_good;
 }
 
+bool pool_daemon_has_other_anchor(const struct pool_daemon *daemon, const struct pool *pool)
+{
+    char ignored[POOL_FILE_ERROR_SIZE];
+    uint8_t header[HEADER_SIZE];
+    struct rpc_client client = {.error = ignored};
+    bool is_other = client_open(&client, daemon, pool->chain) &&
+                    get_header(&client, pool->anchor_height, header) &&
+                    memcmp(header, pool->anchor_header, HEADER_SIZE) != 0;
+    client_close(&client);
+    return is_other;
+}
+
 bool pool_daemon_anchor(const struct pool_daemon *daemon, struct pool *pool,
                         char error[POOL_FILE_ERROR_SIZE])
 {

@@ -15,8 +15,10 @@ static bool is_usual_port(const struct chain_params *chain, const char *url)
 bool setup_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
                         struct setup_daemon *found)
 {
-    found->error[0] = '\0';
     bool is_good = pool_daemon_check(daemon, chain, &found->state, found->error);
+    // A daemon without peers passes the check, although it refuses a template.
+    if (is_good)
+        found->error[0] = '\0';
     found->chain = is_good ? chain : NULL;
     return is_good;
 }

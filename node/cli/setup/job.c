@@ -3,16 +3,23 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "node/api/accounts/password.h"
 #include "node/io/private_file.h"
 #include "node/base/json.h"
 #include "node/config/config_table.h"
 #include "node/io/net/tcp.h"
 #include "node/cli/pool/pool_choices.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/cli/setup/account.h"
 #include "node/cli/setup/daemons.h"
+#include "node/mining/swarm/swarm.h"
+#include "sharechain/pool_built_in.h"
 
 #define POOL_NAME "pool" // file in the data directory
+
+// Where the pool comes from.
+enum setup_way { WAY_CONFIGURED, WAY_PUBLIC, WAY_INVITATION, WAY_UPLOADED, WAY_NEW };
 
 // Messages about daemons are written for a terminal, where they begin with "daemon: ".
 static const char *without_prefix(const char *text)
@@ -74,11 +81,26 @@ static bool run_test(struct setup_job *job)
     return true;
 }
 
-static void write_pool(struct json_writer *writer, const struct pool *pool)
+static void write_pool(struct json_writer *writer, const struct pool *pool, bool has_rendezvous)
 {
     json_begin_object(writer, "pool");
     json_write_text(writer, "name", pool->name);
     json_write_text(writer, "chain", pool->chain->name);
+    json_write_text(writer, "becomes_public",
+                    pool_is_built_in(pool) ? POOL_BUILT_IN_PUBLIC
+                    : has_rendezvous       ? INVITATION_RENDEZVOUS_PUBLIC
+                                           : NULL);
+    json_end_object(writer);
+}
+
+static void write_public(struct json_writer *writer)
+{
+    json_begin_object(writer, "public");
+    json_begin_array(writer, "chains");
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
+        json_write_text(writer, NULL, pool_built_in_name(i));
+    json_end_array(writer);
+    json_write_text(writer, "becomes_public", POOL_BUILT_IN_PUBLIC);
     json_end_object(writer);
 }
 
@@ -123,9 +145,10 @@ static void write_merged(struct json_writer *writer)
 }
 
 // Whether the configuration says how the node joins its pool.
-static bool has_peers(const struct config *config)
+static bool has_peers(const struct config *config, const struct pool *pool)
 {
-    return config->is_first_node || config->seed.count > 0;
+    return config->is_first_node || config->seed.count > 0 ||
+           (pool != NULL && swarm_wants_rendezvous(config, pool));
 }
 
 static bool run_find(struct setup_job *job)
@@ -139,9 +162,11 @@ static bool run_find(struct setup_job *job)
     json_writer_init(&writer, &job->document);
     json_begin_object(&writer, NULL);
     json_write_bool(&writer, "has_account", has_account);
-    if (pool_file_read(job->config->pool, &pool, error))
-        write_pool(&writer, &pool);
-    json_write_bool(&writer, "has_peers", has_peers(job->config));
+    bool has_pool = pool_value_read(job->config->pool, &pool, error);
+    if (has_pool)
+        write_pool(&writer, &pool, job->config->rendezvous == CONFIG_ON);
+    json_write_bool(&writer, "has_peers", has_peers(job->config, has_pool ? &pool : NULL));
+    write_public(&writer);
     write_merged(&writer);
     if (job->config->daemon.urls.count > 0)
         write_configured(job, &writer);
@@ -149,6 +174,84 @@ static bool run_find(struct setup_job *job)
         write_found(&writer);
     json_end_object(&writer);
     return true;
+}
+
+// The configuration overrides the answers of the page, and must let the node start.
+static bool check_joining(struct setup_job *job, const struct pool *pool)
+{
+    const struct config *config = job->config;
+    const struct invitation *invitation = &job->wish.invitation;
+    bool may_search = invitation->has_rendezvous && config->rendezvous != CONFIG_OFF;
+    if (config->is_first_node && pool_is_built_in(pool))
+        return fail(job, "pool",
+                    "This node is configured with first-node, which a public pool refuses. Remove "
+                    "that setting and restart the node.");
+    if (invitation->secret[0] != '\0' && config->secret[0] != '\0' &&
+        strcasecmp(invitation->secret, config->secret) != 0)
+        return fail(job, "pool",
+                    "This node is configured with another secret than that of the invitation. "
+                    "Remove that setting and restart the node.");
+    return invitation->seeds_count > 0 || may_search || has_peers(config, pool) ||
+           fail(job, "pool",
+                "This node could not find the others: it has no seed, and rendezvous is off. Ask "
+                "for the invitation of a reachable node, or set rendezvous = 1 and restart.");
+}
+
+static bool read_invited(struct setup_job *job, struct pool *pool)
+{
+    char error[POOL_FILE_ERROR_SIZE];
+    return (pool_value_of_invitation(&job->wish.invitation, pool, error) ||
+            fail(job, "pool", error)) &&
+           check_joining(job, pool);
+}
+
+static bool run_invitation(struct setup_job *job)
+{
+    struct pool pool;
+    struct json_writer writer;
+    const struct invitation *invitation = &job->wish.invitation;
+    if (!read_invited(job, &pool))
+        return false;
+    json_writer_init(&writer, &job->document);
+    json_begin_object(&writer, NULL);
+    write_pool(&writer, &pool, invitation->has_rendezvous);
+    json_write_bool(&writer, "is_private", invitation->secret[0] != '\0');
+    json_end_object(&writer);
+    return true;
+}
+
+// Coins share the names of their chains, and a daemon without a template does not show its rules.
+// The anchor tells them apart.
+static bool check_daemon_of(struct setup_job *job, const struct pool *pool)
+{
+    char text[SETUP_PROBLEM_SIZE];
+    struct setup_daemon found = {.chain = NULL}, other = {.chain = NULL};
+    struct pool_daemon daemon = daemon_of(job);
+    if (daemon.url[0] == '\0')
+        return fail(job, "daemon", "Enter the URL of your coin daemon.");
+    bool is_usable = setup_daemon_check(&daemon, pool->chain, &found);
+    if (is_usable && !pool_daemon_has_other_anchor(&daemon, pool))
+        return true;
+    bool is_other_coin = found.state.is_accepted && setup_daemon_detect(&daemon, &other) &&
+                         other.chain != pool->chain;
+    if (!is_usable && !is_other_coin)
+        return fail(job, "daemon", found.error);
+    snprintf(text, sizeof(text),
+             "The pool is on %s, but your coin daemon is on %s. Choose a daemon of the pool's "
+             "chain, or another pool.",
+             pool->chain->name,
+             is_other_coin ? other.chain->name : "a chain without the pool's anchor block");
+    return fail(job, "pool", text);
+}
+
+static bool find_public(struct setup_job *job, const struct chain_params *chain, struct pool *pool)
+{
+    char text[SETUP_PROBLEM_SIZE];
+    if (pool_built_in_find(chain->name, pool))
+        return check_joining(job, pool);
+    snprintf(text, sizeof(text),
+             "There is no public pool on %s. Use an invitation, or create a pool.", chain->name);
+    return fail(job, "pool", text);
 }
 
 static bool read_uploaded(struct setup_job *job, struct pool *pool)
@@ -184,19 +287,38 @@ static bool create_pool(struct setup_job *job, const struct chain_params *chain,
     return pool_finish(pool, &wrong) || fail(job, "pool", wrong.text);
 }
 
-// Reads or creates the pool, which must be on the chain of the daemon.
-static bool get_pool(struct setup_job *job, struct pool *pool, bool *is_new)
+// Reads *pool if one is configured.
+static enum setup_way find_way(const struct setup_job *job, struct pool *pool)
 {
     char error[POOL_FILE_ERROR_SIZE];
+    const struct setup_wish *wish = &job->wish;
+    if (pool_value_read(job->config->pool, pool, error))
+        return WAY_CONFIGURED;
+    if (wish->is_public)
+        return WAY_PUBLIC;
+    if (wish->invitation.pool_size > 0)
+        return WAY_INVITATION;
+    return wish->pool_file.size > 0 ? WAY_UPLOADED : WAY_NEW;
+}
+
+// Reads or creates the pool, which must be on the chain of the daemon.
+static bool get_pool(struct setup_job *job, enum setup_way way, struct pool *pool)
+{
     struct setup_daemon found = {.chain = NULL};
-    struct pool_daemon daemon = daemon_of(job);
-    bool is_there = pool_file_read(job->config->pool, pool, error);
-    bool is_uploaded = !is_there && job->wish.pool_file.size > 0;
-    *is_new = !is_there && !is_uploaded;
-    if (*is_new)
+    switch (way) {
+    case WAY_CONFIGURED:
+        return check_daemon_of(job, pool);
+    case WAY_PUBLIC:
+        return detect(job, &found) && find_public(job, found.chain, pool) &&
+               check_daemon_of(job, pool);
+    case WAY_INVITATION:
+        return read_invited(job, pool) && check_daemon_of(job, pool);
+    case WAY_UPLOADED:
+        return read_uploaded(job, pool) && check_daemon_of(job, pool);
+    case WAY_NEW:
         return detect(job, &found) && create_pool(job, found.chain, pool);
-    return (!is_uploaded || read_uploaded(job, pool)) &&
-           (setup_daemon_check(&daemon, pool->chain, &found) || fail(job, "daemon", found.error));
+    }
+    abort();
 }
 
 static bool check_aux_daemon(struct setup_job *job, const struct pool *pool)
@@ -250,40 +372,47 @@ static bool write_pool_file(struct setup_job *job, const struct pool *pool)
     return write_file(job, POOL_NAME, &text);
 }
 
-// The lines about the pool: a new one, an uploaded one, or those of an earlier first start.
-static void write_pool_keys(const struct setup_job *job, bool is_new, struct buffer *out)
+// The lines of an earlier first start, and those that the configured pool lacks.
+static void write_configured_keys(const struct setup_job *job, const struct pool *pool,
+                                  struct buffer *out)
 {
-    static const char *const keys[] = {"pool", "seed", "first-node", "secret"};
+    static const char *const keys[] = {"pool", "seed", "rendezvous", "first-node", "secret"};
     const struct config *config = job->config;
-    if (is_new || job->wish.pool_file.size > 0) {
-        char *data = realpath(config->data, NULL); // the node may start in another folder
-        write_format(out, "pool = \"%s/" POOL_NAME "\"\n", data == NULL ? config->data : data);
-        if (is_new)
-            write_text(out, "first-node = 1\n");
-        else
-            write_format(out, "seed = %s\nsecret = %s\n", job->wish.seed, job->wish.secret);
-        free(data);
-        return;
-    }
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         const struct config_row *row = config_row_find(keys[i]);
         if (config->given[config_row_index(row)] != CONFIG_LAYER_SETUP)
             continue;
-        write_format(out, "%s = ", keys[i]);
-        if (config_row_is_secret(row))
-            write_text(out, config->secret);
-        else
-            config_row_write(row, config, out);
-        write_text(out, "\n");
+        write_format(out, "%s = \"", keys[i]);
+        config_row_write_whole(row, config, out);
+        write_text(out, "\"\n");
     }
-    if (!has_peers(config) && job->wish.seed[0] != '\0')
+    if (!has_peers(config, pool) && job->wish.seed[0] != '\0')
         write_format(out, "seed = %s\n", job->wish.seed);
-    else if (!has_peers(config))
+    else if (!has_peers(config, pool))
         write_text(out, "first-node = 1\n");
 }
 
+// The lines about a pool that was chosen on the page.
+static void write_chosen_keys(const struct setup_job *job, enum setup_way way, struct buffer *out)
+{
+    const struct invitation *invitation = &job->wish.invitation;
+    char *data = realpath(job->config->data, NULL); // the node may start in another folder
+    write_format(out, "pool = \"%s/" POOL_NAME "\"\n", data == NULL ? job->config->data : data);
+    free(data);
+    if (way == WAY_NEW)
+        write_text(out, "first-node = 1\n");
+    if (way == WAY_UPLOADED)
+        write_format(out, "seed = %s\nsecret = %s\n", job->wish.seed, job->wish.secret);
+    for (size_t i = 0; i < invitation->seeds_count; i++)
+        write_format(out, "seed = %s\n", invitation->seeds[i]);
+    if (invitation->secret[0] != '\0')
+        write_format(out, "secret = %s\n", invitation->secret);
+    if (invitation->has_rendezvous)
+        write_text(out, "rendezvous = 1\n");
+}
+
 // Leaves out what flags, environment or file set, which would override it.
-static bool write_config(struct setup_job *job, bool is_new)
+static bool write_config(struct setup_job *job, enum setup_way way, const struct pool *pool)
 {
     struct buffer text;
     const struct config *config = job->config;
@@ -293,7 +422,10 @@ static bool write_config(struct setup_job *job, bool is_new)
     write_text(&text,
                "# Answers of the first start in a browser. The configuration file, environment "
                "variables and\n# flags override them.\n");
-    write_pool_keys(job, is_new, &text);
+    if (way == WAY_CONFIGURED)
+        write_configured_keys(job, pool, &text);
+    else
+        write_chosen_keys(job, way, &text);
     if (wish->url[0] != '\0')
         write_format(&text, "daemon = \"%s\"\n", wish->url);
     if (wish->url[0] != '\0' && wish->cookie[0] != '\0')
@@ -336,18 +468,18 @@ static bool set_account(struct setup_job *job)
 // The configuration is written last: it makes the node start.
 static bool run_finish(struct setup_job *job)
 {
-    bool is_new, wants_account;
+    bool wants_account;
     struct pool pool;
     struct json_writer writer;
-    if (!check_account(job, &wants_account) || !get_pool(job, &pool, &is_new) ||
+    enum setup_way way = find_way(job, &pool);
+    if (!check_account(job, &wants_account) || !get_pool(job, way, &pool) ||
         !check_aux_daemon(job, &pool) || !check_ports(job) || (wants_account && !set_account(job)))
         return false;
-    bool has_file = !is_new && job->wish.pool_file.size == 0;
-    if ((!has_file && !write_pool_file(job, &pool)) || !write_config(job, is_new))
+    if ((way != WAY_CONFIGURED && !write_pool_file(job, &pool)) || !write_config(job, way, &pool))
         return false;
     json_writer_init(&writer, &job->document);
     json_begin_object(&writer, NULL);
-    write_pool(&writer, &pool);
+    write_pool(&writer, &pool, job->wish.invitation.has_rendezvous);
     json_end_object(&writer);
     return true;
 }
@@ -360,6 +492,9 @@ void setup_job_run(struct setup_job *job)
         return;
     case SETUP_TEST:
         job->is_good = run_test(job);
+        return;
+    case SETUP_INVITATION:
+        job->is_good = run_invitation(job);
         return;
     case SETUP_FINISH:
         job->is_good = run_finish(job);

@@ -11,9 +11,10 @@
 #define SETUP_LISTEN "0.0.0.0:8080" // default of http-listen, for browsers in the home network
 
 enum setup_task {
-    SETUP_FIND,   // the configuration so far, and daemons on this machine
-    SETUP_TEST,   // checks the daemon of the wish
-    SETUP_FINISH, // creates pool file, account and configuration
+    SETUP_FIND,       // the configuration so far, and daemons on this machine
+    SETUP_TEST,       // checks the daemon of the wish
+    SETUP_INVITATION, // describes the invitation of the wish; takes no time
+    SETUP_FINISH,     // creates pool file, account and configuration
 };
 
 struct setup_job {

@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include "node/api/routing/rate.h"
 #include "node/base/memory.h"
-#include "node/cli/pool/pool_file.h"
+#include "node/cli/pool/pool_value.h"
 #include "node/config/config_table.h"
 #include "node/io/certificate.h"
 #include "node/api/server/web_files.h"
@@ -65,6 +65,15 @@ static void run(void *data, struct net_call *call)
     setup_job_run(&held->job);
 }
 
+static void write_reply(const struct setup_job *job, struct http_reply *reply)
+{
+    reply->content_type = "application/json";
+    if (job->is_good)
+        write_bytes(reply->text, job->document.data, job->document.size);
+    else
+        http_reply_fail(reply, 400, job->problem.about, job->problem.text);
+}
+
 static void on_done(void *context, void *data)
 {
     struct setup *setup = context;
@@ -73,11 +82,7 @@ static void on_done(void *context, void *data)
     struct http_reply reply;
     buffer_init(&text, REPLY_SIZE_MAX);
     http_reply_init(&reply, &text);
-    reply.content_type = "application/json";
-    if (held->job.is_good)
-        write_bytes(&text, held->job.document.data, held->job.document.size);
-    else
-        http_reply_fail(&reply, 400, held->job.problem.about, held->job.problem.text);
+    write_reply(&held->job, &reply);
     http_server_answer(setup->http, held->ticket, &reply);
     if (held->job.is_good && held->job.task == SETUP_FINISH) {
         setup->is_complete = true;
@@ -98,12 +103,17 @@ static void answer_task(struct setup *setup, enum setup_task task,
     buffer_init(&held->job.document, REPLY_SIZE_MAX);
     const struct net_task job = {
         .run = run, .done = on_done, .free_data = held_free, .context = setup, .data = held};
-    reply->is_held =
-        setup_wish_read(&held->job.wish, request->body, request->body_size, &problem) &&
-        !setup->is_complete && net_lane_submit(setup->jobs, &job);
-    if (reply->is_held)
+    bool is_read = setup_wish_read(&held->job.wish, request->body, request->body_size, &problem);
+    // Not on the lane: the page asks while the operator types, perhaps during a test of the daemon.
+    if (is_read && task == SETUP_INVITATION) {
+        setup_job_run(&held->job);
+        write_reply(&held->job, reply);
+    } else if (is_read && !setup->is_complete && net_lane_submit(setup->jobs, &job)) {
+        reply->is_held = true;
         return;
-    http_reply_fail(reply, 400, problem.about, problem.text);
+    } else {
+        http_reply_fail(reply, 400, problem.about, problem.text);
+    }
     held_free(held);
 }
 
@@ -124,8 +134,10 @@ static void answer_post(struct setup *setup, const struct http_request *request,
     static const struct {
         const char *path;
         enum setup_task task;
-    } tasks[] = {
-        {"/setup/find", SETUP_FIND}, {"/setup/test", SETUP_TEST}, {"/setup/finish", SETUP_FINISH}};
+    } tasks[] = {{"/setup/find", SETUP_FIND},
+                 {"/setup/test", SETUP_TEST},
+                 {"/setup/invitation", SETUP_INVITATION},
+                 {"/setup/finish", SETUP_FINISH}};
     if (!has_code(setup, request)) {
         http_reply_fail(reply, 401, "code", "The code is wrong.");
         return;
@@ -274,7 +286,7 @@ static bool check_pool(const struct setup *setup)
     char error[POOL_FILE_ERROR_SIZE];
     const struct config *config = setup->config;
     if (config->given[config_row_index(config_row_find("pool"))] <= CONFIG_LAYER_SETUP ||
-        pool_file_read(config->pool, &pool, error))
+        pool_value_read(config->pool, &pool, error))
         return true;
     log_event(setup->log, LOG_ERROR, "setup", "cannot start", LOG_TEXT("reason", error));
     return false;

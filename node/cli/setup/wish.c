@@ -11,6 +11,7 @@
 #include "node/base/limits.h"
 #include "node/base/text/units.h"
 #include "node/base/memory.h"
+#include "node/config/invitation_text.h"
 
 #define TOKENS_MAX 64
 
@@ -178,9 +179,30 @@ static bool read_daemons(struct setup_wish *wish, struct json_value body,
     return read_url(body, own, wish->url, problem) && read_url(body, aux, wish->aux_url, problem);
 }
 
+// The pasted text may be a whole mail.
+static bool read_invitation(struct setup_wish *wish, struct json_value value,
+                            struct setup_problem *problem)
+{
+    char error[INVITATION_ERROR_SIZE] = "the text is larger than 64 KiB: paste only the invitation";
+    char *text = memory_new(LIMIT_POOL_FILE_SIZE, 1);
+    bool is_read =
+        json_to_text(value, text, LIMIT_POOL_FILE_SIZE) &&
+        invitation_text_read(text_span_of(text), &wish->invitation, error) == INVITATION_OK;
+    bool is_empty = json_text_equals(value, "");
+    sodium_memzero(text, LIMIT_POOL_FILE_SIZE);
+    free(text);
+    return is_read || fail(problem, "pool",
+                           is_empty ? "Paste the invitation of a member of the pool." : error);
+}
+
 static bool read_pool(struct setup_wish *wish, struct json_value body,
                       struct setup_problem *problem)
 {
+    struct json_value invitation = json_get(body, "invitation");
+    if (json_is_present(invitation))
+        return read_invitation(wish, invitation, problem);
+    if (json_to_bool(json_get(body, "is_public"), &wish->is_public) && wish->is_public)
+        return true;
     if (!read_pool_file(body, &wish->pool_file))
         return fail(problem, "pool", "The pool file is larger than 64 KiB.");
     if (!read_text(body, "pool_name", wish->pool_name, sizeof(wish->pool_name)) ||

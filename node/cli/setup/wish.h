@@ -8,6 +8,7 @@
 #include "node/api/accounts/access.h"
 #include "node/base/bytes.h"
 #include "node/config/config_check.h"
+#include "node/config/invitation.h"
 
 #define SETUP_CODE_SIZE    65 // with the final zero
 #define SETUP_CODE_MIN     8  // letters and digits
@@ -19,8 +20,10 @@ struct setup_wish {
     char url[CONFIG_TEXT_SIZE];
     char cookie[CONFIG_TEXT_SIZE];
     char aux_url[CONFIG_TEXT_SIZE];          // of the auxiliary chain; may be empty
+    bool is_public;                          // the built-in pool of the daemon's chain
+    struct invitation invitation;            // pool_size is 0 without one
     char pool_name[64], hashrate[64];        // of a new pool
-    struct buffer pool_file;                 // of an existing pool, as uploaded; empty: create one
+    struct buffer pool_file;                 // of an existing pool, as uploaded; may be empty
     char seed[2 * CONFIG_TEXT_SIZE];         // a list in the syntax of the configuration
     char secret[2 * CONFIG_SECRET_SIZE + 1]; // of a private pool
     char account[ACCESS_NAME_SIZE], account_password[PASSWORD_TEXT_SIZE];

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/unit/node/config/invitation_sample.h"
 
 #define KEY   "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 #define SEED1 "pool.example:8400/" KEY
@@ -113,9 +114,27 @@ static void code_may_be_typed_with_blanks_and_in_small_letters(void **state)
     assert_memory_equal(shown, typed, sizeof(shown));
 }
 
+static void invitation_is_found_in_a_pasted_mail(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    char body[8192];
+    snprintf(body, sizeof(body), "{\"invitation\":\"%5000s\\r\\n> %.70s\\r\\n> %s\\r\\n\"}", "Hi",
+             SAMPLE, &SAMPLE[70]);
+    assert_true(read_wish(&fixture, body));
+    assert_string_equal(fixture.wish.invitation.secret, SAMPLE_SECRET);
+    setup_wish_clear(&fixture.wish);
+    assert_false(read_wish(&fixture, "{\"invitation\":\"\"}"));
+    assert_non_null(strstr(fixture.problem.text, "Paste the invitation"));
+    assert_false(read_wish(&fixture, "{\"invitation\":\"litecoin\"}"));
+    assert_string_equal(fixture.problem.about, "pool");
+    assert_non_null(strstr(fixture.problem.text, "begins with shoal1"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(invitation_is_found_in_a_pasted_mail),
         cmocka_unit_test(url_gets_its_scheme_and_the_credentials),
         cmocka_unit_test(wrong_answer_names_its_part_of_the_page),
         cmocka_unit_test(seeds_are_found_in_pasted_text),
