@@ -1,11 +1,12 @@
 # Embeds the files of the dashboard in the program. d3.js is joined from the parts of D3 that the
-# charts use.
+# charts use, qrcode.js from qrcode-generator.
 set(files index.html style.css theme.js activity.js app.js banners.js bans.js chain_picture.js
   chart.js connect.js documents.js dom.js earnings.js feed.js forms.js history_chart.js
-  link_picture.js page_block.js page_blocks.js page_chain.js page_miner.js page_miners.js
-  page_overview.js page_payments.js page_peers.js page_settings.js page_share.js page_standings.js
-  page_worker.js pager.js parts.js power.js roles.js settings_lists.js settings_notifications.js
-  setup.css setup.html setup.js table.js theme_choice.js units.js workers.js zone.js icon.svg)
+  invitation.js link_picture.js page_block.js page_blocks.js page_chain.js page_miner.js
+  page_miners.js page_overview.js page_payments.js page_peers.js page_settings.js page_share.js
+  page_standings.js page_worker.js pager.js parts.js power.js roles.js settings_lists.js
+  settings_notifications.js setup.css setup.html setup.js table.js theme_choice.js units.js
+  workers.js zone.js icon.svg)
 
 # From Debian's packages node-d3-shape and node-d3-scale, after the parts that they depend on.
 set(d3_parts array collection color format interpolate path shape time time-format scale)
@@ -19,17 +20,29 @@ foreach(part IN LISTS d3_parts)
   endif()
   list(APPEND d3_files ${file})
 endforeach()
-set(d3 ${CMAKE_CURRENT_BINARY_DIR}/d3.js)
-add_custom_command(
-  OUTPUT ${d3}
-  COMMAND ${CMAKE_COMMAND} -DOUT=${d3} "-DFILES=${d3_files}"
-    -P ${CMAKE_CURRENT_SOURCE_DIR}/join_d3.cmake
-  DEPENDS ${d3_files} join_d3.cmake
-  COMMENT "Joining the parts of D3"
-  VERBATIM)
+
+set(SHOAL_QRCODE_PATH /usr/share/nodejs/qrcode-generator CACHE PATH "Folder with qrcode.js")
+if(NOT EXISTS ${SHOAL_QRCODE_PATH}/qrcode.js)
+  message(FATAL_ERROR "${SHOAL_QRCODE_PATH}/qrcode.js not found: install Debian's "
+    "node-qrcode-generator, or set SHOAL_QRCODE_PATH to the folder that contains qrcode.js")
+endif()
+
+# join_module(NAME EXPORT scripts...): makes the module NAME.js, and adds it to the files.
+function(join_module name export)
+  set(module ${CMAKE_CURRENT_BINARY_DIR}/${name}.js)
+  add_custom_command(
+    OUTPUT ${module}
+    COMMAND ${CMAKE_COMMAND} -DOUT=${module} "-DFILES=${ARGN}" -DEXPORT=${export}
+      -P ${CMAKE_CURRENT_SOURCE_DIR}/join_module.cmake
+    DEPENDS ${ARGN} join_module.cmake
+    COMMENT "Joining ${name}.js"
+    VERBATIM)
+  set(files ${files} ${module} PARENT_SCOPE)
+endfunction()
 
 list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-list(APPEND files ${d3})
+join_module(d3 globalThis.d3 ${d3_files})
+join_module(qrcode qrcode ${SHOAL_QRCODE_PATH}/qrcode.js)
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/web_files.c)
 add_custom_command(
   OUTPUT ${embedded}

@@ -148,7 +148,7 @@ const CLOSED = {
 /** @type {Banner} */
 const FIRST = {
     tone: 'info', title: 'First node of a new pool',
-    text: 'To join, another node needs your pool file and the seed line that “shoal dht” prints.',
+    text: 'To join, another node needs your invitation: see the page “Peers”, or “shoal invite”.',
 };
 
 /**

@@ -1,6 +1,8 @@
-// The peer network: connected peers, bans, peer discovery and the state of share-chain sync.
+// The peer network: connected peers, bans, the invitation,
+// peer discovery and the state of share-chain sync.
 import { banActions, banDeeds, fillBans, makeBans } from './bans.js';
 import { followActions, makeOutcome } from './forms.js';
+import { makeInvitation } from './invitation.js';
 import { fillFacts, fillFigures, makeCard, makeFacts, makeFigures, makePair, showProblem }
     from './parts.js';
 import { hasRole } from './roles.js';
@@ -80,7 +82,7 @@ function dhtRows(dht) {
               (own.port === 0 ? 'accepts no connections' : `port ${own.port}`) },
         { label: 'DHT', tone: dht.is_joined ? 'ok' : dht.is_private ? 'idle' : 'warn',
           words: dht.is_private && !dht.rendezvous.is_enabled ?
-              'private: uses only the configured seeds' :
+              'private: needs the secret' :
               dht.is_joined ? 'joined' : 'not joined yet',
           note: `${counted(dht.records, 'record')} stored, ${counted(dht.searches, 'search',
               'searches')} running` },
@@ -118,12 +120,13 @@ export const peers = {
         const list = makeCard('peers', 'Connected nodes', 'The score counts protocol violations ' +
             'and fades over time. At 100 the node is banned.');
         const bans = makeBans();
+        const invitation = makeInvitation();
         const dht = makeCard('dht', 'Peer discovery');
         const chain = makeCard('sync', 'Share-chain sync');
         const facts = { dht: makeFacts(), chain: makeFacts() };
         dht.body.append(facts.dht);
         chain.body.append(facts.chain);
-        root.append(top, list.card, bans.card, makePair(dht, chain));
+        root.append(top, list.card, bans.card, invitation.card, makePair(dht, chain));
         const place = makeTablePlace(list.body, 'Nodes connected to this one', peerColumns);
         const outcome = makeOutcome();
         list.card.append(outcome);
@@ -136,6 +139,7 @@ export const peers = {
             showProblem(list, context.problem('peers'));
             showProblem(dht, context.problem('dht'));
             showProblem(chain, context.problem('chain'));
+            invitation.show(context.role(), documents.dht);
             fillBans(bans, document_?.bans ?? [], { now, mayAct });
             if (document_ !== null) {
                 fillFigures(top, figures(document_, documents.dht));

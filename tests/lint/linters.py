@@ -26,6 +26,7 @@ SETTINGS = [
     "tests/lint/eslint.config.mjs",
     "tests/lint/package-lock.json",
     "node/web/d3.d.ts",
+    "node/web/qrcode.d.ts",
     "node/web/tsconfig.json",
     "node/web/types.d.ts",
 ]

@@ -87,9 +87,9 @@ export class Lcoin extends Coin {
 // Daemons derived from Bitcoin Core, with a wallet and cookie authentication.
 class Core extends Daemon {
     // flag: that of a node for the cookie file
-    static async makeCore(name, chain, program, flag) {
+    static async makeCore(name, chain, program, flag, port = 0) {
         const cookie = join(folder(name), 'regtest/.cookie');
-        const daemon = new this(name, chain, await freePort(), { cookie });
+        const daemon = new this(name, chain, port || await freePort(), { cookie });
         daemon.cookie = cookie;
         daemon.program = program;
         daemon.flags = { [flag]: cookie };
@@ -116,8 +116,9 @@ class Core extends Daemon {
 
 export class Litecoind extends Core {
     // options: those of the program, as in ['-blocknotify=true']
-    static async make(name, options = []) {
-        const daemon = await this.makeCore(name, 'litecoin-regtest', 'litecoind', 'daemon-cookie');
+    static async make(name, options = [], port = 0) {
+        const daemon =
+            await this.makeCore(name, 'litecoin-regtest', 'litecoind', 'daemon-cookie', port);
         daemon.options = options;
         return daemon;
     }

@@ -1,0 +1,10 @@
+// The part of qrcode-generator that the dashboard uses. The build makes qrcode.js from it.
+interface QrCode {
+    addData(text: string, mode: 'Alphanumeric'): void;
+    make(): void;
+    getModuleCount(): number;
+    isDark(row: number, column: number): boolean;
+}
+/** Version 0 is the smallest one that holds the data. */
+declare function qrcode(version: 0, correction: 'L' | 'M' | 'Q' | 'H'): QrCode;
+export default qrcode;
