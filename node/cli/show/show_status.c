@@ -158,8 +158,7 @@ static void show_nodes(struct json_value document, struct show_out *out)
               show_get_number(network, "peers"), show_get_number(network, "inbound"),
               progress.value[0] != '\0'            ? progress.value
               : show_get_bool(network, "is_first") ? "first node of the pool: to join, others need "
-                                                     "its pool file and the seed line of "
-                                                     "\"shoal dht\""
+                                                     "its invitation (\"shoal invite\")"
               : strcmp(sync.value, "done") == 0    ? "synced with the pool"
                                                    : sync.value);
     if (!is_in_banner(document, network, "problem"))

@@ -13,7 +13,7 @@ description: >-
   balance to withdraw.
 
 
-  - Create a pool for your own miners, or join one with its pool file and a seed line
+  - Join the public pool of your coin, join friends by an invitation, or create your own pool
 
   - Block templates come from your own Bitcoin node
 
