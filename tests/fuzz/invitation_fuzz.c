@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/address.h"
+#include "node/config/config_check.h"
 #include "node/config/invitation_text.h"
 #include "sharechain/pool_canonical.h"
 
