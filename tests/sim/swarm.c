@@ -291,6 +291,7 @@ void swarm_node_start(struct swarm_node *node)
                                     .port = SIM_PORT,
                                     .has_ipv4 = true,
                                     .has_rendezvous = swarm->bootstrap != NULL,
+                                    .needs_peers = swarm->bootstrap != NULL,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_first_node = node->is_first,
                                     .gossip_seen_max = SEEN_MAX,
