@@ -47,6 +47,12 @@ bool pool_value_read(const char *value, struct pool *pool, char error[POOL_FILE_
         break;
     case INVITATION_ABSENT:
         is_read = read_file_or_name(value, pool, error);
+        // Its seeds and secret would be lost: the configuration cannot read the pipe, too.
+        if (!is_read && is_file(value) && strcasestr(error, "'" INVITATION_PREFIX "1") != NULL)
+            snprintf(error, POOL_FILE_ERROR_SIZE,
+                     "%.300s: an invitation cannot be read from a pipe or a pool file; save it in "
+                     "a file of its own, or set it as the value",
+                     value);
         break;
     case INVITATION_REFUSED:
         if (is_file(value))

@@ -283,6 +283,13 @@ static void show_and_check_take_an_invitation_and_do_not_repeat_it(void **state)
     assert_int_equal(run(&(struct run){"pool", ARGV("check", head, tail)}, &said), EXIT_MISUSED);
     assert_non_null(strstr(said.error, "as one line or in quotes"));
     assert_null(strstr(said.error, part));
+    int ends[2];
+    assert_int_equal(pipe(ends), 0);
+    assert_int_equal(write(ends[1], sample, strlen(sample)), strlen(sample));
+    close(ends[1]);
+    snprintf(head, sizeof(head), "/dev/fd/%d", ends[0]);
+    assert_fails(&(struct run){"pool", ARGV("check", head)}, EXIT_FAILED, "from a pipe");
+    close(ends[0]);
 }
 
 int main(void)
