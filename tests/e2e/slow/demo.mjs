@@ -1,7 +1,7 @@
 // The first command of the README, testnet/run: nodes connect, blocks are found and paid, a killed
 // node restarts with its state, and Ctrl-C leaves no process or file behind. With --merged, blocks
-// of a second coin are paid, too.
-import { existsSync } from 'node:fs';
+// of a second coin are paid, too. With --strangers, nodes without seeds find each other.
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, checkEqual, checkReached, script, waitFor } from '../lib/checks.mjs';
 import { folder, Process, TOP } from '../lib/processes.mjs';
@@ -78,7 +78,25 @@ async function tryTwoCoins() {
     await demo.stop(nodes.map(({ pid }) => pid));
 }
 
+async function tryStrangers() {
+    const demo = new Demo('demo-strangers', ['--strangers']);
+    const nodes = await demo.nodes(3);
+    for (const [i, { data }] of nodes.entries()) {
+        await demo.says(`strangers: node ${i + 1} is synced`, new RegExp(`node ${i + 1}: synced`));
+        const dht = JSON.parse((await shoal('dht', '--json', '--data', data)).out);
+        check('it has no seed, is no first node, and the DHT has answered',
+              dht.seeds === 0 && !dht.is_found && dht.rendezvous.nodes_answered >= 8,
+              JSON.stringify(dht));
+    }
+    await demo.says('strangers: a block is paid',
+                    /accepted by the coin daemon\n(?: .*\n)*? +payee /);
+    const { pid } = demo.process.child;
+    const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
+    await demo.stop(children.match(/\d+/g));
+}
+
 await script('demo', async () => {
     await tryOneCoin();
     await tryTwoCoins();
+    await tryStrangers();
 });
