@@ -154,6 +154,9 @@ static void show_nodes(struct json_value document, struct show_out *out)
     if (!json_is_object(network))
         return;
     struct show_text sync = show_get_text(network, "sync"), progress = show_get_progress(network);
+    bool is_explained = is_in_banner(document, network, "problem");
+    if (is_explained && strcmp(sync.value, "alone") == 0)
+        sync = show_get_text(network, "problem");
     show_line(out, "nodes", "%" PRId64 " connected (%" PRId64 " inbound); %s",
               show_get_number(network, "peers"), show_get_number(network, "inbound"),
               progress.value[0] != '\0'            ? progress.value
@@ -161,7 +164,7 @@ static void show_nodes(struct json_value document, struct show_out *out)
                                                      "its invitation (\"shoal invite\")"
               : strcmp(sync.value, "done") == 0    ? "synced with the pool"
                                                    : sync.value);
-    if (!is_in_banner(document, network, "problem"))
+    if (!is_explained)
         show_problem_of(out, "", "", network, "problem");
     if (!json_text_equals(json_get(json_get(document, "banner"), "code"), "rule_change"))
         show_problem_of(out, "", "", network, "rule_change");
