@@ -72,7 +72,7 @@ def main() -> None:
     if options.check:
         return
     signal.signal(signal.SIGINT, signal.SIG_DFL)
-    settings = {**SETTINGS, "listen_interfaces": f"{options.address}:0"}
+    settings = dict(SETTINGS, listen_interfaces=f"{options.address}:0")
     sessions = [libtorrent.session(settings) for _ in range(SESSIONS)]
     connect(libtorrent, sessions, options.address)
     print(f"ready {options.address}:{sessions[0].listen_port()}", flush=True)

@@ -105,7 +105,7 @@ def refused_settings(shoal: pathlib.Path, text: str) -> list[str]:
 
 def missing_in_tree(root: pathlib.Path, text: str) -> list[str]:
     """Scripts, files and CMake presets that quoted commands use and the source tree lacks."""
-    code = scripts(text) + "\n".join(INLINE_COMMAND.findall(text))
+    code = "\n".join([scripts(text), *INLINE_COMMAND.findall(text)])
     known = json.loads((root / "CMakePresets.json").read_text(encoding="utf-8"))
     presets = {preset["name"] for preset in known["configurePresets"]}
     return [
