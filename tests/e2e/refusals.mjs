@@ -18,8 +18,10 @@ const KEY = '0123456789abcdef'.repeat(4);
 // key, values that are wrong, what the sentence must hold besides key and value
 const WRONG_VALUES = [
     ['config', ['/nowhere/shoal.ini'], /No such file/],
-    ['seed', ['here', 'here:8400', `here:8400/${'0'.repeat(63)}`, `here/${KEY}`, `:1/${KEY}`,
+    ['seed', ['here', `here:8400/${'0'.repeat(63)}`, `here/${KEY}`, `:1/${KEY}`,
               `here:70000/${KEY}`], /shoal dht/],
+    ['rendezvous', ['yes', '2', ''], /0, 1 or auto/],
+    ['rendezvous-node', ['here', 'here:0', '[::1]:6881'], /IPv4 address, and a port/],
     ['first-node', ['yes', '2', ''], /0 or 1/],
     ['secret', ['hush', KEY.slice(2), `${KEY}00`, '0'.repeat(64)], /shoal pool secret/],
     ['setup', ['yes'], /0 or 1/],
@@ -69,6 +71,7 @@ const WRONG_VALUES = [
     ['devices', ['yes'], /0 or 1/],
     ['power-price', ['-1', 'cheap', '1e10'], /0 or 0\.000001 to 1000000000/],
     ['coin-price', ['-1', 'much', '1e13'], /0 or 0\.000001 to 1000000000000/],
+    ['aux-coin-price', ['-1', 'much', '1e13'], /0 or 0\.000001 to 1000000000000/],
     ['notify', ['here', 'https://'], /https:\/\/HOST\/PATH/],
     ['notify-away', ['0', '1441', 'soon'], /0\.01 to 1440/],
     ['log-level', ['loud', 'INFO', '3'], /error, warn, info or debug/],
