@@ -59,6 +59,7 @@ const WRONG_VALUES = [
     ['upstream-url', ['http://pool.example.org', 'stratum+tcp://pool.example.org',
                       'pool.example.org:70000'], /solo\.example\.org:3333/],
     ['upstream-user', ['u'.repeat(300)], /255/],
+    ['upstream-password', ['p'.repeat(300)], /255/],
     ['upstream-after', ['-1', 'soon'], /to \d+/],
     ['upstream-back', ['0', '86401'], /1 to 86400/],
     ['http-listen', ['127.0.0.1', 'localhost:8080', '127.0.0.1:x'], /127\.0\.0\.1:8080/],
