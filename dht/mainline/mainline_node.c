@@ -45,22 +45,13 @@ bool mainline_node_is_valid(const struct mainline_node *node, enum mainline_scop
     return memcmp(bound.bytes, node->id.bytes, MAINLINE_ID_SIZE) == 0;
 }
 
-// The special-purpose networks (RFC 6890) that ip_is_public accepts.
-static bool is_special(const struct ip *address)
+// The networks of RFC 5737, which ip_is_public accepts.
+static bool is_for_documentation(const struct ip *address)
 {
-    static const struct {
-        struct ip network;
-        unsigned bits;
-    } special[] = {
-        {{IP_V4, {192, 0, 0}}, 24},    // protocol assignments, such as the routers of DS-Lite
-        {{IP_V4, {192, 88, 99}}, 24},  // 6to4 relays
-        {{IP_V4, {198, 18}}, 15},      // benchmarks; some local proxies use it
-        {{IP_V4, {192, 0, 2}}, 24},    // documentation
-        {{IP_V4, {198, 51, 100}}, 24}, // documentation
-        {{IP_V4, {203, 0, 113}}, 24},  // documentation
-    };
-    for (size_t i = 0; i < sizeof special / sizeof special[0]; i++) {
-        if (ip_is_in(address, &special[i].network, special[i].bits))
+    static const struct ip networks[] = {
+        {IP_V4, {192, 0, 2}}, {IP_V4, {198, 51, 100}}, {IP_V4, {203, 0, 113}}};
+    for (size_t i = 0; i < sizeof networks / sizeof networks[0]; i++) {
+        if (ip_is_in(address, &networks[i], 24))
             return true;
     }
     return false;
@@ -73,7 +64,7 @@ bool mainline_endpoint_is_usable(const struct endpoint *endpoint, enum mainline_
         return false;
     if (scope == MAINLINE_TEST)
         return address->bytes[0] != 0 && address->bytes[0] < 224; // the address of one host
-    return ip_is_public(address) && !is_special(address);
+    return ip_is_public(address) && !is_for_documentation(address);
 }
 
 bool mainline_endpoint_is_same(const struct endpoint *a, const struct endpoint *b,

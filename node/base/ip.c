@@ -106,11 +106,30 @@ bool ip_is_home(const struct ip *ip)
     return (first & 0xfe) == 0xfc || (first == 0xfe && (second & 0xc0) == 0x80);
 }
 
+// Networks of RFC 6890 whose addresses lead to a machine of the own site or provider.
+static bool is_special(const struct ip *ip)
+{
+    static const struct {
+        struct ip network;
+        unsigned bits;
+    } special[] = {
+        {{IP_V4, {100, 64}}, 10},     // a carrier's NAT
+        {{IP_V4, {192, 0, 0}}, 24},   // protocol assignments, such as the routers of DS-Lite
+        {{IP_V4, {192, 88, 99}}, 24}, // 6to4 relays
+        {{IP_V4, {198, 18}}, 15},     // benchmarks; some local proxies use it
+    };
+    for (size_t i = 0; i < sizeof(special) / sizeof(special[0]); i++) {
+        if (ip->bytes[0] == special[i].network.bytes[0] &&
+            ip_is_in(ip, &special[i].network, special[i].bits))
+            return true;
+    }
+    return false;
+}
+
 bool ip_is_public(const struct ip *ip)
 {
-    unsigned first = ip->bytes[0], second = ip->bytes[1];
+    unsigned first = ip->bytes[0];
     if (ip->family != IP_V4)
         return ip->family == IP_V6 && (first & 0xe0) == 0x20; // 2000::/3, global unicast
-    bool is_shared = first == 100 && second >= 64 && second < 128;
-    return first != 0 && first < 224 && !is_shared && !ip_is_home(ip);
+    return first != 0 && first < 224 && !is_special(ip) && !ip_is_home(ip);
 }

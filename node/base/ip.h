@@ -57,7 +57,7 @@ bool ip_is_loopback(const struct ip *ip);
 // Exists only inside a home or office network: loopback, private (RFC 1918, RFC 4193) or
 // link-local.
 bool ip_is_home(const struct ip *ip);
-// Valid on the whole internet: not of a home network, a carrier's NAT (RFC 6598) or multicast.
+// Valid on the whole internet: not of a home network, a carrier's NAT, a local proxy or multicast.
 bool ip_is_public(const struct ip *ip);
 
 #endif

@@ -88,12 +88,14 @@ static void addresses_are_loopback_home_public_or_none_of_these(void **state)
 {
     (void)state;
     enum { LOOPBACK, HOME, PUBLIC, OTHER, KINDS_COUNT };
-    static const char *const texts[KINDS_COUNT][9] = {
+    static const char *const texts[KINDS_COUNT][13] = {
         [LOOPBACK] = {"127.0.0.1", "127.8.9.10", "::1"},
         [HOME] = {"10.21.21.8", "172.16.0.1", "172.31.255.255", "192.168.178.20", "169.254.10.200",
                   "fd00:1::2", "fe80::1", "febf::1"},
-        [PUBLIC] = {"172.15.0.1", "172.32.0.1", "192.169.0.1", "100.128.0.1", "2001:db8::1"},
-        [OTHER] = {"0.0.0.0", "100.64.0.1", "224.0.0.1", "fec0::1", "7f00::1", "::", "::2"},
+        [PUBLIC] = {"172.15.0.1", "172.32.0.1", "192.169.0.1", "100.128.0.1", "2001:db8::1",
+                    "198.17.255.255", "198.20.0.1", "192.0.1.1"},
+        [OTHER] = {"0.0.0.0", "100.64.0.1", "224.0.0.1", "fec0::1", "7f00::1", "::", "::2",
+                   "100.127.255.255", "192.0.0.1", "192.88.99.1", "198.18.0.1", "198.19.255.255"},
     };
     for (int kind = 0; kind < KINDS_COUNT; kind++) {
         for (const char *const *text = texts[kind]; *text != NULL; text++) {
