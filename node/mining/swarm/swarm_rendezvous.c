@@ -81,21 +81,33 @@ static void note_failure(struct swarm_bootstrap *host, const char *reason)
     host->has_failed = true;
 }
 
+// Filters in the DNS answer the names of BitTorrent with a local address. Only the operator may
+// choose such a host.
+static bool is_acceptable(const struct swarm *swarm, const struct endpoint *endpoint)
+{
+    if (swarm->core->config->rendezvous_node.count > 0)
+        return endpoint->address.family == IP_V4;
+    return mainline_endpoint_is_usable(endpoint, MAINLINE_PUBLIC);
+}
+
 static void on_resolved(void *context, const struct net_address *addresses, size_t count,
                         const char *reason)
 {
     struct swarm_bootstrap *host = context;
     struct swarm *swarm = host->swarm;
+    size_t added = 0;
     host->resolve = NULL;
-    if (count == 0) {
-        note_failure(host, reason);
-        return;
-    }
-    host->has_failed = false;
     for (size_t i = 0; i < count; i++) {
         struct endpoint endpoint = swarm_endpoint(&addresses[i]);
+        if (!is_acceptable(swarm, &endpoint))
+            continue;
         network_add_bootstrap(swarm->network, &endpoint, net_loop_now(swarm->core->loop));
+        added++;
     }
+    if (added > 0)
+        host->has_failed = false;
+    else
+        note_failure(host, count == 0 ? reason : "the name has no public IPv4 address");
 }
 
 void swarm_bootstrap_wanted(void *context, struct now now)

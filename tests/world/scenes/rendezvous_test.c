@@ -165,6 +165,24 @@ WORLD_TEST(public_pool_uses_exactly_the_four_bootstrap_hosts)
     world_until(world, has_problem(node, "no other node found"), HOUR);
 }
 
+WORLD_TEST(bootstrap_host_with_a_private_address_is_used_only_if_the_operator_names_it)
+{
+    struct mainline_dht *dht = mainline_dht_new(world);
+    struct shoal *node = public_node(world);
+    const char *name = public_hosts[0].name;
+    world_home_host(world, name);
+    mainline_dht_add(dht, name, public_hosts[0].port);
+    shoal_start(node);
+    world_advance(world, 3 * MINUTE);
+    assert_int_equal(mainline_dht_received(dht, NULL), 0);
+    assert_int_equal(shoal_logged(node, "the name has no public IPv4 address"), 1);
+    assert_contains(shoal_log(node), "and the DNS of this machine");
+    shoal_stop(node);
+    shoal_configure(node, "rendezvous-node = %s:%d", name, public_hosts[0].port);
+    shoal_start(node);
+    world_until(world, mainline_dht_received(dht, name) > 0, MINUTE);
+}
+
 WORLD_TEST(rendezvous_node_replaces_the_bootstrap_hosts)
 {
     mainline_dht_new(world);
