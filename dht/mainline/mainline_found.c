@@ -15,11 +15,10 @@ struct found_entry {
 struct mainline_found {
     const struct env *env;
     enum mainline_scope scope;
-    struct ip seen_as;   // our address, if a majority of the answers agrees on one
-    size_t seen_as_lead; // of Boyer and Moore's majority vote
     size_t namers_count;
     size_t count;
     struct endpoint namers[NAMERS_MAX];
+    struct ip seen_as[NAMERS_MAX]; // our address as each of them reports it, if it does
     struct found_entry entries[ENTRIES_MAX];
 };
 
@@ -34,16 +33,6 @@ struct mainline_found *mainline_found_new(const struct env *env, enum mainline_s
 void mainline_found_free(struct mainline_found *found)
 {
     free(found);
-}
-
-static void vote(struct mainline_found *found, const struct ip *seen_as)
-{
-    if (found->seen_as_lead == 0)
-        found->seen_as = *seen_as;
-    if (ip_equal(&found->seen_as, seen_as))
-        found->seen_as_lead++;
-    else
-        found->seen_as_lead--;
 }
 
 // NAMERS_MAX if there is no room.
@@ -77,11 +66,12 @@ static struct found_entry *entry_of(struct mainline_found *found, const struct e
 void mainline_found_add(struct mainline_found *found, const struct endpoint *from,
                         const struct krpc_answer *answer)
 {
-    if (answer->seen_as.family != IP_NONE)
-        vote(found, &answer->seen_as);
     size_t namer = namer_of(found, from);
+    if (namer == NAMERS_MAX)
+        return;
+    found->seen_as[namer] = answer->seen_as;
     uint64_t bit = (uint64_t)1 << (namer % 64);
-    for (size_t i = 0; i < answer->values_count && namer < NAMERS_MAX; i++) {
+    for (size_t i = 0; i < answer->values_count; i++) {
         if (!mainline_endpoint_is_usable(&answer->values[i], found->scope))
             continue;
         struct found_entry *entry = entry_of(found, &answer->values[i]);
@@ -128,16 +118,34 @@ static bool has_room(const struct mainline_result *results, size_t count, const 
     return neighbours < MAINLINE_ADDRESSES_MAX;
 }
 
+// Whether most DHT nodes that report our address name this one. A single node does not count: it
+// could hide any node that uses our port.
+static bool is_reported(const struct mainline_found *found, const struct ip *address)
+{
+    size_t reports = 0;
+    size_t agreeing = 0;
+    for (size_t i = 0; i < found->namers_count; i++) {
+        reports += found->seen_as[i].family != IP_NONE;
+        agreeing += ip_equal(&found->seen_as[i], address);
+    }
+    return agreeing > 1 && 2 * agreeing > reports;
+}
+
+static bool is_own(const struct mainline_found *found, const struct endpoint *own,
+                   const struct endpoint *endpoint)
+{
+    return endpoint->port == own->port &&
+           (ip_equal(&endpoint->address, &own->address) || is_reported(found, &endpoint->address));
+}
+
 size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *own,
                            struct mainline_result results[MAINLINE_RESULTS_MAX])
 {
-    const struct endpoint seen_as = {found->seen_as, own->port};
     size_t count = 0;
     qsort(found->entries, found->count, sizeof found->entries[0], compare_entries);
     for (size_t i = 0; i < found->count && count < MAINLINE_RESULTS_MAX; i++) {
         const struct endpoint *endpoint = &found->entries[i].result.endpoint;
-        if (!endpoint_equal(endpoint, own) && !endpoint_equal(endpoint, &seen_as) &&
-            has_room(results, count, &endpoint->address))
+        if (!is_own(found, own, endpoint) && has_room(results, count, &endpoint->address))
             results[count++] = found->entries[i].result;
     }
     return count;

@@ -126,6 +126,18 @@ static void own_announcement_is_left_out_and_one_liar_cannot_hide_another(void *
     assert_true(endpoint_equal(&rig.results[0].endpoint, &other));
 }
 
+static void one_liar_cannot_hide_a_node_if_no_other_reports_our_address(void **state)
+{
+    (void)state;
+    const struct endpoint other = endpoint_at("40.0.0.1", 8400), liar = public_endpoint(0);
+    struct rig rig;
+    begin(&rig);
+    name(&rig, public_endpoint(1), other);
+    for (size_t i = 0; i < 4; i++)
+        mainline_found_add(rig.found, &liar, &(struct krpc_answer){.seen_as = other.address});
+    assert_int_equal(end(&rig), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -134,6 +146,7 @@ int main(void)
         cmocka_unit_test(a_network_gets_four_addresses_with_two_ports_each),
         cmocka_unit_test(a_flood_does_not_displace_an_address_that_two_nodes_named),
         cmocka_unit_test(own_announcement_is_left_out_and_one_liar_cannot_hide_another),
+        cmocka_unit_test(one_liar_cannot_hide_a_node_if_no_other_reports_our_address),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
