@@ -122,7 +122,8 @@ void network_make_dht(struct network *network, struct now now)
                                              .dialled_back = network_dialled_back,
                                              .node_answered = network_add_record_bytes,
                                              .seed_answered = on_seed_answered,
-                                             .knock_answered = network_knock_answered};
+                                             .knock_answered = network_knock_answered,
+                                             .knock_returned = network_knock_returned};
     const struct network_config *config = &network->config;
     const struct dht_config dht = {.identity = config->identity,
                                    .membership = config->membership,

@@ -40,6 +40,13 @@ void network_make_rendezvous(struct network *network)
         network->mainline = mainline_new(&network->env, &config);
 }
 
+void network_knock_returned(void *context, const struct endpoint *knocked)
+{
+    const struct network *network = context;
+    if (network->mainline != NULL)
+        mainline_knock_returned(network->mainline, knocked);
+}
+
 static bool is_searching(const struct network *network)
 {
     size_t count = 0;

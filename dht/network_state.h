@@ -352,6 +352,7 @@ struct mono_time network_punch_deadline(const struct network *network);
 
 // network_rendezvous.c.
 void network_make_rendezvous(struct network *network);
+void network_knock_returned(void *context, const struct endpoint *knocked);
 void network_rendezvous_tick(struct network *network, struct now now);
 struct mono_time network_rendezvous_deadline(const struct network *network);
 

@@ -71,6 +71,8 @@ struct dht_events {
     // The node at a knocked address has proven the keys of this record. May be NULL.
     void (*knock_answered)(void *context, const struct endpoint *knocked,
                            const struct node_record *record, bool is_seed, struct now now);
+    // A knock at this address has arrived at this node itself. May be NULL.
+    void (*knock_returned)(void *context, const struct endpoint *knocked);
 };
 
 struct dht_config {

@@ -44,6 +44,15 @@ void dht_knock_at_seed(struct dht *dht, const struct endpoint *seed, struct now 
     send_knock(dht, seed, true, now);
 }
 
+void dht_knock_returned(struct dht *dht, const struct transaction *transaction)
+{
+    for (size_t i = 0; i < dht->queries_count && dht->events.knock_returned != NULL; i++) {
+        const struct query *query = &dht->queries[i];
+        if (query->purpose == QUERY_KNOCK && transaction_equal(&query->transaction, transaction))
+            dht->events.knock_returned(dht->config.context, &query->to.endpoint);
+    }
+}
+
 void dht_knock_answered(struct dht *dht, const struct query *knock, const struct dht_answer *answer,
                         struct now now)
 {

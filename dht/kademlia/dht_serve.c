@@ -285,13 +285,15 @@ void dht_receive_request(struct dht *dht, const struct endpoint *from,
         dht->stats.refused_rate++;
         return;
     }
-    if (dht_key_equal(&head->dht_key, &dht->config.identity->dht_key))
-        return;
+    bool is_own = dht_key_equal(&head->dht_key, &dht->config.identity->dht_key);
     if (head->kind == DATAGRAM_KNOCK) {
-        answer_knock(dht, &asked, datagram, now);
+        if (is_own)
+            dht_knock_returned(dht, &head->transaction);
+        else
+            answer_knock(dht, &asked, datagram, now);
         return;
     }
-    if (!find_key(dht, &asked, now))
+    if (is_own || !find_key(dht, &asked, now))
         return;
     if (!datagram_open(datagram.data, datagram.size, &asked.key, message, &size)) {
         dht->stats.refused_sealing++;

@@ -194,6 +194,8 @@ bool dht_verify_record(struct dht *dht, const struct query *query, const struct 
 
 // Knocks, in dht_knock.c.
 void dht_knock_at_seed(struct dht *dht, const struct endpoint *seed, struct now now);
+// A knock with this node's own key has arrived.
+void dht_knock_returned(struct dht *dht, const struct transaction *transaction);
 // The knock has ended with this answer.
 void dht_knock_answered(struct dht *dht, const struct query *knock, const struct dht_answer *answer,
                         struct now now);

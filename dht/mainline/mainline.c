@@ -35,6 +35,7 @@ struct mainline {
     struct mainline_config config;
     struct mainline_id id;
     struct mainline_standing standing;
+    struct ip returned;       // our address, as a knock that came back has shown it
     struct hash256 blocks[2]; // the current one, and the one before
     size_t blocks_count;
     struct mainline_saved saved;
@@ -189,7 +190,10 @@ static void end_round(struct mainline *mainline, struct now now)
     struct mainline_round *round = &mainline->round;
     struct mainline_stats *stats = &mainline->stats;
     struct mainline_result results[MAINLINE_RESULTS_MAX];
-    size_t count = mainline_found_rank(round->found, &mainline->standing.own, results);
+    struct endpoint own = mainline->standing.own;
+    if (own.address.family == IP_NONE)
+        own.address = mainline->returned;
+    size_t count = mainline_found_rank(round->found, &own, results);
     for (size_t i = 0; i < MAINLINE_KEYS; i++) {
         if (round->announces && mainline->standing.own.port != 0)
             announce(mainline, i);
@@ -348,6 +352,22 @@ void mainline_add_bootstrap(struct mainline *mainline, const struct endpoint *en
     for (size_t i = 0; i < round->count && is_bootstrapping(round); i++)
         mainline_lookup_add_bootstrap(round->lookups[i], endpoint);
     continue_round(mainline, now);
+}
+
+void mainline_knock_returned(struct mainline *mainline, const struct endpoint *knocked)
+{
+    struct mainline_stats *stats = &mainline->stats;
+    struct mainline_result *results = mainline->results;
+    size_t i = 0;
+    while (i < mainline->results_count && !endpoint_equal(&results[i].endpoint, knocked))
+        i++;
+    if (i == mainline->results_count || knocked->port != mainline->standing.own.port)
+        return;
+    mainline->returned = knocked->address;
+    memmove(&results[i], &results[i + 1], (--mainline->results_count - i) * sizeof results[0]);
+    stats->addresses_found = mainline->results_count;
+    if (stats->addresses_found == 0)
+        stats->found_since = MONO_NEVER;
 }
 
 void mainline_receive(struct mainline *mainline, const struct endpoint *from, const void *data,

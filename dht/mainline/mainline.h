@@ -63,6 +63,9 @@ void mainline_set_standing(struct mainline *mainline, const struct mainline_stan
 // MAINLINE_BOOTSTRAP_MAX are kept.
 void mainline_add_bootstrap(struct mainline *mainline, const struct endpoint *endpoint,
                             struct now now);
+// A knock at this endpoint has arrived at this node itself: it is our own announcement. Not all DHT
+// nodes tell us our address.
+void mainline_knock_returned(struct mainline *mainline, const struct endpoint *knocked);
 
 // Whether a datagram on the shared socket is for this engine.
 static inline bool mainline_is_datagram(const void *data, size_t size)

@@ -131,9 +131,12 @@ static void note_dialled(void *context, bool is_reachable, struct now now)
 
 static void make_engine(struct world_node *node)
 {
-    static const struct dht_events events = {send_datagram, note_joined, note_searched,
-                                             note_told,     note_dial,   note_dialled,
-                                             NULL,          NULL,        NULL};
+    static const struct dht_events events = {.send = send_datagram,
+                                             .joined = note_joined,
+                                             .searched = note_searched,
+                                             .address_reported = note_told,
+                                             .dial_back_requested = note_dial,
+                                             .dialled_back = note_dialled};
     struct dht_world *world = node->world;
     struct dht_config config = {.identity = &node->identity,
                                 .membership = &world->membership,

@@ -312,8 +312,11 @@ bool mainline_model_answer(struct mainline_model *model, struct model_node *node
     node->announces += has_token;
     if (node->role == MODEL_DEAD || query.is_announce != has_token)
         return false;
-    write_text(out, "d2:ip6:");
-    mainline_endpoint_write(out, &arrival->from);
+    write_text(out, "d");
+    if (!model->omits_ip) {
+        write_text(out, "2:ip6:");
+        mainline_endpoint_write(out, &arrival->from);
+    }
     write_text(out, "1:rd2:id");
     bencode_write_string(out, node->node.id.bytes, MAINLINE_ID_SIZE);
     if (!query.is_announce) {

@@ -54,6 +54,7 @@ struct mainline_model {
     struct mainline_node phantoms[MODEL_KEYS_MAX][MODEL_PHANTOMS];
     size_t keys_count;
     struct endpoint decoys[MODEL_DECOYS];
+    bool omits_ip; // answers do not tell the requester its address, as before BEP 42
 };
 
 // A query, as a DHT node reads it.

@@ -89,6 +89,7 @@ struct net_world {
     struct net_attacker *attackers[NET_NODES_MAX];
     size_t attackers_count;
     uint64_t trace; // hash of everything delivered
+    void *context;  // for callbacks of the test
     // If set, called with all data sent; `pipe` is the number of a stream, or NULL for datagrams.
     void (*watch)(size_t from, size_t to, const size_t *pipe, const void *data, size_t size);
 };

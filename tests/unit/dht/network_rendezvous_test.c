@@ -2,7 +2,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
+#include <stdlib.h>
 #include <cmocka.h>
 #include "node/base/memory.h"
 #include "tests/support/mainline_model.h"
@@ -20,8 +20,8 @@ struct answer {
     size_t size;
 };
 
-// A mainline DHT beside the world. The callbacks of a node have only the node as their context.
-static struct {
+// A mainline DHT beside the world.
+struct rig {
     struct net_world *world;
     struct mainline_model model;
     void (*send_to_world)(void *context, const struct endpoint *to, const uint8_t *data,
@@ -32,25 +32,27 @@ static struct {
     bool wants_bootstrap[NET_NODES_MAX];
     unsigned resolutions;
     unsigned private_datagrams;
-} rig;
+};
 
 static const struct hash256 block = {{1}};
 
 static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
 {
     struct net_node *node = context;
-    const struct model_arrival arrival = {node->endpoint, {data, size}, rig.world->now.mono};
-    rig.private_datagrams += !ip_is_public(&to->address);
-    rig.send_to_world(context, to, data, size);
+    struct rig *rig = node->world->context;
+    const struct model_arrival arrival = {node->endpoint, {data, size}, rig->world->now.mono};
+    rig->private_datagrams += !ip_is_public(&to->address);
+    rig->send_to_world(context, to, data, size);
     for (size_t i = 0; i < DHT_NODES; i++) {
         struct buffer out;
-        if (!endpoint_equal(&rig.model.nodes[i].node.endpoint, to))
+        if (!endpoint_equal(&rig->model.nodes[i].node.endpoint, to))
             continue;
-        rig.answers =
-            memory_grow(rig.answers, rig.answers_count, &rig.answers_capacity, sizeof *rig.answers);
-        struct answer *answer = &rig.answers[rig.answers_count];
+        rig->answers = memory_grow(rig->answers, rig->answers_count, &rig->answers_capacity,
+                                   sizeof *rig->answers);
+        struct answer *answer = &rig->answers[rig->answers_count];
         buffer_init_fixed(&out, answer->bytes, sizeof answer->bytes);
-        rig.answers_count += mainline_model_answer(&rig.model, &rig.model.nodes[i], &arrival, &out);
+        rig->answers_count +=
+            mainline_model_answer(&rig->model, &rig->model.nodes[i], &arrival, &out);
         answer->to = node;
         answer->from = *to;
         answer->size = out.size;
@@ -60,34 +62,38 @@ static void on_send(void *context, const struct endpoint *to, const uint8_t *dat
 static void on_bootstrap_wanted(void *context, struct now now)
 {
     const struct net_node *node = context;
+    struct rig *rig = node->world->context;
     (void)now;
-    rig.wants_bootstrap[node->index] = true;
-    rig.resolutions++;
+    rig->wants_bootstrap[node->index] = true;
+    rig->resolutions++;
 }
 
-static void begin(enum model_role role)
+static struct rig *begin(enum model_role role)
 {
-    memset(&rig, 0, sizeof rig);
-    rig.world = net_world_new(1);
-    mainline_model_init(&rig.model, &rig.world->env, DHT_NODES);
+    struct rig *rig = memory_new(1, sizeof *rig);
+    rig->world = net_world_new(1);
+    rig->world->context = rig;
+    mainline_model_init(&rig->model, &rig->world->env, DHT_NODES);
     for (size_t i = 0; i < DHT_NODES; i++) {
         const struct endpoint endpoint = public_endpoint(5000 + i);
-        mainline_model_add(&rig.model, &endpoint, role, true);
+        mainline_model_add(&rig->model, &endpoint, role, true);
     }
-    mainline_model_aim(&rig.model, NULL, 0);
+    mainline_model_aim(&rig->model, NULL, 0);
+    return rig;
 }
 
-static void end(void)
+static void end(struct rig *rig)
 {
-    mainline_model_clear(&rig.model);
-    net_world_free(rig.world);
-    free(rig.answers);
+    mainline_model_clear(&rig->model);
+    net_world_free(rig->world);
+    free(rig->answers);
+    free(rig);
 }
 
-static struct net_node *add(bool is_reachable)
+static struct net_node *add(struct rig *rig, bool is_reachable)
 {
-    struct net_node *node = net_add(rig.world);
-    rig.send_to_world = node->config.events.send_datagram;
+    struct net_node *node = net_add(rig->world);
+    rig->send_to_world = node->config.events.send_datagram;
     node->config.events.send_datagram = on_send;
     node->config.events.bootstrap_wanted = on_bootstrap_wanted;
     node->config.has_rendezvous = true;
@@ -101,28 +107,28 @@ static struct net_node *add(bool is_reachable)
 // Without a seed, unlike net_start.
 static struct net_node *start(struct net_node *node)
 {
-    node->network = network_new(&rig.world->env, &node->config, net_now(node));
+    node->network = network_new(&node->world->env, &node->config, net_now(node));
     network_set_topic_block(node->network, &block, NULL);
     return node;
 }
 
-static void run(int64_t ms)
+static void run(struct rig *rig, int64_t ms)
 {
     for (; ms > 0; ms -= STEP_MS) {
-        net_run(rig.world, STEP_MS);
-        for (size_t i = 0; i < rig.world->nodes_count; i++) {
-            const struct net_node *node = &rig.world->nodes[i];
-            if (rig.wants_bootstrap[i])
-                network_add_bootstrap(node->network, &rig.model.nodes[0].node.endpoint,
+        net_run(rig->world, STEP_MS);
+        for (size_t i = 0; i < rig->world->nodes_count; i++) {
+            const struct net_node *node = &rig->world->nodes[i];
+            if (rig->wants_bootstrap[i])
+                network_add_bootstrap(node->network, &rig->model.nodes[0].node.endpoint,
                                       net_now(node));
-            rig.wants_bootstrap[i] = false;
+            rig->wants_bootstrap[i] = false;
         }
-        for (size_t i = 0; i < rig.answers_count; i++) {
-            const struct answer answer = rig.answers[i];
+        for (size_t i = 0; i < rig->answers_count; i++) {
+            const struct answer answer = rig->answers[i];
             network_datagram(answer.to->network, &answer.from, answer.bytes, answer.size,
                              net_now(answer.to));
         }
-        rig.answers_count = 0;
+        rig->answers_count = 0;
     }
 }
 
@@ -133,103 +139,119 @@ static struct rendezvous_view view_of(const struct net_node *node)
     return view;
 }
 
-static void plant(const struct net_node *seeker, struct endpoint endpoint)
+static void plant(struct rig *rig, const struct net_node *seeker, struct endpoint endpoint)
 {
     const struct model_announcement announcement = {
         mainline_info_hash(&seeker->membership, &block, 0), endpoint, MONO_NEVER};
     for (size_t i = 0; i < DHT_NODES; i++)
-        model_node_store(&rig.model.nodes[i], &announcement);
+        model_node_store(&rig->model.nodes[i], &announcement);
 }
 
 static void node_searches_until_three_peers_have_an_address(void **state)
 {
     (void)state;
-    begin(MODEL_HONEST);
-    const struct net_node *first = start(add(true));
+    struct rig *rig = begin(MODEL_HONEST);
+    const struct net_node *first = start(add(rig, true));
     for (size_t i = 0; i < 4; i++) {
-        run(5000);
+        run(rig, 5000);
         assert_true(view_of(first).is_searching);
-        start(add(i != 0));
-        run(5000);
+        start(add(rig, i != 0));
+        run(rig, 5000);
         assert_int_equal(first->peers, i + 1);
     }
     assert_false(view_of(first).is_searching);
     assert_int_equal(view_of(first).state, RENDEZVOUS_CONNECTED);
-    run(10 * MINUTE_MS);
+    run(rig, 10 * MINUTE_MS);
     assert_int_equal(view_of(first).stats.rounds, 1);
-    end();
+    end(rig);
 }
 
 static void state_tells_why_a_node_is_alone(void **state)
 {
     (void)state;
-    begin(MODEL_DEAD);
-    const struct net_node *node = start(add(false));
-    run(5000);
+    struct rig *rig = begin(MODEL_DEAD);
+    const struct net_node *node = start(add(rig, false));
+    run(rig, 5000);
     assert_int_equal(view_of(node).state, RENDEZVOUS_LOOKING);
-    run(10000);
+    run(rig, 10000);
     assert_int_equal(view_of(node).state, RENDEZVOUS_NO_DHT);
     for (size_t i = 0; i < DHT_NODES; i++)
-        rig.model.nodes[i].role = MODEL_HONEST;
-    run(MINUTE_MS);
+        rig->model.nodes[i].role = MODEL_HONEST;
+    run(rig, MINUTE_MS);
     assert_int_equal(view_of(node).state, RENDEZVOUS_NONE_FOUND);
-    plant(node, public_endpoint(6000));
-    run(MINUTE_MS - 10000);
+    plant(rig, node, public_endpoint(6000));
+    run(rig, MINUTE_MS - 10000);
     assert_int_equal(view_of(node).state, RENDEZVOUS_LOOKING);
-    run(2 * MINUTE_MS);
+    run(rig, 2 * MINUTE_MS);
     assert_int_equal(view_of(node).state, RENDEZVOUS_NONE_REACHABLE);
     assert_int_equal(view_of(node).stats.addresses_found, 1);
-    end();
+    end(rig);
+}
+
+static void own_announcement_is_no_other_node_although_the_dht_omits_our_address(void **state)
+{
+    (void)state;
+    struct rig *rig = begin(MODEL_HONEST);
+    rig->model.omits_ip = true;
+    const struct net_node *node = start(add(rig, false));
+    run(rig, 1000);
+    for (size_t i = 0; i < 6; i++) {
+        run(rig, MINUTE_MS / 2);
+        assert_int_equal(view_of(node).state, RENDEZVOUS_NONE_FOUND);
+    }
+    assert_int_equal(view_of(node).stats.rounds, 3);
+    assert_int_equal(view_of(node).stats.knocks, 1);
+    end(rig);
 }
 
 static void public_port_is_announced(void **state)
 {
     (void)state;
-    begin(MODEL_HONEST);
-    struct net_node *node = add(true);
+    struct rig *rig = begin(MODEL_HONEST);
+    struct net_node *node = add(rig, true);
     size_t announced = 0;
     node->config.public_ipv4.port = 18400;
     start(node);
-    run(1000);
+    run(rig, 1000);
     for (size_t i = 0; i < DHT_NODES; i++) {
-        for (size_t n = 0; n < rig.model.nodes[i].stored_count; n++)
-            announced += rig.model.nodes[i].stored[n].endpoint.port == 18400;
+        for (size_t n = 0; n < rig->model.nodes[i].stored_count; n++)
+            announced += rig->model.nodes[i].stored[n].endpoint.port == 18400;
     }
     assert_int_equal(announced, 16);
-    end();
+    end(rig);
 }
 
 static void restarted_node_needs_no_bootstrap_host(void **state)
 {
     (void)state;
-    begin(MODEL_HONEST);
-    struct net_node *node = start(add(true));
-    run(1000);
+    struct rig *rig = begin(MODEL_HONEST);
+    struct net_node *node = start(add(rig, true));
+    run(rig, 1000);
     net_stop(node);
     node->config.saved = node->saved;
     node->config.saved_size = node->saved_size;
     start(node);
-    run(1000);
+    run(rig, 1000);
     assert_true(view_of(node).stats.nodes_answered >= 8);
-    assert_int_equal(rig.resolutions, 1);
-    end();
+    assert_int_equal(rig->resolutions, 1);
+    end(rig);
 }
 
 static void private_pool_on_a_real_chain_knocks_at_no_private_address(void **state)
 {
     (void)state;
     for (unsigned is_test = 0; is_test < 2; is_test++) {
-        begin(MODEL_HONEST);
-        struct net_node *node = add(true);
+        struct rig *rig = begin(MODEL_HONEST);
+        struct net_node *node = add(rig, true);
         node->config.is_crowded = true;
         node->membership.is_private = true;
         node->membership.puzzle_bits = is_test ? IDENTITY_PUZZLE_BITS_TEST : IDENTITY_PUZZLE_BITS;
-        plant(node, endpoint_at("192.168.1.1", 8400));
+        plant(rig, node, endpoint_at("192.168.1.1", 8400));
         start(node);
-        run(1000);
+        run(rig, 1000);
         assert_int_equal(view_of(node).stats.rounds, 1);
-        assert_int_equal(rig.private_datagrams > 0, is_test);
-        end();
+        assert_int_equal(rig->private_datagrams > 0, is_test);
+        end(rig);
     }
 }
 
@@ -238,6 +260,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(node_searches_until_three_peers_have_an_address),
         cmocka_unit_test(state_tells_why_a_node_is_alone),
+        cmocka_unit_test(own_announcement_is_no_other_node_although_the_dht_omits_our_address),
         cmocka_unit_test(public_port_is_announced),
         cmocka_unit_test(restarted_node_needs_no_bootstrap_host),
         cmocka_unit_test(private_pool_on_a_real_chain_knocks_at_no_private_address),
