@@ -5,9 +5,8 @@
 // outside. When its first process ends, the kernel removes all processes and interfaces.
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { folder, stopAll } from './processes.mjs';
+import { IN_OWN_NETWORK, folder, stopAll } from './processes.mjs';
 
-const INSIDE = 'E2E_NETNS';
 const BOTTLE = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
 function firstLine(text) {
@@ -29,7 +28,7 @@ function problem() {
 // Runs the script `url` again inside, and ends with its status. Returns inside: ''; outside, if
 // this machine has no such namespaces: why.
 export async function enterOwnNetwork(url) {
-    if (process.env[INSIDE] !== undefined) {
+    if (process.env[IN_OWN_NETWORK] !== undefined) {
         // The one outside is gone: so are we, and with us all that is in here.
         process.stdin.on('end', () => process.exit(1)).resume();
         return '';
@@ -39,7 +38,7 @@ export async function enterOwnNetwork(url) {
         return reason;
     const child = spawn('unshare', [...bottleArguments(), process.execPath, fileURLToPath(url)], {
         stdio: ['pipe', 'inherit', 'inherit'],
-        env: { ...process.env, [INSIDE]: '1', E2E_TEMP: folder('.'), E2E_PIDS: undefined },
+        env: { ...process.env, [IN_OWN_NETWORK]: '1', E2E_TEMP: folder('.'), E2E_PIDS: undefined },
     });
     process.on('exit', () => child.kill('SIGKILL'));
     const status = await new Promise((done) => {

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 
 export const TOP = resolve(dirname(fileURLToPath(import.meta.url)), '../../..');
 export const BIN = resolve(process.env.E2E_BUILD ?? join(TOP, 'build'), 'bin');
+export const IN_OWN_NETWORK = 'E2E_NETNS'; // a variable that netns.mjs sets
 
 const PORTS_BEGIN = 21000; // above those of testnet/run
 const PORTS_END = 32768;
@@ -68,9 +69,22 @@ export async function freePort() {
     return port;
 }
 
+// Throws if the command starts a node that may ask the public bootstrap hosts of the mainline DHT.
+// It sees flags and environment, not configuration files.
+function refusePublicRendezvous(args, env = {}) {
+    const settings = [...args, ...Object.entries(env).flat()].join(' ').toLowerCase();
+    const maySearch = /pool[= ]((bitcoin|litecoin|testnet4)( |$)|shoal1)|rendezvous[= ]1( |$)/;
+    const staysLocal = /rendezvous([= ]0( |$)|[-_]node[= ]127\.)/;
+    if (args.includes('node') && maySearch.test(settings) && !staysLocal.test(settings) &&
+        process.env[IN_OWN_NETWORK] === undefined)
+        throw new Error('this node needs rendezvous 0, a rendezvous-node on loopback, or ' +
+                        'enterOwnNetwork');
+}
+
 export class Process {
     // options: env, cwd, isTested (the script ends it with SIGTERM, so that leaks are reported)
     constructor(name, command, args, options = {}) {
+        refusePublicRendezvous(args, options.env);
         this.name = name;
         this.isTested = options.isTested ?? false;
         this.logPath = join(folder('logs'), `${name}.log`);
@@ -145,6 +159,7 @@ export class Process {
 
 // Runs a command to its end: { code, out, error }.
 export function runCommand(command, args, options = {}) {
+    refusePublicRendezvous(args, options.env);
     return new Promise((done) => {
         const child = spawn(command, args, {
             stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
