@@ -103,8 +103,8 @@ struct net_connect_options {
     uint16_t port;
     int64_t timeout_ms;    // 0 = 10 s
     size_t send_bytes_max; // as in net_listen_options
-    // Connect from the address and port of this TCP listener, which has the family of `host`. Other
-    // programs still cannot listen there. NULL, or if the system refuses: from any port.
+    // Connect from the address and port of this TCP listener, which has the family of `host`. A
+    // second node still cannot listen there. NULL, or if the system refuses: from any port.
     const struct net_listener *from;
 };
 // Connects. The first event is `connected`, or `closed` if it fails.
