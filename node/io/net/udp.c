@@ -46,7 +46,10 @@ static int bind_udp(struct net_udp *udp, const struct net_target *target)
 {
     udp->is_ipv6 = target->address.ss_family == AF_INET6;
     const struct sockaddr *wanted = (const struct sockaddr *)&target->address;
-    int descriptor = net_inherited_take(SOCK_DGRAM, wanted);
+    struct net_address address;
+    net_address_from_socket(wanted, &address);
+    // Port 0 would match any inherited socket, which another call needs.
+    int descriptor = address.port == 0 ? -1 : net_inherited_take(SOCK_DGRAM, wanted);
     int result = descriptor >= 0
                      ? uv_udp_open(&udp->handle, descriptor)
                      : uv_udp_bind(&udp->handle, wanted, udp->is_ipv6 ? UV_UDP_IPV6ONLY : 0);
@@ -55,7 +58,6 @@ static int bind_udp(struct net_udp *udp, const struct net_target *target)
     struct sockaddr_storage bound = {0};
     int size = sizeof(bound);
     if (result == 0 && uv_udp_getsockname(&udp->handle, (struct sockaddr *)&bound, &size) == 0) {
-        struct net_address address;
         net_address_from_socket((const struct sockaddr *)&bound, &address);
         udp->port = address.port;
     }

@@ -212,6 +212,23 @@ static void address_nobody_can_bind_is_refused_with_a_sentence(void **state)
     net_udp_close(first);
 }
 
+// A node probes for IPv6 with port 0, also during a live upgrade.
+static void port_0_leaves_an_inherited_socket_to_its_address(void **state)
+{
+    struct world *world = *state;
+    struct sockaddr_in bound = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    socklen_t size = sizeof(bound);
+    char address[32];
+    int inherited = socket(AF_INET, SOCK_DGRAM, 0);
+    assert_int_equal(bind(inherited, (struct sockaddr *)&bound, size), 0);
+    assert_int_equal(getsockname(inherited, (struct sockaddr *)&bound, &size), 0);
+    struct net_udp *probe = open_udp(world, "127.0.0.1:0");
+    assert_int_not_equal(net_udp_port(probe), ntohs(bound.sin_port));
+    net_udp_close(probe);
+    snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)ntohs(bound.sin_port));
+    net_udp_close(open_udp(world, address));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -219,6 +236,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(both_families_have_the_same_port, set_up, tear_down),
         cmocka_unit_test_setup_teardown(other_family_is_counted_and_dropped, set_up, tear_down),
         cmocka_unit_test_setup_teardown(datagram_that_does_not_fit_is_counted_and_dropped, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(port_0_leaves_an_inherited_socket_to_its_address, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(flood_is_taken_in_portions, set_up, tear_down),
         cmocka_unit_test_setup_teardown(address_nobody_can_bind_is_refused_with_a_sentence, set_up,
