@@ -34,12 +34,25 @@ bool work_is_alone(const struct node_work *work)
     return work->mint != NULL && work->mint->is_alone && !hash_is_zero(&work->prev);
 }
 
-// In a built-in pool, miners without a fall-back pool mine solo while the network refuses work.
-// Returns the reason; NULL if they do not.
+// Why this node of a built-in pool may not mint; NULL if it may, and in other pools.
+static const char *alone_reason(const struct node_work *work)
+{
+    return work->core->is_built_in ? swarm_refuses_work(work->swarm) : NULL;
+}
+
+// Why miners mine solo; NULL if they do not. A fall-back pool comes first.
 static const char *solo_reason(const struct node_work *work)
 {
-    bool may_mine_solo = work->core->is_built_in && work->core->config->upstream_url.count == 0;
-    return may_mine_solo ? swarm_refuses_work(work->swarm) : NULL;
+    return feeds_has_no_pool(work->feeds) ? alone_reason(work) : NULL;
+}
+
+static void make(struct node_work *work, const char *solo);
+
+static void try_solo(void *context)
+{
+    struct node_work *work = context;
+    if (alone_reason(work) != NULL && !work->core->is_stopping)
+        make(work, alone_reason(work));
 }
 
 // Solo work ends without an event when a sync has come close enough, so the timer polls.
@@ -57,6 +70,7 @@ void work_open(struct node_work *work)
     work->stale_since = MONO_NEVER;
     work->short_chain_since = MONO_NEVER;
     work->timer = net_timer_new(work->core->loop, on_timer, work);
+    feeds_on_last_failure(work->feeds, try_solo, work);
 }
 
 void work_close(struct node_work *work)
@@ -406,7 +420,7 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
         LOG_TEXT("what_to_do", "check that the daemon runs the chain named in the pool file"));
 }
 
-static void serve(struct node_work *work, struct mint *mint)
+static void serve(struct node_work *work, struct mint *mint, const char *solo)
 {
     struct block_template *block_template = work->block_template;
     struct u256 network_target;
@@ -444,7 +458,10 @@ static void serve(struct node_work *work, struct mint *mint)
     work->mint = mint_hold(mint);
     stopwatch_work_made(work->stopwatch, stratum_work.is_clean);
     stratum_set_work(work->stratum, &stratum_work, net_loop_now(work->core->loop));
-    feeds_work_served(work->feeds);
+    if (solo == NULL)
+        feeds_work_served(work->feeds);
+    else
+        feeds_solo_served(work->feeds, solo);
     stopwatch_work_sent(work->stopwatch);
     core_publish(work->core,
                  &(struct event){.kind = EVENT_JOB, .job = mint, .is_new_block = is_new_block});
@@ -505,11 +522,13 @@ static bool may_serve(struct node_work *work, bool is_alone)
                             : "preparing the first work");
     }
     work->refusal_logged = refusal;
-    if (refusal != NULL)
-        work_stop(work, refusal);
-    if (refusal != NULL && swarm_lacks_many_links(work->swarm))
+    if (refusal == NULL)
+        return true;
+    work->solo_logged = NULL;
+    work_stop(work, refusal);
+    if (swarm_lacks_many_links(work->swarm))
         feeds_expect_none(work->feeds);
-    return refusal == NULL;
+    return false;
 }
 
 static void log_solo(struct node_work *work, const char *reason)
@@ -524,7 +543,8 @@ static void log_solo(struct node_work *work, const char *reason)
     work->solo_logged = reason;
 }
 
-void work_make(struct node_work *work)
+// solo: why the work is solo; NULL for work of the pool.
+static void make(struct node_work *work, const char *solo)
 {
     work->is_wanted = false;
     struct now now = net_loop_now(work->core->loop);
@@ -536,7 +556,6 @@ void work_make(struct node_work *work)
         work_stop(work, refusal);
         return;
     }
-    const char *solo = solo_reason(work);
     if (!may_serve(work, solo != NULL) || work->block_template == NULL ||
         (work->mint == NULL && merged_is_awaited(work->merged)) || !store_has_room(work))
         return;
@@ -545,7 +564,7 @@ void work_make(struct node_work *work)
     if (mint == NULL)
         return;
     if (template_agrees(work, mint)) {
-        serve(work, mint);
+        serve(work, mint, solo);
         log_solo(work, solo);
         work->renew_at = mono_after(now.mono, WORK_AGE_MAX_MS);
         if (solo == NULL)
@@ -554,4 +573,9 @@ void work_make(struct node_work *work)
         wait_for_template(work, mint);
     }
     mint_release(mint);
+}
+
+void work_make(struct node_work *work)
+{
+    make(work, solo_reason(work));
 }

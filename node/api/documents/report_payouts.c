@@ -10,7 +10,7 @@ struct next_block {
     enum coin coin;
     int64_t height; // 0: unknown, because the node has no auxiliary daemon
     uint64_t value_sats;
-    bool is_solo;
+    bool is_solo, is_alone;
     const struct payout_plan *plan; // NULL if the share is detached
     const char *explanation;
 };
@@ -110,6 +110,8 @@ static void put_window(struct sink *sink, const struct hash256 *id, enum coin co
 // Explains which payouts are exact and which are drawn by lot.
 static const char *explain_branch(const struct next_block *block)
 {
+    if (block->is_alone)
+        return "until this node has synced with a peer, a block pays only the miner that finds it";
     if (block->plan == NULL)
         return "until the pool's next link, a block pays only the miner that finds it";
     if (block->is_solo && block->coin == COIN_AUX)
@@ -241,6 +243,7 @@ static struct coin_payouts make_payouts(const struct mint *mint, enum coin coin)
         .height = is_own ? mint->height : mint->aux_work.height,
         .value_sats = is_own ? mint->coinbase_value : mint->aux_work.value,
         .is_solo = is_own ? mint->is_solo : mint->is_aux_solo,
+        .is_alone = mint->is_alone,
         .plan = is_own ? mint->plan : mint->aux_plan,
     };
     block.explanation = explain_branch(&block);

@@ -12,7 +12,10 @@ struct feeds {
     struct fallback fallback;
     struct net_timer *timer;
     const char *reason; // why there is no own work; NULL if there is, or if the node is drained
-    bool has_given_up;  // no pool works either, and miners were disconnected
+    bool has_given_up;  // no pool works either: miners were disconnected, or mine solo
+    bool is_solo;       // the own feed has solo work in place of the pools
+    feeds_try_solo *try_solo;
+    void *solo_context;
     struct mono_time move_at; // the next group of miners changes no earlier
 };
 
@@ -34,15 +37,17 @@ static void set_given_up(struct feeds *feeds, bool has_given_up)
 }
 
 // Disconnects miners without work, so that they fail over. A pool may refuse their user name; if no
-// pool works, the node accepts no miners until one does.
+// pool works, the node serves solo work, or else accepts no miners, until one does.
 static void give_up_idle(struct feeds *feeds, bool is_serving)
 {
     if (is_serving || !upstreams_has_idle_miners(feeds->upstreams)) {
         upstreams_disconnect_idle(feeds->upstreams);
         return;
     }
+    feeds->try_solo(feeds->solo_context);
     set_given_up(feeds, true);
-    stratum_pause(feeds->options.stratum, feeds->reason, now_of(feeds));
+    if (!feeds->is_solo)
+        stratum_pause(feeds->options.stratum, feeds->reason, now_of(feeds));
 }
 
 static void decide(struct feeds *feeds, bool is_serving, struct now now)
@@ -58,6 +63,7 @@ static void decide(struct feeds *feeds, bool is_serving, struct now now)
                   "own work available, miners return from the fall-back pool");
     if (feeds->has_given_up && is_serving) {
         set_given_up(feeds, false);
+        feeds->is_solo = false;
         stratum_hold(feeds->options.stratum, feeds->reason, now);
     }
 }
@@ -71,6 +77,8 @@ static bool move_group(struct feeds *feeds, bool is_serving, struct now now)
     // Without work from its pool, a miner does not wait for the others.
     if (feeds->fallback.has_work)
         return upstreams_return_miners(feeds->upstreams, most, feeds->fallback.is_away) == most;
+    if (feeds->is_solo)
+        return upstreams_return_miners(feeds->upstreams, most, false) == most;
     if (!feeds->fallback.is_away || feeds->has_given_up)
         return false;
     bool has_more = upstreams_take_miners(feeds->upstreams, most);
@@ -102,8 +110,9 @@ void feeds_work_stopped(struct feeds *feeds, const char *reason)
     struct now now = now_of(feeds);
     bool is_new = feeds->reason == NULL;
     feeds->reason = reason;
+    feeds->is_solo = false;
     fallback_set_work(&feeds->fallback, false, now.mono);
-    if (feeds->has_given_up || !upstreams_is_configured(feeds->upstreams))
+    if (feeds_has_no_pool(feeds))
         stratum_pause(feeds->options.stratum, reason, now);
     else
         stratum_hold(feeds->options.stratum, reason, now);
@@ -132,14 +141,38 @@ void feeds_work_served(struct feeds *feeds)
     if (feeds->fallback.has_work)
         return;
     feeds->reason = NULL;
+    feeds->is_solo = false;
     set_given_up(feeds, false);
     fallback_set_work(&feeds->fallback, true, now_of(feeds).mono);
+    wake(feeds);
+}
+
+void feeds_on_last_failure(struct feeds *feeds, feeds_try_solo *try_solo, void *context)
+{
+    feeds->try_solo = try_solo;
+    feeds->solo_context = context;
+}
+
+bool feeds_has_no_pool(const struct feeds *feeds)
+{
+    return feeds->has_given_up || !upstreams_is_configured(feeds->upstreams);
+}
+
+void feeds_solo_served(struct feeds *feeds, const char *reason)
+{
+    if (!upstreams_is_configured(feeds->upstreams)) {
+        feeds_work_served(feeds);
+        return;
+    }
+    feeds->reason = reason;
+    feeds->is_solo = true;
     wake(feeds);
 }
 
 void feeds_drained(struct feeds *feeds)
 {
     feeds->reason = NULL;
+    feeds->is_solo = false;
     set_given_up(feeds, false);
     feeds->fallback.has_work = true; // nothing to wait for
     feeds->fallback.is_away = false;
@@ -190,7 +223,7 @@ void feeds_configure(struct feeds *feeds, const struct config *config)
         set_given_up(feeds, false);
     if (!upstreams_is_configured(feeds->upstreams))
         feeds->fallback.is_away = false;
-    if (feeds->reason != NULL)
+    if (feeds->reason != NULL && !feeds->is_solo)
         feeds_work_stopped(feeds, feeds->reason);
     wake(feeds);
 }

@@ -1,8 +1,8 @@
 // Decides which feed the miners are on. Gives them the work of other pools while the node has none
 // of its own (section [upstream] of the configuration). Miners stay connected: they keep their last
 // job until a pool provides another one, and return some time after the node has work again
-// (fallback.h). If no pool provides work either, they are disconnected, so that they fail over by
-// themselves.
+// (fallback.h). If no pool provides work either, they get solo work if the node has some, or are
+// disconnected, so that they fail over by themselves.
 //
 // Work of other pools earns no credit here; those pools pay for it.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_FEEDS_H
@@ -28,6 +28,14 @@ void feeds_count_lost_time(struct feeds *feeds, int64_t ms);
 void feeds_expect_none(struct feeds *feeds);
 // It has work again.
 void feeds_work_served(struct feeds *feeds);
+// Called when the last pool has failed, before miners are disconnected. It may serve solo work.
+typedef void feeds_try_solo(void *context);
+// Must be set before the loop runs.
+void feeds_on_last_failure(struct feeds *feeds, feeds_try_solo *try_solo, void *context);
+// True if no fall-back pool is configured, or if all have failed and none works again yet.
+bool feeds_has_no_pool(const struct feeds *feeds);
+// The node has solo work, for this reason. Miners leave it as soon as a fall-back pool works.
+void feeds_solo_served(struct feeds *feeds, const char *reason);
 // The operator sends the miners away: there is no fall-back until feeds_work_stopped.
 void feeds_drained(struct feeds *feeds);
 

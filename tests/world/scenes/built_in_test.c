@@ -67,6 +67,8 @@ WORLD_TEST(node_of_a_built_in_pool_mines_solo_until_it_has_a_peer)
     assert_int_equal(shoal_logged(scene.node, POOL_BUILT_IN_PUBLIC), 1);
     assert_mines_solo(&scene);
     assert_true(shoal_logged(scene.node, "miners mine solo") > 0);
+    assert_contains(json_as_text(world, shoal_ask(scene.node, "payouts")),
+                    "until this node has synced with a peer");
     assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners mine solo.");
     assert_contains(shoal_run(scene.node, "status --check"), "Miners mine solo");
     assert_int_equal(client_get(client_new(scene.node, "monitor"), "/readyz").status, 200);
@@ -97,6 +99,28 @@ WORLD_TEST(two_minutes_without_a_peer_mean_solo_until_the_next_sync)
     world_advance(world, SECOND);
     rig_submit(scene.rig, SHARE_BLOCK);
     world_until(world, node_height(peer) == 2, 10 * SECOND);
+}
+
+WORLD_TEST(node_that_is_far_behind_mines_solo_until_it_has_caught_up)
+{
+    struct scene scene = prepare(world, "regtest");
+    scene_start(&scene);
+    struct shoal *peer = start_peer(&scene);
+    struct rig *other = rig_start(peer, "bo.rig");
+    world_cut(world, shoal_host(scene.node), shoal_host(peer));
+    world_advance(world, 61 * SECOND);
+    while (node_height(peer) < 30) { // links soon get harder than blocks and jobs
+        struct rig_share share = rig_find_difficulty(other, rig_difficulty(other));
+        assert_string_equal(rig_send(other, &share), "accepted");
+        world_advance(world, 100);
+    }
+    size_t solo = shoal_logged(scene.node, "miners mine solo");
+    assert_true(works_for_the_pool(scene.node));
+    int64_t height = node_height(peer);
+    world_heal(world);
+    world_until(world, node_height(scene.node) == height, 30 * SECOND);
+    assert_int_equal(shoal_logged(scene.node, "miners mine solo"), solo + 1);
+    world_until(world, works_for_the_pool(scene.node), 2 * SECOND);
 }
 
 WORLD_TEST(payout_window_gets_nothing_from_a_node_that_is_alone)
@@ -149,6 +173,39 @@ WORLD_TEST(lone_node_prefers_its_fall_back_pool_to_solo)
     world_until(world, rig_works_on(rig, coin_daemon_tip(scene.daemon).id), MINUTE);
     shoal_stop(peer);
     world_until(world, rig_works_on(rig, foreign_pool_tip(foreign)), 3 * MINUTE);
+}
+
+WORLD_TEST(lone_node_mines_solo_while_its_fall_back_pool_is_down)
+{
+    struct foreign_pool *foreign = foreign_pool_new(world, "foreign");
+    struct scene scene = prepare(world, "regtest");
+    foreign_pool_stop(foreign);
+    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(foreign));
+    shoal_start(scene.node);
+    scene.rig = rig_new(scene.node, &(struct rig_options){.name = "ana.rig"});
+    assert_true(rig_connect(scene.rig));
+    world_until(world, rig_has_job(scene.rig), 2 * MINUTE);
+    assert_mines_solo(&scene);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners mine solo.");
+    shoal_configure(scene.node, "upstream-back = 10");
+    shoal_run(scene.node, "reload");
+    world_advance(world, 5 * MINUTE);
+    assert_mines_solo(&scene);
+
+    foreign_pool_start(foreign);
+    world_until(world, rig_works_on(scene.rig, foreign_pool_tip(foreign)), 3 * MINUTE);
+    foreign_pool_stop(foreign);
+    world_until(world, rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id), 2 * MINUTE);
+    assert_mines_solo(&scene);
+    assert_int_equal(shoal_logged(scene.node, "miners mine solo"), 2);
+
+    struct shoal *peer = add_node(&scene, "peer");
+    shoal_seed(peer, scene.node);
+    shoal_start(peer);
+    world_until(world, works_for_the_pool(scene.node), MINUTE);
+    world_advance(world, SECOND);
+    rig_submit(scene.rig, SHARE_BLOCK); // still on the first connection
+    world_until(world, node_height(peer) == 1, 10 * SECOND);
 }
 
 WORLD_TEST(built_in_pool_has_no_first_node)
