@@ -114,6 +114,23 @@ async function judgeOtherCoin(daemon) {
     await user.node.stop();
 }
 
+// Debian's litecoind writes such a file at its first start.
+async function judgePassword(daemon) {
+    const user = new User('debian');
+    const file = join(user.home, '.litecoin/litecoin.conf');
+    await daemon.process.stop();
+    mkdirSync(join(user.home, '.litecoin'));
+    writeFileSync(file, 'rpcpassword=Swordfish1\n');
+    copyFileSync(file, join(daemon.folder, 'litecoin.conf'));
+    daemon.rpc = new Rpc(RPC_PORT, { login: ':Swordfish1' });
+    await daemon.start();
+    user.start('--pool', POOL);
+    await user.logs("the password in the daemon's configuration file is used",
+                    `cookie_file=${file}`);
+    check('and not logged', !user.node.log().includes('Swordfish1'));
+    await user.node.stop();
+}
+
 await script('one_word', async () => {
     const reason = await enterOwnNetwork(import.meta.url);
     if (reason !== '')
@@ -132,5 +149,6 @@ await script('one_word', async () => {
     await part('upkeep', () => judgeUpkeep(user));
     await part('stale cookie', () => judgeStaleCookie(daemon));
     await part('other coin', () => judgeOtherCoin(daemon));
+    await part('password', () => judgePassword(daemon));
     return daemon.process.stop();
 });

@@ -2,12 +2,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/base/plain_text.h"
+#include "node/base/memory.h"
+#include "node/io/daemon/daemon_conf.h"
 #include "node/io/daemon/local.h"
 
 #define FILE_SIZE_MAX 384
+#define CONF_SIZE_MAX 65536 // the example of Bitcoin Core has about 25,000 bytes
 
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             char error[DAEMON_ERROR_SIZE])
@@ -36,23 +39,42 @@ void cookie_describe_unread(const struct chain_params *params, const char *path,
     error[text.size] = '\0';
 }
 
+static bool take(struct cookie *cookie, struct text_span user, struct text_span password)
+{
+    if (user.size >= HTTP_SECRET_SIZE || password.size >= HTTP_SECRET_SIZE)
+        return false;
+    snprintf(cookie->user, sizeof(cookie->user), "%.*s", (int)user.size, user.at);
+    snprintf(cookie->password, sizeof(cookie->password), "%.*s", (int)password.size, password.at);
+    return true;
+}
+
 static bool take_line(struct cookie *cookie, struct text_span text)
 {
     struct text_span line = plain_text_trim(plain_text_line(&text));
     const char *colon = memchr(line.at, ':', line.size);
-    size_t user_size = colon == NULL ? 0 : (size_t)(colon - line.at);
-    size_t password_size = colon == NULL ? 0 : line.size - user_size - 1;
-    if (colon == NULL || user_size >= HTTP_SECRET_SIZE || password_size >= HTTP_SECRET_SIZE)
+    if (colon == NULL)
         return false;
-    snprintf(cookie->user, sizeof(cookie->user), "%.*s", (int)user_size, line.at);
-    snprintf(cookie->password, sizeof(cookie->password), "%.*s", (int)password_size, colon + 1);
-    return true;
+    struct text_span user = {line.at, (size_t)(colon - line.at)};
+    return take(cookie, user, (struct text_span){colon + 1, line.size - user.size - 1});
 }
 
-static ssize_t read_file(const char *path, char bytes[FILE_SIZE_MAX])
+static bool take_settings(struct cookie *cookie, struct text_span text)
+{
+    const char *network = cookie->params->rpc_chain_names[0];
+    struct text_span password = daemon_conf_value(text, network, "rpcpassword");
+    return password.size > 0 && take(cookie, daemon_conf_value(text, network, "rpcuser"), password);
+}
+
+static bool is_configuration(const char *path)
+{
+    const char *ending = strrchr(path, '.');
+    return ending != NULL && strcmp(ending, ".conf") == 0;
+}
+
+static ssize_t read_file(const char *path, char *bytes, size_t size_max)
 {
     int file = open(path, O_RDONLY | O_CLOEXEC);
-    ssize_t size = file >= 0 ? read(file, bytes, FILE_SIZE_MAX) : -1;
+    ssize_t size = file >= 0 ? read(file, bytes, size_max) : -1;
     int reason = errno;
     if (file >= 0)
         close(file);
@@ -60,27 +82,37 @@ static ssize_t read_file(const char *path, char bytes[FILE_SIZE_MAX])
     return size;
 }
 
+static void take_file(struct cookie *cookie, const char *bytes, size_t size)
+{
+    bool is_conf = is_configuration(cookie->path);
+    char *text = memory_new(2 * size + 1, 1);
+    struct buffer plain;
+    buffer_init_fixed(&plain, text, 2 * size + 1);
+    plain_text_decode(bytes, size, &plain);
+    struct text_span span = {text, plain.size};
+    if (!(is_conf ? take_settings(cookie, span) : take_line(cookie, span)))
+        snprintf(cookie->error, DAEMON_ERROR_SIZE,
+                 "cookie file %.150s does not contain %s: check that it is the one that %s %s",
+                 cookie->path, is_conf ? "rpcpassword" : "user:password",
+                 cookie->params->daemon_name, is_conf ? "reads" : "writes");
+    explicit_bzero(text, plain.size);
+    free(text);
+}
+
 // Returns the errno of a file that cannot be read, else 0.
 static int read_path(struct cookie *cookie)
 {
-    char bytes[FILE_SIZE_MAX], text[2 * FILE_SIZE_MAX];
-    ssize_t size = read_file(cookie->path, bytes);
-    if (size < 0) {
-        int reason = errno;
+    size_t size_max = is_configuration(cookie->path) ? CONF_SIZE_MAX : FILE_SIZE_MAX;
+    char *bytes = memory_new(size_max, 1);
+    ssize_t size = read_file(cookie->path, bytes, size_max);
+    int reason = size < 0 ? errno : 0;
+    if (size < 0)
         cookie_describe_unread(cookie->params, cookie->path, reason, cookie->error);
-        return reason;
-    }
-    struct buffer plain;
-    buffer_init_fixed(&plain, text, sizeof(text) - 1);
-    plain_text_decode(bytes, (size_t)size, &plain);
-    if (!take_line(cookie, (struct text_span){text, plain.size}))
-        snprintf(cookie->error, DAEMON_ERROR_SIZE,
-                 "cookie file %.150s does not contain user:password: check that it is the one that "
-                 "%s writes",
-                 cookie->path, cookie->params->daemon_name);
-    explicit_bzero(bytes, sizeof(bytes));
-    explicit_bzero(text, sizeof(text));
-    return 0;
+    else
+        take_file(cookie, bytes, (size_t)size);
+    explicit_bzero(bytes, size_max);
+    free(bytes);
+    return reason;
 }
 
 static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
@@ -90,7 +122,7 @@ static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE
     write_format(&text, "%s on this machine needs a password, and no cookie file fits (tried",
                  cookie->params->daemon_name);
     for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++)
-        write_format(&text, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, paths[i]);
+        write_format(&text, "%s %.*s", i == 0 ? "" : ",", i < 2 ? 64 : 44, paths[i]);
     const char *key = local_config_key(cookie->params);
     write_format(&text, "): set %s-cookie, or %s-user and %s-password", key, key, key);
     cookie->error[text.size] = '\0';

@@ -1,6 +1,7 @@
 // The cookie file of a coin daemon: one line "user:password", which the daemon writes at each
 // start. daemon.c reads it on another thread, because the file may be on a disk that does not
-// respond.
+// respond. A path that ends in ".conf" names the daemon's configuration file instead: with an
+// rpcpassword there, the daemon writes no cookie file.
 #ifndef SHOAL_NODE_IO_DAEMON_COOKIE_H
 #define SHOAL_NODE_IO_DAEMON_COOKIE_H
 

@@ -25,6 +25,8 @@ void local_cookie_path(const struct chain_params *params, size_t i, char *path, 
     if (i == 0)
         snprintf(path, size, "%.400s/.%s/%s.cookie", home == NULL ? "" : home, coin, folder);
     else if (i == 1)
+        snprintf(path, size, "%.400s/.%s/%s.conf", home == NULL ? "" : home, coin, coin);
+    else if (i == 2)
         snprintf(path, size, "/var/lib/%sd/%s.cookie", coin, folder);
     else
         snprintf(path, size, "/home/%s/.%s/%s.cookie", coin, coin, folder);
