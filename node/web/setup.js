@@ -152,11 +152,12 @@ function fillDaemon(state) {
 }
 
 /** @param {State} state */
-function fillAuxDaemon({ merged }) {
+function fillAuxDaemon({ merged, daemon }) {
     /** @param {'coin' | 'aux_coin' | 'program'} member */
     const list = (member) => merged.map((pair) => pair[member]).join(' or ');
     setText(byId('aux-title'), `${list('aux_coin')} daemon, for pools on ${list('coin')}`);
-    setText(byId('aux-gain'), `The same work earns ${list('aux_coin')} as well.`);
+    setText(byId('aux-gain'), `The same work earns ${list('aux_coin')} as well.` +
+        (daemon === undefined ? ' Without a URL, the node looks on its own machine.' : ''));
     setText(byId('aux-label'), `URL of ${list('program')}`);
     byId('aux_url').setAttribute('placeholder', `http://192.168.1.20:${merged[0].port}`);
 }

@@ -3,8 +3,8 @@
 // by an invitation and by the pool file, and one joins a public pool. All of it runs in a network
 // of its own, because the page looks for coin daemons at their usual ports.
 import { execFileSync } from 'node:child_process';
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
-import { get } from 'node:http';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer, get } from 'node:http';
 import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
@@ -24,6 +24,7 @@ const SECRET = '5ec2e7'.repeat(10) + '5ec2';
 const DAEMON = { SHOAL_DAEMON: 'http://127.0.0.1:18643', SHOAL_DAEMON_USER: RPC.user,
                  SHOAL_DAEMON_PASSWORD: RPC.password };
 const LITECOIN_REGTEST_PORT = 19443;
+const DOGECOIN_REGTEST_PORT = 18332;
 // To a pool on regtest, with rendezvous.
 const OTHER_INVITATION =
     readFileSync(join(TOP, 'tests/fuzz/corpus/invitation_fuzz/00-text'), 'utf8');
@@ -235,11 +236,40 @@ async function startUsualLitecoind() {
     const home = folder('home');
     symlinkSync(daemon.folder, join(home, '.litecoin'));
     await daemon.start();
+    await daemon.rpc.call('generatetoaddress', 1,
+                          addressOf('litecoin-regtest', 'p2wpkh', 'other').address);
     return { daemon, home };
+}
+
+// As much of a dogecoind as the first start asks for. Its password is in its configuration file.
+function startUsualDogecoind(home) {
+    mkdirSync(join(home, '.dogecoin'));
+    writeFileSync(join(home, '.dogecoin/dogecoin.conf'), 'rpcuser=such\nrpcpassword=wow\n');
+    return createServer((request, answer) => {
+        answer.statusCode = request.headers.authorization === `Basic ${btoa('such:wow')}` ? 200 : 401;
+        answer.end(JSON.stringify({ id: 1, error: null, result: { chain: 'regtest', blocks: 0 } }));
+    }).listen(DOGECOIN_REGTEST_PORT, '127.0.0.1').unref();
+}
+
+// No peer of this test knows new rules, so the warning is added to the node's status.
+async function judgeLoneDashboard(browser, node) {
+    const watched = await WatchedPage.openChanged(browser, node.url, (document) => {
+        if (document.network?.rule_change === null)
+            document.network.rule_change = 'the rules of the pool change: update before block 900';
+    });
+    await watched.waitForText('.banner', 'Solo mining');
+    await watched.waitForText('.banner', 'update before block 900');
+    await watched.resize(PHONE.viewport.width);
+    await judgeLook(watched, 'alone');
+    await watched.goTo('peers');
+    await watched.waitForText('.page[data-page="peers"]', 'DHT nodes answered');
+    await judgeLook(watched, 'rendezvous');
+    await watched.close();
 }
 
 async function judgePublicPool(browser) {
     const { daemon, home } = await startUsualLitecoind();
+    const dogecoind = startUsualDogecoind(home);
     const { node, watched } = await openFurther(browser, 'public', 3, { HOME: home });
     const { page } = watched;
     await page.click('text=litecoind on this machine');
@@ -269,6 +299,10 @@ async function judgePublicPool(browser) {
     await watched.waitForText('#steps', 'The node runs');
     checkEqual('one click joins the public pool', (await node.report('status')).pool.id,
                (await shoal('pool', 'check', 'litecoin-regtest')).out.trim());
+    check('and uses the dogecoind of this machine',
+          (await shoal('config', '--data', node.data)).out.includes('.dogecoin/dogecoin.conf'));
+    dogecoind.close();
+    await judgeLoneDashboard(browser, node);
     await node.process.stop();
     await daemon.process.stop();
 }

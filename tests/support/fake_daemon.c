@@ -172,7 +172,8 @@ static void answer_hash(struct reply *reply)
         return;
     }
     hash_to_display(&block_at(reply->daemon, height)->id, text);
-    json_write_text(reply->writer, "result", text);
+    const char *first = reply->daemon->settings.first_block;
+    json_write_text(reply->writer, "result", height == 0 && first != NULL ? first : text);
 }
 
 static void answer_header(struct reply *reply)

@@ -30,6 +30,7 @@ struct fake_daemon_settings {
     bool has_no_wait; // no waitforblockheight, like bcoin and btcd
     enum fake_batch batch;
     bool says_syncing;
+    const char *first_block; // the answer of getblockhash at height 0; NULL = the true one
     bool tells_no_chainwork;
     bool template_is_stuck;    // templates keep the tip of the time when this was set
     const char *authorization; // required value of the header field; NULL = any

@@ -40,8 +40,8 @@ static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
     return NULL;
 }
 
-// Several coins call their chain "main". Bitcoin's comes first: litecoind refuses its rules. The
-// guess decides for a daemon that still downloads the chain, and selects the advice in an error.
+// Several coins call their chain "main". The first block or the rules of a template tell them
+// apart. The guess decides if neither does, and selects the advice in an error.
 bool setup_daemon_detect(const struct pool_daemon *daemon, struct setup_daemon *found)
 {
     const struct chain_params *chain, *usual = guess_chain(daemon);

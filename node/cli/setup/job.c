@@ -411,6 +411,22 @@ static void write_chosen_keys(const struct setup_job *job, enum setup_way way, s
         write_text(out, "rendezvous = 1\n");
 }
 
+// With the answer `daemon`, the node itself no longer looks for a daemon of the auxiliary chain.
+static void write_aux_daemon(const struct setup_job *job, const struct pool *pool,
+                             struct buffer *out)
+{
+    struct setup_daemon found;
+    const struct config *config = job->config;
+    bool may_search = pool->aux_chain != NULL && config->daemon.urls.count == 0 &&
+                      config->aux_daemon.urls.count == 0;
+    if (job->wish.aux_url[0] != '\0')
+        write_format(out, "\n[aux]\ndaemon = \"%s\"\n", job->wish.aux_url);
+    else if (may_search && setup_daemon_find(&pool->aux_chain->params, &found) &&
+             found.error[0] == '\0')
+        write_format(out, "\n[aux]\ndaemon = \"%s\"\ndaemon-cookie = \"%s\"\n", found.url,
+                     found.cookie);
+}
+
 // Leaves out what flags, environment or file set, which would override it.
 static bool write_config(struct setup_job *job, enum setup_way way, const struct pool *pool)
 {
@@ -430,8 +446,7 @@ static bool write_config(struct setup_job *job, enum setup_way way, const struct
         write_format(&text, "daemon = \"%s\"\n", wish->url);
     if (wish->url[0] != '\0' && wish->cookie[0] != '\0')
         write_format(&text, "\n[daemon]\ncookie = \"%s\"\n", wish->cookie);
-    if (wish->aux_url[0] != '\0')
-        write_format(&text, "\n[aux]\ndaemon = \"%s\"\n", wish->aux_url);
+    write_aux_daemon(job, pool, &text);
     if (config->given[listen] <= CONFIG_LAYER_SETUP)
         write_text(&text, "\n[http]\nlisten = " SETUP_LISTEN "\n");
     return write_file(job, CONFIG_SETUP_FILE, &text);

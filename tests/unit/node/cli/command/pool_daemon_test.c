@@ -12,6 +12,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_table.h"
 #include "node/cli/pool/pool_daemon.h"
+#include "node/cli/setup/daemons.h"
 #include "tests/support/fake_daemon.h"
 
 struct daemon_thread {
@@ -210,9 +211,30 @@ static void successor_keeps_all_settings_but_those_of_grains(void **state)
     assert_successor_of(2);
 }
 
+static void first_block_names_the_coin_of_a_syncing_daemon_on_any_port(void **state)
+{
+    (void)state;
+    const struct fake_daemon_settings settings = {
+        .chain = "main",
+        .says_syncing = true,
+        .first_block = "12a765e31ffd4059bada1e25190f6e98c99d9714d334efa41a195a7e7e04bfe2"};
+    struct daemon_thread thread;
+    struct setup_daemon found = {.chain = NULL};
+    char url[64];
+    start(&thread, &settings, 1);
+    snprintf(url, sizeof(url), "http://127.0.0.1:%u", fake_daemon_port(thread.daemon));
+    bool is_found = setup_daemon_detect(&(struct pool_daemon){.url = url}, &found);
+    net_wake_send(thread.end);
+    assert_int_equal(pthread_join(thread.thread, NULL), 0);
+    clear(&thread);
+    assert_true(is_found);
+    assert_string_equal(found.chain->name, "litecoin");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(first_block_names_the_coin_of_a_syncing_daemon_on_any_port),
         cmocka_unit_test(anchor_is_the_last_one_that_is_deep),
         cmocka_unit_test(anchor_is_none_that_the_pool_could_not_go_on_from),
         cmocka_unit_test(pool_is_not_anchored_in_the_chain_of_other_rules),
