@@ -246,7 +246,8 @@ function startUsualDogecoind(home) {
     mkdirSync(join(home, '.dogecoin'));
     writeFileSync(join(home, '.dogecoin/dogecoin.conf'), 'rpcuser=such\nrpcpassword=wow\n');
     return createServer((request, answer) => {
-        answer.statusCode = request.headers.authorization === `Basic ${btoa('such:wow')}` ? 200 : 401;
+        if (request.headers.authorization !== `Basic ${btoa('such:wow')}`)
+            answer.statusCode = 401;
         answer.end(JSON.stringify({ id: 1, error: null, result: { chain: 'regtest', blocks: 0 } }));
     }).listen(DOGECOIN_REGTEST_PORT, '127.0.0.1').unref();
 }

@@ -121,8 +121,10 @@ static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE
     buffer_init_fixed(&text, cookie->error, DAEMON_ERROR_SIZE - 1);
     write_format(&text, "%s on this machine needs a password, and no cookie file fits (tried",
                  cookie->params->daemon_name);
-    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++)
-        write_format(&text, "%s %.*s", i == 0 ? "" : ",", i < 2 ? 64 : 44, paths[i]);
+    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
+        const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
+        write_format(&text, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
+    }
     const char *key = local_config_key(cookie->params);
     write_format(&text, "): set %s-cookie, or %s-user and %s-password", key, key, key);
     cookie->error[text.size] = '\0';

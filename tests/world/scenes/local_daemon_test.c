@@ -71,7 +71,8 @@ WORLD_TEST(node_finds_a_daemon_that_starts_later_and_its_cookie_file)
                 MINUTE);
 
     coin_daemon_require(scene.daemon, "user:configured");
-    world_until(world, advises(scene.node, "/.devchain/.cookie, /var/lib/"), 10 * SECOND);
+    world_until(world, advises(scene.node, "/.devchain/.cookie, devchain.conf, /var/lib/"),
+                10 * SECOND);
     assert_true(advises(scene.node, "set daemon-cookie, or daemon-user and daemon-password"));
 
     const char *path = renew_cookie(world, scene.daemon, "__cookie__:first");
