@@ -10,7 +10,7 @@
 #include "node/io/daemon/local.h"
 
 #define FILE_SIZE_MAX 384
-#define CONF_SIZE_MAX 65536 // the example of Bitcoin Core has about 25,000 bytes
+#define CONF_SIZE_MAX 65536 // the rest of a longer file is ignored
 
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             char error[DAEMON_ERROR_SIZE])
