@@ -107,7 +107,7 @@ struct tls_identity *tls_identity_parse(const struct buffer *pem)
 {
     struct tls_identity *identity = memory_new(1, sizeof(*identity));
     atomic_init(&identity->references, 1);
-    if (!pem->failed && pem->size <= FILE_SIZE_MAX) {
+    if (!pem->failed && pem->size > 0 && pem->size <= FILE_SIZE_MAX) {
         memcpy(identity->certificate, pem->data, pem->size);
         memcpy(identity->key, pem->data, pem->size);
         if (check_certificate(identity) == NULL && check_key(identity) == NULL)
