@@ -11,5 +11,4 @@ endforeach()
 shoal_test(dht_network_rendezvous_test SOURCES network_rendezvous_test.c ${network_world}
   LINKS shoal_dht mainline_model)
 target_link_libraries(dht_network_mend_test PRIVATE crypto_model)
-target_link_libraries(dht_network_punch_test PRIVATE crypto_model)
 target_link_libraries(dht_network_upload_test PRIVATE crypto_model)
