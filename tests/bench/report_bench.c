@@ -320,9 +320,9 @@ static double make_document(struct scene *scene, const struct question *question
 static double follow_blocks(struct scene *scene)
 {
     double worst = 0;
-    for (int i = 0; i < 1000; i++) {
+    for (bool has_more = true; has_more;) {
         double begin = bench_now_ns();
-        ledger_follow(scene->node.books.ledger);
+        has_more = ledger_follow(scene->node.books.ledger);
         double took = (bench_now_ns() - begin) / 1e6;
         worst = took > worst ? took : worst;
     }
