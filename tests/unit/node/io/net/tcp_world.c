@@ -121,13 +121,18 @@ static void stop_loop(void *context, struct now now)
     net_loop_stop(context);
 }
 
-// Runs the loop for some time.
+// Runs the loop for some time, and then some turns without waiting: on a slow machine that time
+// holds few turns, and libuv 1.45 and later accepts one connection in each.
 void world_run_for(struct world *world, int64_t ms)
 {
     if (world->tick == NULL)
         world->tick = net_timer_new(world->loop, stop_loop, world->loop);
     net_timer_start(world->tick, (struct mono_time){net_loop_now(world->loop).mono.ms + ms});
     net_loop_run(world->loop);
+    for (int turn = 0; turn < 100; turn++) {
+        net_timer_start(world->tick, net_loop_now(world->loop).mono);
+        net_loop_run(world->loop);
+    }
 }
 
 static void say_hello(void *context, struct net_connection *connection)
