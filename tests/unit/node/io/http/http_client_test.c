@@ -198,7 +198,7 @@ static void body_of_megabytes_is_not_sent_by_small_pieces(void **state)
     assert_non_null(body);
     memset(body, 'a', size);
     world_init(&world);
-    struct http_call request = request_to(&world, 0, 10000);
+    struct http_call request = request_to(&world, 0, 120000);
     request.body = body;
     request.body_size = size;
     *largest_send() = 0;
