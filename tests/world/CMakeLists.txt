@@ -20,7 +20,8 @@ foreach(scene IN LISTS scenes)
 endforeach()
 
 add_test(NAME world_repeats COMMAND sh -c [[
-  run() { WORLD_LOG=1 "$0" world 'two_nodes*' 2>&1 >/dev/null; }
-  first=$(run) && test "$first" = "$(run)" && test "$first" != "$(export WORLD_SEED=0; run)"
-  ]] $<TARGET_FILE:world_test>)
+  run() { WORLD_LOG=1 "$@" world 'two_nodes*' 2>&1 >/dev/null; }
+  first=$(run "$@") && test "$first" = "$(run "$@")" &&
+    test "$first" != "$(export WORLD_SEED=0; run "$@")"
+  ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 set_tests_properties(world_repeats PROPERTIES TIMEOUT 300 LABELS unit)
