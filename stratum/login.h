@@ -13,7 +13,7 @@ struct login {
     struct payee payee;
 };
 
-// Returns false if the login has no valid payout address, or an option that may change who is paid
+// Returns false if the login has no valid payout address, or an option that may change the payee
 // and cannot be obeyed. Then `message` tells the miner why, the refusal is recorded, and a
 // connection without another miner will be closed. `password` is NULL in Stratum V2.
 bool login_read(struct channel *channel, const struct line_value *name,

@@ -77,7 +77,7 @@ struct host *world_host(struct world *world, const char *name);
 // The same, but a new host gets a private address.
 struct host *world_home_host(struct world *world, const char *name);
 const char *host_ip(const struct host *host);
-// Puts the host behind a router that drops what is not an answer. A router that does not keep ports
+// Puts the host behind a router that drops unsolicited packets. A router that does not keep ports
 // gives each datagram flow and each connection another one.
 void host_add_router(struct host *host, bool keeps_ports);
 // The router lets everything for this port in.

@@ -43,7 +43,7 @@ static bool pays_our_miners(const struct ledger *ledger, const struct ledger_blo
 }
 
 // True if this node cannot know the miners that a block of the pool would have paid. A detached
-// share pays its finder alone, who needs no other share.
+// share pays only its finder. That miner needs no other share.
 static bool is_in_doubt(const struct ledger *ledger, const struct ledger_block *block)
 {
     const struct script *first = &block->outputs[0].script;

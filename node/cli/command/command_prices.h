@@ -18,7 +18,7 @@ bool command_chains_read(struct command_chains *chains, struct json_value status
 const char *command_chains_label(const struct command_chains *chains, enum coin coin);
 
 // Reads every "--price [COIN=]PRICE" and "--price [COIN=]FILE". usual: the coin of one without
-// COIN. Prints what is wrong and returns false; the caller clears the prices in any case.
+// COIN. Prints the error and returns false; the caller clears the prices in any case.
 bool command_prices_read(const struct command_line *line, const struct command_chains *chains,
                          enum coin usual, struct prices prices[COINS_COUNT]);
 

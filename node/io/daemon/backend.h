@@ -165,7 +165,7 @@ struct daemon_view {
     int64_t latency_ms;      // of the last small call; -1 unknown
     int64_t answered_ms_ago; // -1: never
     uint64_t failures_count;
-    char error[DAEMON_ERROR_SIZE];   // what is wrong and what to do; empty if nothing is
+    char error[DAEMON_ERROR_SIZE];   // the problem and its remedy; empty without one
     char warning[DAEMON_ERROR_SIZE]; // why it is too old and what to do; empty if it is not
 };
 

@@ -270,7 +270,7 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
 }
 
 // A pool without the auxiliary chain refuses its address, and some pools accept only "x". So a
-// refused login is tried once more with fewer options. It keeps solo, which decides who is paid.
+// refused login is tried once more with fewer options. It keeps solo, which decides the payee.
 // Returns false if there is no such attempt; the next one then has all options again.
 static bool reduce_options(const struct pool_connection *connection)
 {

@@ -116,7 +116,7 @@ static inline struct stratum_feed *login_feed(const struct pool_login *login)
 }
 
 // connections.c
-// Connects, changes the pool, and removes what is no longer used, when these are due.
+// Connects, changes the pool, and removes unused connections, when these are due.
 net_timer_fired connections_tick;
 // Lets the timer do that in the next turn, and tells the caller of upstreams_new.
 void connections_wake(struct upstreams *upstreams);
