@@ -1,6 +1,6 @@
 // Internals of the port, for chain_port*.c only: chain_port.c (queries and objects from peers),
 // _held.c (links ahead of the clock), _block.c (whole blocks), _proof.c (chains of skeletons),
-// _follow.c (proven chains) and _hash.c (slow proofs of work).
+// _follow.c (proven chains), _headers.c (block headers) and _hash.c (slow proofs of work).
 #ifndef SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_STATE_H
 #define SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_STATE_H
 
@@ -99,6 +99,9 @@ uint64_t port_hash_ahead(void *context, const uint8_t *header);
 // The proof of work of a header, if it was computed ahead; else NULL.
 const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header);
 void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *pow);
+
+// chain_port_headers.c.
+enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count);
 
 // chain_port_block.c.
 bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);
