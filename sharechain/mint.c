@@ -35,18 +35,30 @@ static bool is_anchor(const struct link *link, const struct header_node *prev, i
            (int64_t)link->time + 1 <= clock + CLOCK_AHEAD_MAX_S;
 }
 
-// The best link can be too far ahead of the clock: links arrived faster than one per second, or the
-// clock was wrong and has been set back. An older anchor loses nothing, because grains on it are
-// credited too.
+// True if the best link cannot be the anchor now, but in the next second of the clock. This is the
+// usual state while links arrive faster than one per second.
+static bool is_best_ahead(const struct sharechain *chain, const struct header_node *prev,
+                          int64_t clock)
+{
+    return !is_anchor(chain->best, prev, clock) && is_anchor(chain->best, prev, clock + 1);
+}
+
+// An older anchor loses nothing, because grains on it are credited too. For one second, the best
+// link's parent will do. If the daemon lacks a block or the clock was set back, a side branch must
+// be able to grow, so all links count.
 static struct link *mint_anchor(struct sharechain *chain, const struct header_node *prev,
                                 int64_t clock)
 {
-    if (is_anchor(chain->best, prev, clock))
-        return chain->best;
-    struct link *heaviest = chain->root;
+    struct link *heaviest = chain->best;
+    while (heaviest != chain->root && !is_anchor(heaviest, prev, clock))
+        heaviest = heaviest->parent;
+    if (heaviest == chain->best || is_best_ahead(chain, prev, clock))
+        return heaviest;
     for (size_t i = 0; i < chain->links_count; i++) {
         struct link *link = chain->links[i];
-        if (is_anchor(link, prev, clock) && link_is_better(chain, link, heaviest))
+        bool is_on_best =
+            link->height <= chain->best->height && best_at(chain, link->height) == link;
+        if (!is_on_best && is_anchor(link, prev, clock) && link_is_better(chain, link, heaviest))
             heaviest = link;
     }
     return heaviest;
@@ -150,6 +162,7 @@ static enum mint_result mint_fill(struct sharechain *chain, const struct mint_sp
     mint->info.link_bits = link_required_bits(chain, anchor, prev);
     memcpy(mint->info.node_tag, spec->node_tag, SHARE_NODE_TAG_SIZE);
     mint_targets(chain->pool, mint);
+    mint->is_best_ahead = is_best_ahead(chain, prev, clock);
     mint->is_alone = spec->is_alone;
     mint->is_detached = spec->is_alone || is_detached(anchor, prev);
     if (!mint_plans(chain, anchor, prev, mint))

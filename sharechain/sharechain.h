@@ -433,6 +433,7 @@ struct mint {
                   // share detached
     bool is_detached;         // its weight will not be credited (section 5)
     bool is_alone;            // as in mint_spec; implies is_detached, and makes no shares
+    bool is_best_ahead;       // the best link can be the anchor from the clock's next second on
     bool is_proven;           // a share that arrived with this mint passed the full coinbase check
     struct payout_plan *plan; // NULL with is_detached
     bool has_aux_work;        // the pool has an auxiliary chain

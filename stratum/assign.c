@@ -36,11 +36,12 @@ void assign_drop_stale(struct channel *channel)
     }
 }
 
-// The easiest target that earns credit. A miner must not hold back shares that meet it.
+// The easiest target that earns credit or finds a block. A miner must not hold back shares that
+// meet it.
 static struct u256 easiest_target(const struct workbase *work,
                                   const struct stratum_commitment *commitment)
 {
-    struct u256 easiest = commitment->grain_target;
+    struct u256 easiest = u256_shift_right(&commitment->grain_target, commitment->surge_shift);
     if (work->has_toy_blocks)
         return easiest;
     if (u256_compare(&work->network_target, &easiest) > 0)

@@ -152,9 +152,12 @@ struct stratum_job_request {
 // What a job commits to. Filled by job_commitment and included in every share of the job.
 struct stratum_commitment {
     struct hash256 share_info_hash;
-    struct u256 grain_target; // a job's own target is never harder than this
+    struct u256 grain_target;
     struct u256 link_target;
     uint8_t grain_shift;
+    // A job's own target is never harder than grain_target >> surge_shift. Above 0, the owner wants
+    // fewer shares than there are grains. It matters only while the job is made, and is not saved.
+    uint8_t surge_shift;
     bool is_solo;      // grain and link target are then 0, out of reach
     uint32_t time_max; // latest header time (share_info.time + 7200)
     uint64_t tag;      // any value of the owner's, for example to find the share_info again

@@ -60,6 +60,8 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     jobs_share_info(base, request->payee, commitment, &info);
     share_info_hash(&info, &commitment->share_info_hash);
     mint_grain_target(mint, commitment->grain_shift, &commitment->grain_target);
+    commitment->surge_shift = surge_job_shift(&work->surge, &commitment->grain_target,
+                                              net_loop_now(work->core->loop).mono);
     commitment->link_target = mint->link_target;
     commitment->time_max = mint->header_time_max;
     if (mint->is_solo)

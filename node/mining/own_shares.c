@@ -3,9 +3,11 @@
 #include <string.h>
 #include "dht/gossip/peer_message.h"
 #include "node/coin/aux_check.h"
+#include "node/coin/pow/target.h"
 #include "node/mining/blocks.h"
 #include "node/mining/daemons.h"
 #include "node/base/limits.h"
+#include "node/base/log_limit.h"
 #include "node/mining/jobs.h"
 #include "node/mining/solo.h"
 #include "node/mining/stopwatch.h"
@@ -214,6 +216,31 @@ static void add_to_chain(struct node_own_shares *own, const struct node_workbase
               LOG_TEXT("what_to_do", "this is a bug in shoal; please report it with the log"));
 }
 
+static void begin_surge(struct node_own_shares *own, struct now now)
+{
+    work_want(own->work); // the present work may last another 30 s
+    if (log_take_turn(&own->surge_log_again_at, now))
+        log_event(own->core->log, LOG_WARN, "found",
+                  "hashrate far above the pool's target, only part of the work is credited",
+                  LOG_TEXT("what_to_do", "nothing; the target adapts within about ten minutes"));
+}
+
+static bool is_kept(struct node_own_shares *own, const struct stratum_share *found)
+{
+    const struct node_workbase *work = found->owner;
+    struct surge *surge = &own->work->surge;
+    const struct now now = net_loop_now(own->core->loop);
+    const struct u256 hash = target_of_hash(&found->hash);
+    const struct surge_share share = {u256_to_double(&found->commitment->grain_target),
+                                      u256_to_double(&hash)};
+    bool was_on = surge_is_on(surge, work->mint, now.mono);
+    if (!surge_keeps(surge, own->core->pool, share, now.mono))
+        return false;
+    if (!was_on && surge_is_on(surge, work->mint, now.mono))
+        begin_surge(own, now);
+    return true;
+}
+
 uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share *found)
 {
     bool wanted_work = own->work->is_wanted;
@@ -229,7 +256,8 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     bool is_new_aux_block = found->is_aux_block && submit_aux_block(own, work, found);
     if (found->is_block)
         submit_block(own, work, found, &id, &block);
-    if (found->is_grain)
+    // Peers need the share of a block, so a surge never drops it.
+    if (found->is_grain && (found->is_block || is_new_aux_block || is_kept(own, found)))
         add_to_chain(own, work, found, &id);
     const struct chain_block own_block = {COIN_OWN, block.data, block.size};
     if (block.size > 0)

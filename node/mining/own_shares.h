@@ -1,5 +1,5 @@
 // Shares found by miners of this node. A block goes to the daemons first, then the share goes to
-// the share-chain and to the peers.
+// the share-chain and to the peers, unless a surge drops it (surge.h).
 #ifndef SHOAL_NODE_MINING_OWN_SHARES_H
 #define SHOAL_NODE_MINING_OWN_SHARES_H
 
@@ -23,6 +23,7 @@ struct node_own_shares {
     // State
     uint64_t count, links;
     uint64_t last_ns; // time of the last share, of net_clock_ns
+    struct mono_time surge_log_again_at;
 };
 
 uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share *found);

@@ -571,7 +571,8 @@ static void make(struct node_work *work, const char *solo)
     if (template_agrees(work, mint)) {
         serve(work, mint, solo);
         log_solo(work, solo);
-        work->renew_at = mono_after(now.mono, WORK_AGE_MAX_MS);
+        work->renew_at =
+            mono_after(now.mono, surge_job_ms(&work->surge, mint, now, WORK_AGE_MAX_MS));
         if (solo == NULL)
             net_timer_start(work->timer, work->renew_at);
     } else {

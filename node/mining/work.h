@@ -7,6 +7,7 @@
 #include "node/io/daemon/backend.h"
 #include "node/mining/core.h"
 #include "node/mining/grain_shift.h"
+#include "node/mining/surge.h"
 #include "stratum/stratum.h"
 
 struct feeds;
@@ -40,6 +41,7 @@ struct node_work {
     struct hash256 new_tip;                // of the daemon, while its header is fetched; zero: none
     struct mint *mint;                     // the newest; NULL before the first
     struct address_parts parts;            // for the grain shift
+    struct surge surge;
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
     struct net_timer *timer;   // next renewal or retry

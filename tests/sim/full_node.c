@@ -136,10 +136,9 @@ struct full_net *full_net_new_long(const struct scenario_run *run, struct full_o
 
 static void free_chain(struct full_node *node)
 {
-    mint_release(node->miner.job);
+    miner_drop_jobs(node);
     chain_port_free(node->port);
     sharechain_free(node->chain);
-    node->miner.job = NULL;
     node->port = NULL;
     node->chain = NULL;
 }

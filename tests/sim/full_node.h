@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/mining/chain_port/chain_port.h"
+#include "node/mining/surge.h"
 #include "sharechain/sharechain.h"
 #include "tests/sim/coin_model.h"
 #include "tests/sim/scenario.h"
@@ -27,13 +28,27 @@
 
 struct full_net;
 
+#define MINER_JOBS_MAX 8
+
+struct miner_job {
+    struct mint *mint;
+    struct u256 target; // of the shares that devices report
+    int64_t from_us;    // when the devices begin it
+};
+
 struct miner {
-    double hashrate;       // per second
-    uint32_t script_first; // of its FULL_SCRIPTS
-    struct mint *job;      // NULL: a new one is due
-    int64_t job_us;
-    int64_t due_us; // of its next share, or of the next job
-    uint64_t found; // valid shares
+    double hashrate;                       // per second
+    uint32_t script_first;                 // of its FULL_SCRIPTS
+    struct miner_job jobs[MINER_JOBS_MAX]; // the one in work, then those on their way
+    size_t jobs_count;
+    struct surge surge;
+    int64_t renew_us;   // when the node makes the next job
+    int64_t share_us;   // when the devices find the next share
+    struct u256 target; // that this share meets
+    int64_t due_us;     // of the next event
+    uint64_t found;     // valid shares
+    // Hashes that the devices have proven by chance, and the weight of the valid shares among them.
+    double work_done, work_kept;
 };
 
 struct full_node {

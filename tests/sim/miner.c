@@ -2,17 +2,17 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/coin/pow/target.h"
 #include "tests/sim/work_model.h"
 
-#define JOB_US       30000000
+#define JOB_MS       30000
+#define DELAY_US     500000  // until devices work on a new job
 #define RETRY_US     1000000 // without a mint
 #define BRANCH_COUNT 12      // as in a full block
 #define TIDY_LINKS   256     // while time is skipped; a look at all links after each block is slow
 #define CONNECT_MS   30000
 #define WARM_UP_MS   (15 * MINUTE_MS)
-// A large miner starts gradually: links come at most this many times too fast.
-#define SPEED_MAX 10
 
 static struct maker_spec spec_of(struct full_node *node)
 {
@@ -110,76 +110,152 @@ bool miner_find(struct full_node *node, enum maker_want want)
 
 static void work(void *context);
 
-static void schedule(struct full_node *node, int64_t wait_us)
+// An event that is no longer wanted stays in the queue, and is ignored.
+static void schedule(struct full_node *node, int64_t due_us)
 {
-    struct sim *sim = node->net->swarm.sim;
-    node->miner.due_us = sim->now_us + wait_us;
-    sim_at(sim, node->miner.due_us, work, node);
+    if (node->miner.due_us == due_us)
+        return;
+    node->miner.due_us = due_us;
+    sim_at(node->net->swarm.sim, due_us, work, node);
 }
 
-static void new_job(struct full_node *node)
+static void drop_oldest_job(struct miner *miner)
 {
-    mint_release(node->miner.job);
-    node->miner.job = miner_mint(node);
-    node->miner.job_us = node->net->swarm.sim->now_us;
+    mint_release(miner->jobs[0].mint);
+    miner->jobs_count--;
+    memmove(&miner->jobs[0], &miner->jobs[1], miner->jobs_count * sizeof miner->jobs[0]);
+}
+
+void miner_drop_jobs(struct full_node *node)
+{
+    while (node->miner.jobs_count > 0)
+        drop_oldest_job(&node->miner);
+}
+
+static struct u256 job_target(const struct full_node *node, const struct mint *mint)
+{
+    struct mono_time now = sim_now(node->swarm_node->host).mono;
+    struct u256 target;
+    mint_grain_target(mint, shift_of(node, mint), &target);
+    return u256_shift_right(&target, surge_job_shift(&node->miner.surge, &target, now));
+}
+
+static bool is_served(const struct full_node *node)
+{
+    return node->net->is_skipping || full_node_is_synced(node);
+}
+
+static void make_job(struct full_node *node)
+{
+    struct miner *miner = &node->miner;
+    int64_t now_us = node->net->swarm.sim->now_us;
+    struct mint *mint = is_served(node) ? miner_mint(node) : NULL;
+    if (mint == NULL) {
+        miner_drop_jobs(node);
+        miner->renew_us = now_us + RETRY_US;
+        return;
+    }
+    if (miner->jobs_count == MINER_JOBS_MAX)
+        mint_release(miner->jobs[--miner->jobs_count].mint);
+    int64_t from_us = node->net->is_skipping ? now_us : now_us + DELAY_US;
+    miner->jobs[miner->jobs_count++] = (struct miner_job){mint, job_target(node, mint), from_us};
+    struct now now = sim_now(node->swarm_node->host);
+    miner->renew_us = now_us + 1000 * surge_job_ms(&miner->surge, mint, now, JOB_MS);
 }
 
 static void find_by_chance(struct full_node *node)
 {
+    struct miner *miner = &node->miner;
     struct sim *sim = node->net->swarm.sim;
-    struct u256 target;
-    if (!node->net->is_skipping && !full_node_is_synced(node))
+    if (!is_served(node)) {
+        miner_renew(node);
         return;
-    if (sim->now_us - node->miner.job_us > JOB_US)
-        new_job(node);
-    if (node->miner.job == NULL)
+    }
+    const struct mint *mint = miner->jobs[0].mint;
+    struct mono_time now = sim_now(node->swarm_node->host).mono;
+    struct u256 grain_target;
+    mint_grain_target(mint, shift_of(node, mint), &grain_target);
+    double target = u256_to_double(&miner->target);
+    const struct surge_share share = {u256_to_double(&grain_target),
+                                      random_unit(&sim->random) * target};
+    miner->work_done += 0x1p256 / target;
+    bool was_on = surge_is_on(&miner->surge, mint, now);
+    if (!surge_keeps(&miner->surge, node->pool, share, now))
         return;
-    struct mint *mint = mint_hold(node->miner.job);
-    mint_grain_target(mint, shift_of(node, mint), &target);
-    double chance = u256_to_double(&mint->link_target) / u256_to_double(&target);
-    find(node, mint, random_unit(&sim->random) < chance ? MAKER_LINK : MAKER_GRAIN);
-    mint_release(mint);
+    if (!was_on && surge_is_on(&miner->surge, mint, now))
+        miner_renew(node);
+    bool is_link = share.hash < u256_to_double(&mint->link_target);
+    if (find(node, mint, is_link ? MAKER_LINK : MAKER_GRAIN))
+        miner->work_kept += 0x1p256 / share.grain_target;
 }
 
-// The time until the next share has no memory, so each new job draws it again.
-static int64_t draw_us(struct full_node *node, const struct mint *mint)
+// The time until the next share has no memory, so each event draws it again. When a surge begins,
+// the devices still have easy jobs. The shares that the node would drop anyway are not drawn.
+static void draw_share(struct full_node *node)
 {
-    struct u256 target;
-    double link_hashes = 0x1p256 / u256_to_double(&mint->link_target);
-    double hashrate =
-        fmin(node->miner.hashrate, SPEED_MAX * link_hashes / node->pool->link_spacing);
-    mint_grain_target(mint, shift_of(node, mint), &target);
-    return coin_model_wait_us(&node->net->swarm.sim->random, hashrate, &target);
+    struct miner *miner = &node->miner;
+    struct sim *sim = node->net->swarm.sim;
+    miner->target = job_target(node, miner->jobs[0].mint);
+    if (u256_compare(&miner->jobs[0].target, &miner->target) < 0)
+        miner->target = miner->jobs[0].target;
+    miner->share_us =
+        sim->now_us + coin_model_wait_us(&sim->random, miner->hashrate, &miner->target);
+}
+
+static int64_t earlier(int64_t a_us, int64_t b_us)
+{
+    return a_us < b_us ? a_us : b_us;
+}
+
+// Lets the devices begin the newest job that has reached them. Returns the time of their next share
+// or job.
+static int64_t run_devices(struct full_node *node)
+{
+    struct miner *miner = &node->miner;
+    int64_t now_us = node->net->swarm.sim->now_us;
+    while (miner->jobs_count > 1 && miner->jobs[1].from_us <= now_us)
+        drop_oldest_job(miner);
+    if (miner->jobs_count == 0)
+        return INT64_MAX;
+    if (miner->jobs[0].from_us > now_us)
+        return miner->jobs[0].from_us;
+    draw_share(node);
+    return miner->jobs_count > 1 ? earlier(miner->share_us, miner->jobs[1].from_us)
+                                 : miner->share_us;
 }
 
 static void work(void *context)
 {
     struct full_node *node = context;
     struct miner *miner = &node->miner;
-    if (miner->due_us != node->net->swarm.sim->now_us)
+    int64_t now_us = node->net->swarm.sim->now_us;
+    if (miner->due_us != now_us)
         return;
     miner->due_us = -1;
     if (node->chain == NULL || miner->hashrate <= 0)
         return;
-    if (miner->job == NULL)
-        new_job(node);
-    else
+    if (miner->jobs_count > 0 && miner->share_us == now_us)
         find_by_chance(node);
-    if (miner->due_us < 0)
-        schedule(node, miner->job == NULL ? RETRY_US : draw_us(node, miner->job));
+    miner->share_us = -1;
+    if (miner->renew_us <= now_us)
+        make_job(node);
+    int64_t devices_us = run_devices(node);
+    schedule(node, earlier(miner->renew_us, devices_us));
 }
 
 void miner_renew(struct full_node *node)
 {
-    mint_release(node->miner.job);
-    node->miner.job = NULL;
-    if (node->miner.hashrate > 0 && node->miner.due_us != node->net->swarm.sim->now_us + 1)
-        schedule(node, 1);
+    if (node->miner.hashrate <= 0)
+        return;
+    node->miner.renew_us = node->net->swarm.sim->now_us + 1;
+    schedule(node, node->miner.renew_us);
 }
 
 void miner_set_hashrate(struct full_node *node, double hashrate)
 {
     node->miner.hashrate = hashrate;
+    if (hashrate <= 0)
+        miner_drop_jobs(node);
     miner_renew(node);
 }
 

@@ -1,6 +1,7 @@
 // The miners of a full node. They find shares at random, as their hashrate and the targets of the
-// node's mint imply, while the node is synced. Jobs change with each link and block, and after
-// 30 s, as in a real node.
+// node's mint imply, while the node is synced. As in a real node, jobs change with each link and
+// block and after 30 s, and node/mining/surge.h limits the shares. Devices begin a job half a
+// second after the node has made it, except while time is skipped.
 #ifndef SHOAL_TESTS_SIM_MINER_H
 #define SHOAL_TESTS_SIM_MINER_H
 
@@ -9,6 +10,8 @@
 void miner_set_hashrate(struct full_node *node, double hashrate);
 // The node has a new link or block. May be called from a callback of the share-chain.
 void miner_renew(struct full_node *node);
+// Call it before the node's chain is freed.
+void miner_drop_jobs(struct full_node *node);
 // A mint on the node's best link and block, or NULL; the caller releases it.
 struct mint *miner_mint(struct full_node *node);
 // Finds a share at once, whatever the hashrate. False if it is not valid, or there is no mint.

@@ -57,6 +57,7 @@ void scenario_catch_up_v1(const struct scenario_run *run);
 void scenario_catch_up_v2(const struct scenario_run *run);
 void scenario_genesis(const struct scenario_run *run);
 void scenario_departure(const struct scenario_run *run);
+void scenario_surge(const struct scenario_run *run);
 void scenario_pause(const struct scenario_run *run);
 void scenario_private_chain(const struct scenario_run *run);
 void scenario_reunion(const struct scenario_run *run);

@@ -1,5 +1,5 @@
-// Pools whose hashrate begins late, falls by orders of magnitude, or stops for longer than a
-// window.
+// Pools whose hashrate begins late, rises or falls by orders of magnitude, or stops for longer than
+// a window.
 #include <math.h>
 #include "node/coin/pow/target.h"
 #include "tests/sim/chain_compare.h"
@@ -14,6 +14,7 @@
 #define PAUSE_BLOCKS  1100
 #define PAYS_OLD      6 // blocks
 #define NEW_SCRIPTS   1000
+#define SITE_HASHRATE (5000 * 200e12)
 
 static const struct unit ms = {"ms", 0};
 static const struct unit minutes = {"min", 1};
@@ -134,6 +135,99 @@ void scenario_departure(const struct scenario_run *run)
                    chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
     report_banned(net, report);
     full_net_free(net, run);
+}
+
+struct site_watch {
+    uint64_t shares_max; // of one node in ten seconds
+    size_t peers_lost;
+};
+
+static size_t count_peers(const struct full_node *node)
+{
+    struct network_stats stats = full_node_stats(node);
+    return stats.inbound + stats.outbound;
+}
+
+static void watch_sites(struct full_net *net, int64_t duration_ms, struct site_watch *watch)
+{
+    const struct full_node *site = net->nodes[1];
+    const struct full_node *other = net->nodes[0];
+    for (int64_t passed_ms = 0; passed_ms < duration_ms; passed_ms += 10000) {
+        uint64_t found = site->miner.found;
+        size_t peers = count_peers(site) + count_peers(other);
+        sim_run_ms(net->swarm.sim, 10000);
+        if (site->miner.found - found > watch->shares_max)
+            watch->shares_max = site->miner.found - found;
+        watch->peers_lost += count_peers(site) + count_peers(other) < peers;
+    }
+}
+
+// The percentage of the work of the next ten minutes that the chain of node 0 credits.
+static double measure_credit(struct full_net *net, struct site_watch *watch)
+{
+    double done = 0;
+    double kept = 0;
+    net->made_count = 0;
+    for (size_t i = 0; i < net->count; i++)
+        net->nodes[i]->miner.work_done = net->nodes[i]->miner.work_kept = 0;
+    watch_sites(net, 10 * MINUTE_MS, watch);
+    for (size_t i = 0; i < net->count; i++) {
+        done += net->nodes[i]->miner.work_done;
+        kept += net->nodes[i]->miner.work_kept;
+    }
+    size_t count = net->made_count;
+    watch_sites(net, 10 * MINUTE_MS, watch);
+    net->made_count = count;
+    return chain_credited(net, 0, 0) * kept / done;
+}
+
+// Node 0 has no site, so it has all shares from its peers.
+static struct full_net *start_sites(const struct scenario_run *run, size_t sites)
+{
+    struct full_net *net = full_net_new(run, NULL);
+    full_net_fill(net, run->nodes);
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
+    for (size_t i = 1; i <= sites; i++)
+        miner_set_hashrate(net->nodes[i], SITE_HASHRATE / (double)sites);
+    return net;
+}
+
+static void report_sites(const struct scenario_run *run, size_t sites)
+{
+    struct report *report = run->report;
+    struct full_net *net = start_sites(run, sites);
+    struct site_watch watch = {0};
+    report_value(report, "nodes with a site", (double)sites, each);
+    watch_sites(net, 14 * MINUTE_MS, &watch);
+    report_at_least(report, "work from the fifteenth minute on that is credited",
+                    measure_credit(net, &watch), percent, 99);
+    report_at_most(report, "shares of one node in ten seconds", (double)watch.shares_max, each,
+                   300);
+    report_at_most(report, "times that a node lost a peer", (double)watch.peers_lost, each, 0);
+    report_at_most(report, "one chain after",
+                   chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
+    report_banned(net, report);
+    full_net_free(net, run);
+}
+
+// The site leaves long before the target has caught up. A miner that fits the target stays.
+static void report_short_visit(const struct scenario_run *run)
+{
+    struct full_net *net = start_sites(run, 1);
+    struct site_watch watch = {0};
+    sim_run_ms(net->swarm.sim, MINUTE_MS);
+    miner_set_hashrate(net->nodes[1], 10 * FULL_HASHRATE);
+    sim_run_ms(net->swarm.sim, 30000);
+    report_at_least(run->report, "work that is credited from 30 s after a site has left",
+                    measure_credit(net, &watch), percent, 99);
+    full_net_free(net, run);
+}
+
+void scenario_surge(const struct scenario_run *run)
+{
+    report_sites(run, 1);
+    report_sites(run, run->nodes - 1);
+    report_short_visit(run);
 }
 
 // The percentage of the next block's reward that goes to the miners from before the pause.
