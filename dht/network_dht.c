@@ -83,19 +83,6 @@ static void on_searched(void *context, const struct dht_found *found, struct now
     }
 }
 
-// The first node of a pool learns its public address only from a reachable peer, so its record has
-// none at first. Nodes behind a router would never find it. Therefore the seed address from the
-// configuration is used to connect to it.
-static void on_seed_answered(void *context, const struct endpoint *seed,
-                             const struct node_record *record, struct now now)
-{
-    struct network *network = context;
-    (void)now;
-    if ((record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) == 0 &&
-        peers_add_fixed(network->peers, seed, &record->transport_key))
-        network->wants_dial = true;
-}
-
 // The DHT dials only the address that the request came from, and limits the number of requests.
 static void on_dial_back_requested(void *context, uint64_t ticket, const struct endpoint *to,
                                    struct now now)
@@ -121,7 +108,7 @@ void network_make_dht(struct network *network, struct now now)
                                              .dial_back_requested = on_dial_back_requested,
                                              .dialled_back = network_dialled_back,
                                              .node_answered = network_add_record_bytes,
-                                             .seed_answered = on_seed_answered,
+                                             .seed_answered = network_seed_answered,
                                              .knock_answered = network_knock_answered,
                                              .knock_returned = network_knock_returned};
     const struct network_config *config = &network->config;

@@ -48,8 +48,11 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
                            .begins =
                                memcmp(own->bytes, record->dht_key.bytes, sizeof own->bytes) < 0,
                            .until = mono_after(now.mono, PUNCH_MS)};
-    if ((record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0)
+    if ((record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0) {
+        if (is_seed)
+            network_seed_answered(network, knocked, record, now);
         return; // it is in the book
+    }
     record_node_id(record, &wanted.dial.id);
     struct punch *punch = find(punches, &wanted.dial);
     if (punch == NULL && punches->count < PUNCHES_MAX) {

@@ -2,7 +2,8 @@
 //
 // Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages and
 // answers (network_messages.c), DHT (network_dht.c), own address and clock (network_address.c),
-// connections through routers (network_punch.c), mainline DHT (network_rendezvous.c).
+// connections through routers (network_punch.c), mainline DHT (network_rendezvous.c), seeds
+// (network_seeds.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -336,6 +337,11 @@ void network_make_dht(struct network *network, struct now now);
 void network_discover_soon(struct network *network, struct now now);
 void network_dht_tick(struct network *network, struct now now);
 struct mono_time network_dht_deadline(const struct network *network);
+
+// network_seeds.c.
+// Event of the DHT; `context` is the network.
+void network_seed_answered(void *context, const struct endpoint *seed,
+                           const struct node_record *record, struct now now);
 
 // network_punch.c.
 // Event of the DHT; `context` is the network.

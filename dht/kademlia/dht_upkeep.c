@@ -42,12 +42,25 @@ void dht_boot_from(struct dht *dht, const struct hint *node, bool has_id_start, 
     dht_query(dht, &query, now);
 }
 
+static bool is_being_queried(const struct dht *dht, const struct hint *seed)
+{
+    for (size_t i = 0; i < dht->queries_count; i++) {
+        const struct query *query = &dht->queries[i];
+        if (query->purpose == QUERY_BOOT && !query->has_id_start && !query->is_late &&
+            endpoint_equal(&query->to.endpoint, &seed->endpoint) &&
+            dht_key_equal(&query->to.key, &seed->key))
+            return true;
+    }
+    return false;
+}
+
+// Each resolved address makes the node query all seeds, so most are being queried already.
 static void query_seed(struct dht *dht, const struct hint *seed, struct now now)
 {
     static const struct dht_key unknown;
     if (dht_key_equal(&seed->key, &unknown))
         dht_knock_at_seed(dht, &seed->endpoint, now);
-    else
+    else if (!is_being_queried(dht, seed))
         dht_boot_from(dht, seed, false, now);
 }
 

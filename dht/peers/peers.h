@@ -76,8 +76,8 @@ void peers_free(struct peers *peers);
 bool peers_add_record(struct peers *peers, const struct node_record *record, const uint8_t *bytes,
                       size_t size, struct now now);
 // A peer given by endpoint and transport key: always dialled first, and again whenever it is lost.
-// It replaces one with the same endpoint. False if there are already PEERS_FIXED_MAX. A seed is
-// dialled only after its record has arrived.
+// It replaces one with the same endpoint or key; a new endpoint is dialled at once. False if there
+// are already PEERS_FIXED_MAX. A seed is dialled only after its record has arrived.
 bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
                      const struct transport_key *key);
 // Appends up to count_max encoded records for a PEERS message, each as u16 size || bytes. Private

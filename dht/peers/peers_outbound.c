@@ -109,13 +109,13 @@ static bool is_dialled(const struct peers *peers, const struct transport_key *ke
     return false;
 }
 
-static bool is_fixed(const struct peers *peers, const struct transport_key *key)
+static struct fixed_peer *find_fixed(const struct peers *peers, const struct transport_key *key)
 {
     for (size_t i = 0; i < peers->fixed_count; i++) {
         if (key_equal(&peers->fixed[i].key, key))
-            return true;
+            return &peers->fixed[i];
     }
-    return false;
+    return NULL;
 }
 
 static bool is_meant(const struct book_node *node, enum wish wish)
@@ -157,14 +157,16 @@ static bool may_be_ours(const struct peers *peers, const struct book_node *node)
     return false;
 }
 
-// Whether the node is already connected, being dialled, or fixed.
+// Whether the node is already connected, being dialled, or fixed. A fixed peer that fails may have
+// moved to the address in its record.
 static bool is_ours(const struct peers *peers, const struct book_node *node)
 {
     if (!may_be_ours(peers, node))
         return false;
     const struct book_record *record = node->record;
+    const struct fixed_peer *fixed = find_fixed(peers, &record->key);
     return peers_find_node(peers, &record->id, &record->key) != NULL ||
-           is_dialled(peers, &record->key) || is_fixed(peers, &record->key);
+           is_dialled(peers, &record->key) || (fixed != NULL && fixed->failures == 0);
 }
 
 // Cheap checks first, as it runs for the whole book.
@@ -228,15 +230,21 @@ static size_t draw(const struct peers *peers, const struct dial_choice *found)
 bool peers_add_fixed(struct peers *peers, const struct endpoint *endpoint,
                      const struct transport_key *key)
 {
+    if (endpoint->address.family == IP_NONE)
+        return false;
+    struct fixed_peer *known = find_fixed(peers, key);
+    if (known != NULL && endpoint_equal(&known->endpoint, endpoint))
+        return true;
+    if (known != NULL)
+        *known = peers->fixed[--peers->fixed_count];
     size_t index = 0;
     while (index < peers->fixed_count && !endpoint_equal(&peers->fixed[index].endpoint, endpoint))
         index++;
-    if (index == PEERS_FIXED_MAX || endpoint->address.family == IP_NONE)
+    if (index == PEERS_FIXED_MAX)
         return false;
-    if (is_fixed(peers, key))
-        return true;
     peers->fixed = peers_grow(peers->fixed, index, &peers->fixed_capacity, sizeof *peers->fixed);
-    peers->fixed[index] = (struct fixed_peer){.endpoint = *endpoint, .key = *key};
+    peers->fixed[index] =
+        (struct fixed_peer){.endpoint = *endpoint, .key = *key, .has_moved = known != NULL};
     peers->fixed_count += index == peers->fixed_count;
     peers_look_again(peers);
     return true;
@@ -278,6 +286,7 @@ static bool dial_fixed(struct peers *peers, struct now now, struct mono_time *la
             *later = mono_min(*later, fixed->next_dial);
             continue;
         }
+        fixed->has_moved = false;
         *dial = (struct peers_dial){
             .endpoint = fixed->endpoint, .key = fixed->key, .role = PEER_ROLE_SEED};
         begin_dial(peers, dial);
@@ -406,15 +415,13 @@ static void node_failed(struct peers *peers, const struct node_id *id, struct no
 
 static void fixed_failed(struct peers *peers, const struct transport_key *key, struct now now)
 {
-    for (size_t i = 0; i < peers->fixed_count; i++) {
-        struct fixed_peer *fixed = &peers->fixed[i];
-        if (!key_equal(&fixed->key, key))
-            continue;
-        if (fixed->failures < UINT8_MAX)
-            fixed->failures++;
-        int64_t wait_ms = backoff_after(fixed->failures, PEERS_RETRY_MIN_MS, FIXED_RETRY_MAX_MS);
-        fixed->next_dial = mono_after(now.mono, wait_ms);
-    }
+    struct fixed_peer *fixed = find_fixed(peers, key);
+    if (fixed == NULL || fixed->has_moved)
+        return;
+    if (fixed->failures < UINT8_MAX)
+        fixed->failures++;
+    int64_t wait_ms = backoff_after(fixed->failures, PEERS_RETRY_MIN_MS, FIXED_RETRY_MAX_MS);
+    fixed->next_dial = mono_after(now.mono, wait_ms);
 }
 
 void peers_failed(struct peers *peers, const struct transport_key *key, struct now now)
@@ -463,10 +470,9 @@ void outbound_lost(struct peers *peers, const struct connected_peer *connection,
         node->failures = 0;
         node->next_dial.ms = now.mono.ms + PEERS_RETRY_MIN_MS;
     }
-    for (size_t i = 0; i < peers->fixed_count; i++) {
-        if (key_equal(&peers->fixed[i].key, &connection->connection.key))
-            peers->fixed[i].failures = 0;
-    }
+    struct fixed_peer *fixed = find_fixed(peers, &connection->connection.key);
+    if (fixed != NULL)
+        fixed->failures = 0;
 }
 
 void outbound_measured(struct peers *peers, struct connected_peer *connection, uint32_t ms)

@@ -91,6 +91,7 @@ struct fixed_peer {
     struct transport_key key;
     struct mono_time next_dial;
     uint8_t failures;
+    bool has_moved; // since its last dial, so a failure is that of its old endpoint
 };
 
 struct ban {

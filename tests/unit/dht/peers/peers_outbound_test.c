@@ -267,6 +267,26 @@ static void fixed_peers_come_first_and_stay(void **state)
     pool_close(&pool);
 }
 
+static void fixed_peer_that_moves_during_a_dial_is_dialled_at_its_new_address(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct peers_dial dial;
+    const struct endpoint old = host(10, 0, 0, 1), new = host(10, 0, 0, 2);
+    const struct transport_key key = key_of(500);
+    pool_open(&pool, NULL);
+    assert_true(peers_add_fixed(pool.peers, &old, &key));
+    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+    assert_true(peers_add_fixed(pool.peers, &new, &key));
+    peers_failed(pool.peers, &key, pool.now);
+    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+    assert_true(endpoint_equal(&dial.endpoint, &new));
+    peers_failed(pool.peers, &key, pool.now);
+    assert_true(peers_add_fixed(pool.peers, &new, &key));
+    assert_false(peers_next_dial(pool.peers, pool.now, &dial));
+    pool_close(&pool);
+}
+
 // All outbound peers deliver this many shares, except one random peer. Returns its number.
 static uint32_t all_but_one_deliver(struct pool *pool, unsigned count, uint32_t first)
 {
@@ -504,6 +524,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(nearest_of_24_stay_with_random_ones),
         cmocka_unit_test(near_ones_are_the_nearest),
+        cmocka_unit_test(fixed_peer_that_moves_during_a_dial_is_dialled_at_its_new_address),
         cmocka_unit_test(node_of_a_small_pool_keeps_all_others_as_peers),
         cmocka_unit_test(outbound_peers_are_in_different_networks),
         cmocka_unit_test(few_are_tried_at_once),
