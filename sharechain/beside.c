@@ -2,9 +2,8 @@
 // whose root is the base of a proven chain; trust.c describes what it accepts unchecked. The own
 // chain stays whole until the other one replaces it.
 //
-// The records of the other chain have a generation of their own. The saved root names the
-// generation of the own chain, so a stop at any time leaves one chain, and the next start removes
-// the other.
+// The records of each chain have a generation of their own, which its saved root names. After a
+// stop at any time, the next start restores both chains and removes the records of all others.
 #include "sharechain/state.h"
 
 #define HANDED_AT_ONCE 256 // skeletons
@@ -27,8 +26,20 @@ void sharechain_other_discard(struct sharechain *chain)
     if (other == NULL)
         return;
     chain->home->other = NULL;
+    root_save_other(chain);
     old_release(other);
     retire(other);
+}
+
+void sharechain_other_set_used(struct sharechain *chain, struct wall_time time)
+{
+    chain->home->other_used = time;
+    root_save_other(chain);
+}
+
+struct wall_time sharechain_other_used(const struct sharechain *chain)
+{
+    return chain->home->other_used;
 }
 
 bool sharechain_can_continue(const struct sharechain *chain)
@@ -91,6 +102,7 @@ struct sharechain *sharechain_other_begin(struct sharechain *chain,
     home->handed_to = 0;
     other->last_record = (uint64_t)++home->generation_last << GENERATION_SHIFT;
     segments_make(other, chain, home->common_height, start->serial);
+    sharechain_other_set_used(chain, (struct wall_time){0});
     return other;
 }
 
@@ -166,6 +178,8 @@ bool sharechain_replace(struct sharechain *chain)
     retire(former);
     chain->trust.trusted_to = 0;
     root_save(chain);
+    root_save_other(chain);
+    store_flush(chain->store);
     changes_count(chain, depth, true);
     const struct new_tip tip = {
         .id = *link_id(chain, chain->best), .depth = depth, .is_replaced = true};

@@ -1,4 +1,4 @@
-// Restores the chain from the store.
+// Restores the own chain and the other one (beside.c) from the store.
 //
 // Proof-of-work hashes are stored beside the shares and are not computed again at the start: they
 // were checked before they were written, and scrypt for a hundred thousand headers takes seconds.
@@ -23,9 +23,11 @@ struct chain_load {
     size_t bodies_count, bodies_capacity;
     size_t bodies_passed; // by the walk over the shares
     uint64_t first_share;
+    uint64_t end; // the records from this one on belong to the next walk
+    bool is_at_end;
 };
 
-// Reads a key. Returns false for a record of another chain, which was being fetched or removed.
+// Reads a key. Returns false for a record of another chain.
 static bool read_record(struct chain_load *load, const void *key, size_t key_size, uint64_t *record)
 {
     struct sharechain *chain = load->chain;
@@ -35,6 +37,7 @@ static bool read_record(struct chain_load *load, const void *key, size_t key_siz
     uint32_t generation = (uint32_t)(*record >> GENERATION_SHIFT);
     if (generation > chain->home->generation_last)
         chain->home->generation_last = generation;
+    load->is_at_end = *record >= load->end;
     return reader_is_done(&reader) && generation == load->generation;
 }
 
@@ -45,8 +48,8 @@ static bool load_body(void *context, const void *key, size_t key_size, const voi
     uint64_t record;
     if (read_record(load, key, key_size, &record))
         sharechain_add_body(load->chain, value, value_size, SHARECHAIN_OWN);
-    if (record < load->first_share)
-        return true;
+    if (load->is_at_end || record < load->first_share)
+        return !load->is_at_end;
     load->bodies = memory_grow(load->bodies, load->bodies_count, &load->bodies_capacity,
                                sizeof(*load->bodies));
     load->bodies[load->bodies_count++] = record;
@@ -119,6 +122,8 @@ static bool load_share(void *context, const void *key, size_t key_size, const vo
     struct chain_load *load = context;
     uint64_t record;
     bool is_own = read_record(load, key, key_size, &record);
+    if (load->is_at_end)
+        return false;
     pass_bodies(load, record);
     if (is_own && add_stored(load, record, value, value_size))
         note_number(load, record);
@@ -205,39 +210,89 @@ static void log_damage(const struct chain_load *load)
                                      "peers"));
 }
 
-// Reads shares and bodies from these records on.
-static bool load_records(struct chain_load *load, uint64_t first_share, uint64_t first_body)
+static bool walk_table(struct chain_load *load, enum store_table table, uint64_t first,
+                       store_visitor *visitor)
 {
-    struct sharechain *chain = load->chain;
-    uint8_t share[RECORD_KEY_SIZE], body[RECORD_KEY_SIZE];
-    record_key(first_share, share);
-    record_key(first_body, body);
-    load->generation = chain->last_record >> GENERATION_SHIFT;
-    load->first_share = first_share;
-    chain->is_loading = true;
-    bool is_read = store_each(chain->store, STORE_BODIES, body, sizeof(body), load_body, load) &&
-                   store_each(chain->store, STORE_SHARES, share, sizeof(share), load_share, load);
-    chain->is_loading = false;
-    if (is_read)
-        pass_bodies(load, UINT64_MAX);
-    free(load->bodies);
-    loose_add_credited(chain, 0);
-    old_end_proofs(chain);
-    return is_read;
+    uint8_t key[RECORD_KEY_SIZE];
+    record_key(first, key);
+    load->is_at_end = false;
+    return store_each(load->chain->store, table, key, sizeof(key), visitor, load) ||
+           load->is_at_end;
 }
 
 // A body is stored when its link becomes valid, which may be some records after its share.
 #define BODIES_AGAIN 4096
 
+// Reads the records of load->chain that follow those it has. Together, the walks of the own and the
+// other chain pass each record once: the older generation ends where the newer one begins.
+static bool load_records(struct chain_load *load, bool is_first)
+{
+    struct sharechain *chain = load->chain;
+    const struct chain_home *home = chain->home;
+    const struct sharechain *beside = chain == home->own ? home->other : home->own;
+    bool is_newer = beside != NULL && chain_generation(chain) > chain_generation(beside);
+    uint64_t first = is_first && !is_newer ? 0 : chain->last_record + 1;
+    load->generation = chain_generation(chain);
+    load->first_share = first;
+    load->end = beside == NULL || is_newer ? UINT64_MAX
+                                           : (uint64_t)chain_generation(beside) << GENERATION_SHIFT;
+    chain->is_loading = true;
+    bool is_read = walk_table(load, STORE_BODIES, first > BODIES_AGAIN ? first - BODIES_AGAIN : 0,
+                              load_body) &&
+                   walk_table(load, STORE_SHARES, first, load_share);
+    chain->is_loading = false;
+    if (is_read)
+        pass_bodies(load, UINT64_MAX);
+    free(load->bodies);
+    loose_add_credited(chain, 0);
+    return is_read;
+}
+
+static void forget_loaded(struct sharechain *chain)
+{
+    recent_bodies_enforce(chain);
+    sharechain_forget_source(chain, SHARECHAIN_OWN); // bodies of dropped links
+}
+
+// Verdicts that follow from a damaged record may be wrong.
+static void forget_verdicts(struct sharechain *chain)
+{
+    hash_set_empty(&chain->refused);
+    hash_set_empty(&chain->refused_ids);
+    hash_set_empty(&chain->bad_ids);
+}
+
+// The other process may have discarded its other chain, and begun a new one.
+static void follow_other(struct sharechain *chain)
+{
+    struct chain_home *home = chain->home;
+    uint32_t generation_last = home->generation_last;
+    struct sharechain *saved = root_load_other(chain);
+    if (saved != NULL && chain_generation(saved) > generation_last) {
+        sharechain_other_discard(chain);
+        home->other = saved;
+        root_save_other(chain);
+        return;
+    }
+    if (saved == NULL)
+        sharechain_other_discard(chain);
+    else
+        sharechain_free_one(saved);
+}
+
 bool sharechain_load_newer(struct sharechain *chain)
 {
-    struct chain_load load = {.chain = chain};
-    uint64_t next = chain->last_record + 1;
-    bool is_read = header_chain_load_newer(chain->headers) &&
-                   load_records(&load, next, next > BODIES_AGAIN ? next - BODIES_AGAIN : 0);
-    recent_bodies_enforce(chain);
-    sharechain_forget_source(chain, SHARECHAIN_OWN);
-    return is_read;
+    if (!header_chain_load_newer(chain->headers))
+        return false;
+    follow_other(chain);
+    struct sharechain *chains[] = {chain, chain->home->other};
+    for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
+        if (!load_records(&(struct chain_load){.chain = chains[i]}, false))
+            return false;
+        forget_loaded(chains[i]);
+    }
+    old_end_proofs(chain);
+    return true;
 }
 
 // Returns false if the store cannot be read. It stays unchanged then.
@@ -248,8 +303,12 @@ static bool load_all(struct chain_load *load)
     if (!header_chain_load(chain->headers))
         return false;
     bool has_root = root_load(chain);
-    if (store_reads_refused(chain->store) != reads_refused || !load_records(load, 0, 0))
+    struct sharechain *other = root_load_other(chain);
+    chain->home->other = other;
+    if (store_reads_refused(chain->store) != reads_refused || !load_records(load, true) ||
+        (other != NULL && !load_records(&(struct chain_load){.chain = other}, true)))
         return false;
+    old_end_proofs(chain);
     if (!has_root) {
         old_release(chain);
         chain->old_segments_count = 0;
@@ -271,13 +330,14 @@ bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacit
                  "folder \"chain\" out of the data directory to fetch it again from peers");
         return false;
     }
-    links_complete(chain);
-    recent_bodies_enforce(chain);
-    sharechain_forget_source(chain, SHARECHAIN_OWN); // bodies of dropped links
-    // Verdicts that follow from a damaged record may be wrong.
-    hash_set_empty(&chain->refused);
-    hash_set_empty(&chain->refused_ids);
-    hash_set_empty(&chain->bad_ids);
+    struct sharechain *chains[] = {chain, chain->home->other};
+    for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
+        links_complete(chains[i]);
+        forget_loaded(chains[i]);
+        forget_verdicts(chains[i]);
+    }
+    if (chains[1] != NULL && chains[1]->is_damaged)
+        sharechain_other_discard(chain);
     log_damage(&load);
     return true;
 }

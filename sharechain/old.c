@@ -42,7 +42,7 @@ uint32_t old_serial(const struct sharechain *chain, uint32_t height)
 
 bool old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out)
 {
-    return height > 0 && height <= chain->root->height &&
+    return height > 0 && (height <= chain->root->height || height <= chain->trust.trusted_to) &&
            sharechain_proof_get(chain, old_serial(chain, height), height, out);
 }
 
@@ -66,7 +66,8 @@ bool old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
     uint8_t bytes[SKELETON_SIZE_MAX];
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (!old_skeleton(chain, height, &buffer) || buffer.size < SKELETON_ID_AT + HEADER_SIZE)
+    if (height > chain->root->height || !old_skeleton(chain, height, &buffer) ||
+        buffer.size < SKELETON_ID_AT + HEADER_SIZE)
         return false;
     header_id(bytes + SKELETON_ID_AT, id);
     return true;

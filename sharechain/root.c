@@ -1,37 +1,44 @@
 // Saves and restores the root, the oldest complete link. After a restart it is rebuilt from its
 // skeleton. The same record names the generation of the chain's records, so that one put replaces a
-// chain.
+// chain. The other chain (beside.c) has a second record, which ends in the same way.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
 
-#define UNUSED_SIZE   5 // earlier releases have the state of trust there
-#define ROOT_SIZE_MAX (4 + 32 + 4 + 32 + UNUSED_SIZE + 4 + 4 + OLD_SEGMENTS_MAX * 8 + 4 + 4)
+#define UNUSED_SIZE    5 // earlier releases have the state of trust there
+#define ROOT_SIZE_MAX  (4 + 32 + 4 + 32 + UNUSED_SIZE + 4 + 4 + OLD_SEGMENTS_MAX * 8 + 4 + 4)
+#define OTHER_SIZE_MAX (32 + 4 + 32 + 4 + 8 + ROOT_SIZE_MAX)
 
 static const char root_key[] = "root";
+static const char other_key[] = "other";
+
+static void write_root(const struct sharechain *chain, struct buffer *out)
+{
+    uint8_t work[32];
+    u256_to_bytes_le(&chain->root->work, work);
+    write_u32(out, chain->root->height);
+    write_bytes(out, work, sizeof(work));
+    write_u32(out, chain->below->time);
+    write_bytes(out, chain->root->tip->id.bytes, 32);
+    write_bytes(out, (uint8_t[UNUSED_SIZE]){0}, UNUSED_SIZE);
+    write_u32(out, chain->home->serial_last);
+    write_u32(out, (uint32_t)chain->old_segments_count);
+    for (size_t i = 0; i < chain->old_segments_count; i++) {
+        write_u32(out, chain->old_segments[i].above);
+        write_u32(out, chain->old_segments[i].serial);
+    }
+    write_u32(out, chain_generation(chain));
+    write_u32(out, chain->root->child_bits);
+}
 
 void root_save(struct sharechain *chain)
 {
     uint8_t bytes[ROOT_SIZE_MAX];
-    uint8_t work[32];
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    u256_to_bytes_le(&chain->root->work, work);
-    write_u32(&buffer, chain->root->height);
-    write_bytes(&buffer, work, sizeof(work));
-    write_u32(&buffer, chain->below->time);
-    write_bytes(&buffer, chain->root->tip->id.bytes, 32);
-    write_bytes(&buffer, (uint8_t[UNUSED_SIZE]){0}, UNUSED_SIZE);
-    write_u32(&buffer, chain->home->serial_last);
-    write_u32(&buffer, (uint32_t)chain->old_segments_count);
-    for (size_t i = 0; i < chain->old_segments_count; i++) {
-        write_u32(&buffer, chain->old_segments[i].above);
-        write_u32(&buffer, chain->old_segments[i].serial);
-    }
-    write_u32(&buffer, (uint32_t)(chain->last_record >> GENERATION_SHIFT));
-    write_u32(&buffer, chain->root->child_bits);
+    write_root(chain, &buffer);
     chain->sequence =
         store_put(chain->store, STORE_META, root_key, sizeof(root_key) - 1, bytes, buffer.size);
 }
@@ -97,49 +104,121 @@ bool root_make(struct sharechain *chain, const struct root_spec *spec)
     return true;
 }
 
-static bool read_root(struct sharechain *chain, const struct buffer *value, struct root_spec *spec)
+static void raise_to(uint32_t *last, uint32_t number)
 {
-    struct reader reader = reader_init(value->data, value->size);
-    uint8_t work[32];
-    struct hash256 tip;
-    spec->height = read_u32(&reader);
-    read_bytes(&reader, work, sizeof(work));
-    spec->work = u256_from_bytes_le(work);
-    spec->anchor_time = read_u32(&reader);
-    read_bytes(&reader, tip.bytes, sizeof(tip.bytes));
-    spec->tip = header_chain_recall(chain->headers, &tip);
-    read_view(&reader, UNUSED_SIZE);
-    chain->home->serial_last = read_u32(&reader);
-    uint32_t count = read_u32(&reader);
-    if (reader.failed || count > OLD_SEGMENTS_MAX)
-        return false;
-    for (uint32_t i = 0; i < count; i++) {
-        chain->old_segments[i].above = read_u32(&reader);
-        chain->old_segments[i].serial = read_u32(&reader);
-    }
-    chain->old_segments_count = count;
-    if (reader.left > 0) { // not in earlier releases
-        chain->home->generation_last = read_u32(&reader);
-        chain->last_record = (uint64_t)chain->home->generation_last << GENERATION_SHIFT;
-        spec->child_bits = read_u32(&reader);
-    }
-    return reader_is_done(&reader);
+    if (number > *last)
+        *last = number;
 }
 
-bool root_load(struct sharechain *chain)
+static bool read_root(struct sharechain *chain, struct reader *reader, struct root_spec *spec)
 {
-    uint8_t bytes[ROOT_SIZE_MAX];
+    uint8_t work[32];
+    struct hash256 tip;
+    spec->height = read_u32(reader);
+    read_bytes(reader, work, sizeof(work));
+    spec->work = u256_from_bytes_le(work);
+    spec->anchor_time = read_u32(reader);
+    read_bytes(reader, tip.bytes, sizeof(tip.bytes));
+    spec->tip = header_chain_recall(chain->headers, &tip);
+    read_view(reader, UNUSED_SIZE);
+    raise_to(&chain->home->serial_last, read_u32(reader));
+    uint32_t count = read_u32(reader);
+    if (reader->failed || count > OLD_SEGMENTS_MAX)
+        return false;
+    for (uint32_t i = 0; i < count; i++) {
+        chain->old_segments[i].above = read_u32(reader);
+        chain->old_segments[i].serial = read_u32(reader);
+    }
+    chain->old_segments_count = count;
+    if (reader->left > 0) { // not in earlier releases
+        chain->last_record = (uint64_t)read_u32(reader) << GENERATION_SHIFT;
+        raise_to(&chain->home->generation_last, chain_generation(chain));
+        spec->child_bits = read_u32(reader);
+    }
+    return reader_is_done(reader);
+}
+
+static bool restore_root(struct sharechain *chain, struct reader *reader)
+{
     uint8_t skeleton[SKELETON_SIZE_MAX];
-    struct buffer value, old;
+    struct buffer old;
     struct root_spec spec = {0};
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (!store_get(chain->store, STORE_META, root_key, sizeof(root_key) - 1, &value))
-        return true; // the chain starts at link 0
     buffer_init_fixed(&old, skeleton, sizeof(skeleton));
-    if (!read_root(chain, &value, &spec))
+    if (!read_root(chain, reader, &spec))
         return false;
     return spec.height == 0 ||
            (sharechain_proof_get(chain, old_serial(chain, spec.height), spec.height, &old) &&
             skeleton_decode(chain->pool, skeleton, old.size, &spec.skeleton) &&
             root_make(chain, &spec));
+}
+
+bool root_load(struct sharechain *chain)
+{
+    uint8_t bytes[ROOT_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    if (!store_get(chain->store, STORE_META, root_key, sizeof(root_key) - 1, &value))
+        return true; // the chain starts at link 0
+    struct reader reader = reader_init(value.data, value.size);
+    return restore_root(chain, &reader);
+}
+
+void root_save_other(struct sharechain *own)
+{
+    const struct chain_home *home = own->home;
+    uint8_t bytes[OTHER_SIZE_MAX];
+    struct buffer buffer;
+    if (home->other == NULL) {
+        own->sequence = store_remove(own->store, STORE_META, other_key, sizeof(other_key) - 1);
+        return;
+    }
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    write_bytes(&buffer, link_id(home->other, home->other->root)->bytes, 32);
+    write_u32(&buffer, home->other->trust.trusted_to);
+    write_bytes(&buffer, home->common.bytes, 32);
+    write_u32(&buffer, home->common_height);
+    write_u64(&buffer, (uint64_t)home->other_used.ms);
+    write_root(home->other, &buffer);
+    own->sequence =
+        store_put(own->store, STORE_META, other_key, sizeof(other_key) - 1, bytes, buffer.size);
+}
+
+// An earlier release that has run meanwhile removes the chain but not its record. It removes the
+// skeletons from the lowest one up, and may use their serial number again.
+static bool has_its_skeletons(const struct sharechain *other, const struct hash256 *root)
+{
+    struct hash256 id;
+    if (other->old_segments_count == 0 || !hash_equal(link_id(other, other->root), root))
+        return false;
+    uint32_t first = other->old_segments[other->old_segments_count - 1].above + 1;
+    return other->pool->version >= 3 || first > other->root->height || old_id(other, first, &id);
+}
+
+struct sharechain *root_load_other(struct sharechain *own)
+{
+    struct chain_home *home = own->home;
+    uint8_t bytes[OTHER_SIZE_MAX];
+    struct buffer value;
+    struct hash256 root, common;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    if (!store_get(own->store, STORE_META, other_key, sizeof(other_key) - 1, &value))
+        return NULL;
+    struct reader reader = reader_init(value.data, value.size);
+    struct sharechain *other = chain_new_beside(own);
+    read_bytes(&reader, root.bytes, sizeof(root.bytes));
+    other->trust.trusted_to = read_u32(&reader);
+    read_bytes(&reader, common.bytes, sizeof(common.bytes));
+    uint32_t common_height = read_u32(&reader);
+    struct wall_time used = {(int64_t)read_u64(&reader)};
+    // A stop just after a replacement leaves the record of what is now the own chain.
+    if (!restore_root(other, &reader) || chain_generation(other) == chain_generation(own) ||
+        !has_its_skeletons(other, &root)) {
+        sharechain_free_one(other);
+        return NULL;
+    }
+    home->common = common;
+    home->common_height = common_height;
+    home->handed_to = 0;
+    home->other_used = used;
+    return other;
 }

@@ -367,8 +367,9 @@ struct sharechain_start {
     struct hash256 from;
 };
 // Creates the other chain, in place of an earlier one. It takes shares and bodies like the own one,
-// shares its headers and store, and reports no events. Returns NULL if the store cannot be read, or
-// has no room for another part of old links (sharechain_can_continue).
+// shares its headers and store, reports no events, and is restored by sharechain_load. Returns NULL
+// if the store cannot be read, or has no room for another part of old links
+// (sharechain_can_continue).
 struct sharechain *sharechain_other_begin(struct sharechain *chain,
                                           const struct sharechain_start *start);
 // False if the skeletons of another chain must begin at link 1.
@@ -376,6 +377,9 @@ bool sharechain_can_continue(const struct sharechain *chain);
 // NULL if there is none. The pointer is valid until the chain is discarded or replaces the own one.
 struct sharechain *sharechain_other(const struct sharechain *chain);
 void sharechain_other_discard(struct sharechain *chain);
+// A time that the caller stores with the other chain, to tell its age after a restart; at first 0.
+void sharechain_other_set_used(struct sharechain *chain, struct wall_time time);
+struct wall_time sharechain_other_used(const struct sharechain *chain);
 // The number of own links that the other chain lacks, as far as that is known.
 uint32_t sharechain_other_depth(const struct sharechain *chain);
 // Puts the other chain in the place of the own one. Returns false if that has to wait.

@@ -260,7 +260,8 @@ struct chain_home {
     // to it. Those above `handed_to` are not among the old links yet.
     struct hash256 common;
     uint32_t common_height, handed_to;
-    uint64_t *lost_records; // to remove from the store: they belong to no chain
+    struct wall_time other_used; // see sharechain_other_used
+    uint64_t *lost_records;      // to remove from the store: they belong to no chain
     size_t lost_count, lost_capacity;
     uint32_t *ended_serials; // of skeletons that may not be needed any more
     size_t ended_count, ended_capacity;
@@ -334,6 +335,11 @@ struct sharechain {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX]; // scratch
     struct buffer scratch;
 };
+
+static inline uint32_t chain_generation(const struct sharechain *chain)
+{
+    return (uint32_t)(chain->last_record >> GENERATION_SHIFT);
+}
 
 // block_shares.c
 // Lists a share that has become valid, if it is a block.
@@ -503,6 +509,7 @@ void share_view_fill(const struct sharechain *chain, const struct entry *entry,
 // old.c
 // The serial number under which the skeleton at this height is stored.
 uint32_t old_serial(const struct sharechain *chain, uint32_t height);
+// Appends a skeleton up to the root. The other chain also has those of its proof, up to trusted_to.
 bool old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out);
 // The skeleton of a present link, from the proof that it came with.
 bool old_skeleton_of(const struct sharechain *chain, const struct link *link, struct buffer *out);
@@ -528,6 +535,10 @@ void root_save(struct sharechain *chain);
 // Restores the saved root. Returns false if there is one and it cannot be restored: the chain then
 // begins at link 0.
 bool root_load(struct sharechain *chain);
+// Saves where the other chain begins, or that there is none.
+void root_save_other(struct sharechain *own);
+// The saved other chain, with its root only; NULL if there is none or it cannot be restored.
+struct sharechain *root_load_other(struct sharechain *own);
 struct root_spec {
     uint32_t height;
     struct u256 work;

@@ -10,7 +10,8 @@
 //
 // A window is whole if all its credits are known. The coinbases with a whole window confirm the
 // trusted data, before the chain replaces the own one. Data from the own disk was checked before it
-// was written; after a restart the first links after the root are treated as above.
+// was written; after a restart the first links after the root are treated as above. The other chain
+// keeps its trusted_to, and is still confirmed before it replaces the own one.
 #include "sharechain/state.h"
 
 uint32_t sharechain_whole_from(const struct sharechain *chain)

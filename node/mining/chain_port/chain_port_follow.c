@@ -2,9 +2,13 @@
 // from its base beside the own chain, which it replaces at the end.
 #include "node/mining/chain_port/chain_port_state.h"
 
-#define SAVED_LINKS_MIN 64     // saving fewer links than this is not worth a start at the base
-#define DAEMON_WAIT_MS  30000  // for the daemon to get the tip of a complete chain
-#define OTHER_KEPT_MS   600000 // an unfinished other chain waits this long for the next proof
+#define SAVED_LINKS_MIN 64    // saving fewer links than this is not worth a start at the base
+#define DAEMON_WAIT_MS  30000 // for the daemon to get the tip of a complete chain
+// An unfinished other chain waits this long for the next proof. The clock measures it, so that
+// restarts do not prolong it. Whatever the clock says, a running node has an hour to find a peer.
+#define OTHER_KEPT_MS  INT64_C(86400000)
+#define OTHER_WAITS_MS 3600000
+#define OTHER_LOST_MS  600000 // a complete one that the own chain has overtaken
 
 // The last link of the proven chain that this chain has. The proof begins at one of its links,
 // possibly on a stale branch, and may share more of them.
@@ -73,9 +77,12 @@ static void log_deep_fork(struct chain_port *port)
                                      "chain. If this repeats, look for a network split"));
 }
 
-static void plan_beside(struct chain_proof *proof, uint32_t here, struct chain_plan *plan)
+static void plan_beside(struct chain_proof *proof, uint32_t here, struct chain_plan *plan,
+                        struct now now)
 {
     struct chain_port *port = proof->port;
+    port->other_until = mono_after(now.mono, OTHER_WAITS_MS);
+    sharechain_other_set_used(port->chain, now.wall);
     port->beside->chain = sharechain_other(port->chain);
     proof->is_beside = true;
     *plan = (struct chain_plan){
@@ -93,24 +100,29 @@ static void other_end(struct chain_port *port)
     sharechain_other_discard(port->chain);
 }
 
-static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_plan *plan)
+static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_plan *plan,
+                         struct now now)
 {
     struct chain_port *port = proof->port;
     // A root at link 1 would make `oldest` say that nothing is pruned.
     struct sharechain_start start = {
         .trail = &proof->trail, .height = base > 1 ? (uint32_t)base : 0, .from = proof->from};
-    port->wants_whole_proof =
-        port->pool->version < 3 && proof->from_height > 0 && !sharechain_can_continue(port->chain);
-    if (base < 0 || port->wants_whole_proof || !proof_move_to_store(proof))
+    if (port->pool->version < 3 && proof->from_height > 0 &&
+        !sharechain_can_continue(port->chain)) {
+        port->wants_whole_proof = true;
+        return false;
+    }
+    if (base < 0 || !proof_move_to_store(proof))
         return false;
     start.serial = proof->serial;
     other_end(port);
     if (sharechain_other_begin(port->chain, &start) == NULL)
         return false;
+    port->wants_whole_proof = false;
     log_event(port->env->log, LOG_INFO, "sharechain",
               "fetching a proven share-chain beside the own one",
               LOG_U64("oldest_height", start.height), LOG_U64("proven_height", proof->walk.height));
-    plan_beside(proof, start.height, plan);
+    plan_beside(proof, start.height, plan, now);
     return true;
 }
 
@@ -133,22 +145,21 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
         proof = proof->next;
     const struct sharechain *other = sharechain_other(port->chain);
     struct hash256 id;
-    port->other_until = mono_after(now.mono, OTHER_KEPT_MS);
     if (!has_more_work(proof))
         return false;
     if (proof->is_from_other) {
         bool is_there =
             other != NULL && sharechain_link_verdict(other, &proof->from, NULL) == VERDICT_VALID;
         if (is_there)
-            plan_beside(proof, last_here(proof, other, &id), plan);
+            plan_beside(proof, last_here(proof, other, &id), plan, now);
         return is_there;
     }
     if (!proof->is_from_own)
-        return begin_beside(proof, proof_start(proof), plan);
+        return begin_beside(proof, proof_start(proof), plan, now);
     uint32_t here = last_here(proof, port->chain, &id);
     int64_t start = port->pool->version < 3 ? proof_start(proof) : -1;
     if (start >= (int64_t)here + SAVED_LINKS_MIN || (start > here && here < proof->served_from))
-        return begin_beside(proof, start, plan);
+        return begin_beside(proof, start, plan, now);
     *plan = (struct chain_plan){.height = here + 1};
     return is_allowed(proof, &id);
 }
@@ -180,8 +191,11 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
         port->failures += port->failures < CHAIN_PORT_FAILURES_MAX;
         return fail(port, "its links credit less than their work suggests");
     }
-    if (!has_more_work(proof))
+    if (!has_more_work(proof)) {
+        sharechain_other_set_used(port->chain, (struct wall_time){0});
+        port->other_until = mono_after(now.mono, OTHER_LOST_MS);
         return CHAIN_FETCH_DONE;
+    }
     if (!proof->is_complete)
         proof->daemon_until = mono_after(now.mono, DAEMON_WAIT_MS);
     proof->is_complete = true;
@@ -207,7 +221,7 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
     struct chain_port *port = proof->port;
     if (!proof->is_beside)
         return has_more_work(proof) ? CHAIN_FETCH_LACKS_LINKS : CHAIN_FETCH_DONE;
-    port->other_until = mono_after(now.mono, OTHER_KEPT_MS);
+    port->other_until = mono_after(now.mono, OTHER_WAITS_MS);
     if (port->beside->chain == NULL)
         return CHAIN_FETCH_DONE;
     if (port->beside->is_contradicted)
@@ -217,12 +231,34 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
     return try_to_replace(proof, now);
 }
 
+static void take_restored(struct chain_port *port, struct now now)
+{
+    struct sharechain *other = sharechain_other(port->chain);
+    port->beside->chain = other;
+    port->other_until = mono_after(now.mono, OTHER_WAITS_MS);
+    log_event(port->env->log, LOG_INFO, "sharechain", "keeping a partly fetched share-chain",
+              LOG_U64("oldest_height", sharechain_root_height(other)),
+              LOG_U64("height", sharechain_tip_height(other)));
+}
+
+// The clock may also have been set back.
+static bool is_abandoned(const struct chain_port *port, struct now now)
+{
+    int64_t used_ms = sharechain_other_used(port->chain).ms;
+    return used_ms <= now.wall.ms - OTHER_KEPT_MS || used_ms >= now.wall.ms + OTHER_KEPT_MS;
+}
+
 void follow_tick(struct chain_port *port, struct now now)
 {
+    bool has_other = sharechain_other(port->chain) != NULL;
     log_deep_fork(port);
-    if (port->beside->chain == NULL)
-        return;
+    if (has_other && port->beside->chain == NULL)
+        take_restored(port, now);
     // The share-chain also discards it, if it cannot supply the older skeletons.
-    if (sharechain_other(port->chain) == NULL || mono_is_due(port->other_until, now))
+    if (port->beside->chain == NULL || (has_other && !mono_is_due(port->other_until, now)))
+        return;
+    if (!has_other || is_abandoned(port, now))
         other_end(port);
+    else
+        port->other_until = mono_after(now.mono, OTHER_WAITS_MS);
 }

@@ -181,22 +181,62 @@ static void interrupted_fetch_goes_on_with_the_next_peer(void **state)
     pair_close(&pair);
 }
 
-static void unfinished_chain_is_removed_after_a_restart_or_ten_minutes(void **state)
+static void restart_keeps_an_unfinished_chain_and_the_fetch_goes_on(void **state)
+{
+    struct pair pair;
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer skeleton;
+    pair_open(&pair, state, 18);
+    pair_grow(&pair, &pair.a, 100);
+    pair_learn(&pair, &pair.a, &pair.b);
+    struct hash256 own = tip_of(&pair.b);
+    pair_grow_far(&pair, &pair.a);
+    port_node_give_daemon(&pair.b, &pair.a);
+    pair.sync.links_max = 90;
+    for (uint32_t fetched = 90; fetched <= 270; fetched += 90) {
+        assert_true(port_sync_run(&pair.sync));
+        port_node_restart(&pair.b);
+        port_node_tidy(&pair.b, pair.clock_s);
+        const struct sharechain *other = sharechain_other(pair.b.chain);
+        assert_non_null(other);
+        assert_int_equal(sharechain_tip_height(other), sharechain_root_height(other) + fetched);
+        buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
+        assert_true(old_skeleton(other, sharechain_tip_height(other) + 1, &skeleton));
+        assert_tip(&pair.b, &own);
+        pair_grow(&pair, &pair.a, 5);
+    }
+    port_node_give_daemon(&pair.b, &pair.a);
+    pair_learn(&pair, &pair.a, &pair.b);
+    assert_int_equal(pair.b.chain->home->generation_last, 1);
+    assert_int_equal(pair.b.damage_reports, 0);
+    port_node_restart(&pair.b);
+    port_assert_clean(&pair.b, pair.clock_s);
+    pair_assert_serves(&pair, &pair.b);
+    pair_close(&pair);
+}
+
+static void unfinished_chain_is_removed_after_a_day_in_spite_of_restarts(void **state)
 {
     struct pair pair;
     pair_open(&pair, state, 15);
     pair_grow_far(&pair, &pair.a);
     pair.sync.links_max = 200;
     assert_true(port_sync_run(&pair.sync));
+    for (int64_t hours = 0; hours < 24; hours += 8) {
+        port_node_tidy(&pair.b, pair.clock_s + hours * 3600);
+        port_node_tidy(&pair.b, pair.clock_s + (hours + 7) * 3600);
+        port_node_restart(&pair.b);
+    }
+    // A node that was off for longer still has an hour to find a peer.
+    pair.clock_s += PAIR_KEPT_S;
+    port_node_tidy(&pair.b, pair.clock_s);
+    port_node_tidy(&pair.b, pair.clock_s + 3500);
     assert_true(port_node_entries(&pair.b, STORE_SHARES) > 200);
-    port_node_restart(&pair.b);
-    port_assert_clean(&pair.b, pair.clock_s);
-    assert_true(port_sync_run(&pair.sync));
-    port_node_tidy(&pair.b, pair.clock_s + 590);
-    assert_non_null(sharechain_other(pair.b.chain));
-    pair.clock_s += 700;
+    pair.clock_s += 3700;
     port_assert_clean(&pair.b, pair.clock_s);
     assert_int_equal(port_node_entries(&pair.b, STORE_SHARES), 0);
+    port_node_restart(&pair.b);
+    assert_null(sharechain_other(pair.b.chain));
     pair_learn(&pair, &pair.a, &pair.b);
     pair_close(&pair);
 }
@@ -277,6 +317,23 @@ static void honest_peer_is_not_penalised_for_the_lies_of_another(void **state)
     lie_about_trusted_links(&pair, &liar);
     pair.sync.links_max = history_margin(&pair.pool) + 30;
     assert_true(port_sync_run(&pair.sync));
+    assert_true(sharechain_tip_height(sharechain_other(pair.b.chain)) > liar.to);
+    pair_learn(&pair, &pair.a, &pair.b);
+    assert_int_equal(pair.b.chain->home->generation_last, 2);
+    port_assert_clean(&pair.b, pair.clock_s);
+    pair_close(&pair);
+}
+
+static void restart_does_not_confirm_what_was_accepted_on_trust(void **state)
+{
+    struct pair pair;
+    struct liar liar;
+    pair_open(&pair, state, 4);
+    pair_grow_far(&pair, &pair.a);
+    lie_about_trusted_links(&pair, &liar);
+    pair.sync.links_max = history_margin(&pair.pool) + 30;
+    assert_true(port_sync_run(&pair.sync));
+    port_node_restart(&pair.b);
     assert_true(sharechain_tip_height(sharechain_other(pair.b.chain)) > liar.to);
     pair_learn(&pair, &pair.a, &pair.b);
     assert_int_equal(pair.b.chain->home->generation_last, 2);
@@ -468,12 +525,15 @@ int main(void)
         IN_VERSION(late_grain_is_judged_after_a_late_start, 3),
         IN_VERSION(interrupted_fetch_goes_on_with_the_next_peer, 2),
         IN_VERSION(interrupted_fetch_goes_on_with_the_next_peer, 3),
-        IN_VERSION(unfinished_chain_is_removed_after_a_restart_or_ten_minutes, 1),
-        IN_VERSION(unfinished_chain_is_removed_after_a_restart_or_ten_minutes, 3),
+        IN_VERSION(restart_keeps_an_unfinished_chain_and_the_fetch_goes_on, 1),
+        IN_VERSION(restart_keeps_an_unfinished_chain_and_the_fetch_goes_on, 3),
+        IN_VERSION(unfinished_chain_is_removed_after_a_day_in_spite_of_restarts, 1),
+        IN_VERSION(unfinished_chain_is_removed_after_a_day_in_spite_of_restarts, 3),
         IN_VERSION(stolen_grains_are_found_out_and_fetched_again, 2),
         IN_VERSION(stolen_grains_are_found_out_and_fetched_again, 3),
         IN_VERSION(honest_peer_is_not_penalised_for_the_lies_of_another, 1),
         IN_VERSION(honest_peer_is_not_penalised_for_the_lies_of_another, 3),
+        IN_VERSION(restart_does_not_confirm_what_was_accepted_on_trust, 3),
         IN_VERSION(after_a_contradiction_one_peer_after_the_other_sends_all, 1),
         IN_VERSION(after_a_contradiction_one_peer_after_the_other_sends_all, 3),
         IN_VERSION(shares_after_the_trusted_ones_are_all_checked, 1),

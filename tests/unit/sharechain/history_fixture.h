@@ -10,6 +10,7 @@
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 #define PAIR_BLOCK_LINKS 11
+#define PAIR_KEPT_S      (25 * 3600) // then an unfinished other chain is gone
 
 struct pair {
     struct pool pool;

@@ -83,7 +83,8 @@ static void nothing_is_deleted_before_the_last_link_is_valid(void **state)
     port_node_tidy(&pair.b, pair.clock_s);
     assert_tip(&pair.b, &kept.tip);
     port_node_restart(&pair.b);
-    port_assert_clean(&pair.b, pair.clock_s);
+    port_node_tidy(&pair.b, pair.clock_s);
+    port_assert_clean(&pair.b, pair.clock_s + PAIR_KEPT_S);
     assert_kept(&pair, &pair.b, &kept);
     pair_close(&pair);
 }
@@ -152,6 +153,70 @@ static void chain_is_not_replaced_while_another_process_reads_the_store(void **s
     pair_close(&pair);
 }
 
+struct watched_store {
+    struct store_kind kind; // must be first
+    uint64_t flushed;       // sequence number
+};
+
+static uint64_t note_flush(struct store *store)
+{
+    struct watched_store *watched = (struct watched_store *)(uintptr_t)store->kind;
+    watched->flushed = store_durable(store);
+    return watched->flushed;
+}
+
+static void replacement_is_flushed_at_once(void **state)
+{
+    struct pair pair;
+    pair_open(&pair, state, 8);
+    pair_grow_far(&pair, &pair.a);
+    struct watched_store watched = {.kind = *pair.b.store->kind};
+    watched.kind.flush = note_flush;
+    pair.b.store->kind = &watched.kind;
+    pair_learn(&pair, &pair.a, &pair.b);
+    assert_true(pair.b.replaced_at > 0 && watched.flushed >= pair.b.replaced_at);
+    pair_close(&pair);
+}
+
+static void fetch_some(struct pair *pair, uint32_t links)
+{
+    pair->sync.links_max = links;
+    assert_true(port_sync_run(&pair->sync));
+}
+
+// A live upgrade: the successor loads the store, and later what b has added to it.
+static void successor_continues_the_other_chain(void **state)
+{
+    struct pair pair;
+    pair_open(&pair, state, 9);
+    pair_grow_far(&pair, &pair.a);
+    for (uint32_t generation = 1; generation <= 2; generation++) {
+        struct port_node successor;
+        fetch_some(&pair, 100);
+        port_node_open(&successor, &pair.pool, 51);
+        store_close(successor.store);
+        successor.store = pair.b.store;
+        port_node_restart(&successor);
+        if (generation == 2)
+            port_assert_clean(&pair.b, pair.clock_s + PAIR_KEPT_S);
+        fetch_some(&pair, 100);
+        assert_true(sharechain_load_newer(successor.chain));
+        const struct sharechain *other = sharechain_other(successor.chain);
+        assert_int_equal(chain_generation(other), generation);
+        assert_int_equal(sharechain_tip_height(other),
+                         sharechain_tip_height(sharechain_other(pair.b.chain)));
+        if (generation == 2) {
+            pair_learn(&pair, &pair.a, &successor);
+            assert_int_equal(chain_generation(successor.chain), generation);
+            port_assert_clean(&successor, pair.clock_s);
+            pair_assert_serves(&pair, &successor);
+        }
+        successor.store = store_memory_new(); // the other one has two users
+        port_node_close(&successor);
+    }
+    pair_close(&pair);
+}
+
 // Sequence numbers of the store.
 struct course {
     uint64_t begun, replaced, ended;
@@ -171,7 +236,7 @@ static struct course replace_at(struct pair *pair, struct port_node *node)
     course.begun = sharechain_sequence(node->chain);
     pair_learn(pair, &pair->a, node);
     port_node_tidy(node, pair->clock_s);
-    course.replaced = node->replaced_at;
+    course.replaced = node->replaced_at - 1; // the last put removes the other chain's own record
     course.ended = sharechain_sequence(node->chain);
     assert_in_range(course.replaced, course.begun + 1000, course.ended - 100);
     return course;
@@ -201,11 +266,15 @@ static void kill_at_any_point_leaves_one_whole_chain(void **state)
         killed_store_kill(node.store, (size_t)(course.ended - last_put_at(&course, point)));
         port_node_restart(&node);
         port_assert_equal(point < 5 ? &pair.b : &pair.a, &node);
-        port_assert_clean(&node, pair.clock_s);
         if (point < 5) {
+            // In versions 1 and 2, the first puts are those of the proof.
+            assert_true(point < 3 || sharechain_other(node.chain) != NULL);
             port_node_give_daemon(&node, &pair.a);
             pair_learn(&pair, &pair.a, &node);
         }
+        assert_int_equal(node.chain->home->generation_last, 1);
+        assert_int_equal(node.damage_reports, 0);
+        port_assert_clean(&node, pair.clock_s);
         if (point % 3 == 2)
             pair_assert_serves(&pair, &node);
         port_node_close(&node);
@@ -226,8 +295,9 @@ static void kill_during_the_removal_of_another_chain_leaves_nothing_of_it(void *
     for (uint64_t eighths_lost = 1; eighths_lost < 8; eighths_lost += 2) {
         pair.sync.links_max = 250;
         assert_true(port_sync_run(&pair.sync));
+        chain_port_tick(pair.b.port, port_now(pair.clock_s + PAIR_KEPT_S));
         uint64_t before = sharechain_sequence(pair.b.chain);
-        port_assert_clean(&pair.b, pair.clock_s + 700);
+        port_assert_clean(&pair.b, pair.clock_s + PAIR_KEPT_S);
         uint64_t puts = sharechain_sequence(pair.b.chain) - before;
         killed_store_kill(pair.b.store, (size_t)(puts * eighths_lost / 8));
         assert_true(port_node_entries(&pair.b, STORE_OLD_LINKS) > 0);
@@ -249,6 +319,8 @@ int main(void)
         IN_VERSION(own_chain_that_gains_more_work_during_the_fetch_stays, 1),
         IN_VERSION(own_chain_that_gains_more_work_during_the_fetch_stays, 3),
         IN_VERSION(chain_is_not_replaced_while_another_process_reads_the_store, 3),
+        IN_VERSION(replacement_is_flushed_at_once, 3),
+        IN_VERSION(successor_continues_the_other_chain, 3),
         IN_VERSION(kill_at_any_point_leaves_one_whole_chain, 1),
         IN_VERSION(kill_at_any_point_leaves_one_whole_chain, 3),
         IN_VERSION(kill_during_the_removal_of_another_chain_leaves_nothing_of_it, 1),
