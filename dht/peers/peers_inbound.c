@@ -7,6 +7,11 @@
 #define PROTECTED_NEAR       4
 #define PROTECTED_DELIVERING 4
 
+// Each connection has budgets of its own, so these limit what one host can make a node do. They
+// leave room for some honest nodes behind one router; further ones connect to other peers.
+#define PER_ADDRESS_MAX 6  // IPv6: per /56, which is what one customer gets
+#define PER_NETWORK_MAX 12 // per /24 or /48
+
 struct eviction_candidates {
     struct connected_peer *connections[PEERS_INBOUND_LIMIT];
     size_t count;
@@ -119,12 +124,37 @@ static struct connected_peer *choose_evicted(const struct peers *peers)
     return find_loser(&candidates);
 }
 
+static struct address_group host_of(const struct ip *address)
+{
+    return address_group(address, 32, 56);
+}
+
+// A private address may stand for all peers: a proxy or a container's port forwarding hides theirs.
+static bool is_source_full(const struct peers *peers, const struct ip *address)
+{
+    size_t of_address = 0;
+    size_t of_network = 0;
+    if (peers->config.is_crowded || !ip_is_public(address))
+        return false;
+    for (size_t i = 0; i < peers->connections_count; i++) {
+        const struct peers_connection *other = &peers->connections[i].connection;
+        const struct ip *from = &other->endpoint.address;
+        if (other->way != PEER_INBOUND)
+            continue;
+        of_address += host_of(from).value == host_of(address).value;
+        of_network += address_group_near(from).value == address_group_near(address).value;
+    }
+    return of_address >= PER_ADDRESS_MAX || of_network >= PER_NETWORK_MAX;
+}
+
 enum peers_admission inbound_admit(const struct peers *peers,
                                    const struct peers_connection *connection,
                                    struct connected_peer **evicted)
 {
     size_t inbound = 0;
     size_t without_work = 0;
+    if (is_source_full(peers, &connection->endpoint.address))
+        return PEERS_FULL;
     for (size_t i = 0; i < peers->connections_count; i++) {
         if (peers->connections[i].role != PEER_ROLE_NONE)
             continue;

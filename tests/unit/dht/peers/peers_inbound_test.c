@@ -233,6 +233,54 @@ static void crowded_pool_evicts_its_youngest(void **state)
     pool_close(&pool);
 }
 
+static size_t count_admitted(struct pool *pool, unsigned first, struct endpoint endpoint)
+{
+    size_t admitted = 0;
+    uint32_t evicted;
+    for (unsigned n = first; n < first + 20; n++) {
+        endpoint.port++;
+        admitted += call_us(pool, n, endpoint, &evicted) == PEERS_ADMITTED;
+    }
+    return admitted;
+}
+
+static void one_address_gets_six_places_and_its_network_twelve(void **state)
+{
+    (void)state;
+    struct pool pool;
+    uint32_t evicted;
+    pool_open(&pool, NULL);
+    assert_int_equal(count_admitted(&pool, 100, host(99, 1, 1, 1)), 6);
+    assert_int_equal(count_admitted(&pool, 200, host(99, 1, 1, 2)), 6);
+    assert_int_equal(count_admitted(&pool, 300, host(99, 1, 1, 3)), 0);
+    assert_int_equal(count_admitted(&pool, 400, host(99, 1, 2, 1)), 6);
+    assert_int_equal(count_admitted(&pool, 500, host6(1, 1, 1, 1)), 6);
+    assert_int_equal(count_admitted(&pool, 600, host6(1, 1, 1, 2)), 0);
+    // A node that has restarted takes its old place, and a closed connection frees one.
+    assert_int_equal(call_us(&pool, 100, host(99, 1, 1, 1), &evicted), PEERS_DUPLICATE_EVICTS);
+    peers_closed(pool.peers, 2, pool.now);
+    assert_int_equal(count_admitted(&pool, 700, host(99, 1, 1, 1)), 1);
+    pool_close(&pool);
+}
+
+static void private_address_has_no_limit(void **state)
+{
+    (void)state;
+    struct pool pool;
+    pool_open(&pool, NULL);
+    assert_int_equal(count_admitted(&pool, 100, host(172, 17, 0, 1)), 20);
+    pool_close(&pool);
+}
+
+static void address_in_a_crowded_pool_has_no_limit(void **state)
+{
+    (void)state;
+    struct pool pool;
+    pool_open(&pool, &(struct peers_config){.is_crowded = true});
+    assert_int_equal(count_admitted(&pool, 100, host(99, 1, 1, 1)), 20);
+    pool_close(&pool);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -247,6 +295,9 @@ int main(void)
         cmocka_unit_test(age_protects_where_its_network_is_the_largest),
         cmocka_unit_test(few_places_are_all_protected),
         cmocka_unit_test(crowded_pool_evicts_its_youngest),
+        cmocka_unit_test(one_address_gets_six_places_and_its_network_twelve),
+        cmocka_unit_test(private_address_has_no_limit),
+        cmocka_unit_test(address_in_a_crowded_pool_has_no_limit),
     };
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }
