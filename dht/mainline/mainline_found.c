@@ -5,9 +5,14 @@
 
 #define ENTRIES_MAX 1024
 #define NAMERS_MAX  448 // more than a round has queries
+#define DRAWN_MAX   (MAINLINE_RESULTS_MAX / 2)
+
+enum entry_choice { ENTRY_OPEN, ENTRY_CHOSEN, ENTRY_PASSED_OVER };
 
 struct found_entry {
     struct mainline_result result;
+    enum entry_choice choice;
+    bool has_valid_namer;
     uint64_t lot;                       // decides between equals
     uint64_t named_by[NAMERS_MAX / 64]; // bit set of indexes into `namers`
 };
@@ -19,6 +24,7 @@ struct mainline_found {
     size_t count;
     struct endpoint namers[NAMERS_MAX];
     struct ip seen_as[NAMERS_MAX]; // our address as each of them reports it, if it does
+    bool is_valid[NAMERS_MAX];     // its id, by BEP 42
     struct found_entry entries[ENTRIES_MAX];
 };
 
@@ -47,8 +53,15 @@ static size_t namer_of(struct mainline_found *found, const struct endpoint *from
     return i;
 }
 
+// Any number of DHT nodes can choose ids next to a key, so one node with a valid id outweighs them.
+static bool gives_way(const struct found_entry *entry, bool is_valid_namer)
+{
+    return entry->has_valid_namer == is_valid_namer ? entry->result.namers <= 1 : is_valid_namer;
+}
+
 // NULL if there is no room.
-static struct found_entry *entry_of(struct mainline_found *found, const struct endpoint *endpoint)
+static struct found_entry *entry_of(struct mainline_found *found, const struct endpoint *endpoint,
+                                    bool is_valid_namer)
 {
     for (size_t i = 0; i < found->count; i++) {
         if (endpoint_equal(&found->entries[i].result.endpoint, endpoint))
@@ -57,10 +70,15 @@ static struct found_entry *entry_of(struct mainline_found *found, const struct e
     size_t slot = found->count < ENTRIES_MAX ? found->count++
                                              : (size_t)env_random_below(found->env, ENTRIES_MAX);
     struct found_entry *entry = &found->entries[slot];
-    if (entry->result.namers > 1)
+    if (!gives_way(entry, is_valid_namer))
         return NULL;
     *entry = (struct found_entry){.result.endpoint = *endpoint, .lot = env_random_u64(found->env)};
     return entry;
+}
+
+static bool is_named_by(const struct found_entry *entry, size_t namer)
+{
+    return (entry->named_by[namer / 64] >> (namer % 64) & 1) != 0;
 }
 
 void mainline_found_add(struct mainline_found *found, const struct endpoint *from,
@@ -70,14 +88,17 @@ void mainline_found_add(struct mainline_found *found, const struct endpoint *fro
     if (namer == NAMERS_MAX)
         return;
     found->seen_as[namer] = answer->seen_as;
-    uint64_t bit = (uint64_t)1 << (namer % 64);
+    bool is_valid =
+        mainline_node_is_valid(&(struct mainline_node){answer->id, *from}, found->scope);
+    found->is_valid[namer] = found->is_valid[namer] || is_valid;
     for (size_t i = 0; i < answer->values_count; i++) {
         if (!mainline_endpoint_is_usable(&answer->values[i], found->scope))
             continue;
-        struct found_entry *entry = entry_of(found, &answer->values[i]);
-        if (entry == NULL || (entry->named_by[namer / 64] & bit) != 0)
+        struct found_entry *entry = entry_of(found, &answer->values[i], is_valid);
+        if (entry == NULL || is_named_by(entry, namer))
             continue;
-        entry->named_by[namer / 64] |= bit;
+        entry->named_by[namer / 64] |= (uint64_t)1 << (namer % 64);
+        entry->has_valid_namer = entry->has_valid_namer || is_valid;
         entry->result.namers++;
     }
 }
@@ -138,14 +159,67 @@ static bool is_own(const struct mainline_found *found, const struct endpoint *ow
            (ip_equal(&endpoint->address, &own->address) || is_reported(found, &endpoint->address));
 }
 
+// Adds the entry to `count` results if the limits allow it. Returns their new number.
+static size_t consider(const struct mainline_found *found, struct found_entry *entry,
+                       const struct endpoint *own, struct mainline_result *results, size_t count)
+{
+    const struct endpoint *endpoint = &entry->result.endpoint;
+    entry->choice = ENTRY_PASSED_OVER;
+    if (is_own(found, own, endpoint) || !has_room(results, count, &endpoint->address))
+        return count;
+    entry->choice = ENTRY_CHOSEN;
+    results[count] = entry->result;
+    return count + 1;
+}
+
+// A random one of the open entries that this DHT node named, or NULL.
+static struct found_entry *find_open(struct mainline_found *found, size_t namer)
+{
+    struct found_entry *drawn = NULL;
+    for (size_t i = 0; i < found->count; i++) {
+        struct found_entry *entry = &found->entries[i];
+        if (entry->choice == ENTRY_OPEN && is_named_by(entry, namer) &&
+            (drawn == NULL || entry->lot < drawn->lot))
+            drawn = entry;
+    }
+    return drawn;
+}
+
+// Draws the DHT node first and then one of its endpoints, so that naming many gains it nothing.
+static size_t draw(struct mainline_found *found, const struct endpoint *own,
+                   struct mainline_result *results)
+{
+    size_t namers[NAMERS_MAX];
+    size_t left = 0;
+    size_t count = 0;
+    for (size_t i = 0; i < found->namers_count; i++) {
+        if (found->is_valid[i])
+            namers[left++] = i;
+    }
+    while (left > 0 && count < DRAWN_MAX) {
+        size_t i = (size_t)env_random_below(found->env, left);
+        struct found_entry *entry = find_open(found, namers[i]);
+        if (entry == NULL)
+            namers[i] = namers[--left];
+        else
+            count = consider(found, entry, own, results, count);
+    }
+    return count;
+}
+
 size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *own,
                            struct mainline_result results[MAINLINE_RESULTS_MAX])
 {
-    size_t count = 0;
     qsort(found->entries, found->count, sizeof found->entries[0], compare_entries);
+    // The draw comes first: false endpoints next to a true one would use up its network's room.
+    size_t count = draw(found, own, results);
     for (size_t i = 0; i < found->count && count < MAINLINE_RESULTS_MAX; i++) {
-        const struct endpoint *endpoint = &found->entries[i].result.endpoint;
-        if (!is_own(found, own, endpoint) && has_room(results, count, &endpoint->address))
+        if (found->entries[i].choice == ENTRY_OPEN)
+            count = consider(found, &found->entries[i], own, results, count);
+    }
+    count = 0;
+    for (size_t i = 0; i < found->count; i++) {
+        if (found->entries[i].choice == ENTRY_CHOSEN)
             results[count++] = found->entries[i].result;
     }
     return count;

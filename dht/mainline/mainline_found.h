@@ -1,5 +1,6 @@
-// The endpoints that the look-ups of one round have found, ranked by the number of DHT nodes that
-// named them. Memory is bounded; endpoints that only one node named make room for new ones.
+// The endpoints that the look-ups of one round have found, and the choice of those to knock at.
+// Memory is bounded; endpoints make room for new ones if only one DHT node named them, or none with
+// a valid id.
 #ifndef SHOAL_DHT_MAINLINE_MAINLINE_FOUND_H
 #define SHOAL_DHT_MAINLINE_MAINLINE_FOUND_H
 
@@ -26,7 +27,9 @@ void mainline_found_add(struct mainline_found *found, const struct endpoint *fro
                         const struct krpc_answer *answer);
 // Number of different DHT nodes whose answers were added.
 size_t mainline_found_nodes(const struct mainline_found *found);
-// The best endpoints within the limits, in random order where they are equal; returns their number.
+// Chooses the results within the limits, once, and returns their number. Up to half are drawn from
+// the endpoints that DHT nodes with valid ids named; the others are those that most nodes named.
+// They are ordered by `namers`, highest first, and at random where that is equal.
 // This node's own announcement is left out: `own`, and its port at the address that most DHT nodes
 // report as ours.
 size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *own,

@@ -138,6 +138,66 @@ static void one_liar_cannot_hide_a_node_if_no_other_reports_our_address(void **s
     assert_int_equal(end(&rig), 1);
 }
 
+static void name_as(struct rig *rig, struct mainline_node node, struct endpoint value)
+{
+    const struct krpc_answer answer = {.id = node.id, .values = {value}, .values_count = 1};
+    mainline_found_add(rig->found, &node.endpoint, &answer);
+}
+
+static bool is_result(const struct rig *rig, struct endpoint endpoint)
+{
+    bool is_found = false;
+    for (size_t i = 0; i < MAINLINE_RESULTS_MAX; i++)
+        is_found = is_found || endpoint_equal(&rig->results[i].endpoint, &endpoint);
+    return is_found;
+}
+
+static void nodes_with_chosen_ids_hide_no_address_that_a_valid_node_named(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig);
+    name_as(&rig, valid_node(1), public_endpoint(1));
+    for (size_t i = 0; i < 3 * 3000; i++)
+        name_as(&rig, spy_node(10 + i % 3), public_endpoint(1000 + i / 3));
+    for (size_t i = 0; i < 3 * 10; i++) { // other ports of that address
+        struct endpoint beside = public_endpoint(1);
+        beside.port = (uint16_t)(2000 + i / 3);
+        name_as(&rig, spy_node(10 + i % 3), beside);
+    }
+    name_as(&rig, valid_node(2), public_endpoint(2)); // the table is full by now
+    assert_int_equal(end(&rig), 32);
+    assert_true(is_result(&rig, public_endpoint(1)));
+    assert_true(is_result(&rig, public_endpoint(2)));
+}
+
+static void valid_node_gains_no_draws_by_naming_many_addresses(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig);
+    for (size_t i = 0; i < 3 * 400; i++)
+        name_as(&rig, valid_node(10 + i % 3), public_endpoint(1000 + i / 3));
+    for (size_t namer = 0; namer < 2; namer++)
+        name_as(&rig, valid_node(namer), public_endpoint(1));
+    assert_int_equal(end(&rig), 32);
+    assert_true(is_result(&rig, public_endpoint(1)));
+}
+
+static void half_of_the_results_are_still_those_named_by_most_nodes(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig);
+    for (size_t i = 0; i < 100; i++)
+        name_as(&rig, valid_node(1), public_endpoint(1000 + i));
+    for (size_t i = 0; i < 2 * 100; i++)
+        name_as(&rig, spy_node(10 + i % 2), public_endpoint(2000 + i / 2));
+    assert_int_equal(end(&rig), 32);
+    for (size_t i = 0; i < 32; i++)
+        assert_int_equal(rig.results[i].namers, i < 16 ? 2 : 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -147,6 +207,9 @@ int main(void)
         cmocka_unit_test(a_flood_does_not_displace_an_address_that_two_nodes_named),
         cmocka_unit_test(own_announcement_is_left_out_and_one_liar_cannot_hide_another),
         cmocka_unit_test(one_liar_cannot_hide_a_node_if_no_other_reports_our_address),
+        cmocka_unit_test(nodes_with_chosen_ids_hide_no_address_that_a_valid_node_named),
+        cmocka_unit_test(valid_node_gains_no_draws_by_naming_many_addresses),
+        cmocka_unit_test(half_of_the_results_are_still_those_named_by_most_nodes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
