@@ -1,10 +1,15 @@
-// Limits a repeating log line to one a minute.
+// Limits log lines: a repeating one to one a minute, and those that strangers can cause to a
+// budget.
 #ifndef SHOAL_NODE_BASE_LOG_LIMIT_H
 #define SHOAL_NODE_BASE_LOG_LIMIT_H
 
+#include "node/base/log.h"
 #include "node/base/time.h"
+#include "node/base/token_bucket.h"
 
-#define LOG_AGAIN_MS 60000
+#define LOG_AGAIN_MS          60000
+#define LOG_BUDGET_BURST      160 // lines; enough for all peers of a node to connect and to leave
+#define LOG_BUDGET_PER_MINUTE 4
 
 // True if a line is due, which uses up the minute. `again_at` is the earliest time of the next one.
 static inline bool log_take_turn(struct mono_time *again_at, struct now now)
@@ -14,5 +19,16 @@ static inline bool log_take_turn(struct mono_time *again_at, struct now now)
     *again_at = mono_after(now.mono, LOG_AGAIN_MS);
     return true;
 }
+
+// The budget of one kind of lines. A zeroed one is full.
+struct log_budget {
+    struct token_bucket lines;
+    uint64_t left_out; // since the last line
+};
+
+// True if the caller may write a line; always at level debug. If lines were left out before it,
+// this call logs their number first, with `part` and `subject` ("bans").
+bool log_budget_take(struct log_budget *budget, struct log *log, const char *part,
+                     const char *subject, struct now now);
 
 #endif
