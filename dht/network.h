@@ -68,7 +68,8 @@ struct network_events {
     void (*alone)(void *context, struct now now);
     // network_clock_ahead_ms is not 0. Repeated every NETWORK_CLOCK_LOG_MS.
     void (*clock_wrong)(void *context, int64_t ahead_ms, struct now now);
-    // Most peers know a change of rules at this coin height, and this node does not. May be NULL.
+    // Most peers know a change of rules at this coin height, and this node does not. 0: the last
+    // such warning is withdrawn. May be NULL.
     void (*rules_change)(void *context, uint32_t height, struct now now);
     // Enough nodes report this as our public address; is_reachable: another node connected to it.
     void (*address_learned)(void *context, const struct endpoint *endpoint, bool is_reachable,
@@ -107,7 +108,8 @@ struct network_config {
     bool needs_peers;    // from `alone` on, it is not synced until it has synced with a peer again
     // Coin height of the newest change of rules that this node knows; 0: none
     uint32_t switch_height;
-    size_t inbound_max; // 0: default of peers.h; same for the next one
+    uint32_t switch_ahead_max; // blocks; a peer's claim of a later change is ignored
+    size_t inbound_max;        // 0: default of peers.h; same for the next one
     size_t outbound_max;
     size_t gossip_seen_max;
     size_t records_max;
@@ -175,10 +177,12 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol.md, section 9, Synced).
 bool network_is_synced(const struct network *network);
 
-// How far this machine's clock is ahead of most peers' clocks; negative if behind. 0 if the
-// difference is below NETWORK_CLOCK_MS or no peer reports its time. Without peers, the difference
-// comes from a seed record that was refused because of it.
+// How far this machine's clock is ahead of the clocks of most peers, and of three at least;
+// negative if behind. 0 if the difference is below NETWORK_CLOCK_MS or too few peers report it.
+// Without peers, the difference comes from records that were refused because of it.
 int64_t network_clock_ahead_ms(const struct network *network, struct now now);
+// The same for any number of peers. Their word may explain a problem, but must not cause one.
+int64_t network_clock_hint_ms(const struct network *network, struct now now);
 
 // The wall clock was set, manually or by NTP. A node that could not join because of it retries at
 // once.

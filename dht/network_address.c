@@ -7,17 +7,16 @@
 //
 // Clock: the time in the HELLO messages of peers is compared with ours, and a difference reported
 // to the operator. The clock is never corrected by peers: shares are minted and validated by local
-// time only. False times from peers can therefore cause a false alarm at most.
+// time only. It takes the false times of three networks to cause a false alarm.
 #include <stdlib.h>
 #include "dht/network_state.h"
 #include "node/base/backoff.h"
 
 #define VOTE_MS          1200000 // lifetime of a vote
-#define VOTERS_MIN       3
-#define YOUNG_MS         60000 // then fewer votes are enough, without contradiction
-#define REQUESTED_MAX    4     // nodes asked to dial back before a check fails
-#define REFUSED_MIN      2     // of these, nodes that must report a failed connection
-#define FAILURES_MAX     2     // failed checks in a row before the address is dropped
+#define YOUNG_MS         60000   // then fewer votes are enough, without contradiction
+#define REQUESTED_MAX    4       // nodes asked to dial back before a check fails
+#define REFUSED_MIN      2       // of these, nodes that must report a failed connection
+#define FAILURES_MAX     2       // failed checks in a row before the address is dropped
 #define REQUEST_AGAIN_MS (DHT_DIAL_BACK_GIVE_UP_MS + 2000)
 #define CLAIM_MS         1000    // the answer may arrive before the connection it reports
 #define CHECK_MS         1800000 // between checks, if no other connection arrives
@@ -391,22 +390,35 @@ static int compare(const void *a, const void *b)
     return (*left > *right) - (*left < *right);
 }
 
-int64_t network_clock_ahead_ms(const struct network *network, struct now now)
+static int64_t find_clock_ahead_ms(const struct network *network, size_t voters_min, struct now now)
 {
     struct stream *witnesses[STREAMS_MAX];
     int64_t offsets[STREAMS_MAX]; // how far our clock is ahead of each peer's
     size_t count = network_witnesses(network, network_is_clock_witness, now, witnesses);
     if (count == 0) // a clock that is wrong by hours may prevent all connections
         return dht_clock_ahead_ms(network->dht, now);
+    size_t needed = count / 2 + 1 > voters_min ? count / 2 + 1 : voters_min;
+    if (count < needed)
+        return 0;
     for (size_t i = 0; i < count; i++)
         offsets[i] = witnesses[i]->ahead_ms;
     qsort(offsets, count, sizeof offsets[0], compare);
-    // More than half of the peers differ by at least this much.
-    int64_t ahead_ms = offsets[(count - 1) / 2];
-    int64_t behind_ms = -offsets[count / 2];
+    // The needed number of peers differ by at least this much.
+    int64_t ahead_ms = offsets[count - needed];
+    int64_t behind_ms = -offsets[needed - 1];
     if (ahead_ms > NETWORK_CLOCK_MS)
         return ahead_ms;
     return behind_ms > NETWORK_CLOCK_MS ? -behind_ms : 0;
+}
+
+int64_t network_clock_ahead_ms(const struct network *network, struct now now)
+{
+    return find_clock_ahead_ms(network, VOTERS_MIN, now);
+}
+
+int64_t network_clock_hint_ms(const struct network *network, struct now now)
+{
+    return find_clock_ahead_ms(network, 1, now);
 }
 
 void network_receive_clock(struct stream *stream, uint32_t seconds, struct now now)

@@ -36,6 +36,7 @@
 #define RELAY_QUEUE_MAX   4096         // shares waiting to be sent; peers request the rest
 #define RELAY_QUEUE_BYTES (64u << 20)
 #define VOTES_MAX         16 // per address family
+#define VOTERS_MIN        3  // networks whose word counts for more than a hint
 #define PUNCHES_MAX       16 // nodes to be dialled from the listening port, including waiting ones
 #define PUNCH_LISTEN_MS   1000 // the node with the larger key waits for handshake message 1
 #define DISCOVERIES_MAX   8    // parallel searches
@@ -168,6 +169,14 @@ struct address_check {
     struct mono_time again_at; // when to ask the next node
 };
 
+// What the peers say about a change of rules, see network_switch.c.
+struct switch_votes {
+    bool has_majority;
+    uint32_t height;        // that the majority names; 0: no change that this node lacks
+    struct mono_time since; // of that majority
+    uint32_t warned;        // height of the last `rules_change`
+};
+
 struct discovery {
     struct mono_time at;
     int64_t wait_ms;                    // after the latest round; 0: begin anew
@@ -240,9 +249,9 @@ struct network {
     struct mono_time silent_at;   // deadline for a share from any peer; MONO_NEVER without peers
     struct mono_time clock_at;    // next comparison of clocks
     struct mono_time switch_at;   // next count of the claims of a change of rules, or MONO_NEVER
-    uint32_t update_before;       // height of the last `rules_change`
     struct mono_time publish_at;  // when to publish our record under new topic keys
     struct mono_time standing_at; // from then on, a tick updates the standing for rendezvous
+    struct switch_votes switch_votes;
     struct discovery discovery;
     struct address_check check;
     struct own_address addresses[2]; // IPv4, IPv6

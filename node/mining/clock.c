@@ -10,22 +10,33 @@
 #define BLOCK_AHEAD_S 7200
 // Tolerance for a clock that is behind: links may be dated this far ahead of it.
 #define SLACK_S 60
+// A verdict ends if no blocks have confirmed it for this long: they may have been dated ahead.
+#define CONFIRMED_MS (3 * 3600 * 1000)
 
 // Smallest possible lag of the clock behind the coin's blocks; 0 if there is none. The evidence of
-// one block stays valid while the monotonic clock runs. Without that, miners would be served and
-// disconnected in turn as blocks arrive early or late.
+// one block stays valid for a while, as the monotonic clock runs. Without that, miners would be
+// served and disconnected in turn as blocks arrive early or late.
 static int64_t behind_blocks_s(struct node_clock *clock, const struct clock_evidence *evidence,
                                struct now now)
 {
-    int64_t least_ms = 1000 * evidence->median_time - now.mono.ms;
-    if (!clock->has_blocks || least_ms > clock->least_ms)
-        clock->least_ms = least_ms;
-    clock->has_blocks = true;
-    int64_t behind_s = (clock->least_ms + now.mono.ms - now.wall.ms) / 1000;
     // On chains with cheap blocks their times prove little: testnet4 blocks are dated ahead on
     // purpose, and a regtest makes hundreds in a second.
-    bool is_cheap = evidence->chain->bits_rule != BITS_RETARGET;
-    return behind_s > (is_cheap ? BLOCK_AHEAD_S : SLACK_S) ? behind_s : 0;
+    int64_t tolerated_s = evidence->chain->bits_rule != BITS_RETARGET ? BLOCK_AHEAD_S : SLACK_S;
+    int64_t median_time = evidence->median_time;
+    if (median_time != 0) {
+        // The median time never falls along a chain, so the daemon has left the earlier blocks.
+        bool is_void = median_time < clock->median_time || mono_is_due(clock->valid_until, now);
+        int64_t least_ms = 1000 * median_time - now.mono.ms;
+        if (is_void || least_ms > clock->least_ms)
+            clock->least_ms = least_ms;
+        if (is_void || median_time - wall_seconds(now.wall) > tolerated_s)
+            clock->valid_until = mono_after(now.mono, CONFIRMED_MS);
+        clock->median_time = median_time;
+    }
+    if (mono_is_due(clock->valid_until, now))
+        return 0;
+    int64_t behind_s = (clock->least_ms + now.mono.ms - now.wall.ms) / 1000;
+    return behind_s > tolerated_s ? behind_s : 0;
 }
 
 // The coin's network refuses blocks that are dated this far ahead. Peers alone do not prove that a
@@ -37,10 +48,28 @@ static bool is_far_ahead(const struct clock_evidence *evidence, struct now now)
 }
 
 // The node waits for its peers, and a clock this wrong would make it ignore their newest links.
-static bool is_kept_out(const struct clock_evidence *evidence)
+static bool is_kept_out(const struct clock_evidence *evidence, int64_t ahead_s)
 {
-    return evidence->is_held_back && (evidence->ahead_of_peers_s > CHAIN_PORT_HOLD_S ||
-                                      evidence->ahead_of_peers_s < -CHAIN_PORT_HOLD_S);
+    return evidence->is_held_back && (ahead_s > CHAIN_PORT_HOLD_S || ahead_s < -CHAIN_PORT_HOLD_S);
+}
+
+// Solo work depends on no peer, so their times never stop it.
+static bool is_refused_by_peers(const struct clock_evidence *evidence, struct now now)
+{
+    return !evidence->is_solo &&
+           (is_far_ahead(evidence, now) || is_kept_out(evidence, evidence->ahead_of_peers_s));
+}
+
+static void write_hint(const struct clock_evidence *evidence, struct clock_view *view)
+{
+    int64_t ahead_s = evidence->ahead_of_few_s;
+    char off[UNITS_TEXT_SIZE];
+    if (!is_kept_out(evidence, ahead_s))
+        return;
+    units_duration(ahead_s < 0 ? -ahead_s : ahead_s, off);
+    snprintf(view->hint, sizeof(view->hint),
+             " Another node has a time that is about %s %s: check this machine's clock.", off,
+             ahead_s < 0 ? "later" : "earlier");
 }
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,
@@ -53,9 +82,11 @@ void clock_check(struct node_clock *clock, const struct clock_evidence *evidence
     int64_t behind_s = pool_s >= SLACK_S && pool_s > blocks_s ? pool_s : blocks_s;
     bool is_least = behind_s > 0 && -evidence->ahead_of_peers_s < behind_s;
     *view = (struct clock_view){.ahead_s = is_least ? -behind_s : evidence->ahead_of_peers_s};
-    if (view->ahead_s == 0)
+    if (view->ahead_s == 0) {
+        write_hint(evidence, view);
         return;
-    view->is_refused = behind_s > 0 || is_far_ahead(evidence, now) || is_kept_out(evidence);
+    }
+    view->is_refused = behind_s > 0 || is_refused_by_peers(evidence, now);
     char off[UNITS_TEXT_SIZE];
     units_duration(view->ahead_s < 0 ? -view->ahead_s : view->ahead_s, off);
     snprintf(view->text, sizeof(view->text), "this machine's clock is %s %s %s",
@@ -71,18 +102,22 @@ const char *clock_advice(const struct clock_view *view)
                  "nodes may refuse work from this node.";
 }
 
+// Only the daemon's chain counts. Headers from peers may have any time, and cost little on some
+// chains.
 static void find_blocks(const struct node_clock *clock, const struct block_template *newest,
                         struct clock_evidence *evidence)
 {
-    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
-    evidence->median_time = header_chain_best(headers)->median_time;
     if (newest == NULL)
         return;
-    // Before the node has joined, its daemon has headers that the share-chain lacks.
-    if (newest->has_min_time && (int64_t)newest->min_time - 1 > evidence->median_time)
-        evidence->median_time = (int64_t)newest->min_time - 1;
+    const struct header_chain *headers = sharechain_headers(clock->core->sharechain);
     const struct header_node *block = header_chain_find(headers, &newest->prev);
-    evidence->block_time = block == NULL ? 0 : block->time;
+    if (block != NULL) {
+        evidence->median_time = block->median_time;
+        evidence->block_time = block->time;
+    } else if (newest->has_min_time) {
+        // Before the node has joined, its daemon has headers that the share-chain lacks.
+        evidence->median_time = (int64_t)newest->min_time - 1;
+    }
 }
 
 void clock_view(struct node_clock *clock, const struct block_template *newest,
@@ -94,7 +129,9 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
     swarm_view(clock->swarm, &swarm);
     find_blocks(clock, newest, &evidence);
     evidence.ahead_of_peers_s = swarm.clock_ahead_ms / 1000;
+    evidence.ahead_of_few_s = swarm.clock_hint_ms / 1000;
     evidence.is_held_back = swarm_refuses_work(clock->swarm) != NULL;
+    evidence.is_solo = evidence.is_held_back && clock->core->is_built_in;
     clock_check(clock, &evidence, net_loop_now(clock->core->loop), view);
 }
 

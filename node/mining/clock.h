@@ -1,10 +1,10 @@
 // Checks this machine's clock. It changes no time that the node uses: a node that corrected its
 // clock by its peers could be manipulated by them (docs/p2p.md, Clocks).
 //
-// The coin's blocks prove that a clock is behind: the median time of the last eleven blocks is in
-// the past, unless most of the coin's miners date their blocks ahead. No link credits shares from
-// such a clock, so the node does not serve miners. The peers' time is displayed and explains why a
-// node cannot join; it stops work only together with the blocks.
+// The blocks of the own daemon prove that a clock is behind: the median time of the last eleven is
+// in the past, unless most of the coin's miners date their blocks ahead. No link credits shares
+// from such a clock, so the node does not serve miners. The peers' time is displayed and explains
+// why a node cannot join; it stops work only together with the blocks, and never solo work.
 #ifndef SHOAL_NODE_MINING_CLOCK_H
 #define SHOAL_NODE_MINING_CLOCK_H
 
@@ -23,6 +23,9 @@ struct clock_view {
     int64_t ahead_s;            // error of this clock; below 0: behind; 0: no error found
     bool is_refused;            // no work is created with this clock
     char text[CLOCK_TEXT_SIZE]; // the error, lower case, without full stop; "" if none
+    // If one or two peers suggest that the clock keeps the node from joining: a space and a
+    // sentence, to follow the advice on that problem. Else "".
+    char hint[CLOCK_TEXT_SIZE];
 };
 
 struct node_clock {
@@ -30,19 +33,22 @@ struct node_clock {
     const struct node_core *core;
     struct swarm *swarm;
     // Evidence kept between checks
-    bool has_blocks;
-    int64_t least_ms;          // lower limit of real time minus monotonic clock, from the blocks
-    struct clock_view refused; // last result of clock_refuses_work
+    int64_t median_time;          // the latest one that was known
+    int64_t least_ms;             // lower limit of real time minus monotonic clock, from the blocks
+    struct mono_time valid_until; // of least_ms
+    struct clock_view refused;    // last result of clock_refuses_work
 };
 
 // Times in Unix seconds, durations in seconds.
 struct clock_evidence {
     const struct chain_params *chain;
-    int64_t median_time; // of the last eleven blocks
+    int64_t median_time; // of the daemon's last eleven blocks; 0: unknown
     int64_t block_time;  // of the block that the work builds on; 0: unknown
     int64_t pool_time;   // start of the pool
     int64_t ahead_of_peers_s;
-    bool is_held_back; // the node has no work because of its peers: not joined, or behind them
+    int64_t ahead_of_few_s; // also if the peers are too few to be believed
+    bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
+    bool is_solo;           // its miners get solo work meanwhile
 };
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,

@@ -7,7 +7,8 @@
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm_state.h"
 
-#define STRANGERS_LOG_MS 60000 // between two log lines about refused connections
+#define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
+#define SWITCH_AHEAD_S   (2 * 365 * 86400) // no release announces a change of rules earlier
 
 static const char saved_key[] = "network";
 
@@ -41,6 +42,12 @@ static bool has_peers(const struct swarm *swarm)
     return i < SWARM_PEERS_MAX;
 }
 
+static bool may_log(const struct swarm *swarm, struct log_budget *budget, const char *subject)
+{
+    return log_budget_take(budget, swarm->core->log, "network", subject,
+                           net_loop_now(swarm->core->loop));
+}
+
 static void log_peer(struct swarm *swarm, uint32_t number, const char *event, const char *reason)
 {
     const struct swarm_peer *peer = find_peer(swarm, number);
@@ -51,6 +58,15 @@ static void log_peer(struct swarm *swarm, uint32_t number, const char *event, co
               LOG_TEXT("address", address),
               LOG_TEXT("way", peer == NULL || peer->is_inbound ? "inbound" : "outbound"),
               LOG_TEXT("reason", reason));
+}
+
+static void log_connection(struct swarm *swarm, uint32_t number, const char *event,
+                           const char *reason)
+{
+    const struct swarm_peer *peer = find_peer(swarm, number);
+    if (peer == NULL || peer->is_inbound ? may_log(swarm, &swarm->inbound_lines, "inbound peers")
+                                         : may_log(swarm, &swarm->outbound_lines, "outbound peers"))
+        log_peer(swarm, number, event, reason);
 }
 
 // `reason` NULL: the peer has connected.
@@ -75,7 +91,7 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
                                     .endpoint = view.connection.endpoint,
                                     .is_inbound = view.connection.way == PEER_INBOUND,
                                     .id = view.connection.id.hash};
-    log_peer(swarm, peer, "peer connected", "");
+    log_connection(swarm, peer, "peer connected", "");
     if (slot != NULL)
         publish_peer(swarm, slot, NULL);
 }
@@ -84,7 +100,7 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
 {
     struct swarm *swarm = context;
     (void)now;
-    log_peer(swarm, peer, "peer disconnected", reason);
+    log_connection(swarm, peer, "peer disconnected", reason);
     struct swarm_peer *slot = find_peer(swarm, peer);
     if (slot == NULL)
         return;
@@ -98,8 +114,10 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
 
 static void on_peer_banned(void *context, uint32_t peer, const char *reason, struct now now)
 {
+    struct swarm *swarm = context;
     (void)now;
-    log_peer(context, peer, "peer banned", reason);
+    if (may_log(swarm, &swarm->ban_lines, "bans"))
+        log_peer(swarm, peer, "peer banned", reason);
 }
 
 // Counted and logged once a minute, so that repeated attempts do not fill the log.
@@ -124,8 +142,9 @@ static void on_sync_changed(void *context, enum sync_phase phase, struct now now
 {
     struct swarm *swarm = context;
     (void)now;
-    log_event(swarm->core->log, LOG_INFO, "network", "sync",
-              LOG_TEXT("phase", sync_phase_text(phase)));
+    if (may_log(swarm, &swarm->sync_lines, "sync"))
+        log_event(swarm->core->log, LOG_INFO, "network", "sync",
+                  LOG_TEXT("phase", sync_phase_text(phase)));
     swarm->events.changed(swarm->events.context);
 }
 
@@ -161,6 +180,8 @@ static void on_address_learned(void *context, const struct endpoint *endpoint, b
     struct swarm *swarm = context;
     (void)now;
     char text[ENDPOINT_TEXT_SIZE];
+    if (!may_log(swarm, &swarm->address_lines, "public address"))
+        return;
     endpoint_to_text(endpoint, text);
     if (is_reachable)
         log_event(swarm->core->log, LOG_INFO, "network", "public address is reachable",
@@ -219,6 +240,7 @@ static void begin(struct swarm *swarm)
         .was_synced = swarm_is_continued(swarm),
         .needs_peers = swarm->core->is_built_in,
         .switch_height = swarm->core->switch_height,
+        .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,
         .inbound_max = config->peer_inbound,
         .outbound_max = config->peer_outbound,
         .events = {.save = on_save,
@@ -504,9 +526,11 @@ void swarm_view(struct swarm *swarm, struct swarm_view *view)
         .listen_port = swarm->listen_port,
         .blocks_arrived = swarm->blocks_arrived,
     };
-    if (swarm->network != NULL)
-        view->clock_ahead_ms =
-            network_clock_ahead_ms(swarm->network, net_loop_now(swarm->core->loop));
+    if (swarm->network != NULL) {
+        struct now now = net_loop_now(swarm->core->loop);
+        view->clock_ahead_ms = network_clock_ahead_ms(swarm->network, now);
+        view->clock_hint_ms = network_clock_hint_ms(swarm->network, now);
+    }
     snprintf(view->mapping, sizeof(view->mapping), "%s", swarm->mapping);
     struct net_udp *const *const sockets[] = {swarm->udp_ipv4, swarm->udp_ipv6};
     const size_t counts[] = {swarm->udp_ipv4_count, swarm->udp_ipv6_count};

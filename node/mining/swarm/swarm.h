@@ -73,7 +73,7 @@ struct swarm_problem {
     bool stops_work;
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
-// The warning before a change of rules that this version lacks. It stays until a restart.
+// The warning before a change of rules that this version lacks.
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // The text of a problem that stops mining; NULL if mining may go on.
 const char *swarm_refuses_work(const struct swarm *swarm);
@@ -122,6 +122,7 @@ struct swarm_view {
     bool is_alone;          // for NETWORK_ALONE_MS
     bool is_first;          // the only node of a new pool
     int64_t clock_ahead_ms; // compared with most other nodes; negative: behind; 0: correct
+    int64_t clock_hint_ms;  // the same, also if only one or two nodes say so
     uint16_t listen_port;   // 0: no listener
     struct net_udp_stats datagrams;
     char mapping[200];       // state of the port mapping; "" if upnp = 0

@@ -1,5 +1,4 @@
-// Keeps the warning before a change of the pool's rules. It outlasts the peers that caused it:
-// after the change, old and new nodes ban each other.
+// Keeps and words the warning before a change of the pool's rules (dht/network_switch.c).
 #include <inttypes.h>
 #include <stdio.h>
 #include "node/mining/swarm/swarm_state.h"
@@ -11,6 +10,12 @@ static const char advice[] =
 
 void swarm_rules_change(struct swarm *swarm, uint32_t height)
 {
+    if (height == 0) {
+        swarm->rule_change[0] = '\0';
+        log_plain(swarm->core->log, LOG_INFO, "network",
+                  "most peers no longer announce that change of the rules");
+        return;
+    }
     snprintf(swarm->rule_change, sizeof(swarm->rule_change),
              "the rules of the pool change: update before block %" PRIu32, height);
     log_event(swarm->core->log, LOG_WARN, "network", swarm->rule_change, LOG_U64("height", height),

@@ -3,6 +3,7 @@
 #define SHOAL_NODE_MINING_SWARM_SWARM_STATE_H
 
 #include "dht/transport/contact.h"
+#include "node/base/log_limit.h"
 #include "node/base/ring.h"
 #include "node/config/config_check.h"
 #include "node/io/net/port_map.h"
@@ -80,6 +81,8 @@ struct swarm {
     struct swarm_peer peers[SWARM_PEERS_MAX];
     uint64_t refusals; // refused since the last log line
     struct mono_time refusals_logged;
+    // One for each kind of line, so that a flood of one hides no other.
+    struct log_budget inbound_lines, outbound_lines, ban_lines, sync_lines, address_lines;
     // Public addresses
     struct endpoint public_ipv4, public_ipv6; // as configured
     struct net_port_map *port_map;
@@ -150,7 +153,7 @@ bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);
 
-// swarm_rules.c: most peers know a change of rules at this coin height.
+// swarm_rules.c: most peers know a change of rules at this coin height; 0: no longer.
 void swarm_rules_change(struct swarm *swarm, uint32_t height);
 
 // swarm_chain.c.

@@ -46,16 +46,24 @@ static void clock_ten_minutes_behind_is_said(void **state)
     only_whose_clock_is_wrong_is_told(-WRONG);
 }
 
-static void of_two_nodes_both_are_told(void **state)
+static void it_takes_three_peers_to_raise_an_alarm(void **state)
 {
     (void)state;
-    struct net_world *world = net_world_new(32);
-    net_add(world)->clock_error_ms = WRONG;
-    net_start(&world->nodes[0]);
-    net_start(net_add(world));
-    net_run(world, RUN_MS);
-    assert_in_range(ahead_ms(&world->nodes[0]), WRONG - 2000, WRONG + 2000);
-    assert_in_range(-ahead_ms(&world->nodes[1]), WRONG - 2000, WRONG + 2000);
+    struct net_world *world = lonely_world(32);
+    struct net_node *node = &world->nodes[0];
+    struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
+    hello.time = (uint32_t)wall_seconds(world->now.wall) + WRONG / 1000;
+    for (unsigned i = 0; i < 2; i++) {
+        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+        assert_int_equal(ahead_ms(node), 0);
+        assert_true(network_clock_hint_ms(node->network, net_now(node)) < 0);
+    }
+    struct peer_message honest = hello;
+    honest.time -= WRONG / 1000;
+    net_attacker_say(net_attack(node, NULL, NULL), &honest); // two are a majority of three voters
+    assert_int_equal(ahead_ms(node), 0);
+    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
     net_world_free(world);
 }
 
@@ -105,7 +113,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(clock_ten_minutes_ahead_is_said),
         cmocka_unit_test(clock_ten_minutes_behind_is_said),
-        cmocka_unit_test(of_two_nodes_both_are_told),
+        cmocka_unit_test(it_takes_three_peers_to_raise_an_alarm),
         cmocka_unit_test(machine_that_slept_raises_no_alarm),
         cmocka_unit_test(strangers_who_come_cannot_raise_an_alarm),
     };

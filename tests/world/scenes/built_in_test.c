@@ -208,6 +208,22 @@ WORLD_TEST(lone_node_mines_solo_while_its_fall_back_pool_is_down)
     world_until(world, node_height(peer) == 1, 10 * SECOND);
 }
 
+WORLD_TEST(wrong_clock_of_a_seed_is_reported_and_stops_no_solo_work)
+{
+    struct scene scene = prepare(world, "regtest");
+    struct shoal *seed = add_node(&scene, "seed");
+    host_set_clock(shoal_host(seed), -5 * HOUR);
+    shoal_start(seed);
+    world_advance(world, 5 * SECOND);
+    shoal_seed(scene.node, seed);
+    shoal_start(scene.node);
+    world_advance(world, MINUTE);
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "clock");
+    assert_int_equal(shoal_logged(scene.node, "not serving miners"), 0);
+    scene.rig = rig_start(scene.node, "ana.rig");
+    assert_mines_solo(&scene);
+}
+
 WORLD_TEST(built_in_pool_has_no_first_node)
 {
     struct scene scene = prepare(world, "regtest");

@@ -245,6 +245,30 @@ WORLD_TEST(private_pool_answers_only_a_handshake_with_its_secret)
     }
 }
 
+WORLD_TEST(members_that_come_and_go_do_not_fill_the_log_or_hide_a_ban)
+{
+    struct scene scene = scene_begin(world);
+    for (int i = 0; i < 200; i++) {
+        struct intruder *visitor = intruder_new(scene.node, "visitor");
+        greet(visitor, scene.node);
+        net_connection_close(visitor->connection);
+        visitor->connection = NULL;
+    }
+    world_advance(world, SECOND);
+    size_t lines =
+        shoal_logged(scene.node, "peer connected") + shoal_logged(scene.node, "peer disconnected");
+    assert_in_range(lines, 150, 200);
+    assert_in_range(shoal_logged(scene.node, "phase="), 1, 200);
+    assert_true(shoal_logged(scene.node, "left_out=") > 0);
+
+    struct intruder *intruder = intruder_new(scene.node, "intruder");
+    greet(intruder, scene.node);
+    transport_send(intruder->transport, TRANSPORT_LANE_URGENT, PEER_HELLO, "x", 1);
+    flush(intruder);
+    world_advance(world, SECOND);
+    assert_int_equal(shoal_logged(scene.node, "peer banned"), 1);
+}
+
 WORLD_TEST(member_that_floods_is_banned)
 {
     struct cluster cluster = cluster_begin(world, 3);

@@ -23,43 +23,67 @@ static bool warns(struct shoal *node, const char *height)
     return strstr(status, world_text(shoal_world(node), WARNING "%s", height)) != NULL;
 }
 
-WORLD_TEST(majority_of_newer_peers_causes_a_warning_until_the_restart)
+// Three nodes of another release.
+struct voters {
+    struct shoal *nodes[3];
+};
+
+static struct voters join_three(const struct scene *scene, uint32_t switch_height)
 {
-    struct inbox *hook = inbox_new(world, "hook");
+    struct voters voters;
+    for (size_t i = 0; i < 3; i++)
+        voters.nodes[i] = join(scene, world_text(scene->world, "voter%zu", i), switch_height);
+    return voters;
+}
+
+static void change_release(const struct voters *voters, uint32_t switch_height)
+{
+    for (size_t i = 0; i < 3; i++) {
+        shoal_stop(voters->nodes[i]);
+        shoal_set_switch(voters->nodes[i], switch_height);
+        shoal_start(voters->nodes[i]);
+    }
+}
+
+static struct scene begin_with_notifications(struct world *world)
+{
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
     scene_start(&scene);
-    struct shoal *old = join(&scene, "old", 0), *newer = join(&scene, "newer", 5000);
-    world_advance(world, MINUTE);
-    assert_false(warns(scene.node, "")); // half is no majority
+    return scene;
+}
 
-    shoal_stop(old);
-    world_until(world, warns(scene.node, "5000."), 6 * SECOND);
+WORLD_TEST(three_newer_peers_cause_a_warning_after_an_hour_that_outlasts_them)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with_notifications(world);
+    struct voters voters = join_three(&scene, 5000);
+    world_advance(world, 59 * MINUTE);
+    assert_false(warns(scene.node, ""));
+    world_until(world, warns(scene.node, "5000."), 2 * MINUTE);
     assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "rule_change");
     world_until(world, inbox_count(hook, WARNING "5000") == 1, 2 * MINUTE);
-    assert_false(warns(newer, ""));
+    assert_false(warns(voters.nodes[0], ""));
 
-    shoal_stop(newer);
-    world_advance(world, 10 * MINUTE); // the loss of all peers takes the banner
+    for (size_t i = 0; i < 3; i++)
+        shoal_stop(voters.nodes[i]);
+    world_advance(world, 70 * MINUTE); // the loss of all peers takes the banner
     assert_true(warns(scene.node, "5000"));
     assert_int_equal(shoal_logged(scene.node, WARNING "5000"), 1);
-    rig_submit(scene.rig, SHARE_LINK);
+    rig_submit(rig_start(scene.node, "bo.rig"), SHARE_LINK);
     assert_int_equal(node_height(scene.node), 1);
     shoal_stop(scene.node);
     shoal_start(scene.node);
     assert_false(warns(scene.node, ""));
 }
 
-WORLD_TEST(warning_names_the_height_of_the_majority_and_only_above_the_own)
+WORLD_TEST(false_warning_does_not_hide_the_notification_of_a_true_one)
 {
-    struct scene scene = scene_prepare(world);
-    shoal_set_switch(scene.node, 4000);
-    scene_start(&scene);
-    join(&scene, "same", 4000);
-    join(&scene, "newer", 5000);
-    world_advance(world, 10 * SECOND);
-    assert_false(warns(scene.node, ""));
-    join(&scene, "liar", UINT32_MAX);
-    world_until(world, warns(scene.node, ""), 6 * SECOND);
-    assert_true(warns(scene.node, "5000."));
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with_notifications(world);
+    struct voters voters = join_three(&scene, 5000);
+    world_until(world, inbox_count(hook, WARNING "5000") == 1, 70 * MINUTE);
+    change_release(&voters, 7000);
+    world_until(world, inbox_count(hook, WARNING "7000") == 1, 70 * MINUTE);
+    assert_false(warns(scene.node, "5000"));
 }

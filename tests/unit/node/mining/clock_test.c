@@ -6,6 +6,8 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/coin/block_template.h"
+#include "tests/unit/node/node_fixture.h"
 
 #define HOUR  3600
 #define RIGHT INT64_C(1800000000) // the time of day, in seconds
@@ -137,6 +139,77 @@ static void pool_that_has_not_begun_is_waited_for(void **state)
     assert_false(judge(&test, 0)->is_refused);
 }
 
+static void verdict_ends_when_the_daemon_leaves_the_blocks_that_caused_it(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.median_time = RIGHT + HOUR;
+    assert_true(judge(&test, 0)->is_refused);
+    test.evidence.median_time = 0; // without a template
+    assert_true(judge(&test, 0)->is_refused);
+    test.evidence.median_time = RIGHT - HOUR;
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+static void verdict_ends_three_hours_after_the_last_blocks_that_were_dated_ahead(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.median_time = RIGHT + 600;
+    assert_true(judge(&test, 0)->is_refused);
+    test.mono_s = 3 * HOUR;
+    test.evidence.median_time = RIGHT + 2 * HOUR;
+    assert_false(judge(&test, 0)->is_refused);
+}
+
+static void headers_that_the_daemon_lacks_prove_nothing(void **state)
+{
+    (void)state;
+    struct node_fixture fixture;
+    struct clock_view view;
+    node_fixture_open(&fixture);
+    node_fixture_grow(&fixture, 3, 3);
+    struct node_clock *clock = &fixture.node.mining.clock;
+    const struct header_chain *headers = sharechain_headers(fixture.node.sharechain);
+    const struct header_node *tips[2] = {header_chain_best(headers)};
+    fixture.clock_s = wall_seconds(net_loop_now(fixture.node.loop).wall) + 30 * 24 * HOUR;
+    node_fixture_add_blocks(&fixture, 40);
+    tips[1] = header_chain_best(headers);
+    clock_view(clock, NULL, &view);
+    assert_string_equal(view.text, "");
+    for (size_t i = 0; i < 2; i++) {
+        struct block_template *newest = node_fixture_template(
+            fixture.pool.chain, &tips[i]->id, tips[i]->height + 1, tips[i]->child_subsidy);
+        clock_view(clock, newest, &view);
+        assert_int_equal(view.is_refused, i == 1);
+        block_template_release(newest);
+    }
+    node_fixture_close(&fixture);
+}
+
+static void peers_stop_no_solo_work(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.is_held_back = test.evidence.is_solo = true;
+    test.evidence.ahead_of_peers_s = 5 * HOUR;
+    assert_false(judge(&test, 5 * HOUR)->is_refused);
+    assert_string_equal(test.view.text, "this machine's clock is about 5 h 0 min ahead");
+    assert_true(judge(&test, -3 * HOUR)->is_refused); // the blocks still do
+}
+
+static void few_peers_give_a_hint_only_to_a_node_that_cannot_join(void **state)
+{
+    (void)state;
+    struct test test = begin();
+    test.evidence.ahead_of_few_s = -1200;
+    assert_string_equal(judge(&test, 0)->hint, "");
+    test.evidence.is_held_back = true;
+    assert_non_null(strstr(judge(&test, 0)->hint, "about 20 min later"));
+    assert_int_equal(test.view.ahead_s, 0);
+    assert_false(test.view.is_refused);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -149,6 +222,11 @@ int main(void)
         cmocka_unit_test(node_that_cannot_join_is_told_of_its_clock),
         cmocka_unit_test(blocks_that_cost_little_prove_little),
         cmocka_unit_test(pool_that_has_not_begun_is_waited_for),
+        cmocka_unit_test(verdict_ends_when_the_daemon_leaves_the_blocks_that_caused_it),
+        cmocka_unit_test(verdict_ends_three_hours_after_the_last_blocks_that_were_dated_ahead),
+        cmocka_unit_test(headers_that_the_daemon_lacks_prove_nothing),
+        cmocka_unit_test(peers_stop_no_solo_work),
+        cmocka_unit_test(few_peers_give_a_hint_only_to_a_node_that_cannot_join),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

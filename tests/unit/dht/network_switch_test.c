@@ -1,0 +1,136 @@
+// Which claims of a change of rules cause the warning, and which end it.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "tests/unit/dht/network_fixture.h"
+
+#define BLOCKS    1000 // the height of the coin
+#define AHEAD_MAX 9000
+#define OWN       2000
+#define WAIT_MS   (3600000 + 60000)
+
+struct rig {
+    struct net_world *world;
+    struct net_node *node;
+    uint32_t warned; // 0: no warning
+};
+
+static void on_rules_change(void *context, uint32_t height, struct now now)
+{
+    (void)now;
+    const struct net_node *node = context;
+    struct rig *rig = node->world->context;
+    rig->warned = height;
+}
+
+static void begin(struct rig *rig, uint32_t own)
+{
+    *rig = (struct rig){.world = net_world_new(71)};
+    rig->world->context = rig;
+    rig->node = net_add(rig->world);
+    rig->node->chain.tip.blocks = BLOCKS;
+    rig->node->config.switch_height = own;
+    rig->node->config.switch_ahead_max = AHEAD_MAX;
+    rig->node->config.events.rules_change = on_rules_change;
+    net_start(rig->node);
+}
+
+// The peers are not reachable, so each is connected with the first node only.
+static void join(struct rig *rig, size_t count, uint32_t height)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct net_node *peer = net_add(rig->world);
+        peer->config.switch_height = height;
+        peer->is_closed_in = true;
+        net_start(peer);
+    }
+}
+
+static void replace_peers(struct rig *rig, uint32_t height)
+{
+    for (size_t i = 1; i < rig->world->nodes_count; i++) {
+        if (rig->world->nodes[i].network != NULL)
+            net_stop(&rig->world->nodes[i]);
+    }
+    join(rig, 3, height);
+}
+
+static uint32_t warned_after(struct rig *rig, int64_t ms)
+{
+    net_run(rig->world, ms);
+    return rig->warned;
+}
+
+static void warning_needs_three_voters_that_are_a_majority_for_an_hour(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, OWN);
+    join(&rig, 2, 5000);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 0);
+    join(&rig, 3, OWN);
+    assert_int_equal(warned_after(&rig, 10000), 0);
+    join(&rig, 1, 5000); // half is no majority
+    assert_int_equal(warned_after(&rig, WAIT_MS), 0);
+    join(&rig, 1, 6000); // a still newer release knows the change, too
+    assert_int_equal(warned_after(&rig, WAIT_MS - 120000), 0);
+    assert_int_equal(warned_after(&rig, 120000), 5000);
+    net_world_free(rig.world);
+}
+
+static void one_peer_cannot_lower_the_height_that_two_others_name(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, 0);
+    join(&rig, 2, 5000);
+    join(&rig, 1, BLOCKS + 1);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 0);
+    net_world_free(rig.world);
+}
+
+static void height_must_be_ahead_and_not_too_far(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, 0);
+    join(&rig, 3, BLOCKS);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 0);
+    replace_peers(&rig, BLOCKS + AHEAD_MAX + 1);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 0);
+    replace_peers(&rig, BLOCKS + AHEAD_MAX);
+    assert_int_equal(warned_after(&rig, WAIT_MS), BLOCKS + AHEAD_MAX);
+    net_world_free(rig.world);
+}
+
+static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, 0);
+    join(&rig, 3, 5000);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
+    replace_peers(&rig, 0);
+    assert_int_equal(warned_after(&rig, WAIT_MS - 120000), 5000);
+    assert_int_equal(warned_after(&rig, 120000), 0);
+
+    replace_peers(&rig, 5000);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
+    rig.node->chain.tip.blocks = 5000;
+    replace_peers(&rig, 0);
+    assert_int_equal(warned_after(&rig, WAIT_MS), 5000);
+    net_world_free(rig.world);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(warning_needs_three_voters_that_are_a_majority_for_an_hour),
+        cmocka_unit_test(one_peer_cannot_lower_the_height_that_two_others_name),
+        cmocka_unit_test(height_must_be_ahead_and_not_too_far),
+        cmocka_unit_test(peers_of_the_own_release_end_a_warning_only_before_its_block),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
