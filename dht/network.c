@@ -13,7 +13,7 @@
 #define SAVED_MAINLINE 3 // the version with it
 #define SAVED_CHECKSUM 16
 #define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 64)
-#define SETTLE_ROUNDS  (4 * STREAMS_MAX + 4 * RELAY_QUEUE_MAX) // more rounds are an endless loop
+#define SETTLE_ROUNDS  (8 * STREAMS_MAX) // more rounds are an endless loop
 
 static void make_parts(struct network *network, struct now now)
 {
@@ -92,57 +92,26 @@ static void save(struct network *network, struct now now)
     network->save_at.ms = now.mono.ms + NETWORK_SAVE_MS;
 }
 
-static void remove_first(struct relay_queue *queue)
-{
-    struct queued_share *first = queue->first;
-    queue->first = first->next;
-    if (queue->first == NULL)
-        queue->last = NULL;
-    queue->count--;
-    queue->bytes -= first->size;
-    free(first);
-}
-
-static const uint8_t *copy(struct queued_share *queued, const uint8_t *bytes, size_t size)
-{
-    uint8_t *start = queued->data + queued->size;
-    if (bytes == NULL)
-        return NULL;
-    memcpy(start, bytes, size);
-    queued->size += size;
-    return start;
-}
-
-// Keeps a copy until network_flush.
-static void queue_share(struct network *network, const struct new_share *share,
-                        const struct chain_block *block)
-{
-    struct relay_queue *queue = &network->relay_queue;
-    size_t size = share->size + share->body_size + block->size;
-    struct queued_share *queued = memory_resize(NULL, 1, sizeof *queued + size);
-    *queued = (struct queued_share){.share = *share, .block = *block};
-    queued->share.share = NULL; // borrowed for the call only
-    queued->share.bytes = copy(queued, share->bytes, share->size);
-    queued->share.body = copy(queued, share->body, share->body_size);
-    queued->block.data = copy(queued, block->data, block->size);
-    // Drop the oldest: peers request the shares they lack.
-    while (queue->count > 0 &&
-           (queue->count >= RELAY_QUEUE_MAX || queue->bytes + size > RELAY_QUEUE_BYTES))
-        remove_first(queue);
-    if (queue->last == NULL)
-        queue->first = queued;
-    else
-        queue->last->next = queued;
-    queue->last = queued;
-    queue->count++;
-    queue->bytes += queued->size;
-}
-
 static void begin(struct network *network, struct now now)
 {
     assert(!network->is_busy); // a callback called the network
     network->is_busy = true;
     network->now = now;
+}
+
+// Passes the shares and blocks that may leave now to gossip. False if there are none.
+static bool relay(struct network *network, struct now now)
+{
+    bool has_relayed = false;
+    for (struct relay_item *item; (item = relay_queue_take(&network->relay_queue, now)) != NULL;) {
+        if (item->block.data == NULL)
+            gossip_announce(network->gossip, &item->share, now);
+        else
+            gossip_announce_block(network->gossip, &item->share, &item->block, now);
+        free(item);
+        has_relayed = true;
+    }
+    return has_relayed;
 }
 
 static bool has_news(struct network *network, struct now now)
@@ -151,15 +120,8 @@ static bool has_news(struct network *network, struct now now)
         network_end_marked(network, now);
         return true;
     }
-    if (network->relay_queue.first != NULL) {
-        const struct queued_share *first = network->relay_queue.first;
-        if (first->block.data == NULL)
-            gossip_announce(network->gossip, &first->share, now);
-        else
-            gossip_announce_block(network->gossip, &first->share, &first->block, now);
-        remove_first(&network->relay_queue);
+    if (relay(network, now))
         return true;
-    }
     if (network->has_moved) {
         network->has_moved = false;
         network->config.chain->tip(network->config.chain->context, &network->tip);
@@ -177,10 +139,11 @@ static bool has_news(struct network *network, struct now now)
 
 static struct mono_time deadline_of(struct network *network)
 {
-    if (network->relay_queue.first != NULL || network->has_moved)
+    if (network->has_moved)
         return network->now.mono;
     struct mono_time deadline = mono_min(network->wake_at, network->save_at);
     deadline = mono_min(deadline, mono_min(network->alone_at, network->silent_at));
+    deadline = mono_min(deadline, relay_queue_deadline(&network->relay_queue, network->now));
     deadline = mono_min(deadline, network->clock_at);
     deadline = mono_min(deadline, network->switch_at);
     deadline = mono_min(deadline, dht_next_deadline(network->dht));
@@ -286,8 +249,7 @@ void network_free(struct network *network)
     if (network == NULL)
         return;
     network_streams_free(network);
-    while (network->relay_queue.first != NULL)
-        remove_first(&network->relay_queue);
+    relay_queue_clear(&network->relay_queue);
     gossip_free(network->gossip);
     sync_free(network->sync);
     mainline_free(network->mainline);
@@ -446,7 +408,8 @@ void network_flush(struct network *network, struct now now)
 {
     // While the engine is busy, the current call sends them.
     if (network->is_busy || network->is_stopped ||
-        (network->relay_queue.first == NULL && !network->has_moved))
+        (!network->has_moved &&
+         !mono_is_due(relay_queue_deadline(&network->relay_queue, now), now)))
         return;
     begin(network, now);
     settle(network, now);
@@ -460,7 +423,7 @@ void network_share_became_valid(struct network *network, const struct new_share 
                                          sync_is_catching_up(network->sync));
     if (network->is_stopped || is_fetched || !network_has_peer(network))
         return;
-    queue_share(network, share, &(struct chain_block){.data = NULL});
+    relay_queue_add(&network->relay_queue, share, NULL);
     network->is_deadline_old = true;
 }
 
@@ -469,7 +432,7 @@ void network_block_found(struct network *network, const struct new_share *share,
 {
     if (network->is_stopped)
         return;
-    queue_share(network, share, block);
+    relay_queue_add(&network->relay_queue, share, block);
     network_flush(network, now);
 }
 

@@ -139,12 +139,12 @@ struct mono_time network_next_deadline(struct network *network);
 
 // A share became valid; a link is passed with its body. May be called at any time, also from
 // functions of network_chain: the bytes are copied and wait for the end of the current call,
-// network_flush or the next tick, which is then due.
+// network_flush or the next tick, which is then due. In a flood they wait longer (relay_queue.h).
 void network_share_became_valid(struct network *network, const struct new_share *share);
 // Sends the shares that wait and the news of network_chain_moved. The caller does this at the end
 // of each turn of its loop, after the answers to miners.
 void network_flush(struct network *network, struct now now);
-// A miner of this node found a block. It is sent at once, like all that waits.
+// A miner of this node found a block. It is sent at once.
 void network_block_found(struct network *network, const struct new_share *share,
                          const struct chain_block *block, struct now now);
 // The best link or the waiting objects changed. May be called at any time, like

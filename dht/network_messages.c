@@ -1,18 +1,29 @@
-// Messages of peers: rate limits, validation, dispatch to the engines, and answers to requests.
-#include <assert.h>
-#include <stdlib.h>
-#include <string.h>
+// Messages of peers: rate limits, validation, and dispatch to the engines.
 #include "dht/network_state.h"
-#include "node/base/memory.h"
 
 #define BYTES_PER_FRAME 512 // frames of at least this size are limited by bytes, not by count
 #define UNKNOWN_COST    8   // of a message of unknown type, counted in small frames
 // Limit for answers and for links: one object of the largest size.
 #define ARRIVING_BYTES_MAX (PEER_ANSWER_BYTES_MAX + 256)
 
+// More than these is a fault. Earlier releases relay as fast as they can validate, and a stalled
+// connection delivers a minute's traffic at once, so the limit of gossip only bounds the time that
+// it takes to drop messages.
 static const struct token_limit messages_allowed = {.count = 2000, .per_ms = 1000, .burst = 4000};
+static const struct token_limit gossip_allowed = {.count = 10000, .per_ms = 1000, .burst = 100000};
+// More than these is dropped. Links have a reserve in the bucket of shares.
 static const struct token_limit verdicts_allowed = {.count = 200, .per_ms = 1000, .burst = 1000};
+static const struct token_limit links_allowed = {.count = 200, .per_ms = 1000, .burst = 1100};
 static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 2000, .burst = 30};
+
+// False after a fault.
+static bool charge_gossip(struct stream *stream, size_t tokens, struct now now)
+{
+    bool is_allowed = token_bucket_take(&stream->gossip, &gossip_allowed, (double)tokens, now.mono);
+    if (!is_allowed)
+        network_fault(stream->network, stream->number, PEER_FAULT_FLOOD, now);
+    return is_allowed;
+}
 
 static unsigned *expected(struct stream *stream, enum peer_message_type answer)
 {
@@ -123,16 +134,21 @@ static bool admits_answer(struct stream *stream, const struct transport_announce
     return begin_arriving(stream, ARRIVING_ANSWER, announcement->size, now);
 }
 
+// Reads a message and drops it.
+static bool skip(struct stream *stream, const struct transport_announcement *announcement,
+                 struct now now)
+{
+    transport_skip(stream->transport, announcement->lane);
+    (void)charge_gossip(stream, announcement->size / BYTES_PER_FRAME, now);
+    return true;
+}
+
 static bool admits_link(struct stream *stream, const struct transport_announcement *announcement,
                         struct now now)
 {
     if (stream->arriving[ARRIVING_LINK] > 0 ||
-        stream->arriving[ARRIVING_ANSWER] + announcement->size > ARRIVING_BYTES_MAX) {
-        // Read it and drop it without a penalty.
-        unsigned frames = (unsigned)(announcement->size / BYTES_PER_FRAME);
-        transport_skip(stream->transport, announcement->lane);
-        return token_bucket_take(&stream->messages, &messages_allowed, frames, now.mono);
-    }
+        stream->arriving[ARRIVING_ANSWER] + announcement->size > ARRIVING_BYTES_MAX)
+        return skip(stream, announcement, now);
     stream->link_lane = announcement->lane;
     return begin_arriving(stream, ARRIVING_LINK, announcement->size, now);
 }
@@ -151,6 +167,22 @@ static bool read_first_share(const struct transport_announcement *announcement,
     return !reader.failed && is_array && (head == 0xc4 || head == 0xc5);
 }
 
+// Valid shares do not count against the limit of verdicts, even if many arrive at once after a
+// stall: a miner paid for each with work.
+static void receive_share(struct stream *stream, const struct peer_message *message, struct now now)
+{
+    struct network *network = stream->network;
+    const struct token_limit *limit =
+        message->type == PEER_SHARE ? &verdicts_allowed : &links_allowed;
+    if (network->is_quiet || !token_bucket_take(&stream->verdicts, limit, 1, now.mono))
+        return;
+    enum verdict verdict = gossip_receive(network->gossip, stream->number, message, now);
+    if (verdict == VERDICT_VALID)
+        token_bucket_charge(&stream->verdicts, limit, -1);
+    if (verdict == VERDICT_UNKNOWN) // request what it waits for
+        sync_poke(network->sync, now);
+}
+
 // A block costs work before it costs memory. The share in front is validated first. The block is
 // kept only if that share is valid and meets the coin's target, if our daemon may lack the block,
 // and if few other blocks are arriving.
@@ -164,11 +196,12 @@ static bool admits_block(struct stream *stream, const struct transport_announcem
     enum arriving what = arriving_of(announcement->type);
     struct hash256 id;
     if (!read_first_share(announcement, &message.share) || !peer_share_id(&message.share, &id) ||
-        !chain->is_plausible(chain->context, &id) ||
-        !token_bucket_take(&stream->blocks[coin], &blocks_allowed, 1, now.mono))
+        !chain->is_plausible(chain->context, &id))
         return false;
+    if (!token_bucket_take(&stream->blocks[coin], &blocks_allowed, 1, now.mono))
+        return skip(stream, announcement, now);
     if (!chain->has_share(chain->context, &id))
-        gossip_receive(network->gossip, stream->number, &message, now);
+        receive_share(stream, &message, now);
     if (stream->end.reason != NULL)
         return false;
     if (stream->arriving[what] > 0 || network->blocks_arriving[coin] == BLOCKS_ARRIVING ||
@@ -213,20 +246,6 @@ void network_count_frames(struct stream *stream, struct now now)
         network_fault(stream->network, stream->number, PEER_FAULT_FLOOD, now);
 }
 
-// Valid shares do not count as a flood, even if many arrive at once after a stall: a miner paid for
-// each with work.
-static void receive_share(struct stream *stream, const struct peer_message *message, struct now now)
-{
-    struct network *network = stream->network;
-    bool is_counted = !network->is_quiet;
-    if (is_counted && !token_bucket_take(&stream->verdicts, &verdicts_allowed, 1, now.mono)) {
-        network_fault(network, stream->number, PEER_FAULT_FLOOD, now);
-        return;
-    }
-    if (gossip_receive(network->gossip, stream->number, message, now) && is_counted)
-        token_bucket_charge(&stream->verdicts, &verdicts_allowed, -1);
-}
-
 static void receive_answer(struct stream *stream, const struct peer_message *message,
                            struct now now)
 {
@@ -238,25 +257,6 @@ static void receive_answer(struct stream *stream, const struct peer_message *mes
     }
     (*count)--;
     sync_receive(network->sync, stream->number, message, now);
-}
-
-static void receive_request(struct stream *stream, uint8_t type, const uint8_t *data, size_t size,
-                            struct now now)
-{
-    if (stream->requests_count == SERVE_QUEUE_MAX || stream->requests_bytes + size > REQUESTS_MAX) {
-        network_fault(stream->network, stream->number, PEER_FAULT_FLOOD, now);
-        return;
-    }
-    struct stored_request *request = memory_resize(NULL, 1, sizeof *request + size);
-    *request = (struct stored_request){.type = type, .size = size};
-    memcpy(request->data, data, size);
-    struct stored_request **last = &stream->requests;
-    while (*last != NULL)
-        last = &(*last)->next;
-    *last = request;
-    stream->requests_count++;
-    stream->requests_bytes += size;
-    stream->network->requests_count++;
 }
 
 static void receive_hello(struct stream *stream, const struct peer_message *message, struct now now)
@@ -308,7 +308,7 @@ static void dispatch(struct stream *stream, const struct peer_message *message,
     case PEER_GET_BODIES:
     case PEER_GET_SHARES:
     case PEER_GET_LOOSE:
-        receive_request(stream, (uint8_t)message->type, bytes->data, bytes->size, now);
+        network_receive_request(stream, (uint8_t)message->type, bytes->data, bytes->size);
         return;
     case PEER_LINKS:
     case PEER_HEADERS:
@@ -352,213 +352,13 @@ void network_receive_message(struct stream *stream, uint8_t type, const uint8_t 
         network_fault(network, stream->number, PEER_FAULT_OUT_OF_ORDER, now);
         return;
     }
+    size_t tokens = peer_message_tokens(message.type, size);
+    // Chokes are rare. The other messages of gossip count against its own limit instead of that of
+    // small frames.
+    if (tokens > 0 && message.type != PEER_CHOKE && message.type != PEER_UNCHOKE) {
+        stream->frames++;
+        if (!charge_gossip(stream, tokens, now))
+            return;
+    }
     dispatch(stream, &message, &bytes, now);
-}
-
-// Upload rate.
-//
-// Limits the upload rate of answers, so that new shares do not wait behind them (docs/p2p.md, Room
-// on the up-link).
-//
-// A connection sends urgent messages first, but sent data can queue once more in the home router,
-// where a share cannot overtake answers to other peers. While answers are sent, the node therefore
-// pings peers. If hardly any ping returns at its usual speed, the router's queue is long, and the
-// rate falls.
-
-#define ROUND_MS 200  // minimum time between two evaluations
-#define PAUSE_MS 2000 // after a pause this long, old pings do not count
-#define LATE_MS  60   // a ping this much slower than the fastest of its connection is late
-#define BURST_MS 50   // of the rate, available at once
-#define RATE_MIN (64 << 10)
-#define RATE_MAX (128 << 20)
-
-enum uplink { UPLINK_UNKNOWN, UPLINK_FREE, UPLINK_FULL };
-
-// Peers without pending answers serve as witnesses: only answers to other peers can delay their
-// pings.
-static bool is_witness(const struct stream *stream, struct now now)
-{
-    return stream->phase == STREAM_OPEN && stream->end.reason == NULL && stream->requests == NULL &&
-           now.mono.ms - stream->answered.ms >= PAUSE_MS &&
-           transport_round_trip_ms(stream->transport) != 0;
-}
-
-// A single peer may be slow for its own reasons, or delay its pongs. If a quarter of the pings are
-// fast, the up-link is free.
-static enum uplink judge(struct stream *const *witnesses, size_t all, struct now now)
-{
-    size_t late = 0;
-    size_t quick = 0;
-    for (size_t i = 0; i < all; i++) {
-        const struct transport *transport = witnesses[i]->transport;
-        bool is_late = transport_delay_ms(transport, now) > LATE_MS;
-        late += is_late;
-        quick += !is_late && !transport_awaits_pong(transport);
-    }
-    if (4 * quick >= all)
-        return UPLINK_FREE;
-    return 4 * late > 3 * all ? UPLINK_FULL : UPLINK_UNKNOWN;
-}
-
-static struct token_limit limit_of(const struct upload *upload)
-{
-    int64_t burst = upload->rate * BURST_MS / 1000;
-    return (struct token_limit){(double)upload->rate, 1000, (double)burst};
-}
-
-// The rate changes in large steps until the up-link is saturated for the first time, then in small
-// ones. With few witnesses, a single late ping is ignored: a real queue delays the next one, too.
-static void adapt(struct upload *upload, enum uplink uplink)
-{
-    const struct token_limit before = limit_of(upload);
-    bool is_full = uplink == UPLINK_FULL;
-    if (is_full && upload->is_late) {
-        upload->rate -= upload->rate / (upload->was_full ? 4 : 2);
-        upload->was_full = true;
-    } else if (!is_full && upload->was_short) {
-        upload->rate += upload->rate / (upload->was_full ? 16 : 4);
-    }
-    upload->is_late = is_full;
-    upload->rate = upload->rate < RATE_MIN ? RATE_MIN : upload->rate;
-    upload->rate = upload->rate > RATE_MAX ? RATE_MAX : upload->rate;
-    upload->was_short = false;
-    // The bytes available now stay the same.
-    token_bucket_charge(&upload->bytes, &before, limit_of(upload).burst - before.burst);
-}
-
-static void look(struct network *network, struct now now)
-{
-    struct upload *upload = &network->upload;
-    int64_t passed_ms = now.mono.ms - upload->looked.ms;
-    if (passed_ms < ROUND_MS)
-        return;
-    struct stream *witnesses[STREAMS_MAX];
-    size_t count = network_witnesses(network, is_witness, now, witnesses);
-    if (passed_ms < PAUSE_MS) {
-        enum uplink uplink = judge(witnesses, count, now);
-        if (uplink == UPLINK_UNKNOWN)
-            return;
-        adapt(upload, uplink);
-    }
-    upload->looked = now.mono;
-    for (size_t i = 0; i < count; i++) {
-        transport_ping(witnesses[i]->transport, now);
-        network_touch(witnesses[i]);
-    }
-    network_write_all(network, now);
-}
-
-// Whether the upload rate allows another answer now. If not, the network wakes up when it does.
-static bool may_answer(struct network *network, struct now now)
-{
-    struct upload *upload = &network->upload;
-    look(network, now);
-    const struct token_limit limit = limit_of(upload);
-    struct mono_time when;
-    if (token_bucket_is_ready(&upload->bytes, &limit, now.mono, &when))
-        return true;
-    upload->was_short = true;
-    network->wake_at = mono_min(network->wake_at, when);
-    return false;
-}
-
-static void remove_first(struct stream *stream)
-{
-    struct stored_request *request = stream->requests;
-    stream->requests = request->next;
-    stream->network->requests_count--;
-    stream->requests_count--;
-    stream->requests_bytes -= request->size;
-    free(request);
-}
-
-void network_requests_free(struct stream *stream)
-{
-    while (stream->requests != NULL)
-        remove_first(stream);
-}
-
-static size_t answers_size(const struct network *network)
-{
-    size_t size = 0;
-    for (size_t i = 0; i < network->streams_count; i++)
-        size += network->summaries[i].stream->answer_size;
-    return size;
-}
-
-// Only one answer per peer at a time; the next one waits until the last has left completely.
-static bool is_ready(struct stream *stream, struct now now)
-{
-    struct mono_time when;
-    if (stream->requests == NULL || stream->phase != STREAM_OPEN || stream->end.reason != NULL ||
-        transport_has_output(stream->transport) || stream->queued >= NETWORK_WRITE_QUEUED)
-        return false;
-    if (serve_is_allowed(&stream->serve, now, &when))
-        return true;
-    stream->network->wake_at = mono_min(stream->network->wake_at, when);
-    return false;
-}
-
-static void send_answer(struct stream *stream, enum peer_message_type type,
-                        const struct buffer *out)
-{
-    enum transport_lane lane =
-        out->size > FRAME_PAYLOAD_MAX ? TRANSPORT_LANE_BULK : TRANSPORT_LANE_ANSWER;
-    if (out->failed ||
-        !transport_send(stream->transport, lane, (uint8_t)type, out->data, out->size))
-        return;
-    stream->answer_size = out->size;
-    struct upload *upload = &stream->network->upload;
-    const struct token_limit limit = limit_of(upload);
-    token_bucket_charge(&upload->bytes, &limit, (double)out->size);
-    network_count_sent(stream->network, type, out->size);
-}
-
-// The request stays first if the disk did not respond in time.
-static void answer(struct stream *stream, struct now now)
-{
-    const struct stored_request *request = stream->requests;
-    struct peer_message message;
-    enum peer_message_type type;
-    struct buffer out;
-    stream->answered = now.mono;
-    network_touch(stream);
-    buffer_init(&out, PEER_ANSWER_BYTES_MAX + FRAME_PAYLOAD_MAX);
-    bool is_request = peer_message_decode(request->type, request->data, request->size, &message);
-    assert(is_request); // requests are decoded on arrival
-    if (serve_answer(stream->network->config.chain, &message, &stream->serve, &type, &out)) {
-        send_answer(stream, type, &out);
-        remove_first(stream);
-    }
-    buffer_clear(&out);
-}
-
-// The peer that was answered longest ago, or NULL if no peer can be answered now. Peers with few
-// requests do not wait behind nodes that sync.
-static struct stream *next_ready(struct network *network, struct now now)
-{
-    struct stream *next = NULL;
-    for (size_t i = 0; i < network->streams_count && network->requests_count > 0; i++) {
-        struct stream *stream = network->summaries[i].stream;
-        if ((next == NULL || stream->turn < next->turn) && is_ready(stream, now))
-            next = stream;
-    }
-    return next;
-}
-
-void network_answer_all(struct network *network, struct now now)
-{
-    size_t given = 0;
-    struct stream *stream = next_ready(network, now);
-    while (stream != NULL && answers_size(network) < ANSWERS_MAX && may_answer(network, now)) {
-        if (given >= ANSWERS_TURN) {
-            network->wake_at = now.mono;
-            return;
-        }
-        answer(stream, now);
-        given += stream->answer_size;
-        stream->turn = ++network->answers_count;
-        network_write_all(network, now);
-        stream = next_ready(network, now);
-    }
 }

@@ -1,9 +1,9 @@
 // Internals of the network engine, for network*.c only.
 //
-// Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages and
-// answers (network_messages.c), DHT (network_dht.c), own address and clock (network_address.c),
-// connections through routers (network_punch.c), mainline DHT (network_rendezvous.c), seeds
-// (network_seeds.c).
+// Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages
+// (network_messages.c), answers (network_answers.c), DHT (network_dht.c), own address and clock
+// (network_address.c), connections through routers (network_punch.c), mainline DHT
+// (network_rendezvous.c), seeds (network_seeds.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -12,34 +12,34 @@
 #ifndef SHOAL_DHT_NETWORK_STATE_H
 #define SHOAL_DHT_NETWORK_STATE_H
 
+#include "dht/gossip/pace.h"
 #include "dht/gossip/peer_message.h"
+#include "dht/gossip/relay_queue.h"
 #include "dht/gossip/serve.h"
 #include "dht/transport/half_open.h"
 #include "dht/network.h"
 #include "node/base/token_bucket.h"
 
-#define STREAMS_MAX       640   // enough for half-open streams, connections and dials together
-#define CONNECT_MS        5000  // to open a TCP connection
-#define GREETING_MS       10000 // from the handshake to HELLO
-#define HALF_OPEN_MS      1000  // after it, a new handshake may replace an old one
-#define HELLO_AGAIN_MS    10000 // between two HELLO to one peer
-#define ASSEMBLY_MS       120000
-#define WRITE_STUCK_MS    120000 // a peer that does not read its data for this long is disconnected
-#define WRITE_PIECE       (16u << 10)  // passed to a connection at once
-#define WRITE_TURN        (128u << 10) // per connection, before others get their turn
-#define PEER_QUEUE_MAX    (160u << 10) // bytes queued for one peer: one answer, and shares
-#define REQUESTS_MAX      (52u << 10)  // bytes of waiting requests of one peer
-#define BLOCKS_ARRIVING   2            // incoming blocks at a time of each coin, over all peers
-#define ANSWERS_TURN      (1u << 20)   // bytes of answers per turn
-#define ANSWERS_MAX       (16u << 20)  // bytes of outgoing answers to all peers
-#define UPLOAD_GUESSED    (512 << 10)  // initial rate of answers, in bytes per second
-#define RELAY_QUEUE_MAX   4096         // shares waiting to be sent; peers request the rest
-#define RELAY_QUEUE_BYTES (64u << 20)
-#define VOTES_MAX         16 // per address family
-#define VOTERS_MIN        3  // networks whose word counts for more than a hint
-#define PUNCHES_MAX       16 // nodes to be dialled from the listening port, including waiting ones
-#define PUNCH_LISTEN_MS   1000 // the node with the larger key waits for handshake message 1
-#define DISCOVERIES_MAX   8    // parallel searches
+#define STREAMS_MAX     640   // enough for half-open streams, connections and dials together
+#define CONNECT_MS      5000  // to open a TCP connection
+#define GREETING_MS     10000 // from the handshake to HELLO
+#define HALF_OPEN_MS    1000  // after it, a new handshake may replace an old one
+#define HELLO_AGAIN_MS  10000 // between two HELLO to one peer
+#define ASSEMBLY_MS     120000
+#define WRITE_STUCK_MS  120000 // a peer that does not read its data for this long is disconnected
+#define WRITE_PIECE     (16u << 10)  // passed to a connection at once
+#define WRITE_TURN      (128u << 10) // per connection, before others get their turn
+#define PEER_QUEUE_MAX  (160u << 10) // bytes queued for one peer: one answer, and shares
+#define REQUESTS_MAX    (52u << 10)  // bytes of waiting requests of one peer
+#define BLOCKS_ARRIVING 2            // incoming blocks at a time of each coin, over all peers
+#define ANSWERS_TURN    (1u << 20)   // bytes of answers per turn
+#define ANSWERS_MAX     (16u << 20)  // bytes of outgoing answers to all peers
+#define UPLOAD_GUESSED  (512 << 10)  // initial rate of answers, in bytes per second
+#define VOTES_MAX       16           // per address family
+#define VOTERS_MIN      3            // networks whose word counts for more than a hint
+#define PUNCHES_MAX     16   // nodes to be dialled from the listening port, including waiting ones
+#define PUNCH_LISTEN_MS 1000 // the node with the larger key waits for handshake message 1
+#define DISCOVERIES_MAX 8    // parallel searches
 
 enum stream_kind { STREAM_INBOUND, STREAM_OUTBOUND, STREAM_DIAL_BACK };
 
@@ -106,9 +106,11 @@ struct stream {
     uint64_t frames;               // frames received that the rate limits have counted
     uint64_t bytes;
     struct token_bucket messages;
+    struct token_bucket gossip;
     struct token_bucket verdicts;
     struct token_bucket records;
     struct token_bucket blocks[COINS_COUNT];
+    struct pace pace; // of what we send
 
     struct stored_request *requests; // owned, oldest first
     size_t requests_count;
@@ -122,22 +124,6 @@ struct stream {
     struct endpoint endpoint;
     struct peers_dial dial; // of an outbound connection: the node we dialled
     uint64_t ticket;        // of a dial-back
-};
-
-// A share or block to be sent. The bytes of share, body and block follow.
-struct queued_share {
-    struct queued_share *next;
-    struct new_share share;
-    struct chain_block block; // without data: only the share
-    size_t size;              // of the whole allocation
-    uint8_t data[];
-};
-
-struct relay_queue {
-    struct queued_share *first;
-    struct queued_share *last;
-    size_t count;
-    size_t bytes;
 };
 
 struct address_vote {
@@ -201,7 +187,7 @@ struct punches {
     struct punch items[PUNCHES_MAX]; // oldest first
 };
 
-// Rate limit for answers, see network_messages.c.
+// Rate limit for answers, see network_answers.c.
 struct upload {
     int64_t rate; // bytes per second
     struct token_bucket bytes;
@@ -335,9 +321,13 @@ void network_arrived(struct stream *stream, enum arriving what);
 bool network_admits(struct stream *stream, const struct transport_announcement *announcement,
                     struct now now);
 void network_count_frames(struct stream *stream, struct now now);
-void network_answer_all(struct network *network, struct now now);
 void network_make_gossip(struct network *network);
 void network_make_sync(struct network *network);
+
+// network_answers.c.
+// Queues a GET_ request that has been decoded once.
+void network_receive_request(struct stream *stream, uint8_t type, const uint8_t *data, size_t size);
+void network_answer_all(struct network *network, struct now now);
 void network_requests_free(struct stream *stream);
 
 // network_dht.c.

@@ -6,12 +6,11 @@
 #include "dht/gossip/gossip_state.h"
 #include "node/base/memory.h"
 
-#define SEEN_MAX              65536 // default
-#define BURST                 2000
-#define PEERS_USUAL           16 // typical number of connections of a node
-#define YOUNG_BURST           4  // shares treated as young in a row
-#define BYTES_PER_TOKEN       4096
-#define BLOCK_BYTES_PER_TOKEN 65536 // blocks are large, and honest nodes send them too
+#define SEEN_MAX    65536 // default
+#define IGNORED_MAX 4096
+#define RESERVE     500 // tokens beyond GOSSIP_BURST, for links and blocks
+#define PEERS_USUAL 16  // typical number of connections of a node
+#define YOUNG_BURST 4   // shares treated as young in a row
 
 _Static_assert(GOSSIP_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
 
@@ -24,6 +23,7 @@ struct gossip *gossip_new(const struct env *env, const struct gossip_config *con
     gossip->deadline = MONO_NEVER;
     gossip->announced = map_new(env);
     gossip->seen = gossip_seen_new(env, config->seen_max == 0 ? SEEN_MAX : config->seen_max);
+    gossip->ignored = gossip_seen_new(env, IGNORED_MAX);
     return gossip;
 }
 
@@ -45,6 +45,7 @@ void gossip_free(struct gossip *gossip)
     gossip_announce_forget_blocks(gossip);
     map_free(gossip->announced);
     gossip_seen_free(gossip->seen);
+    gossip_seen_free(gossip->ignored);
     free(gossip);
 }
 
@@ -59,14 +60,15 @@ void gossip_fault(struct gossip *gossip, struct gossip_peer *peer, enum peer_fau
     gossip->events.fault(gossip->events.context, peer->number, fault, now);
 }
 
-bool gossip_charge(struct gossip *gossip, struct gossip_peer *peer, size_t tokens, struct now now)
+bool gossip_charge(struct gossip_peer *peer, enum peer_message_type type, size_t size,
+                   struct now now)
 {
-    static const struct token_limit allowed = {
-        .count = GOSSIP_HAVE_RATE, .per_ms = 1000, .burst = BURST};
-    bool is_allowed = token_bucket_take(&peer->charged, &allowed, (double)tokens, now.mono);
-    if (!is_allowed)
-        gossip_fault(gossip, peer, PEER_FAULT_FLOOD, now);
-    return is_allowed;
+    bool has_reserve = type != PEER_SHARE && type != PEER_HAVE;
+    const struct token_limit allowed = {.count = GOSSIP_HAVE_RATE,
+                                        .per_ms = 1000,
+                                        .burst = GOSSIP_BURST + (has_reserve ? RESERVE : 0)};
+    return token_bucket_take(&peer->charged, &allowed, (double)peer_message_tokens(type, size),
+                             now.mono);
 }
 
 bool gossip_send(struct gossip *gossip, const struct gossip_peer *peer, enum transport_lane lane,
@@ -99,6 +101,7 @@ static unsigned take_slot(struct gossip *gossip)
         }
         assert(!peer_set_is_empty(&gossip->dirty));
         gossip_seen_remove_peers(gossip->seen, &gossip->dirty);
+        gossip_seen_remove_peers(gossip->ignored, &gossip->dirty);
         gossip->dirty = (struct peer_set){0};
     }
 }
@@ -201,8 +204,9 @@ static void first(struct gossip *gossip, struct gossip_peer *peer, const struct 
 }
 
 // Processes the share of a SHARE, LINK or BLOCK.
-static void take_share(struct gossip *gossip, struct gossip_peer *peer,
-                       const struct peer_message *message, const struct hash256 *id, struct now now)
+static enum verdict take_share(struct gossip *gossip, struct gossip_peer *peer,
+                               const struct peer_message *message, const struct hash256 *id,
+                               struct now now)
 {
     const struct network_chain *chain = gossip->chain;
     bool is_link = message->type == PEER_LINK;
@@ -210,7 +214,7 @@ static void take_share(struct gossip *gossip, struct gossip_peer *peer,
     bool is_here = seen != NULL || chain->has_share(chain->context, id);
     if (is_here && !(is_link && !chain->has_link(chain->context, id))) {
         duplicate(gossip, peer, seen, now);
-        return;
+        return VERDICT_VALID;
     }
     struct share_arrival arrival = {
         .source = peer->number,
@@ -220,25 +224,27 @@ static void take_share(struct gossip *gossip, struct gossip_peer *peer,
         .body_size = is_link ? message->body.size : 0,
         .id = id,
     };
-    switch (chain->add_share(chain->context, &arrival, now)) {
+    enum verdict verdict = chain->add_share(chain->context, &arrival, now);
+    switch (verdict) {
     case VERDICT_VALID:
         if (is_here) // only the body of the link was missing
             duplicate(gossip, peer, seen, now);
         else
             first(gossip, peer, id, message->steps, now);
-        return;
+        return is_link && !chain->has_link(chain->context, id) ? VERDICT_UNKNOWN : VERDICT_VALID;
     case VERDICT_UNKNOWN:
-        gossip_want_unchecked(gossip, peer, id, true, now);
-        return;
+        gossip_want_unchecked(gossip, peer, id, now);
+        break;
     case VERDICT_INVALID:
         gossip_want_refused(gossip, peer, id, now);
         invalid(gossip, peer, now);
-        return;
+        break;
     case VERDICT_IGNORED:
         gossip->stats.ignored++;
-        gossip_want_unchecked(gossip, peer, id, false, now);
-        return;
+        gossip_want_ignored(gossip, peer, id, now);
+        break;
     }
+    return verdict;
 }
 
 static void receive_block(struct gossip *gossip, struct gossip_peer *peer,
@@ -263,51 +269,48 @@ static void receive_block(struct gossip *gossip, struct gossip_peer *peer,
     gossip_announce_keep_block(gossip, peer, id, message, now);
 }
 
-// A SHARE, LINK, BLOCK or AUX_BLOCK. Returns whether a valid copy of the share is stored.
-static bool receive_share(struct gossip *gossip, struct gossip_peer *peer,
-                          const struct peer_message *message, struct now now)
+// A SHARE, LINK, BLOCK or AUX_BLOCK.
+static enum verdict receive_share(struct gossip *gossip, struct gossip_peer *peer,
+                                  const struct peer_message *message, struct now now)
 {
-    const struct network_chain *chain = gossip->chain;
     bool is_block = message->type == PEER_BLOCK || message->type == PEER_AUX_BLOCK;
-    size_t tokens = is_block ? message->body.size / BLOCK_BYTES_PER_TOKEN
-                             : (message->share.size + message->body.size) / BYTES_PER_TOKEN;
     struct hash256 id;
     bool has_id = peer_share_id(&message->share, &id);
     // Requested copies are not counted against the rate limit.
     bool was_asked = !is_block && has_id && gossip_want_answered(peer, &id, now);
-    bool is_allowed = was_asked || gossip_charge(gossip, peer, 1 + tokens, now);
-    gossip->stats.shares_received += is_allowed;
-    if (is_allowed && has_id)
-        take_share(gossip, peer, message, &id, now);
-    else if (is_allowed)
+    if (!was_asked &&
+        !gossip_charge(peer, message->type, message->share.size + message->body.size, now))
+        return VERDICT_IGNORED;
+    gossip->stats.shares_received++;
+    if (!has_id) {
         invalid(gossip, peer, now);
-    bool is_stored = has_id && chain->has_share(chain->context, &id);
-    if (is_block && is_allowed && is_stored)
+        return VERDICT_INVALID;
+    }
+    enum verdict verdict = take_share(gossip, peer, message, &id, now);
+    if (is_block && verdict == VERDICT_VALID)
         receive_block(gossip, peer, message, &id, now);
-    return is_stored;
+    return verdict;
 }
 
-bool gossip_receive(struct gossip *gossip, uint32_t number, const struct peer_message *message,
-                    struct now now)
+enum verdict gossip_receive(struct gossip *gossip, uint32_t number,
+                            const struct peer_message *message, struct now now)
 {
     struct gossip_peer *peer = find_peer(gossip, number);
-    bool is_stored = false;
+    enum verdict verdict = VERDICT_IGNORED;
     if (peer == NULL)
-        return false;
-    if (message->type == PEER_CHOKE || message->type == PEER_UNCHOKE) {
-        if (gossip_charge(gossip, peer, 1, now))
-            peer->is_choking_us = message->type == PEER_CHOKE;
-    } else if (gossip->is_quiet) {
-        return false;
-    } else if (message->type == PEER_HAVE) {
+        return verdict;
+    if (message->type == PEER_CHOKE || message->type == PEER_UNCHOKE)
+        peer->is_choking_us = message->type == PEER_CHOKE;
+    else if (gossip->is_quiet)
+        return verdict;
+    else if (message->type == PEER_HAVE)
         gossip_want_announced(gossip, peer, &message->ids, now);
-    } else if (message->type == PEER_WANT) {
-        gossip_announce_requested(gossip, peer, &message->ids, now);
-    } else {
-        is_stored = receive_share(gossip, peer, message, now);
-    }
+    else if (message->type == PEER_WANT)
+        gossip_announce_requested(gossip, peer, &message->ids);
+    else
+        verdict = receive_share(gossip, peer, message, now);
     gossip_want_flush(gossip, now);
-    return is_stored;
+    return verdict;
 }
 
 void gossip_set_quiet(struct gossip *gossip, bool is_quiet)
@@ -368,6 +371,7 @@ void gossip_stats(const struct gossip *gossip, struct gossip_stats *stats)
     *stats = gossip->stats;
     stats->wants_in_flight = 0;
     stats->memory = sizeof *gossip + gossip_seen_memory(gossip->seen) + gossip_want_memory(gossip);
+    stats->memory += gossip_seen_memory(gossip->ignored);
     for (unsigned i = 0; i < gossip->slots_used; i++) {
         const struct gossip_peer *peer = gossip->slots[i];
         if (peer == NULL)

@@ -34,9 +34,10 @@
 #define GOSSIP_BROKEN_MAX       3 // unanswered WANTs within GOSSIP_RANK_SHARES shares, then:
 #define GOSSIP_IGNORE_MS        600000
 #define GOSSIP_WANTS_PEER_MAX   128 // outstanding requests per peer
-// Limit per peer and second, after a burst of 2000: announced or requested ids, unrequested copies
-// of shares (large ones count more) and changes of choke.
+// Tokens per peer and second, and at once, for announced ids and unrequested copies
+// (peer_message_tokens). More are dropped without a fault: an honest node can cause them.
 #define GOSSIP_HAVE_RATE 200
+#define GOSSIP_BURST     2000
 
 struct gossip;
 
@@ -70,10 +71,11 @@ bool gossip_peer_opened(struct gossip *gossip, uint32_t number);
 void gossip_peer_closed(struct gossip *gossip, uint32_t number, struct now now);
 // The smoothed round-trip time of the connection; call after each change. 0: not known.
 void gossip_peer_round_trip(struct gossip *gossip, uint32_t number, uint32_t ms);
-// Accepts SHARE, LINK, HAVE, WANT, CHOKE, UNCHOKE, BLOCK and AUX_BLOCK. Returns whether a valid
-// copy of the message's share is stored now.
-bool gossip_receive(struct gossip *gossip, uint32_t number, const struct peer_message *message,
-                    struct now now);
+// Accepts SHARE, LINK, HAVE, WANT, CHOKE, UNCHOKE, BLOCK and AUX_BLOCK. Returns the verdict on the
+// message's share. It is VERDICT_UNKNOWN also for a LINK that is valid only as a share so far, and
+// VERDICT_IGNORED if no share was looked at.
+enum verdict gossip_receive(struct gossip *gossip, uint32_t number,
+                            const struct peer_message *message, struct now now);
 
 // A valid share to relay; a link needs its body. It is pushed at once. The announcement follows in
 // gossip_tick, which is due immediately, so that shares which become valid together are announced

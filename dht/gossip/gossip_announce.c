@@ -128,22 +128,17 @@ static void answer(struct gossip *gossip, const struct gossip_peer *peer, const 
     buffer_clear(&body);
 }
 
-void gossip_announce_requested(struct gossip *gossip, struct gossip_peer *peer,
-                               const struct bytes_view *ids, struct now now)
+// Each offer is answered once, so our own rate of announcements limits the work. A request for
+// another id is no fault: we may have forgotten the offer.
+void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *peer,
+                               const struct bytes_view *ids)
 {
-    size_t count = peer_ids_count(ids);
-    if (!gossip_charge(gossip, peer, count, now))
-        return;
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < peer_ids_count(ids); i++) {
         struct hash256 id;
         peer_id_at(ids, i, &id);
         struct seen_entry *entry = gossip_seen_find(gossip->seen, &id);
-        if (entry != NULL && peer_set_has(&entry->offered, peer->slot)) {
+        if (entry != NULL && peer_set_has(&entry->offered, peer->slot))
             answer(gossip, peer, &id, entry);
-        } else if (entry == NULL || !peer_set_has(&entry->has, peer->slot)) {
-            gossip_fault(gossip, peer, PEER_FAULT_FLOOD, now);
-            return;
-        }
     }
 }
 

@@ -17,7 +17,8 @@ struct seen_entry {
     struct peer_set offered; // got our announcement and may request it once
     uint32_t sequence;       // number among the shares received from peers; 0: not one of them
     bool is_announced;
-    uint8_t steps; // number of further hops that push it to all peers
+    uint8_t copies; // of an ignored id: the number of peers that sent one
+    uint8_t steps;  // number of further hops that push it to all peers
 };
 
 struct gossip_seen;

@@ -103,6 +103,7 @@ struct gossip {
     const struct network_chain *chain;
     struct gossip_seen *seen;
     struct map *announced;
+    struct gossip_seen *ignored; // ids of ignored copies; `has` are their senders
     bool is_quiet;
     bool has_unsent_wants;
     unsigned steps;        // sent with own shares; also the maximum accepted from others
@@ -119,7 +120,7 @@ struct gossip {
     struct fresh fresh[GOSSIP_FRESH_MAX];
     struct recent recents[GOSSIP_RANK_SHARES];
     const struct env *env;
-    struct peer_set dirty; // free slots that `seen` still refers to
+    struct peer_set dirty; // free slots that `seen` and `ignored` still refer to
     // By coin: auxiliary blocks are more frequent, and must not displace those of the own chain.
     struct block_list {
         struct gossip_block entries[GOSSIP_BLOCKS_MAX];
@@ -131,8 +132,9 @@ struct gossip {
 
 void gossip_fault(struct gossip *gossip, struct gossip_peer *peer, enum peer_fault fault,
                   struct now now);
-// Charges the peer's rate limit. If it is exceeded, reports a fault and returns false.
-bool gossip_charge(struct gossip *gossip, struct gossip_peer *peer, size_t tokens, struct now now);
+// Charges the peer's rate limit for a message. False if it is exceeded.
+bool gossip_charge(struct gossip_peer *peer, enum peer_message_type type, size_t size,
+                   struct now now);
 bool gossip_send(struct gossip *gossip, const struct gossip_peer *peer, enum transport_lane lane,
                  const struct peer_message *message);
 void gossip_due(struct gossip *gossip, struct mono_time when);
@@ -149,9 +151,13 @@ bool gossip_want_arrived(struct gossip *gossip, const struct hash256 *id, struct
 // The peer's copy is invalid, so treat it as not having the share and ask others.
 void gossip_want_refused(struct gossip *gossip, const struct gossip_peer *peer,
                          const struct hash256 *id, struct now now);
-// The peer's copy could not be validated. If the chain keeps it, an unknown id is added.
+// The peer's copy waits in the chain for a missing object. An unknown id is added.
 void gossip_want_unchecked(struct gossip *gossip, struct gossip_peer *peer,
-                           const struct hash256 *id, bool is_kept, struct now now);
+                           const struct hash256 *id, struct now now);
+// The chain has ignored the peer's copy. That copy may be altered, so the id is requested from
+// others, until GOSSIP_COPIES_MAX peers have sent such a copy.
+void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
+                         const struct hash256 *id, struct now now);
 void gossip_want_peer_closed(struct gossip *gossip, struct gossip_peer *peer, struct now now);
 // Sends the planned requests.
 void gossip_want_flush(struct gossip *gossip, struct now now);
@@ -174,8 +180,8 @@ uint32_t gossip_rank_delay_ms(const struct gossip_peer *peer);
 
 // gossip_announce.c.
 
-void gossip_announce_requested(struct gossip *gossip, struct gossip_peer *peer,
-                               const struct bytes_view *ids, struct now now);
+void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *peer,
+                               const struct bytes_view *ids);
 // Whether the block of this share was already relayed. Marks `from` as having it.
 bool gossip_announce_knows_block(struct gossip *gossip, const struct gossip_peer *from,
                                  const struct hash256 *id, enum coin coin);

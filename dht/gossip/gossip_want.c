@@ -120,6 +120,15 @@ static bool request(struct gossip *gossip, struct announced *announced, struct n
     return true;
 }
 
+// Whether another copy from this peer would most likely be ignored, too.
+static bool is_useless(const struct gossip *gossip, const struct gossip_peer *peer,
+                       const struct hash256 *id)
+{
+    const struct seen_entry *ignored = gossip_seen_find(gossip->ignored, id);
+    return ignored != NULL &&
+           (ignored->copies == GOSSIP_COPIES_MAX || peer_set_has(&ignored->has, peer->slot));
+}
+
 static void receive_id(struct gossip *gossip, struct gossip_peer *peer, const struct hash256 *id,
                        struct now now)
 {
@@ -129,7 +138,7 @@ static void receive_id(struct gossip *gossip, struct gossip_peer *peer, const st
         gossip_rank_sent(gossip, peer, seen, false, now);
         return;
     }
-    if (gossip->chain->has_share(gossip->chain->context, id))
+    if (is_useless(gossip, peer, id) || gossip->chain->has_share(gossip->chain->context, id))
         return;
     struct announced *announced = map_find(gossip->announced, id);
     if (announced == NULL)
@@ -152,7 +161,7 @@ void gossip_want_announced(struct gossip *gossip, struct gossip_peer *peer,
                            const struct bytes_view *ids, struct now now)
 {
     size_t count = peer_ids_count(ids);
-    if (!gossip_charge(gossip, peer, count, now) || peer->is_ignored)
+    if (!gossip_charge(peer, PEER_HAVE, ids->size, now) || peer->is_ignored)
         return;
     gossip->stats.ids_announced += count;
     for (size_t i = 0; i < count; i++) {
@@ -204,10 +213,10 @@ void gossip_want_refused(struct gossip *gossip, const struct gossip_peer *peer,
 }
 
 void gossip_want_unchecked(struct gossip *gossip, struct gossip_peer *peer,
-                           const struct hash256 *id, bool is_kept, struct now now)
+                           const struct hash256 *id, struct now now)
 {
     struct announced *announced = map_find(gossip->announced, id);
-    if (announced == NULL && is_kept)
+    if (announced == NULL)
         announced = add_announced(gossip, peer, id, now);
     if (announced == NULL)
         return;
@@ -224,6 +233,31 @@ void gossip_want_unchecked(struct gossip *gossip, struct gossip_peer *peer,
         announced->requested = GOSSIP_SLOT_NONE;
         request_later(gossip, announced, patience_ms(announced, peer), now);
     }
+}
+
+void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
+                         const struct hash256 *id, struct now now)
+{
+    struct seen_entry *ignored = gossip_seen_find(gossip->ignored, id);
+    if (ignored == NULL)
+        ignored = gossip_seen_add(gossip->ignored, id);
+    if (!is_useless(gossip, peer, id))
+        ignored->copies++;
+    peer_set_add(&ignored->has, peer->slot);
+    struct announced *announced = map_find(gossip->announced, id);
+    if (announced == NULL)
+        return;
+    peer_set_remove(&announced->to_request, peer->slot);
+    if (ignored->copies == GOSSIP_COPIES_MAX)
+        announced->to_request = (struct peer_set){0};
+    if (announced->requested != peer->slot && announced->requested != GOSSIP_SLOT_NONE)
+        return;
+    announced->requested = GOSSIP_SLOT_NONE;
+    // An id that nothing is expected of must not take the place of its peer's other announcements.
+    if (announced->copies == 0 && peer_set_is_empty(&announced->to_request))
+        remove_announced(gossip, announced);
+    else if (announced->request_at.ms == MONO_NEVER.ms)
+        request_later(gossip, announced, patience_ms(announced, peer), now);
 }
 
 // The unsent requests did not fit into our own queue, which is not the peer's fault.

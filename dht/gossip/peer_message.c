@@ -204,6 +204,19 @@ enum peer_message_type peer_message_answer(enum peer_message_type request)
     return shape == NULL || shape->answer == 0 ? PEER_TYPES_END : shape->answer;
 }
 
+size_t peer_message_tokens(enum peer_message_type type, size_t size)
+{
+    const size_t bytes_per_token = 4096;
+    const size_t block_bytes_per_token = 65536; // blocks are large, and honest nodes send them too
+    if (type == PEER_HAVE || type == PEER_WANT)
+        return size / sizeof(struct hash256);
+    if (type == PEER_SHARE || type == PEER_LINK)
+        return 1 + size / bytes_per_token;
+    if (type == PEER_BLOCK || type == PEER_AUX_BLOCK)
+        return 2 + size / block_bytes_per_token; // the share in front is also checked alone
+    return type == PEER_CHOKE || type == PEER_UNCHOKE ? 1 : 0;
+}
+
 enum coin peer_block_coin(enum peer_message_type type)
 {
     assert(type == PEER_BLOCK || type == PEER_AUX_BLOCK);

@@ -91,7 +91,7 @@ enum peer_fault {
     PEER_FAULT_OUT_OF_ORDER,  // a message before HELLO
     PEER_FAULT_INVALID_SHARE, // or link, or block
     PEER_FAULT_JUNK_ID,       // announced an id that cannot be a share
-    PEER_FAULT_FLOOD,         // above a rate limit, or a WANT for an id we never announced
+    PEER_FAULT_FLOOD,         // more messages than an honest node can send
     PEER_FAULT_BAD_PROOF,     // invalid skeletons, or less work than claimed
     PEER_FAULT_BAD_HEADERS,   // headers that break the coin's rules
     PEER_FAULT_BAD_ANSWER,    // an unrequested answer, or one with an invalid share
@@ -127,6 +127,10 @@ struct shared_bytes *peer_message_pack(const struct peer_message *message);
 bool peer_message_decode(uint8_t type, const void *data, size_t size, struct peer_message *message);
 // Largest payload of this type; 0 for unknown types. Used before memory is allocated.
 size_t peer_message_size_max(uint8_t type);
+
+// What a message of gossip with this payload counts in the rate limits: one token for each id or
+// choke, and for each share or block, where large ones count more. 0 for other types.
+size_t peer_message_tokens(enum peer_message_type type, size_t size);
 
 // The coin of BLOCK or AUX_BLOCK.
 enum coin peer_block_coin(enum peer_message_type type);

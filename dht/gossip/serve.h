@@ -1,5 +1,5 @@
 // Answers the GET_ requests of peers from the share-chain. Limits per peer: a byte rate, and
-// answers of at most PEER_ANSWER_BYTES_MAX. Used by network_messages.c only.
+// answers of at most PEER_ANSWER_BYTES_MAX. Used by network_answers.c only.
 #ifndef SHOAL_DHT_GOSSIP_SERVE_H
 #define SHOAL_DHT_GOSSIP_SERVE_H
 
@@ -14,7 +14,7 @@
 
 #define SERVE_BYTES_SECOND (16u << 20) // to one peer
 #define SERVE_BURST        (32u << 20) // after a pause
-#define SERVE_QUEUE_MAX    32          // waiting requests of one peer; more are a fault
+#define SERVE_QUEUE_MAX    32          // waiting requests of one peer; then the oldest is dropped
 
 // Whether an answer may be made now. If not, *when is the earliest time for it. Each peer has a
 // bucket.

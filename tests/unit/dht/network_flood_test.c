@@ -57,8 +57,7 @@ static void flood_of_shares_is_judged_in_part(void **state)
     }
     print_message("%u shares judged\n", (unsigned)node->chain.judged);
     assert_in_range(node->chain.judged, 900, 1100);
-    assert_true(attacker->is_closed);
-    assert_int_equal(node->banned, 1);
+    assert_false(attacker->is_closed); // an honest peer may relay shares that wait here
     net_world_free(world);
 }
 

@@ -235,6 +235,29 @@ static unsigned score_of(const struct net_node *node)
     return view.peer.score;
 }
 
+// Sends requests to a node whose answers cannot leave, and returns the number of answers that come
+// when they can.
+static unsigned count_answers(struct net_node *node, const struct peer_message *request,
+                              unsigned count)
+{
+    struct net_attacker *peer = greeted(node);
+    peer->reads = false;
+    peer->unread = NETWORK_WRITE_QUEUED;
+    // One answer is being sent, so the next requests wait.
+    for (unsigned i = 0; i < 1 + count; i++)
+        net_attacker_say(peer, request);
+    assert_int_equal(score_of(node), 0);
+    unsigned type = peer_message_answer(request->type);
+    size_t before = stats_of(node).traffic[type - PEER_HELLO].messages_sent;
+    peer->reads = true;
+    peer->unread = 0;
+    network_drained(node->network, peer->stream, node->world->now);
+    net_run(node->world, 1000);
+    net_attacker_leave(peer);
+    return (unsigned)(stats_of(node).traffic[type - PEER_HELLO].messages_sent - before);
+}
+
+// A peer repeats the requests that time out, so our own slow disk or line can fill the queue.
 static void requests_wait_in_a_short_queue(void **state)
 {
     (void)state;
@@ -243,26 +266,8 @@ static void requests_wait_in_a_short_queue(void **state)
     static uint8_t ids[PEER_GET_IDS_MAX * 32];
     const struct peer_message small = {.type = PEER_GET_LINKS, .max = 1};
     const struct peer_message large = {.type = PEER_GET_SHARES, .ids = {ids, sizeof ids}};
-    struct net_attacker *attacker = greeted(node);
-    attacker->reads = false;
-    attacker->unread = NETWORK_WRITE_QUEUED;
-    // One answer is being sent, so the next requests wait.
-    for (unsigned i = 0; i < 1 + SERVE_QUEUE_MAX; i++)
-        net_attacker_say(attacker, &small);
-    assert_int_equal(score_of(node), 0);
-    net_attacker_say(attacker, &small);
-    assert_int_equal(score_of(node), 10);
-    net_attacker_leave(attacker);
-
-    attacker = greeted(node);
-    attacker->reads = false;
-    attacker->unread = NETWORK_WRITE_QUEUED;
-    net_attacker_say(attacker, &small);
-    for (unsigned i = 0; i < 12; i++) // as many as a syncing node may have open
-        net_attacker_say(attacker, &large);
-    assert_int_equal(score_of(node), 0);
-    net_attacker_say(attacker, &large);
-    assert_int_equal(score_of(node), 10);
+    assert_int_equal(count_answers(node, &small, 2 * SERVE_QUEUE_MAX), SERVE_QUEUE_MAX);
+    assert_int_equal(count_answers(node, &large, 24), 12); // as many as a syncing node has open
     net_world_free(world);
 }
 

@@ -158,8 +158,9 @@ static void announced_share_is_sent_once_to_who_asks(void **state)
     give_ids(bench, 1, PEER_WANT, &id, 1); // it sent the share itself
     assert_int_equal(count_sent(bench, 1, PEER_SHARE), 0);
     struct hash256 other = toy_make(bytes, TOY_VALID, false, 2);
-    give_ids(bench, 2, PEER_WANT, &other, 1); // never announced
-    assert_int_equal(bench->faults[2][PEER_FAULT_FLOOD], 1);
+    give_ids(bench, 2, PEER_WANT, &other, 1); // never announced, or forgotten since
+    assert_int_equal(count_sent(bench, 2, PEER_SHARE), 1);
+    assert_int_equal(bench->faults[2][PEER_FAULT_FLOOD], 0);
     bench_free(bench);
 }
 
@@ -420,11 +421,9 @@ static void peers_and_slots_are_bounded_and_used_again(void **state)
     }
     // None of the current peers has it or was offered it.
     bench->sent_count = 0;
-    memset(bench->faults, 0, sizeof bench->faults);
-    for (uint32_t peer = 1; peer <= GOSSIP_PEERS_MAX; peer++) {
+    for (uint32_t peer = 1; peer <= GOSSIP_PEERS_MAX; peer++)
         give_ids(bench, peer, PEER_WANT, &id, 1);
-        assert_int_equal(bench->faults[peer][PEER_FAULT_FLOOD], 1);
-    }
+    assert_int_equal(bench->sent_count, 0);
     bench_free(bench);
 }
 
@@ -449,8 +448,7 @@ static void flood_of_announcements_is_charged_to_who_floods(void **state)
     gossip_stats(bench->gossip, &after);
     assert_true(after.memory - before.memory < (size_t)8 * 128 * 1024);
     assert_true(after.wants_in_flight <= (size_t)8 * GOSSIP_WANTS_PEER_MAX);
-    for (uint32_t peer = 1; peer <= 8; peer++)
-        assert_true(bench->faults[peer][PEER_FAULT_FLOOD] > 900);
+    assert_true(after.ids_announced <= (size_t)8 * (GOSSIP_BURST + GOSSIP_HAVE_RATE));
     // Other peers are served as before.
     struct hash256 id = toy_make(bytes, TOY_VALID, false, 1);
     bench->sent_count = 0;
@@ -468,29 +466,28 @@ static void flood_of_announcements_is_charged_to_who_floods(void **state)
     bench_free(bench);
 }
 
-static void flood_of_copies_and_of_wants_is_a_fault(void **state)
+static void copies_above_the_rate_are_dropped_without_points(void **state)
 {
     (void)state;
     struct bench *bench = bench_new(1024);
     uint8_t bytes[TOY_SIZE];
     open_peers(bench, 1, 3);
-    struct hash256 id = toy_make(bytes, TOY_VALID, false, 1);
-    for (size_t i = 0; i < 2001; i++)
+    toy_make(bytes, TOY_IGNORED, false, 1);
+    for (size_t i = 0; i < GOSSIP_BURST + 50; i++)
         give_share(bench, 1, bytes);
-    assert_int_equal(bench->faults[1][PEER_FAULT_FLOOD], 1);
-    assert_int_equal(bench->chain.judged, 1);
-    for (size_t i = 0; i < 2002; i++)
-        give_ids(bench, 2, PEER_WANT, &id, 1); // it has the share, so there is no answer
-    assert_int_equal(bench->faults[2][PEER_FAULT_FLOOD], 2);
-    for (size_t i = 0; i < 2003; i++)
-        give(bench, 3, &(struct peer_message){.type = PEER_CHOKE});
-    assert_int_equal(bench->faults[3][PEER_FAULT_FLOOD], 3);
+    assert_int_equal(bench->chain.judged, GOSSIP_BURST);
     run_until(bench, bench->ms + 1000);
-    for (size_t i = 0; i < GOSSIP_HAVE_RATE; i++)
+    for (size_t i = 0; i < GOSSIP_HAVE_RATE + 50; i++)
         give_share(bench, 1, bytes);
-    assert_int_equal(bench->faults[1][PEER_FAULT_FLOOD], 1);
-    give_share(bench, 1, bytes);
-    assert_int_equal(bench->faults[1][PEER_FAULT_FLOOD], 2);
+    assert_int_equal(bench->chain.judged, GOSSIP_BURST + GOSSIP_HAVE_RATE);
+    // The peer's choke counts, and it gets what was offered to it.
+    give(bench, 1, &(struct peer_message){.type = PEER_CHOKE});
+    struct hash256 id = toy_make(bytes, TOY_VALID, false, 2);
+    give_share(bench, 2, bytes);
+    assert_true(was_sent(bench, 1, PEER_HAVE, &id));
+    give_ids(bench, 1, PEER_WANT, &id, 1);
+    assert_true(was_sent(bench, 1, PEER_SHARE, &id));
+    assert_int_equal(bench->faults[1][PEER_FAULT_FLOOD], 0);
     bench_free(bench);
 }
 
@@ -581,7 +578,7 @@ int main(void)
         cmocka_unit_test(place_of_an_unchoked_peer_that_leaves_is_given_away),
         cmocka_unit_test(peers_and_slots_are_bounded_and_used_again),
         cmocka_unit_test(flood_of_announcements_is_charged_to_who_floods),
-        cmocka_unit_test(flood_of_copies_and_of_wants_is_a_fault),
+        cmocka_unit_test(copies_above_the_rate_are_dropped_without_points),
         cmocka_unit_test(idle_peer_costs_little),
         cmocka_unit_test(seen_ids_are_forgotten_but_the_chain_is_asked),
         cmocka_unit_test(quiet_node_hears_nothing_and_blames_nobody),

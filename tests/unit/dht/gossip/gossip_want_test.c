@@ -291,6 +291,45 @@ static void ignored_shares_are_nobodys_fault(void **state)
     bench_free(bench);
 }
 
+static void ignored_share_is_requested_from_few_peers(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_new(0);
+    uint8_t bytes[TOY_SIZE];
+    open_peers(bench, 1, 12);
+    struct hash256 id = toy_make(bytes, TOY_IGNORED, false, 1);
+    // The first peer announces it twice, but only one of its copies counts.
+    for (uint32_t turn = 0; turn <= 12; turn++) {
+        uint32_t peer = turn == 0 ? 1 : turn;
+        size_t before = count_sent(bench, peer, PEER_WANT);
+        give_ids(bench, peer, PEER_HAVE, &id, 1);
+        if (count_sent(bench, peer, PEER_WANT) > before)
+            give_share(bench, peer, bytes);
+        run_until(bench, bench->ms + 40000);
+    }
+    assert_int_equal(count_sent(bench, 0, PEER_WANT), 3);
+    assert_true(was_sent(bench, 3, PEER_WANT, &id));
+    toy_make(bytes, TOY_VALID, false, 1); // the others were altered
+    give_share(bench, 4, bytes);
+    assert_int_equal(bench->delivered[4], 1);
+    bench_free(bench);
+}
+
+static void ignored_shares_leave_room_for_other_announcements(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_new(0);
+    uint8_t bytes[TOY_SIZE];
+    open_peers(bench, 1, 1);
+    for (uint64_t i = 0; i < 2 * GOSSIP_WANTS_PEER_MAX; i++) {
+        struct hash256 id = toy_make(bytes, TOY_IGNORED, false, i);
+        give_ids(bench, 1, PEER_HAVE, &id, 1);
+        assert_true(was_sent(bench, 1, PEER_WANT, &id));
+        give_share(bench, 1, bytes);
+    }
+    bench_free(bench);
+}
+
 static void second_copy_is_a_duplicate_and_is_not_judged(void **state)
 {
     (void)state;
@@ -342,6 +381,8 @@ int main(void)
         cmocka_unit_test(unknown_copies_do_not_stop_the_fetching_and_are_bounded),
         cmocka_unit_test(altered_copies_do_not_keep_a_share_out),
         cmocka_unit_test(ignored_shares_are_nobodys_fault),
+        cmocka_unit_test(ignored_share_is_requested_from_few_peers),
+        cmocka_unit_test(ignored_shares_leave_room_for_other_announcements),
         cmocka_unit_test(second_copy_is_a_duplicate_and_is_not_judged),
         cmocka_unit_test(junk_id_is_a_fault),
     };

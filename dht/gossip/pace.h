@@ -1,0 +1,41 @@
+// Keeps what one connection sends below the limits of its receiver (docs/p2p.md, Limits). Earlier
+// releases give points for every message above them, and later ones drop it.
+//
+// A rate alone is not enough: a connection can stall for a minute and then deliver everything at
+// once. So tokens come back only after the peer is known to have read their messages, which it
+// shows by answering a later ping. Used by network_streams.c only.
+#ifndef SHOAL_DHT_GOSSIP_PACE_H
+#define SHOAL_DHT_GOSSIP_PACE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include "dht/gossip/peer_message.h"
+#include "dht/transport/transport.h"
+#include "node/base/time.h"
+#include "node/base/token_bucket.h"
+
+// A zeroed pace is that of a new connection.
+struct pace {
+    uint32_t unread;          // tokens of messages that the peer may not have read
+    uint32_t pinged;          // of these, the tokens before the ping in flight
+    struct token_bucket read; // tokens of the other messages
+    struct token_bucket records;
+    struct token_bucket blocks[COINS_COUNT];
+};
+
+struct pace_message {
+    enum transport_lane lane;
+    enum peer_message_type type;
+    struct shared_bytes *bytes;
+};
+
+// Queues a message like transport_send_shared. False also if the peer would not accept it now.
+bool pace_send(struct pace *pace, struct transport *transport, const struct pace_message *message,
+               struct now now);
+// Call when the connection has taken all output of the transport. May queue a ping.
+void pace_written(struct pace *pace, struct transport *transport, struct now now);
+// Call after the transport has received data.
+void pace_received(struct pace *pace, const struct transport *transport, struct now now);
+
+#endif
