@@ -1,6 +1,6 @@
 // Another chain, fetched beside the own one (protocol section 9). It is a second struct sharechain
 // whose root is the base of a proven chain; trust.c describes what it accepts unchecked. The own
-// chain stays whole until the other one replaces it.
+// chain stays whole until the other one replaces it, unless it is dead and the disk is full.
 //
 // The records of each chain have a generation of their own, which its saved root names. After a
 // stop at any time, the next start restores both chains and removes the records of all others.
@@ -163,11 +163,25 @@ static void exchange(struct sharechain *own, struct sharechain *other)
     other->queue_last = &other->queue_first;
 }
 
+static bool may_exchange(const struct chain_home *home)
+{
+    return !home->is_root_kept && !beside_awaits_skeletons(home);
+}
+
+static void announce_replacement(struct sharechain *chain, uint32_t depth)
+{
+    changes_count(chain, depth, true);
+    const struct new_tip tip = {
+        .id = *link_id(chain, chain->best), .depth = depth, .is_replaced = true};
+    if (chain->events.tip_changed != NULL)
+        chain->events.tip_changed(chain->events.context, &tip);
+}
+
 bool sharechain_replace(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     struct sharechain *former = home->other;
-    if (home->is_root_kept || beside_awaits_skeletons(home))
+    if (!may_exchange(home))
         return false;
     uint32_t depth = sharechain_other_depth(chain);
     // The skeletons of both are looked at again: a sweep keeps those of the own chain.
@@ -180,10 +194,40 @@ bool sharechain_replace(struct sharechain *chain)
     root_save(chain);
     root_save_other(chain);
     store_flush(chain->store);
-    changes_count(chain, depth, true);
-    const struct new_tip tip = {
-        .id = *link_id(chain, chain->best), .depth = depth, .is_replaced = true};
-    if (chain->events.tip_changed != NULL)
-        chain->events.tip_changed(chain->events.context, &tip);
+    announce_replacement(chain, depth);
     return true;
+}
+
+bool sharechain_is_in_the_way(const struct sharechain *chain)
+{
+    const struct sharechain *other = chain->home->other;
+    return other != NULL && chain->best != chain->genesis && store_is_nearly_full(chain->store) &&
+           other->best->height > other->trust.whole_from &&
+           chain->best->tip->height <= best_at(other, other->trust.whole_from)->tip->height;
+}
+
+bool sharechain_drop_own(struct sharechain *chain)
+{
+    struct chain_home *home = chain->home;
+    if (!may_exchange(home))
+        return false;
+    uint32_t depth = sharechain_other_depth(chain);
+    struct sharechain *former = chain_new_beside(chain);
+    old_release(chain);
+    exchange(chain, former);
+    retire(former);
+    // In versions 1 and 2, the other chain has taken over the skeletons of the former serials.
+    segments_make(chain, former, 0, ++home->serial_last);
+    chain->last_record = (uint64_t)++home->generation_last << GENERATION_SHIFT;
+    home->common_height = 0;
+    root_save_other(chain);
+    root_save(chain);
+    announce_replacement(chain, depth);
+    return true;
+}
+
+bool sharechain_frees_room(const struct sharechain *chain)
+{
+    const struct chain_home *home = chain->home;
+    return (home->retired != NULL || home->lost_count > 0) && store_is_nearly_full(chain->store);
 }

@@ -384,6 +384,14 @@ struct wall_time sharechain_other_used(const struct sharechain *chain);
 uint32_t sharechain_other_depth(const struct sharechain *chain);
 // Puts the other chain in the place of the own one. Returns false if that has to wait.
 bool sharechain_replace(struct sharechain *chain);
+// True if the disk is nearly full, and the own chain ends before the first link that the other
+// chain has with its credits, by the heights of their tips.
+bool sharechain_is_in_the_way(const struct sharechain *chain);
+// Replaces the own chain by an empty one, and keeps the other chain. Returns false if that has to
+// wait.
+bool sharechain_drop_own(struct sharechain *chain);
+// True while records of former chains are removed from a nearly full disk. Sync must wait for that.
+bool sharechain_frees_room(const struct sharechain *chain);
 
 // The minimum total credits of a window whose epoch has this tip, unless window_blocks ends it
 // earlier.

@@ -122,6 +122,11 @@ uint64_t store_pending_bytes(const struct store *store)
     return store->kind->pending_bytes == NULL ? 0 : store->kind->pending_bytes(store);
 }
 
+bool store_is_nearly_full(const struct store *store)
+{
+    return store->kind->is_nearly_full != NULL && store->kind->is_nearly_full(store);
+}
+
 bool store_next_commit(struct store *store, struct store_commit *commit)
 {
     return store->kind->next_commit != NULL && store->kind->next_commit(store, commit);

@@ -101,6 +101,7 @@ struct store_kind {
     enum store_health (*health)(const struct store *store);
     void (*describe_health)(const struct store *store, char *out, size_t capacity);
     uint64_t (*pending_bytes)(const struct store *store);
+    bool (*is_nearly_full)(const struct store *store);
     bool (*next_commit)(struct store *store, struct store_commit *commit);
     bool (*next_notice)(struct store *store, struct store_notice *notice);
     uint64_t (*flush)(struct store *store);
@@ -176,6 +177,11 @@ enum store_health store_health(const struct store *store);
 void store_health_text(const struct store *store, char *out, size_t capacity);
 // Bytes put but not yet on disk.
 uint64_t store_pending_bytes(const struct store *store);
+// True if the last commit left less than STORE_ROOM_MIN for further puts, on the disk and in free
+// pages of the file. Removals need room too, and wait behind earlier puts: they free nothing once
+// the disk is full.
+#define STORE_ROOM_MIN (64u << 20)
+bool store_is_nearly_full(const struct store *store);
 // Returns each finished commit once, oldest first; false if there is none. At most
 // STORE_COMMITS_KEPT are kept. The memory store has none.
 #define STORE_COMMITS_KEPT 64

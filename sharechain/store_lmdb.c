@@ -293,6 +293,11 @@ static uint64_t lmdb_pending_bytes(const struct store *store)
     return lmdb_writer_pending_bytes(const_lmdb_of(store)->writer);
 }
 
+static bool lmdb_is_nearly_full(const struct store *store)
+{
+    return lmdb_file_is_nearly_full(const_lmdb_of(store)->file);
+}
+
 static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
 {
     return lmdb_writer_next_commit(lmdb_of(store)->writer, commit);
@@ -370,6 +375,7 @@ static const struct store_kind lmdb_kind = {
     .health = lmdb_health,
     .describe_health = lmdb_describe_health,
     .pending_bytes = lmdb_pending_bytes,
+    .is_nearly_full = lmdb_is_nearly_full,
     .next_commit = lmdb_next_commit,
     .next_notice = lmdb_next_notice,
     .flush = lmdb_flush,

@@ -218,6 +218,15 @@ int lmdb_disk_commit(struct lmdb_disk *disk, const struct store_entry *first,
     return result;
 }
 
+// The copy of a compaction takes room only until a commit needs it.
+bool lmdb_disk_is_nearly_full(const struct lmdb_disk *disk)
+{
+    if (disk->snapshot.error != 0 || disk->copy.env != NULL)
+        return false;
+    uint64_t unused = disk->snapshot.file_size - lmdb_snapshot_used_bytes(&disk->snapshot);
+    return unused < STORE_ROOM_MIN && !lmdb_folder_has_room(&disk->folder, STORE_ROOM_MIN - unused);
+}
+
 static bool needs_compaction(const struct lmdb_disk *disk)
 {
     if (!disk->has_committed || disk->snapshot.error != 0)

@@ -42,6 +42,8 @@ int lmdb_disk_reread(struct lmdb_disk *disk);
 // See lmdb_file_commit.
 int lmdb_disk_commit(struct lmdb_disk *disk, const struct store_entry *first,
                      const struct store_entry *last);
+// See store_is_nearly_full.
+bool lmdb_disk_is_nearly_full(const struct lmdb_disk *disk);
 bool lmdb_disk_has_chore(const struct lmdb_disk *disk);
 // Does one step of the most urgent chore.
 int lmdb_disk_tend(struct lmdb_disk *disk);

@@ -24,6 +24,7 @@ struct lmdb_file {
     // Set by the reader, taken by the writer.
     atomic_bool has_found_broken, has_found_damaged_record;
     _Atomic uint64_t rescue_bytes;
+    atomic_bool is_nearly_full;
     pthread_mutex_t news_mutex; // protects the next two; never held while the disk works
     unsigned news;
     struct store_notice notices[STORE_NOTICE_KINDS];
@@ -196,6 +197,7 @@ int lmdb_file_commit(struct lmdb_file *file, const struct store_entry *first,
 {
     take_damage(file);
     int result = lmdb_disk_commit(&file->disk, first, last);
+    file->is_nearly_full = lmdb_env_is_full(result) || lmdb_disk_is_nearly_full(&file->disk);
     show_to_reader(file, result == 0 ? first : NULL, last);
     return result;
 }
@@ -220,6 +222,11 @@ bool lmdb_file_has_new_damage(struct lmdb_file *file)
 uint64_t lmdb_file_rescue_bytes(struct lmdb_file *file)
 {
     return file->rescue_bytes;
+}
+
+bool lmdb_file_is_nearly_full(struct lmdb_file *file)
+{
+    return file->is_nearly_full;
 }
 
 bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice)

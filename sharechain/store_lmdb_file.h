@@ -32,12 +32,14 @@ int lmdb_file_commit(struct lmdb_file *file, const struct store_entry *first,
 bool lmdb_file_has_chore(struct lmdb_file *file);
 void lmdb_file_tend(struct lmdb_file *file);
 
-// Any thread may call the next three functions. They do not wait for the disk.
+// Any thread may call the next four functions. They do not wait for the disk.
 //
 // True if a read has found damage of which the writer does not know yet.
 bool lmdb_file_has_new_damage(struct lmdb_file *file);
 // The free space that the rescue of a damaged file needs; 0 if no rescue is due.
 uint64_t lmdb_file_rescue_bytes(struct lmdb_file *file);
+// See store_is_nearly_full.
+bool lmdb_file_is_nearly_full(struct lmdb_file *file);
 // See store_next_notice.
 bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice);
 

@@ -5,7 +5,16 @@
 #define PRUNED_AT_ONCE  64   // links
 #define REMOVED_AT_ONCE 2048 // shares or links
 
-// Frees part of the first retired chain and removes its records.
+static void entry_remove(struct sharechain *chain, struct entry *entry)
+{
+    map_remove(chain->entries, &entry->id);
+    persist_drop(chain, entry);
+    entry_free(chain, entry);
+}
+
+// Frees part of the first retired chain and removes its records. The order of the links is about
+// that of the records, so a commit frees whole pages. In another order it would copy one page for
+// each record, which a nearly full disk has no room for.
 static void retired_shrink(struct chain_home *home)
 {
     struct sharechain *chain = home->retired;
@@ -13,16 +22,20 @@ static void retired_shrink(struct chain_home *home)
     size_t cursor = 0;
     struct hash256 id;
     void *entry;
-    for (; left > 0 && map_next(chain->entries, &cursor, &id, &entry); left--) {
-        map_remove(chain->entries, &id);
-        persist_drop(chain, entry);
-        entry_free(chain, entry);
-    }
     for (; left > 0 && chain->links_count > 0; left--) {
-        struct link *link = chain->links[--chain->links_count];
+        struct link *link = chain->links[chain->links_count - 1];
+        struct entry *anchored = link->anchored;
+        if (anchored != NULL) {
+            link->anchored = anchored->anchored_next;
+            entry_remove(chain, anchored);
+            continue;
+        }
+        chain->links_count--;
         free(link->credits);
         free(link);
     }
+    for (; left > 0 && map_next(chain->entries, &cursor, &id, &entry); left--)
+        entry_remove(chain, entry);
     if (left == 0)
         return;
     home->retired = chain->retired_next;

@@ -216,6 +216,24 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     return CHAIN_FETCH_DONE;
 }
 
+// The own chain is dead if it ended two windows of blocks before the proven one: no node keeps its
+// links. No claim enters this. The daemon confirms the blocks, so a live chain never looks dead.
+static void make_room(const struct chain_proof *proof)
+{
+    struct chain_port *port = proof->port;
+    struct link_view own;
+    if (!sharechain_is_in_the_way(port->chain))
+        return;
+    sharechain_tip(port->chain, &own);
+    int64_t blocks_behind = proof->walk.tip->height - own.tip_height;
+    if (blocks_behind < 2 * (int64_t)port->pool->window_blocks || !daemon_agrees(proof) ||
+        !has_more_work(proof) || !sharechain_drop_own(port->chain))
+        return;
+    log_event(port->env->log, LOG_WARN, "sharechain",
+              "disk is nearly full: deleting the outdated share-chain before its replacement",
+              LOG_U64("height", own.height), LOG_I64("blocks_behind", blocks_behind));
+}
+
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
 {
     struct chain_port *port = proof->port;
@@ -226,9 +244,10 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
         return CHAIN_FETCH_DONE;
     if (port->beside->is_contradicted)
         return fail(port, "a coinbase contradicts shares that could not be checked");
-    if (sharechain_link_verdict(port->beside->chain, &proof->walk.id, NULL) != VERDICT_VALID)
-        return CHAIN_FETCH_LACKS_LINKS;
-    return try_to_replace(proof, now);
+    if (sharechain_link_verdict(port->beside->chain, &proof->walk.id, NULL) == VERDICT_VALID)
+        return try_to_replace(proof, now);
+    make_room(proof);
+    return CHAIN_FETCH_LACKS_LINKS;
 }
 
 static void take_restored(struct chain_port *port, struct now now)

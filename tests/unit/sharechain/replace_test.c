@@ -217,6 +217,99 @@ static void successor_continues_the_other_chain(void **state)
     pair_close(&pair);
 }
 
+static bool is_always_full(const struct store *store)
+{
+    (void)store;
+    return true;
+}
+
+static void fill_disk(struct port_node *node, struct store_kind *kind)
+{
+    *kind = *node->store->kind;
+    kind->is_nearly_full = is_always_full;
+    node->store->kind = kind;
+}
+
+// b has 150 links, and a has pruned them. A window ends after a few blocks in all versions.
+static void open_with_dead_chain(struct pair *pair, void **state, uint64_t seed)
+{
+    struct pool pool;
+    struct pool_error error;
+    port_pool_version(&pool, *(const uint8_t *)*state);
+    pool.window_blocks = 6;
+    assert_true(pool_finish(&pool, &error));
+    pair_open_with(pair, &pool, seed);
+    pair_grow(pair, &pair->a, 138);
+    pair_learn(pair, &pair->a, &pair->b);
+    pair_grow(pair, &pair->a, 1250);
+    port_node_tidy(&pair->a, pair->clock_s);
+}
+
+static void dead_chain_makes_room_on_a_full_disk(void **state)
+{
+    struct pair pair;
+    struct store_kind kind;
+    struct sharechain_counts counts;
+    open_with_dead_chain(&pair, state, 10);
+    port_node_give_daemon(&pair.b, &pair.a);
+    fetch_some(&pair, history_margin(&pair.pool) + 20);
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_int_equal(port_node_height(&pair.b), 150);
+    fill_disk(&pair.b, &kind);
+    sharechain_keep_root(pair.b.chain, true);
+    fetch_some(&pair, 5);
+    assert_int_equal(port_node_height(&pair.b), 150);
+    sharechain_keep_root(pair.b.chain, false);
+    pair.b.is_pruned_by_test = true;
+    port_sync_begin(&pair.sync);
+    while (port_node_height(&pair.b) > 0)
+        assert_true(port_sync_step(&pair.sync));
+    port_sync_end(&pair.sync);
+    pair.b.is_pruned_by_test = false;
+    assert_true(sharechain_frees_room(pair.b.chain));
+    if (pair.pool.version < 3)
+        port_node_restart(&pair.b); // before any record is removed
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_false(sharechain_frees_room(pair.b.chain));
+    sharechain_counts(sharechain_other(pair.b.chain), &counts);
+    assert_int_equal(port_node_entries(&pair.b, STORE_SHARES), counts.shares - 1);
+    port_node_restart(&pair.b);
+    pair_learn(&pair, &pair.a, &pair.b);
+    assert_int_equal(chain_generation(pair.b.chain), 1);
+    assert_int_equal(pair.b.damage_reports, 0);
+    port_node_restart(&pair.b);
+    port_assert_clean(&pair.b, pair.clock_s);
+    pair_assert_serves(&pair, &pair.b);
+    pair_close(&pair);
+}
+
+// Headers from a peer prove nothing about the age of the own chain: they can be cheap.
+static void chain_is_not_dead_unless_the_daemon_has_the_newer_blocks(void **state)
+{
+    struct pair pair;
+    struct store_kind kind;
+    open_with_dead_chain(&pair, state, 11);
+    port_node_give_daemon(&pair.b, &pair.b);
+    fill_disk(&pair.b, &kind);
+    fetch_some(&pair, history_margin(&pair.pool) + 100);
+    assert_int_equal(port_node_height(&pair.b), 150);
+    pair_close(&pair);
+}
+
+static void live_chain_stays_on_a_full_disk(void **state)
+{
+    struct pair pair;
+    struct store_kind kind;
+    pair_open(&pair, state, 12);
+    part(&pair);
+    struct kept kept = kept_of(&pair.b);
+    port_node_give_daemon(&pair.b, &pair.a);
+    fill_disk(&pair.b, &kind);
+    fetch_all_but_the_last_link(&pair);
+    assert_kept(&pair, &pair.b, &kept);
+    pair_close(&pair);
+}
+
 // Sequence numbers of the store.
 struct course {
     uint64_t begun, replaced, ended;
@@ -321,6 +414,10 @@ int main(void)
         IN_VERSION(chain_is_not_replaced_while_another_process_reads_the_store, 3),
         IN_VERSION(replacement_is_flushed_at_once, 3),
         IN_VERSION(successor_continues_the_other_chain, 3),
+        IN_VERSION(dead_chain_makes_room_on_a_full_disk, 1),
+        IN_VERSION(dead_chain_makes_room_on_a_full_disk, 3),
+        IN_VERSION(chain_is_not_dead_unless_the_daemon_has_the_newer_blocks, 3),
+        IN_VERSION(live_chain_stays_on_a_full_disk, 3),
         IN_VERSION(kill_at_any_point_leaves_one_whole_chain, 1),
         IN_VERSION(kill_at_any_point_leaves_one_whole_chain, 3),
         IN_VERSION(kill_during_the_removal_of_another_chain_leaves_nothing_of_it, 1),

@@ -351,6 +351,7 @@ static void check_full_or_broken(const struct store_folder *folder, int error,
     uint64_t sequence = put_history(store, 150, 200);
     assert_false(store_settle(store, 20));
     assert_int_equal(store_health(store), health);
+    assert_true(health != STORE_DISK_FULL || store_is_nearly_full(store));
     assert_int_equal(store_durable(store), durable);
     uint64_t pending = 100 + 80 * HISTORY_VALUE; // of 100 puts every fifth is a removal
     assert_int_equal(store_pending_bytes(store), pending);
