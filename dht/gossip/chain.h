@@ -112,9 +112,10 @@ struct network_chain {
     // A body without its share, charged to the source until a share uses it.
     void (*add_body)(void *context, uint32_t source, const uint8_t *bytes, size_t size);
     // `count` headers of CHAIN_HEADER_SIZE bytes, oldest first. VERDICT_INVALID if one breaks the
-    // coin's rules, VERDICT_UNKNOWN if the first one does not connect.
+    // coin's rules, VERDICT_UNKNOWN if the first one does not connect. VERDICT_IGNORED if one is
+    // over a limit of the chain, which is no fault of the peer.
     enum verdict (*add_headers)(void *context, uint32_t source, const uint8_t *headers,
-                                size_t count);
+                                size_t count, struct now now);
     void (*forget_source)(void *context, uint32_t source);
 
     // Up to CHAIN_LOCATOR_MAX ids of the best chain of links, or of headers: newest first, with

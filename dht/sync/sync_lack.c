@@ -337,7 +337,7 @@ static void add_headers(struct sync *sync, uint32_t peer, const struct peer_mess
 {
     size_t count = message->items.size / CHAIN_HEADER_SIZE;
     if (count > 0 && count <= CHAIN_HEADERS_MAX &&
-        sync->chain->add_headers(sync->chain->context, peer, message->items.data, count) ==
+        sync->chain->add_headers(sync->chain->context, peer, message->items.data, count, now) ==
             VERDICT_INVALID)
         sync_blame(sync, peer, PEER_FAULT_BAD_HEADERS, now);
 }

@@ -517,7 +517,7 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
     size_t count = headers->size / CHAIN_HEADER_SIZE;
     enum verdict verdict = VERDICT_IGNORED;
     if (count > 0 && count <= CHAIN_HEADERS_MAX)
-        verdict = chain->add_headers(chain->context, proving->peer, headers->data, count);
+        verdict = chain->add_headers(chain->context, proving->peer, headers->data, count, now);
     if (verdict == VERDICT_INVALID)
         refute(sync, PEER_FAULT_BAD_HEADERS, now);
     else if (chain->has_header(chain->context, &proving->state.header))

@@ -5,8 +5,9 @@
 #include "dht/gossip/chain.h"
 
 static inline enum verdict no_headers_add(void *context, uint32_t source, const uint8_t *headers,
-                                          size_t count)
+                                          size_t count, struct now now)
 {
+    (void)now;
     (void)context;
     (void)source;
     (void)headers;

@@ -5,8 +5,10 @@
 #define HEADERS_HASHED_MAX 32
 
 // Headers from peers must connect. The few places for unconnected headers are for our own daemons.
-enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count)
+enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
+                              struct now now)
 {
+    (void)now;
     struct chain_port *port = context;
     (void)source; // headers are not charged to a source
     struct header_chain *known = sharechain_headers(port->chain);

@@ -101,7 +101,8 @@ const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_
 void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *pow);
 
 // chain_port_headers.c.
-enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count);
+enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
+                              struct now now);
 
 // chain_port_block.c.
 bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);

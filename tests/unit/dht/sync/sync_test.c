@@ -167,7 +167,7 @@ static void more_headers_than_one_answer_holds_are_fetched(void **state)
     for (uint64_t i = 0; i < 5000; i++) {
         uint8_t header[CHAIN_HEADER_SIZE];
         toy_make_header(&toy->best_header->id, 900000 + i, header);
-        assert_int_equal(table.add_headers(toy, 0, header, 1), VERDICT_VALID);
+        assert_int_equal(table.add_headers(toy, 0, header, 1, (struct now){0}), VERDICT_VALID);
     }
     toy_grow(toy, &(struct toy_growth){.links = 3, .work = 1, .salt = 1});
     connect_all(world);
@@ -407,7 +407,8 @@ static void what_a_waiting_share_lacks_is_asked_of_its_source(void **state)
     toy_grow(&world->nodes[3].toy, &(struct toy_growth){.links = 2, .grains = 3, .work = 5});
     struct network_chain table = node->served;
     struct toy_chain *toy = &world->nodes[3].toy;
-    assert_int_equal(table.add_headers(&node->toy, 0, toy->best_header->bytes, 1), VERDICT_VALID);
+    assert_int_equal(table.add_headers(&node->toy, 0, toy->best_header->bytes, 1, (struct now){0}),
+                     VERDICT_VALID);
     give_orphan(world, 3, 4);
     world_run(world, 5000);
     assert_true(world_same_tip(world, 0, 3));
@@ -427,7 +428,8 @@ static void what_nobody_has_is_asked_for_ever_more_rarely(void **state)
     world_disconnect(world, 0, 3);
     toy_grow(away, &(struct toy_growth){.links = 1, .grains = 0, .work = 5});
     struct network_chain table = node->served;
-    assert_int_equal(table.add_headers(&node->toy, 0, away->best_header->bytes, 1), VERDICT_VALID);
+    assert_int_equal(table.add_headers(&node->toy, 0, away->best_header->bytes, 1, (struct now){0}),
+                     VERDICT_VALID);
     give_orphan(world, 3, 2);
     world_run(world, 500);
     assert_int_equal(node->requests_of[1], 1); // the source of the waiting grain

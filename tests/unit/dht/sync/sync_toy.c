@@ -350,8 +350,10 @@ static enum verdict add_header(struct toy_chain *toy, const uint8_t *bytes)
     return VERDICT_VALID;
 }
 
-enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count)
+enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
+                             struct now now)
 {
+    (void)now;
     struct toy_chain *toy = context;
     (void)source;
     for (size_t i = 0; i < count; i++) {

@@ -113,7 +113,8 @@ void toy_keep_share(struct toy_chain *toy, struct toy_share *share);
 bool toy_is_in(const struct hash256 *ids, size_t count, const struct hash256 *id);
 enum verdict toy_add_share(void *context, const struct share_arrival *arrival, struct now now);
 void toy_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size);
-enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count);
+enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
+                             struct now now);
 void toy_forget_source(void *context, uint32_t source);
 size_t toy_lacking(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
                    size_t count_max);

@@ -19,7 +19,7 @@ void toy_init(struct toy_chain *toy, uint64_t seed)
     toy->headers = map_new(&toy->env);
     toy_make_header(&zero, 7, header);
     struct network_chain table = toy_table(toy);
-    table.add_headers(toy, 0, header, 1);
+    table.add_headers(toy, 0, header, 1, (struct now){0});
 }
 
 static void free_shares(struct toy_share *share)
@@ -95,7 +95,7 @@ static struct hash256 new_header(struct toy_chain *toy, const struct hash256 *pr
     uint8_t bytes[CHAIN_HEADER_SIZE];
     struct network_chain table = toy_table(toy);
     struct hash256 id = toy_make_header(prev, nonce, bytes);
-    enum verdict verdict = table.add_headers(toy, 0, bytes, 1);
+    enum verdict verdict = table.add_headers(toy, 0, bytes, 1, (struct now){0});
     assert(verdict == VERDICT_VALID);
     return id;
 }
@@ -179,7 +179,7 @@ static void copy_headers(struct toy_chain *to, const struct toy_header *header)
     if (header == NULL || map_find(to->headers, &header->id) != NULL)
         return;
     copy_headers(to, header->prev);
-    table.add_headers(to, 0, header->bytes, 1);
+    table.add_headers(to, 0, header->bytes, 1, (struct now){0});
 }
 
 void toy_copy(const struct toy_chain *from, struct toy_chain *to)

@@ -377,7 +377,8 @@ static void share_on_an_unknown_block_names_its_header(void **state)
     struct network_chain *table = &pair.b.table;
     assert_int_equal(table->lacking(table->context, MISSING_HEADER, &id, &source, 1), 1);
     assert_memory_equal(&id, &block_id, sizeof(id));
-    assert_int_equal(table->add_headers(table->context, SOURCE, header, 1), VERDICT_VALID);
+    assert_int_equal(table->add_headers(table->context, SOURCE, header, 1, port_now(pair.clock_s)),
+                     VERDICT_VALID);
     assert_int_equal(port_node_height(&pair.b), 1);
     assert_int_equal(pair.b.told_own, 0); // it came from a peer, whichever source the header had
     made_share_clear(&made);
@@ -396,10 +397,14 @@ static void headers_that_do_not_connect_take_no_place(void **state)
         assert_int_equal(sharechain_add_header(pair.a.chain, headers[i]), VERDICT_VALID);
     }
     struct network_chain *table = &pair.b.table;
-    assert_int_equal(table->add_headers(table->context, SOURCE, headers[1], 2), VERDICT_UNKNOWN);
+    assert_int_equal(
+        table->add_headers(table->context, SOURCE, headers[1], 2, port_now(pair.clock_s)),
+        VERDICT_UNKNOWN);
     assert_int_equal(header_chain_waiting_count(sharechain_headers(pair.b.chain)), 0);
     headers[2][HEADER_SIZE - 10] ^= 1; // in its time or bits
-    assert_int_equal(table->add_headers(table->context, SOURCE, headers[0], 3), VERDICT_INVALID);
+    assert_int_equal(
+        table->add_headers(table->context, SOURCE, headers[0], 3, port_now(pair.clock_s)),
+        VERDICT_INVALID);
     assert_int_equal(header_chain_count(sharechain_headers(pair.b.chain)), 3);
     pair_close(&pair);
 }
