@@ -152,6 +152,13 @@ void network_block_found(struct network *network, const struct new_share *share,
 void network_chain_moved(struct network *network);
 // A seed that was not in the configuration, or whose address changed. It is queried at once.
 void network_add_seed(struct network *network, const struct network_seed *seed, struct now now);
+// What came from the address of a seed lately. Valid if the seed was queried in the last half
+// minute, as it is while the node has no peer.
+enum network_seed_state { NETWORK_SEED_SILENT, NETWORK_SEED_OTHER_KEY, NETWORK_SEED_ANSWERS };
+enum network_seed_state network_seed_state(const struct network *network,
+                                           const struct network_seed *seed, struct now now);
+// Knocks at a seed to find out whether it has another key. A node with another key is not trusted.
+void network_check_seed(struct network *network, const struct endpoint *seed, struct now now);
 // Knocks once at an address where a node of the pool may run, see dht_knock. A node that answers
 // enters routing table and book. If its record has no address, it is dialled from the listening
 // port (docs/wire.md, Two nodes behind routers).

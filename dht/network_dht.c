@@ -109,6 +109,7 @@ void network_make_dht(struct network *network, struct now now)
                                              .dialled_back = network_dialled_back,
                                              .node_answered = network_add_record_bytes,
                                              .seed_answered = network_seed_answered,
+                                             .key_reported = network_seed_key_reported,
                                              .knock_answered = network_knock_answered,
                                              .knock_returned = network_knock_returned};
     const struct network_config *config = &network->config;

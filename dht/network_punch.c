@@ -53,6 +53,8 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
             network_seed_answered(network, knocked, record, now);
         return; // it is in the book
     }
+    if (is_seed)
+        network_seed_key_reported(network, knocked, &record->dht_key, now);
     record_node_id(record, &wanted.dial.id);
     struct punch *punch = find(punches, &wanted.dial);
     if (punch == NULL && punches->count < PUNCHES_MAX) {

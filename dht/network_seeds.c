@@ -1,5 +1,42 @@
-// What the answers of seeds tell: where to dial them.
+// What the answers of seeds tell: where to dial them, and why they bring no peer.
 #include "dht/network_state.h"
+
+#define ANSWER_MS 50000 // three rounds of queries, as datagrams get lost
+
+void network_seed_key_reported(void *context, const struct endpoint *seed,
+                               const struct dht_key *key, struct now now)
+{
+    struct network *network = context;
+    struct seed_answer *slot = &network->seed_answers[0];
+    for (size_t i = 1; i < DHT_SEEDS_MAX && !endpoint_equal(&slot->endpoint, seed); i++) {
+        struct seed_answer *answer = &network->seed_answers[i];
+        if (endpoint_equal(&answer->endpoint, seed) || answer->until.ms < slot->until.ms)
+            slot = answer;
+    }
+    *slot = (struct seed_answer){*seed, *key, mono_after(now.mono, ANSWER_MS)};
+}
+
+enum network_seed_state network_seed_state(const struct network *network,
+                                           const struct network_seed *seed, struct now now)
+{
+    static const struct dht_key unknown;
+    for (size_t i = 0; i < DHT_SEEDS_MAX; i++) {
+        const struct seed_answer *answer = &network->seed_answers[i];
+        if (!endpoint_equal(&answer->endpoint, &seed->endpoint) || mono_is_due(answer->until, now))
+            continue;
+        bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);
+        return fits ? NETWORK_SEED_ANSWERS : NETWORK_SEED_OTHER_KEY;
+    }
+    return NETWORK_SEED_SILENT;
+}
+
+void network_check_seed(struct network *network, const struct endpoint *seed, struct now now)
+{
+    if (network->is_stopped)
+        return;
+    dht_request_key(network->dht, seed, now);
+    network->is_deadline_old = true;
+}
 
 // A node learns its public address only from reachable peers. While all its peers are behind
 // routers, its record has no address, or the one from before a move.
@@ -16,7 +53,7 @@ void network_seed_answered(void *context, const struct endpoint *seed,
                            const struct node_record *record, struct now now)
 {
     struct network *network = context;
-    (void)now;
+    network_seed_key_reported(network, seed, &record->dht_key, now);
     if (lacks_address(record, &seed->address) &&
         peers_add_fixed(network->peers, seed, &record->transport_key))
         network->wants_dial = true;

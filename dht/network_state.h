@@ -187,6 +187,13 @@ struct punches {
     struct punch items[PUNCHES_MAX]; // oldest first
 };
 
+// The latest answer from the address of a seed.
+struct seed_answer {
+    struct endpoint endpoint; // no family: free
+    struct dht_key key;
+    struct mono_time until; // when it no longer counts
+};
+
 // Rate limit for answers, see network_answers.c.
 struct upload {
     int64_t rate; // bytes per second
@@ -255,6 +262,7 @@ struct network {
     struct network_traffic traffic[NETWORK_TYPES_COUNT];
 
     struct punches punches;
+    struct seed_answer seed_answers[DHT_SEEDS_MAX];
     struct stream_summary summaries[STREAMS_MAX]; // ordered by stream number
 };
 
@@ -338,9 +346,11 @@ void network_dht_tick(struct network *network, struct now now);
 struct mono_time network_dht_deadline(const struct network *network);
 
 // network_seeds.c.
-// Event of the DHT; `context` is the network.
+// Events of the DHT; `context` is the network.
 void network_seed_answered(void *context, const struct endpoint *seed,
                            const struct node_record *record, struct now now);
+void network_seed_key_reported(void *context, const struct endpoint *seed,
+                               const struct dht_key *key, struct now now);
 
 // network_punch.c.
 // Event of the DHT; `context` is the network.

@@ -71,6 +71,9 @@ struct dht_events {
     // The node at a knocked address has proven the keys of this record. May be NULL.
     void (*knock_answered)(void *context, const struct endpoint *knocked,
                            const struct node_record *record, bool is_seed, struct now now);
+    // Answer to dht_request_key; nothing proves it. May be NULL.
+    void (*key_reported)(void *context, const struct endpoint *knocked, const struct dht_key *key,
+                         struct now now);
     // A knock at this address has arrived at this node itself. May be NULL.
     void (*knock_returned)(void *context, const struct endpoint *knocked);
 };
@@ -137,6 +140,8 @@ void dht_query_seeds(struct dht *dht, struct now now);
 // nothing was sent: a knock at this address or DHT_KNOCKS_MAX others are waiting, or the address is
 // private and the pool is not crowded.
 bool dht_knock(struct dht *dht, const struct endpoint *to, struct now now);
+// Knocks at an address only to learn the key of the node there, which is not queried afterwards.
+void dht_request_key(struct dht *dht, const struct endpoint *to, struct now now);
 // Adds a connected peer, as described by the record it sent: queries it if the tables have a slot
 // for it. This way, connections repair a partitioned DHT.
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now);

@@ -7,7 +7,7 @@
 
 static bool is_knocking(const struct query *query)
 {
-    return query->purpose == QUERY_KNOCK || query->purpose == QUERY_PROOF;
+    return (query->purpose == QUERY_KNOCK && !query->is_for_key) || query->purpose == QUERY_PROOF;
 }
 
 static bool send_knock(struct dht *dht, const struct endpoint *to, bool is_seed, struct now now)
@@ -44,6 +44,14 @@ void dht_knock_at_seed(struct dht *dht, const struct endpoint *seed, struct now 
     send_knock(dht, seed, true, now);
 }
 
+void dht_request_key(struct dht *dht, const struct endpoint *to, struct now now)
+{
+    const struct query query = {
+        .purpose = QUERY_KNOCK, .to.endpoint = *to, .is_for_key = true, .method = DHT_PING};
+    dht->stats.knocks_sent += dht_query(dht, &query, now);
+    dht_plan(dht);
+}
+
 void dht_knock_returned(struct dht *dht, const struct transaction *transaction)
 {
     for (size_t i = 0; i < dht->queries_count && dht->events.knock_returned != NULL; i++) {
@@ -60,6 +68,12 @@ void dht_knock_answered(struct dht *dht, const struct query *knock, const struct
     if (!dht_verify_record(dht, knock, answer, &record, now) ||
         dht_key_equal(&record.dht_key, &dht->config.identity->dht_key)) {
         dht->stats.refused_record++;
+        return;
+    }
+    if (knock->is_for_key) {
+        if (dht->events.key_reported != NULL)
+            dht->events.key_reported(dht->config.context, &knock->to.endpoint, &record.dht_key,
+                                     now);
         return;
     }
     // Without an id, the query asks for the record even if the node is in a table.

@@ -44,6 +44,7 @@ struct query {
     bool has_id_start; // false for a seed: its id is not known yet
     bool is_known;     // in a table; `id` is proven
     bool is_seed;      // of QUERY_KNOCK and QUERY_PROOF: the operator gave the address
+    bool is_for_key;   // of QUERY_KNOCK: see dht_request_key
     struct node_id id;
     unsigned method;
     struct hash256 key;

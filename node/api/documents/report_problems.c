@@ -99,7 +99,7 @@ static void find_upstream(const struct report_sources *sources, const struct pro
 
 static void find_network(const struct report_sources *sources, const struct problem_list *list)
 {
-    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 640];
+    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 920];
     struct swarm_problem network = swarm_problem(sources->swarm);
     struct swarm_view view;
     struct network_stats stats;
@@ -222,10 +222,18 @@ static void put_first(void *context, const struct report_problem *problem)
     char host[REPORT_HOST_SIZE] = "", text[2 * REPORT_HOST_SIZE + 128];
     bool is_away = strcmp(problem->code, "upstream") != 0 && report_upstream_host(sources, host);
     bool is_solo = strcmp(problem->code, "solo") != 0 && work_is_alone(sources->work);
-    if (is_away)
-        snprintf(text, sizeof(text), "%s Miners work for %s.", problem->text, host);
+    bool is_network = strcmp(problem->code, "network") == 0;
+    const char *seeds = is_network ? swarm_problem_seeds(sources->swarm) : NULL;
+    if (seeds != NULL && first->role >= API_VIEWER) // before the full stop
+        snprintf(text, sizeof(text), "%.*s: %s.", (int)strlen(problem->text) - 1, problem->text,
+                 seeds);
     else
-        snprintf(text, sizeof(text), "%s%s", problem->text, is_solo ? " Miners mine solo." : "");
+        snprintf(text, sizeof(text), "%s", problem->text);
+    size_t size = strlen(text);
+    if (is_away)
+        snprintf(text + size, sizeof(text) - size, " Miners work for %s.", host);
+    else if (is_solo)
+        snprintf(text + size, sizeof(text) - size, " Miners mine solo.");
     struct report_problem banner = *problem;
     banner.text = text;
     if (is_away)

@@ -34,7 +34,7 @@ static struct swarm_peer *find_peer(struct swarm *swarm, uint32_t number)
     return NULL;
 }
 
-static bool has_peers(const struct swarm *swarm)
+bool swarm_has_peers(const struct swarm *swarm)
 {
     size_t i = 0;
     while (i < SWARM_PEERS_MAX && swarm->peers[i].number == 0)
@@ -108,7 +108,7 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
     slot->number = 0;
     // Seeds are the way back when all peers are lost; look up their addresses again, as they may
     // have changed.
-    if (!has_peers(swarm) && !swarm->is_stopping)
+    if (!swarm_has_peers(swarm) && !swarm->is_stopping)
         swarm_seeds_resolve(swarm);
 }
 
@@ -304,7 +304,7 @@ static void on_seeds_timer(void *context, struct now now)
 {
     struct swarm *swarm = context;
     (void)now;
-    if (!has_peers(swarm) && !swarm->is_stopping)
+    if (!swarm->is_stopping)
         swarm_seeds_resolve(swarm);
     swarm_begin_if_ready(swarm);
 }

@@ -3,7 +3,7 @@
 // saved peers. Decides with the engine whether mining may start (docs/protocol.md, section 9).
 //
 // Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_rendezvous.c
-// (mainline DHT), swarm_identity.c (keys), swarm_chain.c (share-chain), swarm_problem.c (problems
+// (mainline DHT), swarm_identity.c (keys), swarm_chain.c (share-chain), swarm_*problem.c (problems
 // and advice). mining.c connects it with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
@@ -73,6 +73,9 @@ struct swarm_problem {
     bool stops_work;
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
+// HOST:PORT of the seeds that this problem is about, or NULL. Its texts leave them out, because
+// visitors and miners get those.
+const char *swarm_problem_seeds(const struct swarm *swarm);
 // The warning before a change of rules that this version lacks.
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // The text of a problem that stops mining; NULL if mining may go on.

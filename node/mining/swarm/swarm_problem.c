@@ -20,7 +20,7 @@ static const char *knock_advice(const struct swarm *swarm)
     return "";
 }
 
-void swarm_problem_init(struct swarm *swarm)
+static void write_pool_advice(struct swarm *swarm)
 {
     char id[2 * POOL_ID_SHOWN + 1];
     const char *upgraded =
@@ -43,7 +43,7 @@ void swarm_problem_init(struct swarm *swarm)
     }
     snprintf(
         swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
-        "Compare the pool file first: \"shoal pool check FILE\" prints the pool id, which "
+        "Compare the pool file: \"shoal pool check FILE\" prints the pool id, which "
         "must be the same on all nodes and begins with %s here.%s%s Then check that the seeds "
         "run, and that \"shoal dht\" there prints the same seed lines.%s Use --first-node only "
         "on the first node of a new pool.",
@@ -51,6 +51,12 @@ void swarm_problem_init(struct swarm *swarm)
         is_private ? " Then compare the secret."
                    : " A private pool also needs its secret, and this node has none.",
         knock_advice(swarm));
+}
+
+void swarm_problem_init(struct swarm *swarm)
+{
+    write_pool_advice(swarm);
+    swarm_seeds_problem_init(swarm);
 }
 
 static const char lost_advice[] =
@@ -115,7 +121,10 @@ static struct swarm_problem find_no_peer(const struct swarm *swarm,
     bool was_member = swarm->has_had_peers || tip.height > 0; // the pool file is correct
     if (!was_member && stats->dht.other_pools > 0)
         return find_other_pool(swarm);
-    struct swarm_problem problem = swarm_rendezvous_problem(swarm, true);
+    struct swarm_problem problem =
+        swarm_seeds_problem(swarm, was_member ? STANDING_LOST : STANDING_NEW);
+    if (problem.text == NULL)
+        problem = swarm_rendezvous_problem(swarm, true);
     if (problem.text != NULL)
         return problem;
     if (swarm->has_rendezvous)
@@ -135,13 +144,15 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
     bool is_first = swarm_is_first(swarm);
     if (!swarm->is_alone && !is_first)
         return (struct swarm_problem){.text = NULL};
-    struct swarm_problem problem = swarm_rendezvous_problem(swarm, false);
+    struct swarm_problem problem = swarm_seeds_problem(swarm, STANDING_MINING);
+    if (problem.text == NULL)
+        problem = swarm_rendezvous_problem(swarm, false);
     if (problem.text != NULL || is_first)
         return problem;
     return (struct swarm_problem){
         "no peer has been connected for two minutes",
-        "Mining continues: shares are credited if the node reconnects within six blocks. Check the "
-        "internet connection of this machine, and that the seeds run.",
+        SWARM_ALONE_ADVICE
+        " Check the internet connection of this machine, and that the seeds run.",
         false};
 }
 

@@ -1,45 +1,145 @@
-// Seeds of the configuration. Their host names are resolved in the background, repeatedly while the
-// node has no peer.
+// Seeds of the configuration. Their host names are resolved in the background, again and again, as
+// their addresses may change. While the node has no peer, their answers tell why.
 #include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/mining/swarm/swarm_state.h"
 
-#define LOOK_UP_AGAIN_MS 15000
+#define LOOK_UP_ALONE_MS 15000 // between two lookups without a peer
+#define LOOK_UP_MS       600000
+#define ANSWER_WAIT_MS   3000
 
 bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
     const struct config_list *list = &swarm->core->config->seed;
     const char *wrong;
+    swarm->seeds_text[0] = '\0';
     for (size_t i = 0; i < list->count; i++) {
-        swarm->seeds[i].swarm = swarm;
-        if (!seed_name_parse(list->items[i], &swarm->seeds[i].name, &wrong)) {
-            snprintf(error, NODE_ERROR_SIZE, "seed: \"%.120s\" %s", list->items[i], wrong);
+        const char *item = list->items[i];
+        struct swarm_seed *seed = &swarm->seeds[i];
+        *seed = (struct swarm_seed){.swarm = swarm, .logged = SEED_UNKNOWN};
+        if (!seed_name_parse(item, &seed->name, &wrong)) {
+            snprintf(error, NODE_ERROR_SIZE, "seed: \"%.120s\" %s", item, wrong);
             return false;
         }
+        int size = (int)strcspn(item, "/");
+        size_t used = strlen(swarm->seeds_text);
+        snprintf(seed->text, sizeof(seed->text), "%.*s", size, item);
+        snprintf(swarm->seeds_text + used, sizeof(swarm->seeds_text) - used, "%s%.*s",
+                 i == 0 ? "" : ", ", size, item);
     }
     swarm->seeds_count = list->count;
     return true;
 }
 
-static void add_address(struct swarm *swarm, const struct net_address *address,
-                        const uint8_t key[32])
+bool swarm_is_hidden(const struct swarm *swarm)
 {
-    struct network_seed seed = {.endpoint = swarm_endpoint(address)};
-    memcpy(seed.key.bytes, key, sizeof(seed.key.bytes));
-    // All nodes may share one list of seeds, so it may contain this node. Without a key that is not
-    // known here; the node ignores its own knock.
-    bool is_own = memcmp(key, swarm->identity.dht_key.bytes, sizeof(seed.key.bytes)) == 0;
-    if (!is_own && swarm->network != NULL)
-        network_add_seed(swarm->network, &seed, net_loop_now(swarm->core->loop));
-    if (is_own || swarm->resolved_count == SWARM_SEEDS_MAX)
+    for (size_t i = 0; i < swarm->seeds_count; i++) {
+        if (!swarm->seeds[i].name.has_key)
+            return false;
+    }
+    return swarm->membership.is_private && !swarm->has_rendezvous;
+}
+
+// All nodes may share one list of seeds, so it may contain this node. Without a key that is not
+// known here; the node ignores its own knock.
+static bool is_own(const struct swarm_seed *seed)
+{
+    return memcmp(seed->name.key, seed->swarm->identity.dht_key.bytes, sizeof(seed->name.key)) == 0;
+}
+
+static struct network_seed address_at(const struct swarm_seed *seed, size_t index)
+{
+    struct network_seed address = {.endpoint = seed->endpoints[index]};
+    memcpy(address.key.bytes, seed->name.key, sizeof(address.key.bytes));
+    return address;
+}
+
+static enum seed_state state_of(const struct swarm_seed *seed)
+{
+    const struct swarm *swarm = seed->swarm;
+    struct now now = net_loop_now(swarm->core->loop);
+    bool has_other_key = false;
+    if (is_own(seed))
+        return SEED_OWN;
+    for (size_t i = 0; i < seed->endpoints_count && swarm->network != NULL; i++) {
+        const struct network_seed address = address_at(seed, i);
+        enum network_seed_state state = network_seed_state(swarm->network, &address, now);
+        if (state == NETWORK_SEED_ANSWERS)
+            return SEED_ANSWERS;
+        has_other_key = has_other_key || state == NETWORK_SEED_OTHER_KEY;
+    }
+    if (has_other_key)
+        return SEED_OTHER_KEY;
+    if (seed->failure != NULL)
+        return SEED_UNRESOLVED;
+    bool has_waited = mono_is_due(mono_after(seed->queried_since, ANSWER_WAIT_MS), now);
+    return has_waited && !mono_is_due(seed->queried_until, now) ? SEED_SILENT : SEED_UNKNOWN;
+}
+
+enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed)
+{
+    enum seed_state found = SEED_UNKNOWN;
+    for (size_t i = 0; i < swarm->seeds_count; i++) {
+        enum seed_state state = state_of(&swarm->seeds[i]);
+        if (i > 0 && state <= found)
+            continue;
+        found = state;
+        *seed = &swarm->seeds[i];
+    }
+    return found;
+}
+
+// A request with an old key gets no answer that this node can read; only a knock tells it from a
+// closed port. The network engine has just queried the seed.
+static void check(struct swarm_seed *seed)
+{
+    struct swarm *swarm = seed->swarm;
+    struct now now = net_loop_now(swarm->core->loop);
+    enum seed_state state = state_of(seed);
+    if (state != seed->logged && (state == SEED_SILENT || state == SEED_OTHER_KEY))
+        log_event(swarm->core->log, LOG_WARN, "network",
+                  state == SEED_SILENT ? "seed does not answer on UDP" : "seed has another key",
+                  LOG_TEXT("seed", seed->text));
+    seed->logged = state;
+    if (mono_is_due(seed->queried_until, now))
+        seed->queried_since = now.mono;
+    seed->queried_until = mono_after(now.mono, 3 * LOOK_UP_ALONE_MS);
+    if (state == SEED_ANSWERS || !seed->name.has_key || swarm_is_hidden(swarm))
+        return;
+    for (size_t i = 0; i < seed->endpoints_count; i++)
+        network_check_seed(swarm->network, &seed->endpoints[i], now);
+}
+
+static void add_address(struct swarm *swarm, const struct network_seed *address)
+{
+    if (swarm->network != NULL)
+        network_add_seed(swarm->network, address, net_loop_now(swarm->core->loop));
+    if (swarm->resolved_count == SWARM_SEEDS_MAX)
         return;
     for (size_t i = 0; i < swarm->resolved_count; i++) {
-        if (endpoint_equal(&swarm->resolved[i].endpoint, &seed.endpoint))
+        if (endpoint_equal(&swarm->resolved[i].endpoint, &address->endpoint))
             return;
     }
-    swarm->resolved[swarm->resolved_count] = seed;
+    swarm->resolved[swarm->resolved_count] = *address;
     swarm->resolved_count++;
+}
+
+static void use_addresses(struct swarm_seed *seed, const struct net_address *addresses,
+                          size_t count)
+{
+    struct swarm *swarm = seed->swarm;
+    seed->failure = NULL;
+    if (is_own(seed))
+        return;
+    seed->endpoints_count = count;
+    for (size_t i = 0; i < count; i++) {
+        seed->endpoints[i] = swarm_endpoint(&addresses[i]);
+        const struct network_seed address = address_at(seed, i);
+        add_address(swarm, &address);
+    }
+    if (swarm->network != NULL && !swarm_has_peers(swarm))
+        check(seed);
 }
 
 // Logs each reason only once, as lookups are repeated.
@@ -58,12 +158,10 @@ static void on_resolved(void *context, const struct net_address *addresses, size
     struct swarm_seed *seed = context;
     struct swarm *swarm = seed->swarm;
     seed->resolve = NULL;
-    for (size_t i = 0; i < count; i++)
-        add_address(swarm, &addresses[i], seed->name.key);
     if (count == 0)
         log_failure(seed, reason);
     else
-        seed->failure = NULL;
+        use_addresses(seed, addresses, count);
     swarm->seeds_pending--;
     swarm_begin_if_ready(swarm);
 }
@@ -71,7 +169,8 @@ static void on_resolved(void *context, const struct net_address *addresses, size
 void swarm_seeds_resolve(struct swarm *swarm)
 {
     struct now now = net_loop_now(swarm->core->loop);
-    net_timer_start(swarm->seeds_timer, mono_after(now.mono, LOOK_UP_AGAIN_MS));
+    net_timer_start(swarm->seeds_timer,
+                    mono_after(now.mono, swarm_has_peers(swarm) ? LOOK_UP_MS : LOOK_UP_ALONE_MS));
     for (size_t i = 0; i < swarm->seeds_count; i++) {
         struct swarm_seed *seed = &swarm->seeds[i];
         if (seed->resolve != NULL)
@@ -137,6 +236,8 @@ void swarm_configure(struct swarm *swarm)
     swarm_seeds_clear(swarm);
     swarm->seeds_pending = 0;
     swarm->resolved_count = 0;
-    if (swarm_seeds_init(swarm, ignored))
-        swarm_seeds_resolve(swarm);
+    if (!swarm_seeds_init(swarm, ignored))
+        return;
+    swarm_problem_init(swarm);
+    swarm_seeds_resolve(swarm);
 }

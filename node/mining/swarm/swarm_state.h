@@ -17,6 +17,12 @@
 // Own shares that may serve as proof of work.
 #define SWARM_OWN_MAX 64
 
+#define SWARM_ALONE_ADVICE                                                                         \
+    "Mining continues: shares are credited if the node reconnects within six blocks."
+#define SWARM_COPY_ADVICE                                                                          \
+    "Stop one of the two, delete identity.key in its data directory, and start it again. All "     \
+    "credits stay valid."
+
 struct swarm_stream {
     struct swarm *swarm;
     struct net_connection *connection;
@@ -34,9 +40,24 @@ struct swarm_peer {
     struct hash256 id;
 };
 
+// What is known of a seed. Of several seeds or addresses, the last of these values counts.
+enum seed_state {
+    SEED_OWN, // it has the key of this node
+    SEED_UNRESOLVED,
+    SEED_SILENT,
+    SEED_UNKNOWN, // not queried for long enough
+    SEED_OTHER_KEY,
+    SEED_ANSWERS
+};
+
 struct swarm_seed {
     struct swarm *swarm;
     struct seed_name name;
+    char text[CONFIG_HOST_SIZE + 8];             // HOST:PORT
+    struct endpoint endpoints[NET_RESOLVED_MAX]; // of the last lookup that succeeded
+    size_t endpoints_count;
+    struct mono_time queried_since, queried_until; // the latest series of queries
+    enum seed_state logged;
     struct net_resolve *resolve; // lookup in progress, or NULL
     const char *failure;         // error of the last lookup, or NULL
 };
@@ -92,6 +113,7 @@ struct swarm {
     struct swarm_seed seeds[CONFIG_LIST_MAX];
     size_t seeds_count;
     size_t seeds_pending;
+    char seeds_text[160]; // the `text` of all, as far as they fit
     struct network_seed resolved[SWARM_SEEDS_MAX];
     size_t resolved_count;
     bool has_saved;
@@ -113,7 +135,7 @@ struct swarm {
     const struct header_node *best;
     struct hash256 topic_block;
     uint64_t blocks_arrived;
-    char other_pool_advice[400], no_peer_advice[700];
+    char other_pool_advice[400], no_peer_advice[700], silent_advice[920];
     char rule_change[64]; // the warning; empty: none
 };
 
@@ -131,6 +153,18 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
 bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
+// The state that counts, and in *seed one seed in it. SEED_UNKNOWN without seeds.
+enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed);
+// Whether the node must not knock (docs/p2p.md, Knocks).
+bool swarm_is_hidden(const struct swarm *swarm);
+
+// swarm_seeds_problem.c.
+// Of a node without peers: it has never had one, it has, or it is also synced.
+enum swarm_standing { STANDING_NEW, STANDING_LOST, STANDING_MINING };
+// Needs the advice of swarm_problem_init.
+void swarm_seeds_problem_init(struct swarm *swarm);
+// Why the seeds bring no peer; no text if they tell nothing.
+struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_standing standing);
 
 // swarm_rendezvous.c.
 // Needs the ports and the public addresses.
@@ -160,7 +194,9 @@ void swarm_rules_change(struct swarm *swarm, uint32_t height);
 void swarm_hasher_open(struct swarm *swarm);
 void swarm_chain_turn(struct swarm *swarm, struct now now);
 
-// swarm.c: starts the engine as soon as identity and seeds are ready.
+// swarm.c.
+bool swarm_has_peers(const struct swarm *swarm);
+// Starts the engine as soon as identity and seeds are ready.
 void swarm_begin_if_ready(struct swarm *swarm);
 
 #endif

@@ -32,6 +32,7 @@ struct seed_run {
     struct dht *dht;
     struct asked_seed seeds[CONFIG_LIST_MAX];
     size_t answers_count;
+    const struct seed_name *changed; // a seed that has another key, or NULL
     struct mono_time until, repeat_at;
 };
 
@@ -39,6 +40,17 @@ static void plan(struct seed_run *run)
 {
     net_timer_start(run->timer,
                     mono_min(mono_min(run->until, run->repeat_at), dht_next_deadline(run->dht)));
+}
+
+// A private pool may have to stay hidden, so it sends no knock to a seed with a key.
+static void request_keys(struct seed_run *run, struct now now)
+{
+    const struct trial_seeds *trial = run->trial;
+    for (size_t i = 0; i < trial->seeds->count && !run->membership.is_private; i++) {
+        const struct asked_seed *seed = &run->seeds[i];
+        for (size_t j = 0; j < seed->endpoints_count && seed->name.has_key; j++)
+            dht_request_key(run->dht, &seed->endpoints[j], now);
+    }
 }
 
 static void on_timer(void *context, struct now now)
@@ -51,6 +63,7 @@ static void on_timer(void *context, struct now now)
     if (mono_is_due(run->repeat_at, now)) {
         run->repeat_at = mono_after(now.mono, REPEAT_MS);
         dht_query_seeds(run->dht, now);
+        request_keys(run, now);
     }
     dht_tick(run->dht, now);
     plan(run);
@@ -106,6 +119,19 @@ static void on_knock_answered(void *context, const struct endpoint *from,
     on_answered(context, from, record, now);
 }
 
+static void on_key_reported(void *context, const struct endpoint *from, const struct dht_key *key,
+                            struct now now)
+{
+    struct seed_run *run = context;
+    (void)now;
+    for (size_t i = 0; i < run->trial->seeds->count; i++) {
+        const struct seed_name *name = &run->seeds[i].name;
+        if (name->has_key && has_endpoint(&run->seeds[i], from) &&
+            memcmp(name->key, key->bytes, sizeof(name->key)) != 0)
+            run->changed = name;
+    }
+}
+
 static void ignore_joined(void *context, struct now now)
 {
     (void)context, (void)now;
@@ -154,6 +180,7 @@ static void ask(struct seed_run *run)
                                              .address_reported = ignore_address,
                                              .dial_back_requested = ignore_dial,
                                              .seed_answered = on_answered,
+                                             .key_reported = on_key_reported,
                                              .knock_answered = on_knock_answered};
     char ignored[NET_ERROR_SIZE];
     const char *wrong;
@@ -192,6 +219,11 @@ static void describe(const struct seed_run *run, char problem[CONFIG_MESSAGE_SIZ
         snprintf(problem, CONFIG_MESSAGE_SIZE,
                  "The seed belongs to another pool%s. Ask its operator for an invitation.",
                  run->membership.is_private ? ", or has another secret" : "");
+    else if (run->changed != NULL)
+        snprintf(problem, CONFIG_MESSAGE_SIZE,
+                 "The seed %.200s has another key: it was set up anew, or another node has its "
+                 "address. Ask its operator for a new invitation.",
+                 run->changed->host);
     else if (stats.refused_record > 0)
         snprintf(problem, CONFIG_MESSAGE_SIZE,
                  "The answer of the seed is not valid. Check the clocks of both machines, and that "

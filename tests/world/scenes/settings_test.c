@@ -282,6 +282,7 @@ WORLD_TEST(seed_must_answer_and_is_used_at_once)
     add_other_pool(world, owner.scene.daemon, "stranger", "");
     assert_refused(post(&owner, "seeds", "{'seeds':'daemon:8400'}"), 400, "does not answer");
     assert_refused(post(&owner, "seeds", "{'seeds':'stranger:8400'}"), 400, "same pool");
+    assert_refused(post(&owner, "seeds", "{'seeds':'peer:8400/09%062d'}", 0), 400, "another key");
     assert_refused(post(&owner, "seeds", "{'seeds':'nowhere:8400'}"), 400, "was not found");
     assert_int_equal(count_at(shoal_ask(owner.scene.node, "peers"), "peers"), 0);
     struct answer answer = post(&owner, "seeds", "{'seeds':'--seed peer:8400\\ndaemon:8400'}");

@@ -189,13 +189,13 @@ static void first_node_misses_the_others_once_it_has_a_seed(void **state)
 }
 
 // Such as a recreated container.
-static void seed_with_another_address_is_found_while_there_is_no_peer(void **state)
+static void assert_finds_seed_that_moved(struct test *test, bool has_peer)
 {
-    struct test *test = *state;
     struct net_loop *loop = test->fixture.node.loop;
     add_text(&test->fixture.config.seed, "127.0.0.1:9/" KEY);
     struct swarm *swarm = open_swarm(test);
     run_until_begun(test);
+    swarm->peers[0].number = has_peer ? 1 : 0;
     snprintf(swarm->seeds[0].name.host, sizeof(swarm->seeds[0].name.host), "127.0.0.2");
     net_timer_start(swarm->seeds_timer, net_loop_now(loop).mono);
     net_loop_each_turn(loop, on_turn, test);
@@ -203,6 +203,16 @@ static void seed_with_another_address_is_found_while_there_is_no_peer(void **sta
         net_loop_run(loop);
     net_loop_each_turn(loop, NULL, NULL);
     assert_int_equal(swarm->resolved_count, 2);
+}
+
+static void seed_with_another_address_is_found_while_there_is_no_peer(void **state)
+{
+    assert_finds_seed_that_moved(*state, false);
+}
+
+static void seed_with_another_address_is_found_beside_other_peers(void **state)
+{
+    assert_finds_seed_that_moved(*state, true);
 }
 
 static void identity_and_mark_are_the_same_after_a_restart(void **state)
@@ -455,6 +465,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(first_node_misses_the_others_once_it_has_a_seed, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(seed_with_another_address_is_found_while_there_is_no_peer,
+                                        set_up, tear_down),
+        cmocka_unit_test_setup_teardown(seed_with_another_address_is_found_beside_other_peers,
                                         set_up, tear_down),
         cmocka_unit_test_setup_teardown(identity_and_mark_are_the_same_after_a_restart, set_up,
                                         tear_down),

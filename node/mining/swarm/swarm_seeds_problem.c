@@ -1,0 +1,103 @@
+// Why the seeds bring no peer, and what to do about it.
+#include <stdio.h>
+#include "node/mining/swarm/swarm_state.h"
+
+#define UDP_ADVICE                                                                                 \
+    "Check that the seed runs, and that its router or container forwards the port for UDP as "     \
+    "well as TCP."
+#define HIDDEN_ADVICE                                                                              \
+    " A seed that was set up anew has another key and is silent, too: ask its operator for a new " \
+    "invitation."
+#define INTERNET_ADVICE " Check the internet connection of this machine."
+// The advice for a node that waits, and for one that mines.
+#define BOTH(advice) advice, advice " " SWARM_ALONE_ADVICE
+
+struct cause {
+    const char *text, *advice, *mining_advice;
+};
+
+static const struct cause other_key = {
+    "the seed has another key",
+    BOTH("The seed was set up anew, or another node has its address. Ask its operator for a new "
+         "invitation, or for the seed line that \"shoal dht\" prints there.")};
+static const struct cause own = {
+    "the seed has the identity of this node",
+    BOTH("If the seed is this node, add another seed. Otherwise one node is a copy of the "
+         "other. " SWARM_COPY_ADVICE)};
+static const struct cause unresolved = {
+    "the host name of the seed is not found",
+    BOTH("Check its spelling, and the DNS and internet connection of this machine.")};
+static const struct cause silent = {"the seed does not answer on UDP",
+                                    BOTH(UDP_ADVICE INTERNET_ADVICE)};
+static const struct cause silent_hidden = {"the seed does not answer on UDP",
+                                           BOTH(UDP_ADVICE HIDDEN_ADVICE INTERNET_ADVICE)};
+static const char all_silent[] = "no seed answers on UDP";
+
+// A seed of a private pool is silent, too, if pool file or secret differ.
+void swarm_seeds_problem_init(struct swarm *swarm)
+{
+    snprintf(swarm->silent_advice, sizeof(swarm->silent_advice), UDP_ADVICE "%s %s",
+             swarm_is_hidden(swarm) ? HIDDEN_ADVICE : "", swarm->no_peer_advice);
+}
+
+// Answers of another pool, and those whose record the clock rules out, leave a seed "silent".
+static bool is_silence_real(const struct swarm *swarm)
+{
+    struct dht_stats stats;
+    dht_stats(network_dht(swarm->network), &stats);
+    return stats.other_pools == 0 &&
+           network_clock_ahead_ms(swarm->network, net_loop_now(swarm->core->loop)) == 0;
+}
+
+static const struct cause *find_cause(const struct swarm *swarm, enum seed_state state)
+{
+    // Rendezvous needs no seeds, and has problems of its own.
+    if (swarm->has_rendezvous && state != SEED_OTHER_KEY)
+        return NULL;
+    switch (state) {
+    case SEED_OWN:
+        return swarm->core->config->is_first_node ? NULL : &own;
+    case SEED_UNRESOLVED:
+        return &unresolved;
+    case SEED_SILENT:
+        if (!is_silence_real(swarm))
+            return NULL;
+        return swarm_is_hidden(swarm) ? &silent_hidden : &silent;
+    case SEED_OTHER_KEY:
+        return &other_key;
+    case SEED_UNKNOWN:
+    case SEED_ANSWERS:
+        return NULL;
+    }
+    return NULL;
+}
+
+struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_standing standing)
+{
+    const struct swarm_seed *seed;
+    enum seed_state state = swarm_seeds_state(swarm, &seed);
+    const struct cause *cause = find_cause(swarm, state);
+    bool is_mining = standing == STANDING_MINING;
+    if (cause == NULL)
+        return (struct swarm_problem){.text = NULL};
+    struct swarm_problem problem = {.text = cause->text,
+                                    .advice = is_mining ? cause->mining_advice : cause->advice,
+                                    .stops_work = !is_mining};
+    if (state == SEED_SILENT && swarm->seeds_count > 1)
+        problem.text = all_silent;
+    if (state == SEED_SILENT && standing == STANDING_NEW)
+        problem.advice = swarm->silent_advice;
+    return problem;
+}
+
+const char *swarm_problem_seeds(const struct swarm *swarm)
+{
+    const struct swarm_seed *seed = NULL;
+    const char *text = swarm_problem(swarm).text;
+    if (text == all_silent)
+        return swarm->seeds_text;
+    if (swarm->network == NULL)
+        return NULL;
+    const struct cause *cause = find_cause(swarm, swarm_seeds_state(swarm, &seed));
+    return cause != NULL && cause->text == text ? seed->text : NULL;
+}
