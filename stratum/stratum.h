@@ -229,7 +229,7 @@ struct stratum_events {
                            struct stratum_commitment *commitment, struct buffer *own_prefix);
     // Called before the miner is answered and, for a block, before anything else. Returns the
     // sequence number at which the share is on disk, never below an earlier one; 0 if the answer
-    // need not wait.
+    // need not wait; STRATUM_NOT_KEPT if the share is accepted, but does not count as a grain.
     uint64_t (*share_found)(void *context, const struct stratum_share *share);
     void (*share_checked)(void *context, const struct stratum_checked_share *checked);
     // A submit arrived. The return value, chosen by the owner, is passed to submit_answered when
@@ -258,6 +258,7 @@ struct stratum_events {
     void (*worker_rate_changed)(void *context, uint64_t session, double hashrate);
 };
 
+#define STRATUM_NOT_KEPT       UINT64_MAX
 #define STRATUM_OWN_PREFIX_MAX 512
 #define STRATUM_EXTRANONCE_MIN 2 // bytes that any miner needs
 

@@ -380,6 +380,7 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
     bool is_forbidden = difficulty > 0 && has_forbidden_bits(channel, submit);
     if (share.is_block || share.is_aux_block || (share.is_grain && is_good) || is_forbidden)
         sequence = report_share(channel, submit, hash, &share);
+    bool is_kept = sequence != STRATUM_NOT_KEPT;
     struct u256 reached = target_of_hash(hash);
     struct stratum_checked_share checked = {
         .verdict = share.verdict,
@@ -388,13 +389,13 @@ void submit_finish(struct stratum *stratum, struct channel *channel, struct subm
         .is_own = job->work->feed == stratum->own,
         .is_block = share.is_block,
     };
-    checked.is_grain = share.is_grain && is_good && checked.is_own;
+    checked.is_grain = share.is_grain && is_good && is_kept && checked.is_own;
     count(stratum, channel, submit, &checked);
     if (is_good)
         accept_work(stratum, channel, job, &checked, share.is_grain);
     if (channel != NULL && is_good) {
         submit->answer.difficulty = difficulty;
-        answer_accepted(channel, submit, sequence);
+        answer_accepted(channel, submit, is_kept ? sequence : 0);
     } else if (channel != NULL) {
         answer_rejected(channel, &submit->answer, share.verdict, is_forbidden);
         watch_for_spoiler(channel, submit, hash);

@@ -251,13 +251,15 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
         id = found->hash; // of the same header
     else
         header_id(found->header, &id);
+    bool is_new_aux_block = found->is_aux_block && submit_aux_block(own, work, found);
+    // Peers need the share of a block, so a surge never drops it.
+    if (found->is_grain && !found->is_block && !is_new_aux_block && !is_kept(own, found))
+        return STRATUM_NOT_KEPT;
     struct buffer block;
     buffer_init(&block, LIMIT_RPC_REPLY_SIZE);
-    bool is_new_aux_block = found->is_aux_block && submit_aux_block(own, work, found);
     if (found->is_block)
         submit_block(own, work, found, &id, &block);
-    // Peers need the share of a block, so a surge never drops it.
-    if (found->is_grain && (found->is_block || is_new_aux_block || is_kept(own, found)))
+    if (found->is_grain)
         add_to_chain(own, work, found, &id);
     const struct chain_block own_block = {COIN_OWN, block.data, block.size};
     if (block.size > 0)

@@ -26,6 +26,7 @@ struct node_own_shares {
     struct mono_time surge_log_again_at;
 };
 
+// The event share_found of stratum.h.
 uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share *found);
 
 #endif

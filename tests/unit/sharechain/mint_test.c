@@ -49,6 +49,38 @@ static void chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set(void **state)
     maker_env_clear(&env);
 }
 
+static void assert_mints_link(struct sharechain *chain, int64_t clock_s, uint32_t height,
+                              bool is_best_ahead)
+{
+    const struct maker_spec spec = {.prev = header_chain_best(sharechain_headers(chain))->id,
+                                    .now = {clock_s * 1000}};
+    struct mint *mint = maker_mint(chain, &spec);
+    assert_non_null(mint);
+    assert_int_equal(mint->info.link_height, height);
+    assert_int_equal(mint->is_best_ahead, is_best_ahead);
+    mint_release(mint);
+}
+
+static void mint_at_the_limit_of_the_clock_lasts_for_one_second(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct maker_random random;
+    struct env env;
+    maker_pool(&pool, 1, 4);
+    maker_env_init(&env, &random, 1);
+    struct sharechain *chain = sharechain_new(&env, &pool, NULL, NULL);
+    assert_non_null(chain);
+    int64_t clock_s = pool.genesis_time;
+    for (unsigned i = 0; i < 60; i++)
+        mine_link(chain, clock_s);
+    assert_mints_link(chain, clock_s - 10, 50, false);
+    assert_mints_link(chain, clock_s, 60, true);
+    assert_mints_link(chain, clock_s + 1, 61, false);
+    sharechain_free(chain);
+    maker_env_clear(&env);
+}
+
 // Adds a header with a proof of work that meets every target.
 static void add_header(struct header_chain *headers, uint32_t time)
 {
@@ -98,6 +130,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(chain_goes_on_when_a_clock_that_was_a_day_ahead_is_set),
+        cmocka_unit_test(mint_at_the_limit_of_the_clock_lasts_for_one_second),
         cmocka_unit_test(first_block_of_a_testnet4_period_is_at_most_ten_minutes_before_its_parent),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

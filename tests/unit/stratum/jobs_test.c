@@ -150,6 +150,41 @@ static void easy_blocks_of_a_test_chain_do_not_hold_the_difficulty_down(void **s
     assert_true(difficulty_where_every_hash_is_a_block(true) == 4);
 }
 
+static double difficulty_in_a_surge(double block, double aux_block)
+{
+    struct rig *rig = rig_new("regtest");
+    rig->grain_target = rig_target(rig, 4);
+    rig->surge_shift = 5;
+    rig->network_target = rig_target(rig, block);
+    rig->aux_target = rig_target(rig, aux_block);
+    rig->config.difficulty_start = 1024;
+    rig_start(rig);
+    double difficulty = rig_miner_open(rig, "test/1").difficulty;
+    rig_free(rig);
+    return difficulty;
+}
+
+static void jobs_of_a_surge_are_harder_than_grains_but_not_than_blocks(void **state)
+{
+    (void)state;
+    assert_true(difficulty_in_a_surge(1e9, 1e9) == 128);
+    assert_true(difficulty_in_a_surge(32, 1e9) == 32);
+    assert_true(difficulty_in_a_surge(1e9, 16) == 16);
+}
+
+static void share_that_is_not_kept_is_accepted_at_once_and_is_no_grain(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution solution = rig_miner_mine(&miner, 1e-6);
+    rig->next_sequence = STRATUM_NOT_KEPT;
+    rig_miner_expect(&miner, &solution, "null");
+    assert_int_equal(rig->shares_count, 1);
+    assert_int_equal(rig_totals(rig).grains, 0);
+    rig_free(rig);
+}
+
 static void refreshed_job_stays_below_the_latest_time_of_its_commitment(void **state)
 {
     (void)state;
@@ -501,6 +536,8 @@ int main(void)
         cmocka_unit_test(miners_wishes_about_difficulty_are_honoured),
         cmocka_unit_test(minimum_difficulty_may_be_negotiated_while_mining),
         cmocka_unit_test(easy_blocks_of_a_test_chain_do_not_hold_the_difficulty_down),
+        cmocka_unit_test(jobs_of_a_surge_are_harder_than_grains_but_not_than_blocks),
+        cmocka_unit_test(share_that_is_not_kept_is_accepted_at_once_and_is_no_grain),
         cmocka_unit_test(refreshed_job_stays_below_the_latest_time_of_its_commitment),
         cmocka_unit_test(worker_begins_at_its_last_known_rate),
         cmocka_unit_test(rate_of_a_worker_is_told_when_it_leaves),

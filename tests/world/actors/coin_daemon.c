@@ -11,6 +11,7 @@
 #define PEERS_MAX    8
 #define TRANSACTIONS 2 // in each template, so that it has fees and a merkle branch
 
+#define HARD_BITS         0x1800ffffu
 #define SHA256D_LINK_BITS 0x2000ffffu // 256 hashes
 #define SCRYPT_LINK_BITS  0x2007ffffu // 32
 #define EASIEST_BITS      0x207fffffu // 2
@@ -165,6 +166,13 @@ struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
     options.bits = EASIEST_BITS;
     options.bip54 = state;
     options.transactions = 0;
+    return make(world, name, &options);
+}
+
+struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name)
+{
+    struct daemon_options options = options_for("devchain");
+    options.bits = HARD_BITS;
     return make(world, name, &options);
 }
 

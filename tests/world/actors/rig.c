@@ -184,7 +184,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .pools = {.list = {{.host = "node", .port = "3333", .is_v2 = options->protocol != RIG_V1}},
                   .count = 1},
         .users = {.items = {rig->user}, .count = 1},
-        .password = password_for(world, options->password),
+        .password = options->has_vardiff ? "x" : password_for(world, options->password),
         .doge = options->has_no_aux_address ? "none" : rig->aux_address,
         .agent = options->agent != NULL ? options->agent : "shoal-miner/" SHOAL_VERSION,
         .pow = pool->chain->pow,
@@ -406,4 +406,26 @@ const char *rig_submit(struct rig *rig, enum rig_share_kind kind)
     struct rig_share share = rig_find(rig, kind);
     assert_string_equal(rig_send(rig, &share), "accepted");
     return share.id;
+}
+
+struct client_task rig_take(struct rig *rig, uint64_t count)
+{
+    struct client_task task;
+    if (!miner_client_take(rig->client, count, &task))
+        fail_msg("the miner %s has no job. %s", rig->user, rig->error);
+    return task;
+}
+
+void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits *hits)
+{
+    assert_int_equal(scanner_scan(rig->scanner, &task->work, task->first, task->count, hits),
+                     task->count);
+    for (size_t i = 0; i < hits->count; i++)
+        miner_client_found(rig->client, task, &hits->hits[i], now_us(rig));
+    flush(rig);
+}
+
+const struct stats *rig_stats(const struct rig *rig)
+{
+    return &rig->stats;
 }

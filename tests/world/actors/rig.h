@@ -1,5 +1,6 @@
 // A miner in a world: the Stratum V1 and V2 client of testnet/miner. It hashes only when a test
-// asks for a share, and then finds exactly one of the wanted kind. It never reconnects by itself.
+// asks: until it has one share of the wanted kind, or a given number of times. It never reconnects
+// by itself.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_RIG_H
 #define SHOAL_TESTS_WORLD_ACTORS_RIG_H
 
@@ -27,6 +28,7 @@ struct rig_options {
     bool has_no_aux_address; // logs in with "doge=none"
     enum rig_protocol protocol;
     const char *password; // options such as "solo"; a fixed, tiny difficulty unless it has "d="
+    bool has_vardiff;     // the node chooses the difficulty
     const char *agent;
     const char *host;          // NULL: "rigs"
     uint32_t version_mask;     // bits that it rolls; 0: 1fffe000
@@ -86,5 +88,13 @@ struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
 const char *rig_send(struct rig *rig, const struct rig_share *share);
 // Finds and sends a share, and fails the test unless the node accepts it. Returns its id.
 const char *rig_submit(struct rig *rig, enum rig_share_kind kind);
+
+// Mining at a hashrate: the test takes nonces of the current job, and has them hashed when it
+// wants.
+struct client_task rig_take(struct rig *rig, uint64_t count);
+// Sends every share of the task, without advancing. `hits` receives them.
+void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits *hits);
+// The counters since the last rig_send.
+const struct stats *rig_stats(const struct rig *rig);
 
 #endif
