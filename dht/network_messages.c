@@ -94,14 +94,6 @@ bool network_is_arriving(const struct stream *stream)
     return false;
 }
 
-void network_arrived(struct stream *stream, enum arriving what)
-{
-    size_t *blocks = stream->network->blocks_arriving;
-    blocks[COIN_OWN] -= what == ARRIVING_BLOCK && stream->arriving[what] > 0;
-    blocks[COIN_AUX] -= what == ARRIVING_AUX_BLOCK && stream->arriving[what] > 0;
-    stream->arriving[what] = 0;
-}
-
 static enum arriving arriving_of(unsigned type)
 {
     if (type == PEER_BLOCK)
@@ -129,7 +121,7 @@ static bool admits_answer(struct stream *stream, const struct transport_announce
         return false;
     if (stream->arriving[ARRIVING_LINK] + announcement->size > ARRIVING_BYTES_MAX) {
         transport_skip(stream->transport, stream->link_lane);
-        network_arrived(stream, ARRIVING_LINK);
+        stream->arriving[ARRIVING_LINK] = 0;
     }
     return begin_arriving(stream, ARRIVING_ANSWER, announcement->size, now);
 }
@@ -184,8 +176,8 @@ static void receive_share(struct stream *stream, const struct peer_message *mess
 }
 
 // A block costs work before it costs memory. The share in front is validated first. The block is
-// kept only if that share is valid and meets the coin's target, if our daemon may lack the block,
-// and if few other blocks are arriving.
+// kept only if that share is valid and meets the coin's target, and if our daemon may lack the
+// block.
 static bool admits_block(struct stream *stream, const struct transport_announcement *announcement,
                          struct now now)
 {
@@ -204,13 +196,52 @@ static bool admits_block(struct stream *stream, const struct transport_announcem
         receive_share(stream, &message, now);
     if (stream->end.reason != NULL)
         return false;
-    if (stream->arriving[what] > 0 || network->blocks_arriving[coin] == BLOCKS_ARRIVING ||
-        !chain->awaits_block(chain->context, &id, coin)) {
+    if (stream->arriving[what] > 0 ||
+        !gossip_awaits_block(network->gossip, stream->number, &id, coin)) {
         transport_skip(stream->transport, announcement->lane);
         return true;
     }
-    network->blocks_arriving[coin]++;
+    stream->arriving_blocks[coin] = (struct arriving_block){announcement->lane, now.mono};
     return begin_arriving(stream, what, announcement->size, now);
+}
+
+// Drops the arriving block that has held the most memory for the longest time, if all blocks of
+// this type together use too much. Returns whether it did.
+static bool drop_block(struct network *network, enum peer_message_type type, struct now now)
+{
+    enum coin coin = peer_block_coin(type);
+    struct stream *worst = NULL;
+    uint64_t worst_cost = 0;
+    size_t total = 0;
+    for (size_t i = 0; i < network->streams_count; i++) {
+        struct stream *stream = network->summaries[i].stream;
+        const struct arriving_block *block = &stream->arriving_blocks[coin];
+        if (stream->arriving[arriving_of(type)] == 0)
+            continue;
+        size_t memory = transport_arriving_memory(stream->transport, block->lane);
+        uint64_t cost = memory * (uint64_t)(now.mono.ms - block->since.ms + 1);
+        total += memory;
+        if (cost > worst_cost) {
+            worst = stream;
+            worst_cost = cost;
+        }
+    }
+    if (worst == NULL || total <= BLOCKS_ARRIVING * peer_message_size_max((uint8_t)type))
+        return false;
+    transport_skip(worst->transport, worst->arriving_blocks[coin].lane);
+    worst->arriving[arriving_of(type)] = 0;
+    network_touch(worst);
+    return true;
+}
+
+// Blocks share memory instead of places, which slow senders could hold at no cost.
+void network_limit_blocks(const struct stream *stream, struct now now)
+{
+    while (stream->arriving[ARRIVING_BLOCK] > 0 && drop_block(stream->network, PEER_BLOCK, now))
+        continue;
+    while (stream->arriving[ARRIVING_AUX_BLOCK] > 0 &&
+           drop_block(stream->network, PEER_AUX_BLOCK, now))
+        continue;
 }
 
 bool network_admits(struct stream *stream, const struct transport_announcement *announcement,
@@ -335,7 +366,7 @@ void network_receive_message(struct stream *stream, uint8_t type, const uint8_t 
     struct peer_message message;
     const struct bytes_view bytes = {data, size};
     if (size > FRAME_PAYLOAD_MAX)
-        network_arrived(stream, arriving_of(type));
+        stream->arriving[arriving_of(type)] = 0;
     if (peer_message_size_max(type) == 0) {
         if (!token_bucket_take(&stream->messages, &messages_allowed, UNKNOWN_COST, now.mono))
             network_fault(network, stream->number, PEER_FAULT_FLOOD, now);

@@ -31,7 +31,7 @@
 #define WRITE_TURN      (128u << 10) // per connection, before others get their turn
 #define PEER_QUEUE_MAX  (160u << 10) // bytes queued for one peer: one answer, and shares
 #define REQUESTS_MAX    (52u << 10)  // bytes of waiting requests of one peer
-#define BLOCKS_ARRIVING 2            // incoming blocks at a time of each coin, over all peers
+#define BLOCKS_ARRIVING 2            // largest blocks of a coin that fit into memory as they arrive
 #define ANSWERS_TURN    (1u << 20)   // bytes of answers per turn
 #define ANSWERS_MAX     (16u << 20)  // bytes of outgoing answers to all peers
 #define UPLOAD_GUESSED  (512 << 10)  // initial rate of answers, in bytes per second
@@ -103,7 +103,11 @@ struct stream {
     size_t arriving[ARRIVING_COUNT]; // bytes announced but not complete
     struct mono_time arriving_since;
     enum transport_lane link_lane; // lane of ARRIVING_LINK
-    uint64_t frames;               // frames received that the rate limits have counted
+    struct arriving_block {
+        enum transport_lane lane;
+        struct mono_time since;
+    } arriving_blocks[COINS_COUNT];
+    uint64_t frames; // frames received that the rate limits have counted
     uint64_t bytes;
     struct token_bucket messages;
     struct token_bucket gossip;
@@ -256,7 +260,6 @@ struct network {
     struct env env;
     struct half_open *half_open;
     uint32_t numbers_used;
-    size_t blocks_arriving[COINS_COUNT];
     uint64_t accepted, refused, dialled, dial_failures;
     uint64_t bytes_received, bytes_sent; // of closed streams
     struct network_traffic traffic[NETWORK_TYPES_COUNT];
@@ -325,9 +328,10 @@ void network_peers_tick(struct network *network, struct now now);
 void network_receive_message(struct stream *stream, uint8_t type, const uint8_t *data, size_t size,
                              struct now now);
 bool network_is_arriving(const struct stream *stream);
-void network_arrived(struct stream *stream, enum arriving what);
 bool network_admits(struct stream *stream, const struct transport_announcement *announcement,
                     struct now now);
+// Call after a stream has received data. Drops arriving blocks while they use too much memory.
+void network_limit_blocks(const struct stream *stream, struct now now);
 void network_count_frames(struct stream *stream, struct now now);
 void network_make_gossip(struct network *network);
 void network_make_sync(struct network *network);

@@ -210,6 +210,7 @@ void network_stream_received(struct stream *stream, const void *data, size_t siz
         stream->kind = STREAM_INBOUND;
     }
     transport_receive(stream->transport, data, size, now);
+    network_limit_blocks(stream, now);
     if (stream->end.reason != NULL)
         return;
     network_count_frames(stream, now);
@@ -375,8 +376,6 @@ static void free_stream(struct stream *stream)
         stream->network->bytes_sent += stats.bytes_sent;
         transport_close(stream->transport);
     }
-    network_arrived(stream, ARRIVING_BLOCK);
-    network_arrived(stream, ARRIVING_AUX_BLOCK);
     network_requests_free(stream);
     transport_free(stream->transport);
     free(stream);

@@ -54,6 +54,14 @@ struct chain_block {
     size_t size;
 };
 
+// What the check of a relayed block shows.
+enum chain_copy {
+    CHAIN_COPY_WRONG,   // not the block of its share: a fault of the sender
+    CHAIN_COPY_ALTERED, // the same, but in a part that earlier releases relay unchecked: no fault
+    CHAIN_COPY_LIKELY,  // only a daemon can check some parts, so another copy may be the true one
+    CHAIN_COPY_FINAL,   // no other copy is needed: this one is the true one, or the daemon has it
+};
+
 // A chain of skeletons being verified; created and freed by the functions below.
 struct chain_proof;
 
@@ -104,8 +112,8 @@ struct network_chain {
     enum verdict (*add_share)(void *context, const struct share_arrival *arrival, struct now now);
     // Whether a block belongs to this valid share: same header, enough work, and the header commits
     // to the transactions. Checked before megabytes are relayed and submitted.
-    bool (*is_block)(void *context, const struct hash256 *share_id,
-                     const struct chain_block *block);
+    enum chain_copy (*check_block)(void *context, const struct hash256 *share_id,
+                                   const struct chain_block *block);
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
     // received.
     bool (*awaits_block)(void *context, const struct hash256 *share_id, enum coin coin);

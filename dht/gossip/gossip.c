@@ -42,7 +42,7 @@ void gossip_free(struct gossip *gossip)
         if (gossip->slots[i] != NULL)
             free_peer(gossip->slots[i]);
     }
-    gossip_announce_forget_blocks(gossip);
+    gossip_block_free_all(gossip);
     map_free(gossip->announced);
     gossip_seen_free(gossip->seen);
     gossip_seen_free(gossip->ignored);
@@ -135,7 +135,7 @@ void gossip_peer_closed(struct gossip *gossip, uint32_t number, struct now now)
     peer_set_add(&gossip->dirty, peer->slot);
     for (size_t i = 0; i < gossip->fresh_count; i++)
         peer_set_remove(&gossip->fresh[i].to, peer->slot);
-    gossip_announce_peer_closed(gossip, peer);
+    gossip_block_peer_closed(gossip, peer);
     gossip_want_peer_closed(gossip, peer, now);
     gossip_rank_closed(gossip, peer);
     gossip_want_flush(gossip, now);
@@ -247,28 +247,6 @@ static enum verdict take_share(struct gossip *gossip, struct gossip_peer *peer,
     return verdict;
 }
 
-static void receive_block(struct gossip *gossip, struct gossip_peer *peer,
-                          const struct peer_message *message, const struct hash256 *id,
-                          struct now now)
-{
-    const struct network_chain *chain = gossip->chain;
-    const struct chain_block block = {peer_block_coin(message->type), message->body.data,
-                                      message->body.size};
-    if (gossip_announce_knows_block(gossip, peer, id, block.coin))
-        return;
-    // The daemons of both nodes may follow different tips of the auxiliary chain: that is no fault.
-    if (block.coin == COIN_AUX && !chain->awaits_block(chain->context, id, COIN_AUX))
-        return;
-    uint64_t reads_refused = chain_reads_refused(chain);
-    if (!chain->is_block(chain->context, id, &block)) {
-        if (chain_reads_refused(chain) == reads_refused) // else the disk does not respond
-            invalid(gossip, peer, now);
-        return;
-    }
-    gossip->events.block_arrived(gossip->events.context, id, &block);
-    gossip_announce_keep_block(gossip, peer, id, message, now);
-}
-
 // A SHARE, LINK, BLOCK or AUX_BLOCK.
 static enum verdict receive_share(struct gossip *gossip, struct gossip_peer *peer,
                                   const struct peer_message *message, struct now now)
@@ -287,8 +265,9 @@ static enum verdict receive_share(struct gossip *gossip, struct gossip_peer *pee
         return VERDICT_INVALID;
     }
     enum verdict verdict = take_share(gossip, peer, message, &id, now);
-    if (is_block && verdict == VERDICT_VALID)
-        receive_block(gossip, peer, message, &id, now);
+    if (is_block && verdict == VERDICT_VALID &&
+        !gossip_block_receive(gossip, peer, message, &id, now))
+        invalid(gossip, peer, now);
     return verdict;
 }
 
@@ -311,6 +290,13 @@ enum verdict gossip_receive(struct gossip *gossip, uint32_t number,
         verdict = receive_share(gossip, peer, message, now);
     gossip_want_flush(gossip, now);
     return verdict;
+}
+
+bool gossip_awaits_block(struct gossip *gossip, uint32_t number, const struct hash256 *id,
+                         enum coin coin)
+{
+    const struct gossip_peer *peer = find_peer(gossip, number);
+    return peer != NULL && !gossip->is_quiet && gossip_block_is_awaited(gossip, peer, id, coin);
 }
 
 void gossip_set_quiet(struct gossip *gossip, bool is_quiet)
@@ -379,5 +365,5 @@ void gossip_stats(const struct gossip *gossip, struct gossip_stats *stats)
         stats->wants_in_flight += peer->wants_count;
         stats->memory += sizeof *peer + peer->wants_capacity * sizeof *peer->wants;
     }
-    stats->memory += gossip_announce_blocks_memory(gossip);
+    stats->memory += gossip_block_memory(gossip);
 }

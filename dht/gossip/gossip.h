@@ -51,8 +51,9 @@ struct gossip_events {
     void (*fault)(void *context, uint32_t peer, enum peer_fault fault, struct now now);
     // This peer delivered a valid share first.
     void (*delivered)(void *context, uint32_t peer, const struct hash256 *id, struct now now);
-    // This peer delivered a block first. Its share is valid, and chain->is_block accepted it.
-    // Submit it to the daemons without further checks (docs/protocol.md, section 9).
+    // A peer delivered a new copy of a block. Its share is valid, and chain->check_block accepted
+    // it. Submit it to the daemons without further checks (docs/protocol.md, section 9). On
+    // Litecoin, several different copies of one block may come.
     void (*block_arrived)(void *context, const struct hash256 *id, const struct chain_block *block);
 };
 
@@ -76,6 +77,9 @@ void gossip_peer_round_trip(struct gossip *gossip, uint32_t number, uint32_t ms)
 // VERDICT_IGNORED if no share was looked at.
 enum verdict gossip_receive(struct gossip *gossip, uint32_t number,
                             const struct peer_message *message, struct now now);
+// The peer begins to send the block of this share. Returns whether its copy is worth receiving.
+bool gossip_awaits_block(struct gossip *gossip, uint32_t number, const struct hash256 *id,
+                         enum coin coin);
 
 // A valid share to relay; a link needs its body. It is pushed at once. The announcement follows in
 // gossip_tick, which is due immediately, so that shares which become valid together are announced

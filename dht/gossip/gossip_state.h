@@ -1,5 +1,5 @@
-// Internals of gossip, for gossip*.c only: gossip.c (peers, received shares and blocks),
-// gossip_want.c (requests), gossip_rank.c (choking) and gossip_announce.c (relaying).
+// Internals of gossip, for gossip*.c only: gossip.c (peers, received shares), gossip_want.c
+// (requests), gossip_rank.c (choking), gossip_announce.c (relaying) and gossip_block.c (blocks).
 //
 // An id is *announced* once a peer has sent it, or a copy that cannot be validated yet, and
 // *seen* once a valid copy is stored. Its data then moves from one table to the other. Each
@@ -87,15 +87,7 @@ struct fresh {
     struct peer_set to;
 };
 
-struct gossip_block {
-    struct hash256 id;
-    struct peer_set has;
-    struct shared_bytes *unsent; // NULL: sent to all peers
-    struct mono_time patience;   // deadline of the connection that got it last
-    size_t slow_count;           // connections that were too slow to wait for
-    unsigned first_slot;         // slot of the first receiver
-    bool is_used;
-};
+struct gossip_block;
 
 // Frequently used fields come first, as the simulator runs thousands of nodes.
 struct gossip {
@@ -123,7 +115,7 @@ struct gossip {
     struct peer_set dirty; // free slots that `seen` and `ignored` still refer to
     // By coin: auxiliary blocks are more frequent, and must not displace those of the own chain.
     struct block_list {
-        struct gossip_block entries[GOSSIP_BLOCKS_MAX];
+        struct gossip_block *entries[GOSSIP_BLOCKS_MAX]; // NULL: not used yet
         struct ring ring;
     } blocks[COINS_COUNT];
 };
@@ -182,18 +174,20 @@ uint32_t gossip_rank_delay_ms(const struct gossip_peer *peer);
 
 void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *peer,
                                const struct bytes_view *ids);
-// Whether the block of this share was already relayed. Marks `from` as having it.
-bool gossip_announce_knows_block(struct gossip *gossip, const struct gossip_peer *from,
-                                 const struct hash256 *id, enum coin coin);
-// Stores the block and sends it to all other peers at the next tick, after its share. from may be
-// NULL.
-void gossip_announce_keep_block(struct gossip *gossip, const struct gossip_peer *from,
-                                const struct hash256 *id, const struct peer_message *message,
-                                struct now now);
 void gossip_announce_flush(struct gossip *gossip, struct now now);
-void gossip_announce_peer_closed(struct gossip *gossip, const struct gossip_peer *peer);
-void gossip_announce_forget_blocks(struct gossip *gossip);
-size_t gossip_announce_blocks_memory(
-    const struct gossip *gossip); // of blocks not sent to all peers
+
+// gossip_block.c.
+
+// As gossip_awaits_block.
+bool gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
+                             const struct hash256 *id, enum coin coin);
+// Takes a BLOCK or AUX_BLOCK whose share is valid. False if the block is a fault of the peer.
+bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
+                          const struct peer_message *message, const struct hash256 *id,
+                          struct now now);
+void gossip_block_flush(struct gossip *gossip, struct now now);
+void gossip_block_peer_closed(struct gossip *gossip, const struct gossip_peer *peer);
+void gossip_block_free_all(struct gossip *gossip);
+size_t gossip_block_memory(const struct gossip *gossip);
 
 #endif

@@ -431,6 +431,11 @@ void transport_skip(struct transport *transport, enum transport_lane lane)
     transport->assemblies[lane].is_skipped = true;
 }
 
+size_t transport_arriving_memory(const struct transport *transport, enum transport_lane lane)
+{
+    return transport->assemblies[lane].bytes.capacity;
+}
+
 void transport_close(struct transport *transport)
 {
     transport_fail(transport, TRANSPORT_CLOSE_OWNER);

@@ -147,6 +147,8 @@ bool transport_send_shared(struct transport *transport, enum transport_lane lane
 // Drops the large message arriving on this lane without storing or reporting it. When called from
 // `admits`, which then returns true, it applies to the announced message.
 void transport_skip(struct transport *transport, enum transport_lane lane);
+// Memory of the large message arriving on this lane; it grows as the message arrives.
+size_t transport_arriving_memory(const struct transport *transport, enum transport_lane lane);
 // Ends input and output and drops the queue. To send a last message: send, pull, then close.
 void transport_close(struct transport *transport);
 

@@ -124,6 +124,8 @@ static void send_share(struct trial *trial, unsigned place, uint8_t choice, uint
     struct hash256 id = toy_make(bytes, verdict, is_link, index);
     memcpy(body, bytes + 1, 80);
     body[80] = (choice & 8) != 0 ? 'B' : 'x';
+    body[81] = number; // copies of one block differ
+    trial->chain.copy = (choice & 48) != 0 ? CHAIN_COPY_LIKELY : CHAIN_COPY_FINAL;
     struct peer_message message = {.type = types[choice % 4],
                                    .share = {bytes, choice == 255 ? number % TOY_SIZE : TOY_SIZE},
                                    .body = {body, sizeof body}};

@@ -165,10 +165,11 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
     return VERDICT_VALID;
 }
 
-static bool is_block(void *context, const struct hash256 *id, const struct chain_block *block)
+static enum chain_copy check_block(void *context, const struct hash256 *id,
+                                   const struct chain_block *block)
 {
     (void)block;
-    return has_share(context, id);
+    return has_share(context, id) ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
 static bool awaits_block(void *context, const struct hash256 *id, enum coin coin)
@@ -271,7 +272,7 @@ void toy_chain_init(struct toy_chain *chain, struct toy_pool *pool, struct host 
         .body_bytes = body_bytes,
         .is_plausible = is_plausible,
         .add_share = add_share,
-        .is_block = is_block,
+        .check_block = check_block,
         .awaits_block = awaits_block,
         .add_body = no_headers_body,
         .add_headers = no_headers_add,

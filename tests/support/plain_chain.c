@@ -189,11 +189,13 @@ struct hash256 plain_chain_mine(struct plain_chain *chain, bool is_link, uint32_
     return share.id;
 }
 
-static bool is_block(void *context, const struct hash256 *id, const struct chain_block *block)
+static enum chain_copy check_block(void *context, const struct hash256 *id,
+                                   const struct chain_block *block)
 {
     const struct plain_share *share = find(context, id);
-    return share != NULL && block->size >= CHAIN_HEADER_SIZE &&
-           memcmp(block->data, share->bytes + 1, CHAIN_HEADER_SIZE) == 0;
+    bool is_block = share != NULL && block->size >= CHAIN_HEADER_SIZE &&
+                    memcmp(block->data, share->bytes + 1, CHAIN_HEADER_SIZE) == 0;
+    return is_block ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
 static bool awaits_block(void *context, const struct hash256 *id, enum coin coin)
@@ -367,7 +369,7 @@ void plain_chain_init(struct plain_chain *chain, const struct hash256 *pool_id)
         .body_bytes = body_bytes,
         .is_plausible = is_plausible,
         .add_share = add_share,
-        .is_block = is_block,
+        .check_block = check_block,
         .awaits_block = awaits_block,
         .add_body = no_headers_body,
         .add_headers = no_headers_add,

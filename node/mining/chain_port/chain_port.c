@@ -443,7 +443,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .hash_ahead = port_hash_ahead,
         .is_ready = port_is_ready,
         .proves_work = port_proves_work,
-        .is_block = port_is_block,
+        .check_block = port_check_block,
         .awaits_block = port_awaits_block,
         .loose = port_loose,
         .lacking = port_lacking,

@@ -18,6 +18,7 @@ struct block_parts {
     bool has_witness;
     bool has_nonce; // the coinbase has the witness nonce of docs/protocol.md, section 3
     bool is_read_whole;
+    size_t hogex_first; // index of the first transaction with the MWEB flag; `count`: none
 };
 
 static void parts_clear(struct block_parts *parts)
@@ -44,6 +45,7 @@ static bool parts_read(const uint8_t *block, size_t size, struct block_parts *pa
     if (reader.failed || count == 0 || count > reader.left / TX_SIZE_MIN)
         return false;
     parts->count = (size_t)count;
+    parts->hogex_first = parts->count;
     parts->txids = memory_new(parts->count, sizeof(*parts->txids));
     parts->wtxids = memory_new(parts->count, sizeof(*parts->wtxids));
     for (size_t i = 0; i < parts->count; i++) {
@@ -56,6 +58,8 @@ static bool parts_read(const uint8_t *block, size_t size, struct block_parts *pa
         if (i > 0)
             parts->wtxids[i] = tx.wtxid;
         parts->has_witness = parts->has_witness || tx.has_witness;
+        if (tx.is_hogex && i < parts->hogex_first)
+            parts->hogex_first = i;
     }
     parts->is_read_whole = reader_is_done(&reader);
     return true;
@@ -92,17 +96,29 @@ static bool witnesses_match(const struct share *share, const struct block_parts 
     return hash_equal(&commitment, &share->witness_commitment);
 }
 
-static bool commits_to(const struct chain_port *port, const struct share *share,
-                       struct block_parts *parts)
+// Neither id of a transaction covers its MWEB flag, and only Litecoin's last one may have it. The
+// MWEB data follows that one. A copy without both looks complete, so no copy of a Litecoin block is
+// known to be true until the daemon has the block.
+static enum chain_copy check_parts(const struct chain_port *port, const struct share *share,
+                                   struct block_parts *parts)
 {
     struct header header;
-    struct hash256 root;
+    struct hash256 root, id;
     header_decode(share->header, &header);
     merkle_root(parts->txids, parts->count, &root);
     if (!hash_equal(&root, &header.merkle_root) || !are_distinct(parts->txids, parts->count))
-        return false;
-    // Litecoin blocks end with MWEB data, and the HogEx transaction follows rules of its own.
-    return port->pool->chain->has_mweb || (parts->is_read_whole && witnesses_match(share, parts));
+        return CHAIN_COPY_WRONG;
+    bool has_hogex = parts->hogex_first < parts->count;
+    if (!port->pool->chain->has_mweb) {
+        if (!parts->is_read_whole || !witnesses_match(share, parts))
+            return CHAIN_COPY_WRONG;
+        return has_hogex ? CHAIN_COPY_ALTERED : CHAIN_COPY_FINAL;
+    }
+    bool has_right_end = has_hogex ? parts->hogex_first + 1 == parts->count : parts->is_read_whole;
+    if (!has_right_end || !witnesses_match(share, parts))
+        return CHAIN_COPY_ALTERED;
+    header_id(share->header, &id);
+    return hash_equal(&id, &port->daemon_tip) ? CHAIN_COPY_FINAL : CHAIN_COPY_LIKELY;
 }
 
 // A share of the store and the hash that proves its work.
@@ -118,30 +134,33 @@ static bool has_work(const struct block_share *found, uint32_t bits)
 }
 
 // A valid share has the bits that the coin requires and builds on a known block. Reject old blocks,
-// whose headers could be sent again to reuse their proof of work.
+// whose headers could be sent again to reuse their proof of work. The daemon's height counts, as
+// a peer can supply cheap headers above it on a test chain.
 static bool awaits_own_block(const struct chain_port *port, const struct block_share *found)
 {
     struct header header;
     header_decode(found->share.header, &header);
     const struct header_chain *headers = sharechain_headers(port->chain);
     const struct header_node *parent = header_chain_find(headers, &header.prev);
-    return parent != NULL && parent->height + 1 >= header_chain_best(headers)->height &&
+    return parent != NULL && parent->height + 1 >= sharechain_blocks(port->chain) &&
            has_work(found, header.bits);
 }
 
-static bool is_own_block(const struct chain_port *port, const struct block_share *found,
-                         const struct chain_block *block)
+static enum chain_copy check_own_block(const struct chain_port *port,
+                                       const struct block_share *found,
+                                       const struct chain_block *block)
 {
     struct header header;
     struct block_parts parts;
     header_decode(found->share.header, &header);
     if (block->size < HEADER_SIZE || memcmp(block->data, found->share.header, HEADER_SIZE) != 0 ||
         !has_work(found, header.bits))
-        return false;
-    bool is_block =
-        parts_read(block->data, block->size, &parts) && commits_to(port, &found->share, &parts);
+        return CHAIN_COPY_WRONG;
+    enum chain_copy copy = CHAIN_COPY_WRONG;
+    if (parts_read(block->data, block->size, &parts))
+        copy = check_parts(port, &found->share, &parts);
     parts_clear(&parts);
-    return is_block;
+    return copy;
 }
 
 void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits)
@@ -163,20 +182,21 @@ static bool awaits_aux_block(const struct chain_port *port, const struct block_s
 }
 
 // The transactions behind the coinbase must give the branch that the share commits to.
-static bool is_aux_block(const struct share *share, const struct chain_block *block)
+static enum chain_copy check_aux_block(const struct share *share, const struct chain_block *block)
 {
     struct reader reader = reader_init(block->data, block->size);
     uint64_t count = read_varint(&reader);
     if (reader.failed || count > reader.left / TX_SIZE_MIN)
-        return false;
+        return CHAIN_COPY_WRONG;
     struct merkle_branch branch;
     struct hash256 *txids = memory_new((size_t)count, sizeof(*txids));
     bool is_good = true;
+    bool has_hogex = false;
     for (size_t i = 0; i < count && is_good; i++) {
         struct tx_summary tx;
         is_good = tx_read(&reader, &tx) && !tx.has_witness;
-        if (is_good)
-            txids[i] = tx.txid;
+        has_hogex = has_hogex || tx.is_hogex;
+        txids[i] = tx.txid;
     }
     is_good = is_good && reader_is_done(&reader) &&
               merkle_branch_build(txids, (size_t)count, &branch) &&
@@ -185,7 +205,9 @@ static bool is_aux_block(const struct share *share, const struct chain_block *bl
                      branch.count * sizeof(branch.hashes[0])) == 0 &&
               are_distinct(txids, (size_t)count);
     free(txids);
-    return is_good;
+    if (!is_good)
+        return CHAIN_COPY_WRONG;
+    return has_hogex ? CHAIN_COPY_ALTERED : CHAIN_COPY_FINAL;
 }
 
 bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin)
@@ -196,13 +218,14 @@ bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin 
            (coin == COIN_AUX ? awaits_aux_block(port, &found) : awaits_own_block(port, &found));
 }
 
-bool port_is_block(void *context, const struct hash256 *share_id, const struct chain_block *block)
+enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
+                                 const struct chain_block *block)
 {
     const struct chain_port *port = context;
     struct block_share found;
     if (!sharechain_share_stored(port->chain, share_id, &found.share, &found.pow))
-        return false;
-    return block->coin == COIN_AUX
-               ? awaits_aux_block(port, &found) && is_aux_block(&found.share, block)
-               : is_own_block(port, &found, block);
+        return CHAIN_COPY_WRONG;
+    if (block->coin == COIN_OWN)
+        return check_own_block(port, &found, block);
+    return awaits_aux_block(port, &found) ? check_aux_block(&found.share, block) : CHAIN_COPY_WRONG;
 }

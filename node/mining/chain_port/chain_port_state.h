@@ -106,7 +106,8 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
 
 // chain_port_block.c.
 bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);
-bool port_is_block(void *context, const struct hash256 *share_id, const struct chain_block *block);
+enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
+                                 const struct chain_block *block);
 
 // chain_port_proof.c.
 struct chain_proof *port_proof_new(void *context, const struct hash256 *from);

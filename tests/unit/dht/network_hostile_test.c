@@ -376,36 +376,50 @@ static void block_without_work_is_not_taken(void **state)
     net_world_free(world);
 }
 
-// Each attacker begins to send the block of a known share and stops in the middle.
-static void two_blocks_at_most_are_on_their_way(void **state)
+// A new peer sends so many bytes of a block of 1 MB.
+static void send_block(struct net_node *node, enum peer_message_type type, size_t size)
 {
-    (void)state;
-    struct net_world *world = lonely_world(33);
-    struct net_node *node = &world->nodes[0];
-    static uint8_t block[1 << 20];
+    static uint8_t block[PEER_AUX_SIZE_MAX];
     uint8_t bytes[PLAIN_SHARE_SIZE];
     struct buffer whole, part;
     plain_share_make(bytes, true, 1, &node->chain.pool_id, 5);
     memcpy(block, bytes + 1, CHAIN_HEADER_SIZE);
     const struct peer_message message = {
-        .type = PEER_BLOCK, .share = {bytes, sizeof bytes}, .body = {block, sizeof block}};
+        .type = type, .share = {bytes, sizeof bytes}, .body = {block, sizeof block}};
     buffer_init(&whole, 2u << 20);
     buffer_init(&part, 2u << 20);
     peer_message_encode(&message, &whole);
-    size_t before = stats_of(node).memory;
-    for (unsigned i = 0; i < 5; i++) {
-        struct net_attacker *attacker = greeted(node);
-        transport_send(attacker->transport, TRANSPORT_LANE_URGENT, PEER_BLOCK, whole.data,
-                       whole.size);
-        buffer_reset(&part);
-        transport_pull(attacker->transport, &part, 900000, world->now);
-        net_attacker_write(attacker, part.data, part.size);
-        assert_false(attacker->is_closed);
-    }
-    assert_in_range(stats_of(node).memory - before, 1800000, 2500000);
+    struct net_attacker *peer = greeted(node);
+    transport_send(peer->transport, TRANSPORT_LANE_URGENT, (uint8_t)type, whole.data, whole.size);
+    transport_pull(peer->transport, &part, size, node->world->now);
+    for (size_t at = 0; at < part.size; at += 65536)
+        net_attacker_write(peer, part.data + at, part.size - at < 65536 ? part.size - at : 65536);
+    assert_false(peer->is_closed);
     buffer_clear(&whole);
     buffer_clear(&part);
-    net_world_free(world);
+}
+
+// Each attacker begins to send the block of a known share and stops in the middle.
+static void slow_senders_hold_bounded_memory_and_keep_no_block_out(void **state)
+{
+    (void)state;
+    static const struct {
+        enum peer_message_type type;
+        unsigned senders_count;
+    } cases[] = {{PEER_AUX_BLOCK, 5}, {PEER_BLOCK, 20}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct net_world *world = lonely_world(33);
+        struct net_node *node = &world->nodes[0];
+        size_t allowed = 2 * peer_message_size_max(cases[i].type);
+        size_t before = stats_of(node).memory;
+        for (unsigned k = 0; k < cases[i].senders_count; k++)
+            send_block(node, cases[i].type, 900000);
+        assert_in_range(stats_of(node).memory - before, allowed - 1000000, allowed + 500000);
+        net_run(world, 100);
+        send_block(node, cases[i].type, 2000000);
+        assert_int_equal(node->blocks + node->aux_blocks, 1);
+        net_world_free(world);
+    }
 }
 
 static void goodbye_is_taken(void **state)
@@ -468,7 +482,7 @@ int main(void)
         cmocka_unit_test(requests_are_answered),
         cmocka_unit_test(blocks_reach_all),
         cmocka_unit_test(block_without_work_is_not_taken),
-        cmocka_unit_test(two_blocks_at_most_are_on_their_way),
+        cmocka_unit_test(slow_senders_hold_bounded_memory_and_keep_no_block_out),
         cmocka_unit_test(goodbye_is_taken),
         cmocka_unit_test(lost_connections_are_forgotten),
     };

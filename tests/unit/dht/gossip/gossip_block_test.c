@@ -1,4 +1,4 @@
-// Whole blocks: over slow connections, and those of the auxiliary chain.
+// Whole blocks: over slow connections, altered copies, and those of the auxiliary chain.
 #include "tests/unit/dht/gossip/gossip_bench.h"
 
 // Finds a block at this node. Peer 3 is the only one that has delivered a share.
@@ -70,16 +70,79 @@ static void auxiliary_blocks_do_not_displace_a_block(void **state)
     end(bench, 0);
 }
 
-static void give_block(struct bench *bench, enum peer_message_type type)
+static void give_copy(struct bench *bench, uint32_t peer, enum peer_message_type type,
+                      uint8_t variant)
 {
     uint8_t bytes[TOY_SIZE];
-    uint8_t block[200] = {0};
+    uint8_t block[200] = {[199] = variant};
     toy_make(bytes, TOY_VALID, false, 1);
     memcpy(block, bytes + 1, 80);
     block[80] = 'B';
     const struct peer_message message = {
         .type = type, .share = {bytes, TOY_SIZE}, .body = {block, sizeof block}};
-    give(bench, 1, &message);
+    give(bench, peer, &message);
+}
+
+static void give_block(struct bench *bench, enum peer_message_type type)
+{
+    give_copy(bench, 1, type, 0);
+}
+
+// Peers 1 to 4 are unchoked.
+static struct bench *bench_with_unchecked_blocks(void)
+{
+    struct bench *bench = bench_new(0);
+    bench->chain.copy = CHAIN_COPY_LIKELY;
+    open_peers(bench, 1, 12);
+    return bench;
+}
+
+static void altered_copies_of_one_peer_do_not_hide_the_true_one(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_with_unchecked_blocks();
+    for (uint8_t variant = 1; variant <= 20; variant++)
+        give_copy(bench, 1, PEER_BLOCK, variant);
+    assert_int_equal(bench->blocks, 3);
+    assert_int_equal(count_sent(bench, 5, PEER_BLOCK), 1);
+    give_copy(bench, 2, PEER_BLOCK, 0);
+    give_copy(bench, 3, PEER_BLOCK, 0);
+    assert_int_equal(bench->blocks, 4);
+    assert_int_equal(count_sent(bench, 5, PEER_BLOCK), 2);
+    assert_int_equal(count_sent(bench, 2, PEER_BLOCK), 1);
+    bench->chain.copy = CHAIN_COPY_FINAL; // the daemon has accepted it
+    give_copy(bench, 4, PEER_BLOCK, 21);
+    assert_int_equal(bench->blocks, 4);
+    bench_free(bench);
+}
+
+static void altered_copies_of_many_peers_are_bounded(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_with_unchecked_blocks();
+    for (uint8_t variant = 0; variant < 24; variant++)
+        give_copy(bench, 5 + variant % 8u, PEER_BLOCK, variant);
+    assert_int_equal(bench->blocks, 8);
+    for (uint8_t variant = 24; variant < 48; variant++)
+        give_copy(bench, 1 + variant % 4u, PEER_BLOCK, variant);
+    assert_int_equal(bench->blocks, 16);
+    assert_int_equal(count_sent(bench, 1, PEER_BLOCK), 3);
+    bench_free(bench);
+}
+
+// Earlier releases relay such a copy.
+static void copy_that_is_known_to_be_altered_is_dropped_without_points(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_with_unchecked_blocks();
+    bench->chain.copy = CHAIN_COPY_ALTERED;
+    give_copy(bench, 1, PEER_BLOCK, 1);
+    assert_int_equal(bench->blocks + count_sent(bench, 0, PEER_BLOCK), 0);
+    assert_int_equal(bench->faults[1][PEER_FAULT_INVALID_SHARE], 0);
+    bench->chain.copy = CHAIN_COPY_FINAL;
+    give_copy(bench, 1, PEER_BLOCK, 0);
+    assert_int_equal(bench->blocks, 1);
+    bench_free(bench);
 }
 
 // Its sender follows another tip of the auxiliary chain.
@@ -121,6 +184,9 @@ int main(void)
         cmocka_unit_test(block_leaves_to_one_peer_after_the_other),
         cmocka_unit_test(small_block_leaves_to_all_at_once),
         cmocka_unit_test(auxiliary_blocks_do_not_displace_a_block),
+        cmocka_unit_test(altered_copies_of_one_peer_do_not_hide_the_true_one),
+        cmocka_unit_test(altered_copies_of_many_peers_are_bounded),
+        cmocka_unit_test(copy_that_is_known_to_be_altered_is_dropped_without_points),
         cmocka_unit_test(auxiliary_block_on_an_unknown_tip_is_ignored),
         cmocka_unit_test(block_that_cannot_be_checked_is_no_fault_of_its_sender),
     };

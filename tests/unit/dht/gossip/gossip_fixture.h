@@ -29,6 +29,7 @@ struct toy_chain {
     size_t judged;
     bool is_aux_unknown; // our auxiliary daemon does not know the parents of blocks
     bool has_hanging_disk;
+    enum chain_copy copy; // the result for a block that is not wrong
     uint64_t reads_refused;
     struct network_chain table;
 };
@@ -127,12 +128,12 @@ static inline enum verdict toy_add_share(void *context, const struct share_arriv
     return VERDICT_VALID;
 }
 
-// A block begins with the share's header, which ends with 'B'.
 static inline uint64_t toy_reads_refused(void *context)
 {
     return ((const struct toy_chain *)context)->reads_refused;
 }
 
+// A block begins with the share's header, which is followed by 'B'.
 static inline bool toy_is_block(void *context, const struct hash256 *id,
                                 const struct chain_block *block)
 {
@@ -141,6 +142,13 @@ static inline bool toy_is_block(void *context, const struct hash256 *id,
     chain->reads_refused += chain->has_hanging_disk ? 1 : 0;
     return !chain->has_hanging_disk && share != NULL && block->size > 80 &&
            memcmp(share->bytes + 1, block->data, 80) == 0 && block->data[80] == 'B';
+}
+
+static inline enum chain_copy toy_check_block(void *context, const struct hash256 *id,
+                                              const struct chain_block *block)
+{
+    const struct toy_chain *chain = context;
+    return toy_is_block(context, id, block) ? chain->copy : CHAIN_COPY_WRONG;
 }
 
 static inline bool toy_awaits_block(void *context, const struct hash256 *id, enum coin coin)
@@ -153,6 +161,7 @@ static inline void toy_chain_init(struct toy_chain *chain, const struct env *env
 {
     *chain = (struct toy_chain){
         .shares = map_new(env),
+        .copy = CHAIN_COPY_FINAL,
         .table = {.context = chain,
                   .has_share = toy_has_share,
                   .has_link = toy_has_link,
@@ -160,7 +169,7 @@ static inline void toy_chain_init(struct toy_chain *chain, const struct env *env
                   .body_bytes = toy_body_bytes,
                   .is_plausible = toy_is_plausible,
                   .add_share = toy_add_share,
-                  .is_block = toy_is_block,
+                  .check_block = toy_check_block,
                   .awaits_block = toy_awaits_block,
                   .reads_refused = toy_reads_refused},
     };

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 #include "node/coin/aux_check.h"
 #include "node/mining/chain_port/chain_port.h"
+#include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/jobs.h"
 #include "tests/unit/node/node_fixture.h"
@@ -343,6 +344,63 @@ static void block_of_a_peer_needs_a_tip_that_the_daemon_knows(void **state)
     chain_port_free(port);
 }
 
+// Appends a transaction with one input and one output.
+static void write_tx(uint8_t number, bool is_hogex, struct buffer *out)
+{
+    const uint8_t body[1 + 41 + 1 + 10] = {1, number, [42] = 1, [51] = 1, [52] = 0x51};
+    write_u32(out, 1);
+    if (is_hogex)
+        write_bytes(out, "\x00\x08", 2);
+    write_bytes(out, body, sizeof(body));
+    if (is_hogex)
+        write_u8(out, 0);
+    write_u32(out, 0);
+}
+
+// Checks a block with the transactions 1 and 2, and `count - 2` repetitions of the latter.
+static enum chain_copy check_copy(const struct network_chain *table, const struct hash256 *share,
+                                  uint8_t count, bool is_hogex)
+{
+    uint8_t bytes[256];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof(bytes));
+    write_u8(&out, count);
+    for (uint8_t i = 1; i <= count; i++)
+        write_tx(i < 2 ? i : 2, is_hogex, &out);
+    return table->check_block(table->context, share,
+                              &(struct chain_block){COIN_AUX, bytes, out.size});
+}
+
+static void altered_block_with_the_same_merkle_branch_is_refused(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    const struct hash256 tip = {{1}};
+    struct hash256 txids[2];
+    for (uint8_t i = 0; i < 2; i++) {
+        uint8_t bytes[64];
+        struct buffer out;
+        buffer_init_fixed(&out, bytes, sizeof(bytes));
+        write_tx(i + 1, false, &out);
+        sha256d(bytes, out.size, &txids[i]);
+    }
+    struct block_template *made =
+        node_fixture_template(&fixture->pool.aux_chain->params, &tip, 101, 1000000000000);
+    assert_true(merkle_branch_build(txids, 2, &made->branch));
+    work_aux_template_changed(&node->mining.work, made, true);
+    block_template_release(made);
+    work_make(&node->mining.work);
+    struct hash256 share = find_aux_block(node, 1);
+    struct network_chain table;
+    struct chain_port *port = chain_port_new(&node->env, node->sharechain);
+    chain_port_table(port, &table);
+    chain_port_add_aux_tip(port, &tip, EASY_BITS);
+    assert_int_equal(check_copy(&table, &share, 2, false), CHAIN_COPY_FINAL);
+    assert_int_equal(check_copy(&table, &share, 3, false), CHAIN_COPY_WRONG);
+    assert_int_equal(check_copy(&table, &share, 2, true), CHAIN_COPY_ALTERED);
+    chain_port_free(port);
+}
+
 static void block_of_a_peer_is_made_from_its_share(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -357,8 +415,8 @@ static void block_of_a_peer_is_made_from_its_share(void **state)
     chain_port_add_aux_tip(port, &tip, EASY_BITS);
     const uint8_t no_txs[] = {0, 0};
     const struct chain_block block = {COIN_AUX, no_txs, 1}, longer = {COIN_AUX, no_txs, 2};
-    assert_true(table.is_block(table.context, &share, &block));
-    assert_false(table.is_block(table.context, &share, &longer));
+    assert_int_equal(table.check_block(table.context, &share, &block), CHAIN_COPY_FINAL);
+    assert_int_equal(table.check_block(table.context, &share, &longer), CHAIN_COPY_WRONG);
 
     struct buffer whole;
     const struct aux_txs txs = {.count = 0};
@@ -391,6 +449,7 @@ int main(void)
         MERGED_TEST(second_proof_is_submitted_after_a_refusal),
         MERGED_TEST(auxiliary_blocks_survive_a_restart_in_their_own_list),
         MERGED_TEST(block_of_a_peer_needs_a_tip_that_the_daemon_knows),
+        MERGED_TEST(altered_block_with_the_same_merkle_branch_is_refused),
         MERGED_TEST(block_of_a_peer_is_made_from_its_share),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,7 @@
 #define TXS_MAX 4
 
 struct scene {
+    struct chain_params params;
     struct pool pool;
     struct port_node node;
     struct share share;
@@ -127,6 +128,8 @@ static void scene_open(struct scene *scene, size_t count, bool has_witness)
 {
     memset(scene, 0, sizeof(*scene));
     port_pool(&scene->pool);
+    scene->params = *scene->pool.chain; // so that a test can turn on MWEB
+    scene->pool.chain = &scene->params;
     port_node_open(&scene->node, &scene->pool, 1);
     scene->count = count;
     for (size_t i = 1; i < count; i++)
@@ -157,11 +160,34 @@ static void scene_open(struct scene *scene, size_t count, bool has_witness)
     make_block(scene);
 }
 
-static bool is_block(struct scene *scene)
+static enum chain_copy check(struct scene *scene)
 {
     const struct network_chain *table = &scene->node.table;
     const struct chain_block block = {COIN_OWN, scene->block, scene->block_size};
-    return table->is_block(table->context, &scene->id, &block);
+    return table->check_block(table->context, &scene->id, &block);
+}
+
+static bool is_block(struct scene *scene)
+{
+    enum chain_copy copy = check(scene);
+    assert_true(copy == CHAIN_COPY_FINAL || copy == CHAIN_COPY_WRONG);
+    return copy == CHAIN_COPY_FINAL;
+}
+
+// Gives a transaction without a witness the flag of a HogEx, which changes neither of its ids.
+static void mark_as_hogex(struct scene *scene, size_t i)
+{
+    uint8_t plain[sizeof(scene->txs[i])];
+    struct buffer out;
+    memcpy(plain, scene->txs[i], sizeof(plain));
+    buffer_init_fixed(&out, scene->txs[i], sizeof(plain));
+    write_bytes(&out, plain, 4);
+    write_bytes(&out, "\x00\x08", 2);
+    write_bytes(&out, plain + 4, scene->sizes[i] - 8);
+    write_u8(&out, 0);
+    write_bytes(&out, plain + scene->sizes[i] - 4, 4);
+    scene->sizes[i] = out.size;
+    make_block(scene);
 }
 
 static void whole_block_of_a_valid_share_is_one(void **state)
@@ -217,6 +243,44 @@ static void block_with_a_repeated_end_is_none(void **state)
     port_node_close(&scene.node);
 }
 
+static void flag_of_mweb_on_another_chain_is_an_alteration(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_open(&scene, 3, true);
+    mark_as_hogex(&scene, 2);
+    assert_int_equal(check(&scene), CHAIN_COPY_ALTERED);
+    port_node_close(&scene.node);
+}
+
+static void only_the_mweb_data_of_a_litecoin_block_is_unchecked(void **state)
+{
+    (void)state;
+    const size_t mweb_size = 20;
+    struct scene scene;
+    scene_open(&scene, 4, true);
+    scene.params.has_mweb = true;
+    assert_int_equal(check(&scene), CHAIN_COPY_LIKELY); // its MWEB data may have been cut off
+    scene.block_size++;
+    assert_int_equal(check(&scene), CHAIN_COPY_ALTERED);
+    mark_as_hogex(&scene, 3);
+    scene.block_size += mweb_size;
+    for (size_t i = 0; i < scene.block_size; i++) {
+        scene.block[i] ^= 1;
+        assert_int_equal(check(&scene) >= CHAIN_COPY_LIKELY, i >= scene.block_size - mweb_size);
+        scene.block[i] ^= 1;
+    }
+    chain_port_set_daemon_tip(scene.node.port, &scene.id);
+    assert_int_equal(check(&scene), CHAIN_COPY_FINAL);
+    scene.txs[1][scene.sizes[1] - 5] ^= 1; // a witness
+    make_block(&scene);
+    assert_int_equal(check(&scene), CHAIN_COPY_ALTERED);
+    scene.txs[1][scene.sizes[1] - 5] ^= 1;
+    mark_as_hogex(&scene, 2);
+    assert_int_equal(check(&scene), CHAIN_COPY_ALTERED);
+    port_node_close(&scene.node);
+}
+
 static void block_of_another_share_is_none(void **state)
 {
     (void)state;
@@ -249,6 +313,11 @@ static void old_block_is_not_awaited(void **state)
         maker_header(scene.node.chain, best, best->time + 60, i, header);
         assert_int_equal(sharechain_add_header(scene.node.chain, header), VERDICT_VALID);
     }
+    // Headers that the daemon does not have make no block old.
+    struct header header;
+    header_decode(scene.share.header, &header);
+    chain_port_set_daemon_tip(scene.node.port, &header.prev);
+    assert_true(table->awaits_block(table->context, &scene.id, COIN_OWN));
     port_node_close(&scene.node);
 }
 
@@ -259,6 +328,8 @@ int main(void)
         cmocka_unit_test(whole_block_of_a_valid_share_is_one),
         cmocka_unit_test(changed_block_is_none),
         cmocka_unit_test(block_with_a_repeated_end_is_none),
+        cmocka_unit_test(flag_of_mweb_on_another_chain_is_an_alteration),
+        cmocka_unit_test(only_the_mweb_data_of_a_litecoin_block_is_unchecked),
         cmocka_unit_test(block_of_another_share_is_none),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
