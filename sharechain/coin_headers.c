@@ -1,5 +1,6 @@
 // The share-chain's calls that concern only the coin's headers.
 #include "node/coin/pow/target.h"
+#include "sharechain/retarget.h"
 #include "sharechain/state.h"
 
 #define HASHED_SINGLY_MAX 8
@@ -41,6 +42,32 @@ enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8
         verdict = sharechain_add_hashed_header(chain, headers + i * HEADER_SIZE,
                                                is_checked ? &header_pow_checked : NULL);
     return verdict;
+}
+
+static bool has_work_on(const struct sharechain *chain, const struct hash256 *header,
+                        unsigned slack)
+{
+    const struct wait_list *list = map_find(chain->waits[WAIT_HEADER], header);
+    struct u256 link_target = link_target_of(chain->best->child_bits);
+    struct u256 target;
+    if (list == NULL || !retarget_grain_target(chain->pool, &link_target, 0, &target))
+        return false;
+    for (const struct wait *wait = list->first; wait != NULL; wait = wait->list_next) {
+        const struct copy *copy = &((const struct waiting_copy *)(const void *)wait->waiter)->copy;
+        struct u256 pow = target_of_hash(&copy->pow);
+        pow = u256_shift_right(&pow, slack);
+        if (copy->is_proven || u256_compare(&pow, &target) <= 0)
+            return true;
+    }
+    return false;
+}
+
+bool sharechain_has_work_on(const struct sharechain *chain, const struct hash256 *header,
+                            unsigned slack)
+{
+    const struct sharechain *other = chain->home->other;
+    return has_work_on(chain, header, slack) ||
+           (other != NULL && has_work_on(other, header, slack));
 }
 
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,

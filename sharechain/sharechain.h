@@ -69,6 +69,10 @@ enum verdict sharechain_add_hashed_header(struct sharechain *chain,
 // verdict. Of more than a few scrypt headers, it hashes only the last.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
+// True if a share waits for this header that belongs to a proven chain, or that misses the grain
+// target of the best link by at most `slack` binary digits.
+bool sharechain_has_work_on(const struct sharechain *chain, const struct hash256 *header,
+                            unsigned slack);
 
 enum verdict sharechain_add_share(struct sharechain *chain, const struct share_arrival *arrival);
 // A body without its share. It serves every share whose body_root it matches. A large body is kept

@@ -36,25 +36,32 @@ static bool daemon_agrees(const struct chain_proof *proof)
     return daemon != NULL && header_chain_is_on_branch(headers, daemon, tip->height, &tip->id);
 }
 
-static void refuse_deep_fork(const struct chain_proof *proof, uint32_t depth)
+static bool may_log(struct chain_port *port, struct now now)
+{
+    return log_budget_take(&port->follow_lines, port->env->log, "sharechain", "proven chains", now);
+}
+
+static void refuse_deep_fork(const struct chain_proof *proof, uint32_t depth, struct now now)
 {
     char id[65];
+    proof->port->deep_forks_refused++;
+    if (!may_log(proof->port, now))
+        return;
     hash_to_display(&proof->walk.id, id);
     log_event(proof->port->env->log, LOG_ERROR, "sharechain",
               "share-chain with more work not followed: deep fork", LOG_U64("links_left", depth),
               LOG_TEXT("link", id), LOG_U64("height", proof->walk.height),
               LOG_TEXT("what_to_do", "its tip is not on the best chain of the local daemon: check "
                                      "that the daemon is synced and has peers"));
-    proof->port->deep_forks_refused++;
 }
 
-static bool is_allowed(const struct chain_proof *proof, const struct hash256 *here)
+static bool is_allowed(const struct chain_proof *proof, const struct hash256 *here, struct now now)
 {
     const struct sharechain *chain = proof->port->chain;
     uint32_t depth = sharechain_tip_height(chain) - sharechain_fork_height(chain, here);
     if (depth <= CHAIN_PORT_FORK_MAX || daemon_agrees(proof))
         return true;
-    refuse_deep_fork(proof, depth);
+    refuse_deep_fork(proof, depth, now);
     return false;
 }
 
@@ -119,9 +126,11 @@ static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_p
     if (sharechain_other_begin(port->chain, &start) == NULL)
         return false;
     port->wants_whole_proof = false;
-    log_event(port->env->log, LOG_INFO, "sharechain",
-              "fetching a proven share-chain beside the own one",
-              LOG_U64("oldest_height", start.height), LOG_U64("proven_height", proof->walk.height));
+    if (may_log(port, now))
+        log_event(port->env->log, LOG_INFO, "sharechain",
+                  "fetching a proven share-chain beside the own one",
+                  LOG_U64("oldest_height", start.height),
+                  LOG_U64("proven_height", proof->walk.height));
     plan_beside(proof, start.height, plan, now);
     return true;
 }
@@ -161,16 +170,17 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
     if (start >= (int64_t)here + SAVED_LINKS_MIN || (start > here && here < proof->served_from))
         return begin_beside(proof, start, plan, now);
     *plan = (struct chain_plan){.height = here + 1};
-    return is_allowed(proof, &id);
+    return is_allowed(proof, &id, now);
 }
 
-static enum chain_fetch fail(struct chain_port *port, const char *reason)
+static enum chain_fetch fail(struct chain_port *port, const char *reason, struct now now)
 {
     port->refetches++;
-    log_event(port->env->log, LOG_WARN, "sharechain", "fetching the proven share-chain again",
-              LOG_TEXT("reason", reason),
-              LOG_U64("oldest_height", sharechain_root_height(port->beside->chain)),
-              LOG_U64("times", port->refetches));
+    if (may_log(port, now))
+        log_event(port->env->log, LOG_WARN, "sharechain", "fetching the proven share-chain again",
+                  LOG_TEXT("reason", reason),
+                  LOG_U64("oldest_height", sharechain_root_height(port->beside->chain)),
+                  LOG_U64("times", port->refetches));
     other_end(port);
     return CHAIN_FETCH_CONTRADICTED;
 }
@@ -189,7 +199,7 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     uint32_t depth = sharechain_other_depth(port->chain);
     if (sharechain_checkable_from(other) > sharechain_tip_height(other)) {
         port->failures += port->failures < CHAIN_PORT_FAILURES_MAX;
-        return fail(port, "its links credit less than their work suggests");
+        return fail(port, "its links credit less than their work suggests", now);
     }
     if (!has_more_work(proof)) {
         sharechain_other_set_used(port->chain, (struct wall_time){0});
@@ -202,7 +212,7 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     if (needs_daemon(port, depth) && !daemon_agrees(proof)) {
         if (!mono_is_due(proof->daemon_until, now))
             return CHAIN_FETCH_WAITS;
-        refuse_deep_fork(proof, depth);
+        refuse_deep_fork(proof, depth, now);
         return CHAIN_FETCH_REFUSED;
     }
     if (!sharechain_replace(port->chain))
@@ -243,7 +253,7 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
     if (port->beside->chain == NULL)
         return CHAIN_FETCH_DONE;
     if (port->beside->is_contradicted)
-        return fail(port, "a coinbase contradicts shares that could not be checked");
+        return fail(port, "a coinbase contradicts shares that could not be checked", now);
     if (sharechain_link_verdict(port->beside->chain, &proof->walk.id, NULL) == VERDICT_VALID)
         return try_to_replace(proof, now);
     make_room(proof);

@@ -1,18 +1,120 @@
-// Block headers from peers.
+// Block headers from peers. Each good header stays in the store for ever, and some cost next to
+// nothing: those of the minimum difficulty on testnet4, and forks of an old, easy part of a chain.
+//
+// A header is free if it has real work, or if it extends the best header. The coin's rules tie the
+// length of one cheap branch to its times, and the clock limits these. All others come from two
+// budgets. One is reserved for headers on which a share or a link with work near the pool's target
+// builds, so that junk cannot keep them out. Headers of the own daemon do not pass through here.
 #include "node/mining/chain_port/chain_port_state.h"
+#include "node/coin/pow/target.h"
 
 // Headers of one answer that are hashed on the event loop, with a slow hash function and a hasher.
 #define HEADERS_HASHED_MAX 32
+#define AHEAD_MAX_S        7200 // daemons refuse later blocks
+// Real work is at least a sixteenth of the current difficulty, and 2^16 times the coin's minimum.
+#define BELOW_CURRENT_BITS 4
+#define ABOVE_MINIMUM_BITS 16
+#define NEAR_TARGET_BITS   2
+#define PAID_HEADERS       8 // by one share or link: its prev, and the ancestors of that
+
+// The bursts suffice for the stale blocks of a new node's first sync.
+static const struct token_limit common_limit = {.count = 1, .per_ms = 60000, .burst = 4096};
+static const struct token_limit paid_limit = {.count = 3, .per_ms = 60000, .burst = 4096};
+
+// True if `bits` need the work of `wanted`, or less by at most `slack` binary digits.
+static bool is_as_hard(uint32_t bits, unsigned slack, uint32_t wanted)
+{
+    struct u256 target, easiest;
+    if (!target_expand(bits, &target) || !target_expand(wanted, &easiest))
+        return false;
+    target = u256_shift_right(&target, slack);
+    return u256_compare(&target, &easiest) <= 0;
+}
+
+// The header is checked later. If it lacks the work of its bits, its sender is banned.
+static bool claims_real_work(const struct chain_port *port, const struct header *header)
+{
+    const struct header_chain *known = sharechain_headers(port->chain);
+    uint32_t current = header_chain_plain_bits(known, header_chain_best(known));
+    return is_as_hard(header->bits, BELOW_CURRENT_BITS, current) &&
+           !is_as_hard(port->pool->chain->bits_limit, ABOVE_MINIMUM_BITS, header->bits);
+}
+
+// Such a header must not raise the best one, whatever pays for it: the height of the best header
+// decides which work is recent. At a lower height it is harmless, and a valid share may build on
+// it.
+static bool is_too_early(const struct header_chain *known, const struct header *header,
+                         struct now now)
+{
+    if ((int64_t)header->time - wall_seconds(now.wall) <= AHEAD_MAX_S)
+        return false;
+    const struct header_node *parent = header_chain_find(known, &header->prev);
+    return parent != NULL && parent->height >= header_chain_best(known)->height;
+}
+
+// The number of headers at the end of an answer that a waiting share pays for. They must be a
+// chain, so that the share pays for the same ones in each answer.
+static size_t paid_by_share(const struct chain_port *port, const uint8_t *headers, size_t count)
+{
+    struct hash256 id;
+    struct header header;
+    size_t paid = 1;
+    header_id(headers + (count - 1) * HEADER_SIZE, &id);
+    if (!sharechain_has_work_on(port->chain, &id, NEAR_TARGET_BITS))
+        return 0;
+    for (; paid < count && paid < PAID_HEADERS; paid++) {
+        header_decode(headers + (count - paid) * HEADER_SIZE, &header);
+        header_id(headers + (count - paid - 1) * HEADER_SIZE, &id);
+        if (!hash_equal(&id, &header.prev))
+            break;
+    }
+    return paid;
+}
+
+// A proof asks for a header before its next link can be checked, so its last link pays.
+static bool is_paid_by_proof(struct chain_port *port)
+{
+    struct header_budget *budget = &port->header_budget;
+    const struct chain_proof *proof = port->proofs;
+    struct link_view own;
+    sharechain_tip(port->chain, &own);
+    if (proof == NULL || !is_as_hard(proof->walk.link_bits, NEAR_TARGET_BITS, own.link_bits))
+        return false;
+    if (!hash_equal(&budget->link, &proof->walk.id))
+        budget->link_paid = 0;
+    budget->link = proof->walk.id;
+    return budget->link_paid++ < PAID_HEADERS;
+}
+
+// Decides before the header is hashed, so an invalid one is charged too.
+static bool admit(struct chain_port *port, const uint8_t *bytes, bool is_paid, struct now now)
+{
+    const struct header_chain *known = sharechain_headers(port->chain);
+    struct header_budget *budget = &port->header_budget;
+    struct header header;
+    struct hash256 id;
+    header_decode(bytes, &header);
+    if (is_too_early(known, &header, now))
+        return false;
+    if (hash_equal(&header.prev, &header_chain_best(known)->id) || claims_real_work(port, &header))
+        return true;
+    header_id(bytes, &id);
+    if (header_chain_has(known, &id))
+        return true;
+    return token_bucket_take(&budget->common, &common_limit, 1, now.mono) ||
+           ((is_paid || is_paid_by_proof(port)) &&
+            token_bucket_take(&budget->paid, &paid_limit, 1, now.mono));
+}
 
 // Headers from peers must connect. The few places for unconnected headers are for our own daemons.
 enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
                               struct now now)
 {
-    (void)now;
     struct chain_port *port = context;
-    (void)source; // headers are not charged to a source
+    (void)source; // a new connection would renew a budget of its own
     struct header_chain *known = sharechain_headers(port->chain);
     size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
+    size_t first_paid = count == 0 ? 0 : count - paid_by_share(port, headers, count);
     enum verdict verdict = VERDICT_VALID;
     for (size_t i = 0; i < count && verdict == VERDICT_VALID && hashed_left > 0; i++) {
         const uint8_t *bytes = headers + i * HEADER_SIZE;
@@ -20,9 +122,11 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
         size_t before = header_chain_count(known);
         struct header header;
         header_decode(bytes, &header);
-        verdict = header_chain_has(known, &header.prev)
-                      ? sharechain_add_hashed_header(port->chain, bytes, pow)
-                      : header_chain_verdict(known, &header.prev);
+        if (!header_chain_has(known, &header.prev))
+            return header_chain_verdict(known, &header.prev);
+        if (!admit(port, bytes, i >= first_paid, now))
+            return VERDICT_IGNORED;
+        verdict = sharechain_add_hashed_header(port->chain, bytes, pow);
         hashed_left -= pow == NULL && header_chain_count(known) != before;
     }
     return verdict;

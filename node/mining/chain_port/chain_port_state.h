@@ -5,6 +5,7 @@
 #define SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_STATE_H
 
 #include "node/base/log.h"
+#include "node/base/log_limit.h"
 #include "node/base/map.h"
 #include "node/base/ring.h"
 #include "node/base/token_bucket.h"
@@ -49,6 +50,13 @@ struct chain_proof {
     struct buffer skeletons; // u16 size || bytes
 };
 
+// For cheap headers of peers (chain_port_headers.c).
+struct header_budget {
+    struct token_bucket common, paid;
+    struct hash256 link; // the last one of a proof
+    size_t link_paid;    // headers that it was asked to pay for
+};
+
 struct chain_port {
     const struct env *env;
     struct sharechain *chain;
@@ -77,6 +85,8 @@ struct chain_port {
     struct ring aux_tips_ring;
     struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
     struct token_bucket waiting_hashes; // see may_hash
+    struct header_budget header_budget;
+    struct log_budget follow_lines; // a peer can repeat them with one proof
     uint64_t ignored;
     uint64_t deep_forks_refused, deep_forks_logged;
 };

@@ -109,6 +109,17 @@ static int commit_one(struct lmdb_file *file, enum store_table table, uint8_t ke
     return result;
 }
 
+static void commit_notes_that_the_disk_is_nearly_full(void **state)
+{
+    struct lmdb_file *file = open_file(*state);
+    for (uint8_t i = 0; i < 3; i++) {
+        disk()->is_small = i == 1;
+        assert_int_equal(commit_one(file, STORE_META, i, false), 0);
+        assert_int_equal(lmdb_file_is_nearly_full(file), i == 1);
+    }
+    lmdb_file_close(file);
+}
+
 // Does all chores in a process that ends at its nth sync. Returns false if there were fewer.
 static bool crashes_at(const struct sample *sample, long nth)
 {
@@ -326,6 +337,7 @@ int main(void)
         WITH_SAMPLE(migration_needs_no_second_file_and_adds_all_checksums),
         WITH_SAMPLE(migration_survives_a_crash_at_every_sync),
         WITH_SAMPLE(first_commit_raises_the_schema_for_older_programs),
+        WITH_SAMPLE(commit_notes_that_the_disk_is_nearly_full),
         WITH_SAMPLE(running_store_is_compacted_once_the_disk_has_room),
         WITH_SAMPLE(commits_between_the_steps_of_a_compaction_are_kept),
         WITH_SAMPLE(compaction_gives_way_when_the_disk_fills_up),

@@ -1,0 +1,272 @@
+// Headers from peers, on a chain with the rules of testnet4 and a minimum difficulty of two hashes.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+
+#define SOURCE    7
+#define EASY_BITS 0x207fffffu
+#define REAL_BITS 0x1e7ffff0u // just over 2^16 times harder
+#define BURST     4096
+#define CHEAP_S   1201 // after its parent, a header has the minimum difficulty
+
+struct scene {
+    struct chain_params params;
+    struct pool pool;
+    struct port_node peer, node;
+    int64_t clock_s;
+    uint64_t salt;
+};
+
+static void scene_open(struct scene *scene, uint32_t anchor_bits)
+{
+    struct header anchor;
+    memset(scene, 0, sizeof(*scene));
+    port_pool_version(&scene->pool, 3);
+    scene->params = *chain_params_by_name("testnet4");
+    scene->params.bits_limit = EASY_BITS;
+    scene->pool.chain = &scene->params;
+    header_decode(scene->pool.anchor_header, &anchor);
+    anchor.bits = anchor_bits;
+    header_encode(&anchor, scene->pool.anchor_header);
+    port_node_open(&scene->peer, &scene->pool, 1);
+    port_node_open(&scene->node, &scene->pool, 2);
+    scene->clock_s = anchor.time;
+}
+
+static void scene_close(struct scene *scene)
+{
+    port_node_close(&scene->peer);
+    port_node_close(&scene->node);
+}
+
+static const struct header_node *best_of(const struct port_node *node)
+{
+    return header_chain_best(sharechain_headers(node->chain));
+}
+
+// The peer gets a child of its header `parent`.
+static const struct header_node *mine(struct scene *scene, const struct header_node *parent,
+                                      uint32_t seconds)
+{
+    uint8_t bytes[HEADER_SIZE];
+    struct hash256 id;
+    maker_header(scene->peer.chain, parent, parent->time + seconds, ++scene->salt, bytes);
+    assert_int_equal(sharechain_add_header(scene->peer.chain, bytes), VERDICT_VALID);
+    header_id(bytes, &id);
+    return header_chain_find(sharechain_headers(scene->peer.chain), &id);
+}
+
+static enum verdict give(struct scene *scene, const uint8_t *bytes, size_t count)
+{
+    const struct network_chain *table = &scene->node.table;
+    return table->add_headers(table->context, SOURCE, bytes, count, port_now(scene->clock_s));
+}
+
+// Both get a cheap header on the best one, at its time.
+static void extend(struct scene *scene)
+{
+    const struct header_node *header = mine(scene, best_of(&scene->peer), CHEAP_S);
+    scene->clock_s = header->time;
+    assert_int_equal(give(scene, header->bytes, 1), VERDICT_VALID);
+}
+
+// Gives the node cheap rivals of its best header until it ignores one. Returns their number.
+static size_t flood(struct scene *scene)
+{
+    const struct header_node *parent = best_of(&scene->node)->parent;
+    uint8_t bytes[HEADER_SIZE];
+    for (size_t count = 0; count <= 4 * BURST; count++) {
+        maker_header(scene->node.chain, parent, parent->time + CHEAP_S, ++scene->salt, bytes);
+        enum verdict verdict = give(scene, bytes, 1);
+        if (verdict == VERDICT_IGNORED)
+            return count;
+        assert_int_equal(verdict, VERDICT_VALID);
+    }
+    fail_msg("no header was ignored");
+    return 0;
+}
+
+static void cheap_forks_come_from_a_budget(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_open(&scene, REAL_BITS);
+    const struct header_node *anchor = best_of(&scene.peer);
+    extend(&scene);
+    assert_int_equal(flood(&scene), BURST);
+    scene.clock_s += 600;
+    assert_int_equal(flood(&scene), 10);
+    assert_int_equal(port_node_entries(&scene.node, STORE_HEADERS), 1 + BURST + 10);
+    // Known headers, those of the daemon and those with real work cost nothing.
+    assert_int_equal(give(&scene, best_of(&scene.peer)->bytes, 1), VERDICT_VALID);
+    const struct header_node *cheap = mine(&scene, anchor, CHEAP_S);
+    assert_int_equal(give(&scene, cheap->bytes, 1), VERDICT_IGNORED);
+    assert_int_equal(sharechain_add_daemon_headers(scene.node.chain, cheap->bytes, 1),
+                     VERDICT_VALID);
+    assert_int_equal(give(&scene, mine(&scene, anchor, 600)->bytes, 1), VERDICT_VALID);
+    scene_close(&scene);
+}
+
+static void header_over_the_budget_is_not_checked(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct header header;
+    uint8_t bytes[HEADER_SIZE];
+    scene_open(&scene, REAL_BITS);
+    extend(&scene);
+    header_decode(best_of(&scene.peer)->bytes, &header);
+    header.bits--;
+    header_encode(&header, bytes);
+    assert_int_equal(give(&scene, bytes, 1), VERDICT_INVALID);
+    assert_int_equal(flood(&scene), BURST - 1);
+    header.nonce++;
+    header_encode(&header, bytes);
+    assert_int_equal(give(&scene, bytes, 1), VERDICT_IGNORED);
+    scene_close(&scene);
+}
+
+// testnet4 begins at the minimum difficulty, and most of its later blocks have it too.
+static void cheap_history_is_fetched_whole(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_open(&scene, EASY_BITS);
+    extend(&scene);
+    flood(&scene);
+    for (size_t i = 0; i < 2 * BURST; i++)
+        mine(&scene, best_of(&scene.peer), CHEAP_S);
+    const struct header_node *best = best_of(&scene.peer);
+    // The budget stays empty: only the wall clock moves.
+    struct now now = {.mono = port_now(scene.clock_s).mono, .wall = port_now(best->time).wall};
+    for (int64_t height = 1; height <= best->height; height++) {
+        const uint8_t *bytes = header_node_ancestor(best, height)->bytes;
+        assert_int_equal(scene.node.table.add_headers(scene.node.port, SOURCE, bytes, 1, now),
+                         VERDICT_VALID);
+    }
+    scene_close(&scene);
+}
+
+static void headers_ahead_of_the_clock_do_not_move_the_cut(void **state)
+{
+    (void)state;
+    struct scene scene;
+    uint8_t headers[200][HEADER_SIZE];
+    scene_open(&scene, REAL_BITS);
+    extend(&scene);
+    const struct header_node *tip = best_of(&scene.peer);
+    chain_port_set_daemon_tip(scene.node.port, &tip->id);
+    for (size_t i = 0; i < 200; i++)
+        memcpy(headers[i], mine(&scene, best_of(&scene.peer), CHEAP_S)->bytes, HEADER_SIZE);
+    assert_int_equal(give(&scene, headers[0], 200), VERDICT_IGNORED);
+    assert_int_equal(best_of(&scene.node)->height, tip->height + 5);
+    assert_int_equal(sharechain_blocks(scene.node.chain), tip->height);
+    // A rival of a known header cannot raise the best one, and a valid share may build on it.
+    assert_int_equal(give(&scene, mine(&scene, tip, 30 * 86400)->bytes, 1), VERDICT_VALID);
+    scene.clock_s += CHEAP_S;
+    assert_int_equal(give(&scene, headers[0], 6), VERDICT_VALID);
+    scene_close(&scene);
+}
+
+// The peer mines links that become much harder than the easiest ones, and the node learns them.
+static void grow_pool(struct scene *scene)
+{
+    const struct port_growth fast = {.links = 20, .seconds = 1, .scripts = 3};
+    extend(scene);
+    port_node_grow(&scene->peer, &fast, &scene->clock_s);
+    struct port_sync sync = {.from = &scene->peer, .to = &scene->node, .clock_s = scene->clock_s};
+    assert_true(port_sync_run(&sync));
+}
+
+static struct made_share make_on(struct scene *scene, const struct header_node *prev,
+                                 enum maker_want want)
+{
+    struct made_share made;
+    const struct maker_spec spec = {.prev = prev->id,
+                                    .now = {scene->clock_s * 1000},
+                                    .script = maker_script(1),
+                                    .want = want,
+                                    .salt = ++scene->salt};
+    assert_true(maker_share(scene->peer.chain, &spec, &made));
+    return made;
+}
+
+static enum verdict relay(struct scene *scene, const struct made_share *made)
+{
+    const struct share_arrival arrival = {
+        .source = SOURCE, .bytes = made->bytes, .size = made->size};
+    return scene->node.table.add_share(scene->node.port, &arrival, port_now(scene->clock_s));
+}
+
+// Changes the nonce until the share has no work to speak of.
+static void remove_work(const struct scene *scene, struct made_share *made)
+{
+    struct share share;
+    struct buffer out;
+    assert_true(share_decode(&scene->pool, made->bytes, made->size, &share));
+    do {
+        share.header[HEADER_SIZE - 1]++;
+        header_id(share.header, &made->id);
+    } while (made->id.bytes[31] < 0xc0);
+    buffer_init_fixed(&out, made->bytes, sizeof(made->bytes));
+    share_encode(&share, &out);
+}
+
+static void share_with_work_pays_for_its_stale_header(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_open(&scene, EASY_BITS);
+    grow_pool(&scene);
+    flood(&scene);
+    const struct header_node *stale = mine(&scene, best_of(&scene.peer)->parent, CHEAP_S);
+    struct made_share grain = make_on(&scene, stale, MAKER_GRAIN);
+    struct made_share invented = grain;
+    remove_work(&scene, &invented);
+    assert_int_not_equal(relay(&scene, &invented), VERDICT_VALID);
+    assert_int_equal(give(&scene, stale->bytes, 1), VERDICT_IGNORED);
+    assert_int_equal(relay(&scene, &grain), VERDICT_UNKNOWN);
+    assert_int_equal(give(&scene, stale->bytes, 1), VERDICT_VALID);
+    assert_true(sharechain_has_share(scene.node.chain, &grain.id));
+    made_share_clear(&grain);
+    scene_close(&scene);
+}
+
+static void chain_on_stale_headers_is_fetched_in_a_flood(void **state)
+{
+    (void)state;
+    struct scene scene;
+    scene_open(&scene, EASY_BITS);
+    grow_pool(&scene);
+    for (size_t i = 0; i < 20; i++) {
+        enum maker_want want = i % 2 == 0 ? MAKER_GRAIN : MAKER_LINK;
+        const struct header_node *stale = mine(&scene, best_of(&scene.peer)->parent, CHEAP_S);
+        scene.clock_s += 15;
+        struct made_share made = make_on(&scene, stale, want);
+        assert_int_equal(maker_add(scene.peer.chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+        made_share_clear(&made);
+    }
+    flood(&scene);
+    struct port_sync sync = {.from = &scene.peer, .to = &scene.node, .clock_s = scene.clock_s};
+    assert_true(port_sync_run(&sync));
+    assert_int_equal(sync.faults, 0);
+    port_assert_equal(&scene.peer, &scene.node);
+    scene_close(&scene);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(cheap_forks_come_from_a_budget),
+        cmocka_unit_test(header_over_the_budget_is_not_checked),
+        cmocka_unit_test(cheap_history_is_fetched_whole),
+        cmocka_unit_test(headers_ahead_of_the_clock_do_not_move_the_cut),
+        cmocka_unit_test(share_with_work_pays_for_its_stale_header),
+        cmocka_unit_test(chain_on_stale_headers_is_fetched_in_a_flood),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
