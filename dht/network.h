@@ -27,7 +27,8 @@
 #define NETWORK_SWITCH_MS    5000   // between two counts of the votes for `rules_change`
 #define NETWORK_SILENT_MS    30000  // without a share from any peer; then connect to more peers
 #define NETWORK_SAVE_MS      300000 // between two `save`
-#define NETWORK_BLOCK_DEPTH  6      // depth of the block that topic keys depend on, see docs/p2p.md
+#define NETWORK_TWIN_MS      PEERS_RETRY_MAX_MS
+#define NETWORK_BLOCK_DEPTH  6 // depth of the block that topic keys depend on, see docs/p2p.md
 #define NETWORK_WRITE_QUEUED (32 << 10) // a connection with more queued gets no more data
 
 struct network;
@@ -183,6 +184,8 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 
 // Whether mining may start as far as peers are concerned (docs/protocol.md, section 9, Synced).
 bool network_is_synced(const struct network *network);
+// Whether a record has proven, within NETWORK_TWIN_MS, that another node runs with our identity.
+bool network_has_twin(const struct network *network, struct now now);
 
 // How far this machine's clock is ahead of the clocks of most peers, and of three at least;
 // negative if behind. 0 if the difference is below NETWORK_CLOCK_MS or too few peers report it.

@@ -167,6 +167,8 @@ void network_announce_record(struct network *network, struct now now)
 
 void network_greet(struct stream *stream, const struct node_record *record, struct now now)
 {
+    if (record != NULL)
+        network_notify_twin(stream->network, record, now);
     stream->is_admitted = admit(stream, record, now);
     network_punch_done(stream->network,
                        record == NULL ? &stream->dial.key : &record->transport_key);
@@ -207,6 +209,7 @@ static void identify(struct stream *stream, const struct node_record *record, st
         return;
     if (peers_identify(network->peers, stream->number, record) && proves_work(network, record))
         peers_proved_work(network->peers, stream->number);
+    stream->record_seq = record->seq;
     stream->has_address = (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0;
     struct contact contact = {.key = record->dht_key, .endpoint = record->ipv4};
     record_node_id(record, &contact.id);
@@ -222,11 +225,11 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
 {
     struct network *network = stream->network;
     struct bytes_view item;
-    // Each record costs a signature check.
-    if (!token_bucket_take(&stream->records, &records_allowed, 1, now.mono)) {
-        network_fault(network, stream->number, PEER_FAULT_FLOOD, now);
+    if (network_receive_twin(stream, message, now))
         return;
-    }
+    // Each record costs a signature check. Earlier releases may send more, so it is no fault.
+    if (!token_bucket_take(&stream->records, &records_allowed, 1, now.mono))
+        return;
     for (size_t offset = 0; peer_item_next(message, &offset, &item);) {
         struct node_record record;
         // No penalty: clocks differ, and records can expire on their way.
@@ -251,6 +254,7 @@ void network_dial(struct network *network, struct now now)
             peers_failed(network->peers, &dial.key, now);
             return;
         }
+        dht_refresh_own(network->dht, now); // only a new record proves this node to its twin
         stream->dial = dial;
         network->dialled++;
         network->events.connect(network->events.context, stream->number, &dial.endpoint, false);

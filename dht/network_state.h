@@ -3,7 +3,7 @@
 // Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages
 // (network_messages.c), answers (network_answers.c), DHT (network_dht.c), own address and clock
 // (network_address.c), connections through routers (network_punch.c), mainline DHT
-// (network_rendezvous.c), seeds (network_seeds.c).
+// (network_rendezvous.c), seeds (network_seeds.c), copies of this node (network_twin.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -113,6 +113,8 @@ struct stream {
     struct token_bucket gossip;
     struct token_bucket verdicts;
     struct token_bucket records;
+    struct token_bucket notices_sent, notices_received; // see network_twin.c
+    uint64_t record_seq; // of the record that the peer sent about itself; 0: none yet
     struct token_bucket blocks[COINS_COUNT];
     struct pace pace; // of what we send
 
@@ -266,6 +268,8 @@ struct network {
 
     struct punches punches;
     struct seed_answer seed_answers[DHT_SEEDS_MAX];
+    struct mono_time twin_until; // see network_has_twin
+    struct token_bucket twin_redials;
     struct stream_summary summaries[STREAMS_MAX]; // ordered by stream number
 };
 
@@ -355,6 +359,13 @@ void network_seed_answered(void *context, const struct endpoint *seed,
                            const struct node_record *record, struct now now);
 void network_seed_key_reported(void *context, const struct endpoint *seed,
                                const struct dht_key *key, struct now now);
+
+// network_twin.c.
+// Passes the record of an inbound handshake to an older connection with the same key.
+void network_notify_twin(struct network *network, const struct node_record *record, struct now now);
+// False unless this PEERS is such a notice: its first record has our own key.
+bool network_receive_twin(struct stream *stream, const struct peer_message *message,
+                          struct now now);
 
 // network_punch.c.
 // Event of the DHT; `context` is the network.

@@ -8,7 +8,8 @@
 #include "node/base/memory.h"
 
 #define OWN_RECORD_MS    1800000 // age at which our record is signed again
-#define FULL_BUCKETS_MAX 32      // enough for the largest network to be estimated
+#define OWN_FRESH_MS     2000
+#define FULL_BUCKETS_MAX 32 // enough for the largest network to be estimated
 
 static void make_parts(struct dht *dht)
 {
@@ -38,6 +39,7 @@ struct dht *dht_new(const struct env *env, const struct dht_config *config, stru
     env_random_bytes(env, dht->rates.hash_key, sizeof dht->rates.hash_key);
     record_init(&dht->own, config->identity, config->membership, (uint64_t)wall_seconds(now.wall),
                 now.wall);
+    dht->own_signed = now.mono;
     dht->upkeep.publish_at = now.mono;
     dht->upkeep.wake_at = MONO_NEVER;
     dht->deadline = MONO_NEVER;
@@ -257,6 +259,8 @@ void dht_renew_own(struct dht *dht, struct now now)
     uint64_t seq = (uint64_t)wall_seconds(now.wall);
     dht->own.seq = seq > dht->own.seq ? seq : dht->own.seq + 1;
     dht->own.expiry = (uint32_t)(wall_seconds(now.wall) + RECORD_LIFETIME_SECONDS);
+    if (dht->own.expiry > dht->own_expiry_max)
+        dht->own_expiry_max = dht->own.expiry;
     record_sign(&dht->own, dht->config.identity);
     buffer_init_fixed(&out, dht->own_bytes, sizeof dht->own_bytes);
     record_encode(&dht->own, &out);
@@ -269,6 +273,22 @@ void dht_own_record(struct dht *dht, struct buffer *out, struct now now)
 {
     dht_renew_own(dht, now);
     write_bytes(out, dht->own_bytes, dht->own_size);
+}
+
+void dht_refresh_own(struct dht *dht, struct now now)
+{
+    if (now.mono.ms - dht->own_signed.ms >= OWN_FRESH_MS)
+        dht->own_size = 0;
+}
+
+// The expiry tells when a record was signed. Our last signature is dated by the monotonic clock,
+// too: a board without a clock starts in the past, before the records of its earlier runs.
+bool dht_is_of_twin(const struct dht *dht, const struct node_record *record, struct now now)
+{
+    const struct wall_time last = {now.wall.ms - (now.mono.ms - dht->own_signed.ms)};
+    return memcmp(&record->sign_key, &dht->own.sign_key, sizeof record->sign_key) == 0 &&
+           record->expiry > dht->own_expiry_max &&
+           record->expiry > wall_seconds(last) + RECORD_LIFETIME_SECONDS;
 }
 
 void dht_set_block(struct dht *dht, const struct hash256 *block)

@@ -127,6 +127,11 @@ void dht_set_block(struct dht *dht, const struct hash256 *block);
 void dht_topic_key(const struct dht *dht, unsigned i, struct hash256 *key);
 // Appends our own encoded record, at most RECORD_SIZE_MAX bytes.
 void dht_own_record(struct dht *dht, struct buffer *out, struct now now);
+// Has the record signed again at its next use, unless that was done a moment ago.
+void dht_refresh_own(struct dht *dht, struct now now);
+// Whether the record has our sign key, and was signed after all that this engine and its
+// predecessors have signed. The caller checks the signature.
+bool dht_is_of_twin(const struct dht *dht, const struct node_record *record, struct now now);
 
 // Starts a search for nodes or records over `paths` disjoint paths. Returns its number, or 0 if
 // DHT_SEARCHES_MAX are running. `searched` reports the result.

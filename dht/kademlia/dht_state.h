@@ -149,6 +149,7 @@ struct dht {
     struct dht_events events;
     size_t own_size;
     struct mono_time own_signed;
+    uint32_t own_expiry_max; // of all records signed here; the clock may be set back
     uint8_t own_bytes[RECORD_SIZE_MAX];
     struct node_record own;
     struct record_store *store;

@@ -32,6 +32,7 @@
 #define PEERS_BOOK_WIDE_MAX  64    // per /16 or /32
 #define PEERS_RETRY_MIN_MS   30000 // after a failure, then doubling up to the next
 #define PEERS_RETRY_MAX_MS   3600000
+#define PEERS_SOON_MS        3000
 #define PEERS_LOST_MS        10000 // between two calls of lost peers ahead of their schedule
 #define PEERS_ROTATE_MS      600000
 #define PEERS_MEASURE_MS     90000 // a peer without a pong for this long counts as slow
@@ -153,6 +154,8 @@ void peers_delivered(struct peers *peers, uint32_t peer, struct now now);
 // No peer delivers shares: adds PEERS_EXTRA random outbound connections for PEERS_ROTATE_MS.
 // Afterwards, those with the most deliveries stay.
 void peers_add_more(struct peers *peers, struct now now);
+// If this connection ends, the node is dialled again after PEERS_SOON_MS, whatever its failures.
+void peers_redial_soon(struct peers *peers, uint32_t peer);
 // The peer has proven recent work; the caller has checked the work share in its record.
 void peers_proved_work(struct peers *peers, uint32_t peer);
 

@@ -456,23 +456,33 @@ void outbound_opened(struct peers *peers, const struct peers_connection *connect
     node->is_lost = false;
 }
 
+void peers_redial_soon(struct peers *peers, uint32_t peer)
+{
+    struct connected_peer *connection = peers_find_connection(peers, peer);
+    if (connection != NULL)
+        connection->is_redialled_soon = true;
+}
+
 // A peer that accepts us and disconnects at once counts as unreachable.
 void outbound_lost(struct peers *peers, const struct connected_peer *connection, int64_t lasted_ms,
                    struct now now)
 {
-    if (lasted_ms < STABLE_MS) {
+    struct book_node *node = book_find(peers, &connection->connection.id);
+    struct fixed_peer *fixed = find_fixed(peers, &connection->connection.key);
+    if (lasted_ms < STABLE_MS && !connection->is_redialled_soon) {
         node_failed(peers, &connection->connection.id, now);
         fixed_failed(peers, &connection->connection.key, now);
         return;
     }
-    struct book_node *node = book_find(peers, &connection->connection.id);
     if (node != NULL) {
         node->failures = 0;
-        node->next_dial.ms = now.mono.ms + PEERS_RETRY_MIN_MS;
+        node->next_dial = mono_after(now.mono, connection->is_redialled_soon ? PEERS_SOON_MS
+                                                                             : PEERS_RETRY_MIN_MS);
     }
-    struct fixed_peer *fixed = find_fixed(peers, &connection->connection.key);
     if (fixed != NULL)
         fixed->failures = 0;
+    if (fixed != NULL && connection->is_redialled_soon)
+        fixed->next_dial = mono_after(now.mono, PEERS_SOON_MS);
 }
 
 void outbound_measured(struct peers *peers, struct connected_peer *connection, uint32_t ms)

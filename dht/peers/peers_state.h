@@ -77,6 +77,7 @@ struct connected_peer {
     unsigned score;
     struct mono_time scored_at;
     bool is_banned;
+    bool is_redialled_soon;
 };
 
 struct peer_dial {

@@ -114,6 +114,15 @@ static void find_network(const struct report_sources *sources, const struct prob
     add_problem(list, &(struct report_problem){"network", "warning", network.text, advice, false});
 }
 
+static bool find_twin(const struct report_sources *sources, const struct problem_list *list)
+{
+    struct swarm_problem twin = swarm_twin_problem(sources->swarm);
+    if (twin.text != NULL)
+        add_problem(list,
+                    &(struct report_problem){"identity", "error", twin.text, twin.advice, false});
+    return twin.text != NULL;
+}
+
 static void find_solo(const struct report_sources *sources, const struct problem_list *list)
 {
     if (work_is_alone(sources->work))
@@ -177,7 +186,8 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
                     &(struct report_problem){
                         "drained", "warning", drained,
                         "Run \"shoal undrain\" or restart the node to serve miners again.", true});
-    find_network(sources, &list);
+    if (!find_twin(sources, &list)) // its peers come and go, which would be news each time
+        find_network(sources, &list);
     find_upstream(sources, &list);
     find_solo(sources, &list);
     if (totals.is_paused && has_begun)

@@ -76,6 +76,8 @@ struct swarm_problem swarm_problem(const struct swarm *swarm);
 // HOST:PORT of the seeds that this problem is about, or NULL. Its texts leave them out, because
 // visitors and miners get those.
 const char *swarm_problem_seeds(const struct swarm *swarm);
+// The warning that another node has the identity of this one.
+struct swarm_problem swarm_twin_problem(const struct swarm *swarm);
 // The warning before a change of rules that this version lacks.
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 // The text of a problem that stops mining; NULL if mining may go on.

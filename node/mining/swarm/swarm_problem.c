@@ -208,6 +208,19 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         "Mining for the pool starts when it is done; \"shoal chain\" shows the progress.", true};
 }
 
+struct swarm_problem swarm_twin_problem(const struct swarm *swarm)
+{
+    if (swarm->network == NULL ||
+        !network_has_twin(swarm->network, net_loop_now(swarm->core->loop)))
+        return (struct swarm_problem){.text = NULL};
+    return (struct swarm_problem){
+        "another node has the identity of this one",
+        "One is a copy of the other, such as a cloned disk or a restored backup, and each takes "
+        "the other's peers. " SWARM_COPY_ADVICE
+        " On the other node, this message ends within an hour.",
+        false};
+}
+
 bool swarm_is_continued(const struct swarm *swarm)
 {
     return !mono_is_due(swarm->synced_until, net_loop_now(swarm->core->loop));

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "dht/kademlia/datagram.h"
 #include "dht/kademlia/dht.h"
 #include "node/base/memory.h"
 #include "node/config/config_check.h"
@@ -73,6 +74,11 @@ static void on_datagram(void *context, const struct net_address *from, const uin
                         size_t size)
 {
     struct seed_run *run = context;
+    struct datagram_head head;
+    // An answer to a request would sign a record, which the running node takes for that of a twin.
+    if (!datagram_head_decode(data, size, &head) || head.kind == DATAGRAM_REQUEST ||
+        head.kind == DATAGRAM_KNOCK)
+        return;
     dht_receive(run->dht, &(struct endpoint){.address = from->ip, .port = from->port}, data, size,
                 net_loop_now(run->loop));
     plan(run);

@@ -69,9 +69,9 @@ static void flood_of_records_is_bounded(void **state)
     static const struct peer_message peers = {.type = PEER_PEERS};
     struct net_attacker *attacker = greeted(node);
     unsigned sent = 0;
-    for (; !attacker->is_closed && sent < 100; sent++)
+    for (; !attacker->is_closed && sent < 10000; sent++)
         net_attacker_say(attacker, &peers);
-    assert_in_range(sent, 3, 14);
+    assert_in_range(sent, 3000, 5000);
     net_world_free(world);
 }
 

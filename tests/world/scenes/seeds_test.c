@@ -1,6 +1,7 @@
 // Seeds that a node cannot use, and copies of a node: whether the status names the cause.
 #include <stdio.h>
 #include <string.h>
+#include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
@@ -125,6 +126,29 @@ static void start_as_copy_of(struct shoal *copy, struct shoal *original)
     shoal_start(copy);
 }
 
+WORLD_TEST(two_nodes_with_one_identity_report_it_until_one_gets_a_new_one)
+{
+    static const char problem[] = "Another node has the identity of this one";
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_begin(world);
+    struct shoal *original = add_member(&scene, "original"), *copy = add_member(&scene, "copy");
+    shoal_configure(original, "notify = http://hook/");
+    shoal_start(original);
+    world_advance(world, MINUTE);
+    start_as_copy_of(copy, original);
+    world_until(world, banner_says(original, problem) && banner_says(copy, problem), 15 * SECOND);
+    assert_contains(advice_of(copy), "delete identity.key");
+    world_advance(world, 2 * HOUR);
+    assert_int_equal(inbox_count(hook, "\"code\":\"identity\""), 1);
+    assert_int_equal(inbox_count(hook, "\"code\":\"network\""), 0);
+    assert_int_equal(inbox_count(hook, "delete identity.key"), 1);
+    assert_int_equal(shoal_logged(original, "another node has the identity"), 1);
+
+    start_with_new_identity(copy);
+    world_until(world, !banner_says(original, "") && !banner_says(copy, ""), 70 * MINUTE);
+    assert_int_equal(node_peers(scene.node), 2);
+}
+
 WORLD_TEST(copy_of_its_own_seed_is_told_so)
 {
     struct scene scene = scene_begin(world);
@@ -133,4 +157,22 @@ WORLD_TEST(copy_of_its_own_seed_is_told_so)
     world_until(world, banner_says(copy, "The seed has the identity of this node: node:8400."),
                 30 * SECOND);
     assert_contains(advice_of(copy), "delete identity.key");
+}
+
+WORLD_TEST(restarts_and_upgrades_are_no_second_node)
+{
+    struct cluster cluster = cluster_begin(world, 3);
+    struct shoal *node = cluster.nodes[1];
+    for (int i = 0; i < 3; i++) {
+        // Its peers keep the old connections, so the new ones are duplicates.
+        world_cut(world, shoal_host(node), NULL);
+        shoal_kill(node);
+        world_heal(world);
+        shoal_start(node);
+        world_advance(world, i * SECOND);
+        assert_true(shoal_upgrade(node));
+        cluster_await_mesh(&cluster, 2 * MINUTE);
+    }
+    for (size_t i = 0; i < cluster.count; i++)
+        assert_int_equal(shoal_logged(cluster.nodes[i], "another node has the identity"), 0);
 }
