@@ -5,10 +5,14 @@ shoal_program(sim
     report.c scenario.c scenario_attack.c scenario_catch_up.c scenario_chain.c scenario_churn.c
     scenario_dht.c scenario_gossip.c scenario_hashrate.c scenario_rival.c scenario_serve.c
     scenario_strangers.c scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c sim.c
+    scenario_search.c wire_tap.c search/alter.c search/branch.c search/checks.c search/costs.c
+    search/faulty.c search/faulty_mining.c search/honest.c search/plan.c search/plan_print.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS shoal_mining shoal_dht share_maker mainline_model crypto_model m)
-# Proof of work has a stand-in (work_model.h), and memory is counted (tests/support/heap.h).
-foreach(function sha256d_80 sha256d_80_many malloc calloc realloc free)
+# Proof of work has a stand-in (work_model.h), memory is counted (tests/support/heap.h), and
+# messages to peers can be intercepted (wire_tap.h).
+foreach(function sha256d_80 sha256d_80_many pow_hash malloc calloc realloc free transport_send
+    transport_send_shared)
   target_link_options(sim PRIVATE "LINKER:--wrap=${function}")
 endforeach()
 # The slow functions of libsodium have stand-ins: crypto_model.h.

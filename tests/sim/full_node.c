@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/mining/chain_port/chain_port_state.h"
+#include "sharechain/pool_built_in.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
 
@@ -79,11 +80,10 @@ static struct mono_time port_deadline(const struct swarm_node *swarm_node)
     return chain_port_next_deadline(node->port);
 }
 
-static void make_pool(struct pool *pool, const struct coin_model *coin,
-                      const struct full_options *options)
+static void fill_new_pool(struct pool *pool, const struct coin_model *coin,
+                          const struct full_options *options)
 {
     struct pool old;
-    struct pool_error error;
     pool_defaults(&old);
     pool_defaults_new(pool, &coin->params);
     if (options->version != 0)
@@ -98,6 +98,19 @@ static void make_pool(struct pool *pool, const struct coin_model *coin,
     }
     memcpy(pool->name, "sim", sizeof "sim");
     pool->easiest_bits = coin_model_bits(FULL_HASHRATE / EASIEST_PART * pool->link_spacing);
+}
+
+static void make_pool(struct pool *pool, struct coin_model *coin,
+                      const struct full_options *options)
+{
+    struct pool_error error;
+    if (options->built_in == NULL)
+        fill_new_pool(pool, coin, options);
+    else if (!pool_built_in_find(options->built_in, pool))
+        abort();
+    coin->params.pow = pool->chain->pow;
+    pool->chain = &coin->params;
+    pool->anchor_prev_time = 0;
     pool->genesis_time = SIM_START_SECS + options->genesis_after_s;
     pool->anchor_height = COIN_ANCHOR_HEIGHT;
     memcpy(pool->anchor_header, coin->anchor, HEADER_SIZE);
@@ -111,13 +124,15 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
     struct sim *sim = scenario_sim(run);
     struct full_options set = options == NULL ? (struct full_options){0} : *options;
     if (set.block_spacing_s == 0)
-        set.block_spacing_s = chain_params_by_code(CHAIN_BITCOIN)->spacing;
+        set.block_spacing_s =
+            chain_params_by_name(set.built_in == NULL ? "bitcoin" : set.built_in)->spacing;
     coin_model_init(&net->coin, sim, set.coin_hashrate > 0 ? set.coin_hashrate : FULL_COIN_HASHRATE,
                     set.block_spacing_s);
     net->coin.block_found = spread_block;
     net->coin.context = net;
     make_pool(&net->pool, &net->coin, &set);
     swarm_init(&net->swarm, sim, &net->pool.id);
+    net->swarm.is_built_in = set.built_in != NULL;
     net->swarm.tick = tick_port;
     net->swarm.next_deadline = port_deadline;
     net->made = or_abort(calloc(FULL_MADE_MAX, sizeof net->made[0]));
@@ -163,6 +178,9 @@ void full_net_free(struct full_net *net, const struct scenario_run *run)
 static void on_share(void *context, const struct new_share *news)
 {
     struct full_node *node = context;
+    const struct full_net *net = node->net;
+    if (net->watch_share != NULL && !net->watch_share(net->watch_context, node, news))
+        return;
     if (node->swarm_node->network != NULL)
         network_share_became_valid(node->swarm_node->network, news);
 }

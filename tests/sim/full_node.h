@@ -85,10 +85,16 @@ struct full_net {
     size_t made_count;
     bool is_skipping;
     uint8_t grain_shift; // of all miners; grains take most of the time of a long history
+    // Sees each share that becomes valid in a node, and returns whether to relay it. May be NULL.
+    bool (*watch_share)(void *context, struct full_node *node, const struct new_share *share);
+    void *watch_context;
 };
 
 // Differences from a new pool on Bitcoin. 0: none.
 struct full_options {
+    // The name of a built-in pool, for its parameters, policy, block spacing and kind of proof of
+    // work. Genesis, anchor and the other rules of the coin stay those of coin_model.h.
+    const char *built_in;
     uint8_t version; // 1 and 2 come with the number of grains of their time
     bool has_120_grains;
     uint32_t link_spacing; // the half-life grows with it

@@ -13,6 +13,7 @@
 static const char usage[] =
     "Usage: sim --scenario NAME [--nodes N] [--seed S] [--small] [--trace FILE] [--log]\n"
     "           [--crypto model|real] [--json]\n"
+    "       sim --scenario NAME --seed FIRST --last-seed LAST\n"
     "       sim --selection | --all [--except NAME,...] [--seed S] [--json]\n"
     "       sim --list\n"
     "\n"
@@ -20,6 +21,7 @@ static const char usage[] =
     "their bars. --all uses the network sizes of these bars, up to 10,000 nodes, and --selection\n"
     "small ones and cheaper histories (about two minutes), and --small does so for one scenario.\n"
     "The same seed gives the same run, with the same trace hash. --log prints the nodes' logs.\n"
+    "--last-seed runs a range of seeds, and prints one line for each.\n"
     "Encryption is replaced by fast functions without security, unless --crypto real is given.\n";
 
 struct settings {
@@ -33,6 +35,7 @@ struct settings {
     bool is_real_crypto;
     size_t nodes; // 0: default of the scenario
     uint64_t seed;
+    uint64_t last_seed; // 0: one seed only
     const char *trace_path;
     enum report_format format;
 };
@@ -61,6 +64,7 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
                                .has_log = settings->has_log,
                                .seed = settings->seed,
                                .trace_file = trace_file,
+                               .notes = settings->format == REPORT_TEXT ? stdout : NULL,
                                .report = &report};
     double start = cpu_seconds();
     scenario->run(&run);
@@ -68,6 +72,17 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
     report_print(&report, settings->format);
     totals->passed += report_passed(&report);
     totals->failed += report_failed(&report);
+}
+
+static void run_seeds(const struct scenario *scenario, const struct settings *settings,
+                      FILE *trace_file, struct totals *totals)
+{
+    struct settings one = *settings;
+    if (one.last_seed != 0 && one.format == REPORT_TEXT)
+        one.format = REPORT_LINE;
+    do
+        run_scenario(scenario, &one, trace_file, totals);
+    while (one.seed++ < one.last_seed);
 }
 
 static void list(void)
@@ -107,24 +122,26 @@ static uint64_t number_or_exit(const char *text, const char *option)
     return number;
 }
 
+static const struct option options[] = {
+    {"scenario", required_argument, NULL, 'c'},
+    {"nodes", required_argument, NULL, 'n'},
+    {"seed", required_argument, NULL, 's'},
+    {"last-seed", required_argument, NULL, 'u'},
+    {"trace", required_argument, NULL, 't'},
+    {"crypto", required_argument, NULL, 'k'},
+    {"all", no_argument, NULL, 'a'},
+    {"selection", no_argument, NULL, 'e'},
+    {"list", no_argument, NULL, 'l'},
+    {"json", no_argument, NULL, 'j'},
+    {"small", no_argument, NULL, 'x'},
+    {"log", no_argument, NULL, 'g'},
+    {"help", no_argument, NULL, 'h'},
+    {"except", required_argument, NULL, 'z'},
+    {NULL, 0, NULL, 0},
+};
+
 static struct settings read_settings(int count, char **arguments)
 {
-    static const struct option options[] = {
-        {"scenario", required_argument, NULL, 'c'},
-        {"nodes", required_argument, NULL, 'n'},
-        {"seed", required_argument, NULL, 's'},
-        {"trace", required_argument, NULL, 't'},
-        {"crypto", required_argument, NULL, 'k'},
-        {"all", no_argument, NULL, 'a'},
-        {"selection", no_argument, NULL, 'e'},
-        {"list", no_argument, NULL, 'l'},
-        {"json", no_argument, NULL, 'j'},
-        {"small", no_argument, NULL, 'x'},
-        {"log", no_argument, NULL, 'g'},
-        {"help", no_argument, NULL, 'h'},
-        {"except", required_argument, NULL, 'z'},
-        {NULL, 0, NULL, 0},
-    };
     struct settings settings = {.seed = 1, .format = REPORT_TEXT};
     int option;
     while ((option = getopt_long(count, arguments, "", options, NULL)) != -1) {
@@ -136,6 +153,8 @@ static struct settings read_settings(int count, char **arguments)
             settings.nodes = (size_t)number_or_exit(optarg, "nodes");
         else if (option == 's')
             settings.seed = number_or_exit(optarg, "seed");
+        else if (option == 'u')
+            settings.last_seed = number_or_exit(optarg, "last-seed");
         else if (option == 't')
             settings.trace_path = optarg;
         else if (option == 'k' && strcmp(optarg, "real") == 0)
@@ -188,7 +207,7 @@ int main(int count, char **arguments)
         if (!is_chosen(&scenarios[i], &settings))
             continue;
         is_known = true;
-        run_scenario(&scenarios[i], &settings, trace_file, &totals);
+        run_seeds(&scenarios[i], &settings, trace_file, &totals);
     }
     if (trace_file != NULL)
         fclose(trace_file);

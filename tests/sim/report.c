@@ -108,6 +108,20 @@ static void print_text(const struct report *report)
     printf("\n");
 }
 
+static void print_line(const struct report *report)
+{
+    char value[48];
+    char bar[48];
+    printf("%s seed %llu: %s, %.1f s of CPU", report->scenario, (unsigned long long)report->seed,
+           report_failed(report) == 0 ? "passed" : "FAILED", report->cpu_seconds);
+    for (size_t i = 0; i < report->rows_count; i++) {
+        text_of(&report->rows[i], value, bar);
+        if (!is_met(&report->rows[i]))
+            printf("; %s: %s", report->rows[i].what, value);
+    }
+    printf("\n");
+}
+
 // Names and units contain no characters that need escaping.
 static void print_json(const struct report *report)
 {
@@ -136,6 +150,9 @@ void report_print(const struct report *report, enum report_format format)
         break;
     case REPORT_JSON:
         print_json(report);
+        break;
+    case REPORT_LINE:
+        print_line(report);
         break;
     }
     fflush(stdout);

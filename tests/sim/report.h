@@ -1,4 +1,4 @@
-// Results of a scenario with their limits, as a table or JSON.
+// Results of a scenario with their limits, as a table, as JSON, or as one line with the failures.
 #ifndef SHOAL_TESTS_SIM_REPORT_H
 #define SHOAL_TESTS_SIM_REPORT_H
 
@@ -9,7 +9,7 @@
 #define REPORT_ROWS_MAX  32
 #define REPORT_WHAT_SIZE 72
 
-enum report_format { REPORT_TEXT, REPORT_JSON };
+enum report_format { REPORT_TEXT, REPORT_JSON, REPORT_LINE };
 enum bar_kind { BAR_NONE, BAR_AT_MOST, BAR_AT_LEAST };
 
 struct report_row {

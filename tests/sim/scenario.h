@@ -15,6 +15,7 @@ struct scenario_run {
     bool has_log;
     uint64_t seed;
     FILE *trace_file; // or NULL
+    FILE *notes;      // for an account of what happens, or NULL
     struct report *report;
 };
 
@@ -68,5 +69,7 @@ void scenario_old_anchors(const struct scenario_run *run);
 void scenario_retarget(const struct scenario_run *run);
 void scenario_strangers(const struct scenario_run *run);
 void scenario_decade(const struct scenario_run *run);
+void scenario_search(const struct scenario_run *run);
+void scenario_search_seeds(const struct scenario_run *run);
 
 #endif

@@ -6,6 +6,7 @@
 #include "node/base/log.h"
 #include "tests/sim/mix.h"
 #include "tests/sim/sim_state.h"
+#include "tests/sim/work_model.h"
 
 #define UPLINK_BITS  20000000
 #define WIDE_COUNT   20480 // number of /16 networks: 20.0 to 99.255
@@ -329,7 +330,10 @@ void sim_run_until(struct sim *sim, int64_t at_us)
         struct event event = events_pop(&sim->events);
         fetch_next(sim);
         sim->now_us = event.at_us;
+        uint64_t checked = work_model_checked();
         run_event(sim, &event);
+        if (event.kind != EVENT_TIMER && work_model_checked() != checked)
+            sim->hosts[event.host]->proofs_checked += work_model_checked() - checked;
     }
     if (at_us > sim->now_us)
         sim->now_us = at_us;

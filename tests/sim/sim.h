@@ -92,6 +92,7 @@ struct host {
     uint64_t datagrams_sent;
     uint64_t bytes_sent;
     uint64_t bytes_received;
+    uint64_t proofs_checked; // proof-of-work hashes that its engine has computed
 };
 
 struct sim_options {

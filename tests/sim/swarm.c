@@ -54,7 +54,7 @@ struct swarm_node *swarm_add(struct swarm *swarm, const struct host_options *opt
     node->swarm = swarm;
     node->host = sim_add_host(swarm->sim, options);
     node->met_us = -1;
-    node->is_first = node->host->index == 0;
+    node->is_first = node->host->index == 0 && !swarm->is_built_in;
     buffer_init(&node->saved, SAVED_MAX);
     identity_begin(&node->identity, &node->host->env);
     if (!identity_search(&node->identity, swarm->membership.puzzle_bits, IDENTITY_TRIES))
@@ -148,9 +148,10 @@ static void note_banned(void *context, uint32_t peer, const char *reason, struct
 {
     struct swarm_node *node = context;
     (void)peer;
-    (void)reason;
     node->banned++;
     node->banned_honest += has_banned_honest(node, now);
+    if (node->swarm->banned != NULL)
+        node->swarm->banned(node, reason);
 }
 
 static void note_sync(void *context, enum sync_phase phase, struct now now)
@@ -291,10 +292,10 @@ void swarm_node_start(struct swarm_node *node)
                                     .port = SIM_PORT,
                                     .has_ipv4 = true,
                                     .has_rendezvous = swarm->bootstrap != NULL,
-                                    .needs_peers = swarm->bootstrap != NULL,
+                                    .needs_peers = swarm->bootstrap != NULL || swarm->is_built_in,
                                     .is_entry_point = node->host->index < SWARM_SEEDS,
                                     .is_first_node = node->is_first,
-                                    .gossip_seen_max = SEEN_MAX,
+                                    .gossip_seen_max = swarm->is_built_in ? 0 : SEEN_MAX,
                                     .records_max = RECORDS_MAX};
     for (size_t i = 0; i < SWARM_SEEDS && i < swarm->count && !config.has_rendezvous; i++) {
         const struct swarm_node *seed = node->seed == NULL ? swarm->nodes[i] : node->seed;

@@ -12,6 +12,7 @@
 #define SWARM_SEEDS 4
 
 struct swarm;
+struct wire_message;
 
 struct swarm_node {
     struct swarm *swarm;
@@ -32,6 +33,9 @@ struct swarm_node {
     bool is_first;                 // as with --first-node
     const struct swarm_node *seed; // its only seed, or NULL
     bool is_learning;              // the node must find out its public address
+    // Gets the messages that the engine sends to peers, in place of the connection (wire_tap.h).
+    // May be NULL.
+    void (*tap)(struct swarm_node *node, const struct wire_message *message);
 };
 
 struct swarm {
@@ -43,6 +47,11 @@ struct swarm {
     const struct endpoint *bootstrap; // of the mainline DHT; NULL: no rendezvous
     size_t bootstrap_count;
     uint64_t private_datagrams; // sent to addresses that are not public
+    // As in a built-in pool: there is no first node, and a node without peers is not synced. Nodes
+    // also remember as many shares as a real one.
+    bool is_built_in;
+    // A node has banned a peer. May be NULL.
+    void (*banned)(struct swarm_node *node, const char *reason);
     // Runs other duties of a node after each tick; NULL: none.
     void (*tick)(struct swarm_node *node, struct now now);
     struct mono_time (*next_deadline)(const struct swarm_node *node);

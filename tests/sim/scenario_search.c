@@ -1,0 +1,104 @@
+// The search for faults: the seed draws a plan, and the run checks what honest nodes are promised.
+// search/search.h lists the parts.
+#include <stdarg.h>
+#include <stdlib.h>
+#include <time.h>
+#include "node/base/memory.h"
+#include "tests/sim/search/search.h"
+
+#define SELECTION_SEEDS 3  // of the kept ones
+#define FURTHER_SEEDS   40 // in --all, from the seed of the run on
+
+// Seeds that have found a fault.
+static const uint64_t kept_seeds[] = {1, 2, 3};
+
+struct search_node *search_node_of(struct search *search, const struct full_node *full)
+{
+    struct search_node *node = search->nodes;
+    while (node->full != full)
+        node++;
+    return node;
+}
+
+void search_note(const struct search *search, const char *format, ...)
+{
+    FILE *out = search->run->notes;
+    va_list arguments;
+    if (out == NULL)
+        return;
+    fprintf(out, "  %10.1f s  ", (double)(search->net->swarm.sim->now_us - search->start_us) / 1e6);
+    va_start(arguments, format);
+    vfprintf(out, format, arguments);
+    va_end(arguments);
+    fprintf(out, "\n");
+    fflush(out);
+}
+
+static void step(struct search *search)
+{
+    if (search->now_ms % 1000 == 0) {
+        honest_each_second(search);
+        faulty_mine_each_second(search);
+        checks_each_second(search);
+        costs_each_second(search);
+    }
+    faulty_step(search);
+    sim_run_ms(search->net->swarm.sim, SEARCH_STEP_MS);
+    search->now_ms += SEARCH_STEP_MS;
+    checks_watch_joins(search);
+}
+
+void scenario_search(const struct scenario_run *run)
+{
+    struct search *search = memory_new(1, sizeof *search);
+    const struct plan *plan = &search->plan;
+    search->run = run;
+    plan_draw(&search->plan, run->seed);
+    run->report->nodes = plan->nodes_count;
+    if (run->notes != NULL)
+        plan_print(plan, run->notes);
+    const struct full_options options = {.built_in = plan->pool,
+                                         .coin_hashrate = plan->coin_hashrate};
+    search->net = full_net_new(run, &options);
+    honest_begin(search);
+    search->start_us = search->net->swarm.sim->now_us;
+    search_note(search, "the history has the links %u to %u; the clocks show %lld",
+                sharechain_root_height(search->nodes[0].full->chain),
+                sharechain_tip_height(search->nodes[0].full->chain),
+                (long long)(SIM_START_SECS + search->start_us / 1000000));
+    faulty_begin(search);
+    checks_begin(search);
+    while (search->now_ms < 1000 * PLAN_END_S)
+        step(search);
+    checks_report(search);
+    costs_report(search);
+    faulty_end(search);
+    full_net_free(search->net, run);
+    free(search);
+}
+
+static bool passes(const struct scenario_run *run, uint64_t seed)
+{
+    struct report report = {.scenario = "search", .seed = seed};
+    const struct scenario_run one = {.seed = seed, .report = &report};
+    clock_t start = clock();
+    scenario_search(&one);
+    report.cpu_seconds = (double)(clock() - start) / CLOCKS_PER_SEC;
+    run->report->events += report.events;
+    run->report->virtual_seconds += report.virtual_seconds;
+    run->report->trace = (run->report->trace * 31) ^ report.trace;
+    if (run->notes != NULL)
+        report_print(&report, REPORT_LINE);
+    return report_failed(&report) == 0;
+}
+
+void scenario_search_seeds(const struct scenario_run *run)
+{
+    size_t kept = run->is_small ? SELECTION_SEEDS : sizeof kept_seeds / sizeof kept_seeds[0];
+    size_t failed = 0;
+    for (size_t i = 0; i < kept; i++)
+        failed += !passes(run, kept_seeds[i]);
+    for (uint64_t i = 0; i < FURTHER_SEEDS && !run->is_small; i++)
+        failed += !passes(run, run->seed * 1000 + i);
+    report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
+}

@@ -1,0 +1,332 @@
+// Each statement draws at most once: C leaves the order within an expression to the compiler.
+#include "tests/sim/search/plan.h"
+
+#include <assert.h>
+#include <math.h>
+#include "dht/gossip/peer_message.h"
+#include "tests/sim/random.h"
+#include "tests/sim/search/alter.h"
+
+#define PLAN_STREAM 0 // the simulation and its hosts have the following ones
+#define CONNECTED_S (PLAN_END_S - 3600)
+#define LAST_JOIN_S (PLAN_END_S - 1200)
+#define TYPE(name)  (1u << (PEER_##name - PEER_HELLO))
+#define ALL_TYPES   (2 * TYPE(AUX_BLOCK) - 1)
+#define ANSWERS     (TYPE(LINKS) | TYPE(HEADERS) | TYPE(BODIES) | TYPE(SHARES) | TYPE(LOOSE))
+#define PUSHES      (TYPE(SHARE) | TYPE(LINK))
+#define COUNT(list) (sizeof(list) / sizeof((list)[0]))
+
+struct draw {
+    struct plan *plan;
+    struct random random;
+    size_t members_count;
+    size_t faulty_count; // they follow the members
+    double full_rate;    // shares a second that fill every body
+};
+
+static bool chance(struct draw *draw, unsigned percent)
+{
+    return random_chance(&draw->random, 10 * percent);
+}
+
+static int64_t between(struct draw *draw, int64_t least, int64_t most)
+{
+    return least + (int64_t)random_below(&draw->random, (uint64_t)(most - least + 1));
+}
+
+// Each order of magnitude is as likely as the next.
+static double spread(struct draw *draw, double least, double most)
+{
+    return least * pow(most / least, random_unit(&draw->random));
+}
+
+// An index, as likely as its weight.
+static unsigned weighted(struct draw *draw, const unsigned *weights, size_t count)
+{
+    int64_t sum = 0;
+    for (size_t i = 0; i < count; i++)
+        sum += weights[i];
+    unsigned index = 0;
+    for (int64_t left = between(draw, 0, sum - 1); left >= weights[index]; index++)
+        left -= weights[index];
+    return index;
+}
+
+static void draw_pool(struct draw *draw)
+{
+    static const unsigned ages[] = {15, 45, 40}; // young, hours, old
+    struct plan *plan = draw->plan;
+    bool is_bitcoin = chance(draw, 50);
+    uint32_t window_blocks = is_bitcoin ? 1008 : 1152;
+    unsigned age = weighted(draw, ages, COUNT(ages));
+    plan->pool = is_bitcoin ? "bitcoin" : "litecoin";
+    plan->coin_hashrate = is_bitcoin ? 1e21 : 2.5e15;
+    draw->full_rate = (is_bitcoin ? 64 : 128) / 30.0;
+    if (age == 0)
+        plan->scale = spread(draw, 0.5, 30);
+    else
+        plan->scale = chance(draw, 80) ? spread(draw, 2e3, 1e5) : spread(draw, 1, 2e3);
+    if (age > 0)
+        plan->busy_s = between(draw, 9000, 14400);
+    if (age == 2)
+        plan->quiet_blocks = 2 * window_blocks + (uint32_t)between(draw, 30, 300);
+    plan->is_pruned = age == 2 && chance(draw, 85);
+    if (age == 2 && chance(draw, 40))
+        plan->sleeper_blocks = (uint32_t)between(draw, 1, 2 * (int64_t)window_blocks);
+    plan->faulty_part = chance(draw, 60) ? 0.25 : spread(draw, 0.03, 0.25);
+    plan->faulty_mining = (double)between(draw, 0, 8) / 10;
+}
+
+static void add_nodes(struct draw *draw, enum plan_role role, size_t count)
+{
+    struct plan *plan = draw->plan;
+    for (size_t i = 0; i < count; i++) {
+        assert(plan->nodes_count < PLAN_NODES_MAX);
+        struct plan_node *node = &plan->nodes[plan->nodes_count++];
+        node->role = role;
+        node->clock_error_ms = between(draw, -2000, 2000);
+        if (role == ROLE_FAULTY || role == ROLE_CONTROL)
+            continue;
+        node->part = role == ROLE_MEMBER ? spread(draw, 1, 6) : spread(draw, 0.3, 2);
+        node->is_behind_router = plan->nodes_count > 3 && chance(draw, 25);
+    }
+}
+
+static void draw_nodes(struct draw *draw)
+{
+    struct plan *plan = draw->plan;
+    draw->members_count = (size_t)between(draw, 4, 6);
+    draw->faulty_count = (size_t)between(draw, 1, 3);
+    add_nodes(draw, ROLE_MEMBER, draw->members_count);
+    add_nodes(draw, ROLE_FAULTY, draw->faulty_count);
+    add_nodes(draw, ROLE_NEWCOMER, (size_t)between(draw, 1, 2));
+    add_nodes(draw, ROLE_SLEEPER, plan->sleeper_blocks > 0);
+    add_nodes(draw, ROLE_CONTROL, 1);
+    // The last member is the small miner.
+    struct plan_node *small = &plan->nodes[draw->members_count - 1];
+    double small_part = spread(draw, 0.01, 0.04);
+    double sum = -small->part;
+    for (size_t i = 0; i < plan->nodes_count; i++)
+        sum += plan->nodes[i].part;
+    for (size_t i = 0; i < plan->nodes_count; i++)
+        plan->nodes[i].part *= (1 - small_part) / sum;
+    small->part = small_part;
+}
+
+// An event that lasts up to `most_s`, and is over at `over_s`.
+static struct plan_event *add_event(struct draw *draw, enum plan_event_kind kind, int64_t most_s,
+                                    int64_t over_s)
+{
+    assert(draw->plan->events_count < PLAN_EVENTS_MAX);
+    struct plan_event *event = &draw->plan->events[draw->plan->events_count++];
+    int64_t length_s = most_s == 0 ? 0 : (int64_t)spread(draw, (double)most_s / 50, (double)most_s);
+    event->kind = kind;
+    event->start_s = between(draw, PLAN_CALM_S, over_s - length_s);
+    event->end_s = event->start_s + length_s;
+    event->node = (size_t)between(draw, 1, (int64_t)draw->members_count - 1);
+    return event;
+}
+
+static void draw_partition(struct draw *draw)
+{
+    struct plan_event *event = add_event(draw, PLAN_PARTITION, 3600, CONNECTED_S);
+    event->side = (uint32_t)between(draw, 0, (1 << draw->plan->nodes_count) - 1) & ~1u;
+    event->side |= 1u << event->node;
+}
+
+static void draw_events(struct draw *draw)
+{
+    const struct plan *plan = draw->plan;
+    for (size_t i = 0; i < plan->nodes_count; i++) {
+        if (plan->nodes[i].role == ROLE_NEWCOMER || plan->nodes[i].role == ROLE_SLEEPER)
+            add_event(draw, PLAN_JOIN, 0, LAST_JOIN_S)->node = i;
+    }
+    for (int64_t left = between(draw, 0, 2); left > 0; left--)
+        add_event(draw, PLAN_RESTART, 3000, LAST_JOIN_S);
+    for (int64_t left = between(draw, 0, 6); left > 0; left--)
+        add_event(draw, PLAN_RACE, 0, LAST_JOIN_S);
+    for (unsigned i = 0; i < 2; i++) {
+        if (chance(draw, 30))
+            draw_partition(draw);
+    }
+    if (chance(draw, 25))
+        add_event(draw, PLAN_NODE_PAUSE, 2400, CONNECTED_S);
+    if (chance(draw, 15))
+        add_event(draw, PLAN_POOL_PAUSE, 4200, CONNECTED_S);
+    for (unsigned i = 0; i < 2; i++) {
+        double level = spread(draw, 0.1, 10);
+        if (chance(draw, 20))
+            add_event(draw, PLAN_JUMP, 0, CONNECTED_S)->level = level;
+    }
+}
+
+static uint32_t draw_types(struct draw *draw)
+{
+    static const uint32_t groups[] = {ALL_TYPES,    ANSWERS,     PUSHES,     TYPE(SHARES),
+                                      TYPE(BODIES), TYPE(LINKS), TYPE(LINK), TYPE(HELLO)};
+    if (chance(draw, 20))
+        return (uint32_t)between(draw, 1, ALL_TYPES);
+    return groups[between(draw, 0, COUNT(groups) - 1)];
+}
+
+static void draw_alteration(struct draw *draw, struct plan_fault *fault)
+{
+    static const unsigned targets[] = {
+        [ALTER_SHARE] = 8, [ALTER_CONTENT] = 4, [ALTER_ELEMENT] = 3,
+        [ALTER_LIST] = 3,  [ALTER_TYPE] = 1,    [ALTER_ENCODING] = 1};
+    struct alter_plan *alter = &fault->alter;
+    alter->target = weighted(draw, targets, COUNT(targets));
+    alter->is_of_all = chance(draw, 50);
+    alter->field = PLAN_ANY;
+    fault->count = chance(draw, 40) ? 1 : (unsigned)spread(draw, 2, 300);
+    if (alter->target != ALTER_SHARE)
+        return;
+    fault->types = chance(draw, 70) ? TYPE(SHARES) : TYPE(SHARES) | PUSHES;
+    // References to other objects decide what a node asks for next, so they are drawn more often.
+    if (chance(draw, 40))
+        alter->field = (int)between(draw, 0, ALTER_REFERENCES - 1);
+    else if (chance(draw, 70))
+        alter->field = (int)between(draw, ALTER_REFERENCES, ALTER_FIELDS - 1);
+}
+
+// A burst, a flood, or a stream at about the rate at which links can credit.
+static void draw_pace(struct draw *draw, struct plan_fault *fault)
+{
+    static const unsigned paces[] = {4, 2, 3, 3};
+    unsigned peers = (unsigned)__builtin_popcount(fault->peers);
+    switch (weighted(draw, paces, COUNT(paces))) {
+    case 0:
+        fault->rate = spread(draw, 200, 1000);
+        fault->count = peers * (unsigned)between(draw, 800, 1900);
+        return;
+    case 1:
+        fault->rate = spread(draw, 20, 190);
+        fault->count = (unsigned)spread(draw, 4000, 24000);
+        return;
+    case 2:
+        fault->rate = spread(draw, 0.2, 50);
+        fault->count = (unsigned)spread(draw, 200, 1500);
+        return;
+    default:
+        fault->rate = draw->full_rate * spread(draw, 1, 1.4) / peers;
+        fault->count = 12000;
+        if (chance(draw, 70))
+            fault->start_s = PLAN_END_S - (int64_t)(fault->count / fault->rate / peers);
+    }
+}
+
+static void draw_branch(struct draw *draw, struct plan_fault *fault)
+{
+    static const unsigned late_links[] = {1, 1, 3, 6};
+    static const unsigned yields[] = {[YIELD_GRAINS] = 5, [YIELD_LINKS] = 1, [YIELD_BODILESS] = 3};
+    static const unsigned routes[] = {
+        [ROUTE_PUSH] = 5, [ROUTE_SERVE] = 3, [ROUTE_GOSSIP] = 1, [ROUTE_SECRET] = 1};
+    struct branch_plan *branch = &fault->branch;
+    branch->depth = (uint32_t)(chance(draw, 80) ? between(draw, 170, 232) : between(draw, 20, 300));
+    branch->late_links = weighted(draw, late_links, COUNT(late_links));
+    branch->yield = weighted(draw, yields, COUNT(yields));
+    branch->route = weighted(draw, routes, COUNT(routes));
+    branch->is_credited = chance(draw, 50) || branch->route == ROUTE_SECRET;
+    draw_pace(draw, fault);
+    if (chance(draw, fault->rate < 10 ? 70 : 15))
+        branch->id_bits = (unsigned)between(draw, 1, 4);
+    fault->end_s = PLAN_END_S;
+}
+
+static void draw_details(struct draw *draw, struct plan_fault *fault)
+{
+    switch (fault->kind) {
+    case FAULT_ALTER:
+        draw_alteration(draw, fault);
+        return;
+    case FAULT_WITHHOLD:
+    case FAULT_STALE:
+        return;
+    case FAULT_DELAY:
+        fault->shift_ms = (int64_t)spread(draw, 200, 120000);
+        return;
+    case FAULT_REPLAY:
+        fault->rate = spread(draw, 0.1, 400);
+        fault->count = (unsigned)spread(draw, 10, 20000);
+        return;
+    case FAULT_CLAIM:
+        fault->types = TYPE(HELLO);
+        fault->claims = (unsigned)between(draw, 1, CLAIMS_END - 1);
+        fault->shift_ms = (int64_t)spread(draw, 2e4, 3e9);
+        fault->shift_ms *= chance(draw, 50) ? 1 : -1;
+        return;
+    case FAULT_BRANCH:
+        draw_branch(draw, fault);
+        return;
+    case FAULT_INVENT:
+        fault->rate = spread(draw, 0.5, 300);
+        fault->count = (unsigned)spread(draw, 200, 8000);
+        return;
+    case FAULT_MISDATE:
+        fault->shift_ms = chance(draw, 70) ? (int64_t)spread(draw, 3e4, 9e5) : -3600000;
+        return;
+    case FAULT_RECONNECT:
+        fault->rate = 1 / spread(draw, 5, 300);
+        fault->count = (unsigned)between(draw, 3, 24);
+        fault->has_new_address = chance(draw, 50);
+        return;
+    }
+}
+
+// `join` is an event for which the fault waits, or NULL.
+static void add_fault(struct draw *draw, enum fault_kind kind, const struct plan_event *join)
+{
+    struct plan *plan = draw->plan;
+    assert(plan->faults_count < PLAN_FAULTS_MAX);
+    struct plan_fault *fault = &plan->faults[plan->faults_count++];
+    int64_t all = (1 << draw->faulty_count) - 1;
+    *fault = (struct plan_fault){.kind = kind, .victim = PLAN_ANY, .count = UINT32_MAX};
+    fault->peers = (uint32_t)(chance(draw, 65) ? all : between(draw, 1, all));
+    fault->peers <<= draw->members_count;
+    if (chance(draw, join != NULL ? 60 : 20))
+        fault->victim =
+            (int)(join != NULL ? join->node : random_below(&draw->random, draw->members_count));
+    fault->start_s =
+        join != NULL ? join->end_s - between(draw, 0, 30) : between(draw, PLAN_CALM_S, CONNECTED_S);
+    fault->start_s = fault->start_s < PLAN_CALM_S ? PLAN_CALM_S : fault->start_s;
+    fault->end_s = fault->start_s + (int64_t)spread(draw, 300, PLAN_END_S);
+    fault->end_s = fault->end_s > PLAN_END_S ? PLAN_END_S : fault->end_s;
+    fault->types = draw_types(draw);
+    fault->permille = chance(draw, 65) ? 1000 : (unsigned)spread(draw, 10, 1000);
+    draw_details(draw, fault);
+}
+
+static void draw_faults(struct draw *draw)
+{
+    static const unsigned usual[] = {
+        [FAULT_ALTER] = 4,   [FAULT_WITHHOLD] = 3, [FAULT_DELAY] = 2,  [FAULT_REPLAY] = 2,
+        [FAULT_STALE] = 1,   [FAULT_CLAIM] = 3,    [FAULT_BRANCH] = 2, [FAULT_INVENT] = 2,
+        [FAULT_MISDATE] = 1, [FAULT_RECONNECT] = 2};
+    // A node that catches up depends on answers, and has the least means to check them.
+    static const unsigned at_join[] = {
+        [FAULT_ALTER] = 10, [FAULT_WITHHOLD] = 3, [FAULT_DELAY] = 2,    [FAULT_STALE] = 1,
+        [FAULT_CLAIM] = 3,  [FAULT_INVENT] = 1,   [FAULT_RECONNECT] = 1};
+    const struct plan *plan = draw->plan;
+    if (chance(draw, 65))
+        add_fault(draw, FAULT_BRANCH, NULL);
+    for (int64_t left = between(draw, 1, 4); left > 0; left--)
+        add_fault(draw, weighted(draw, usual, COUNT(usual)), NULL);
+    for (size_t i = 0; i < plan->events_count; i++) {
+        const struct plan_event *event = &plan->events[i];
+        if (event->kind != PLAN_JOIN && event->kind != PLAN_RESTART)
+            continue;
+        for (int64_t left = between(draw, 0, event->kind == PLAN_JOIN ? 3 : 1); left > 0; left--)
+            add_fault(draw, weighted(draw, at_join, COUNT(at_join)), event);
+    }
+}
+
+void plan_draw(struct plan *plan, uint64_t seed)
+{
+    struct draw draw = {.plan = plan};
+    *plan = (struct plan){0};
+    random_init(&draw.random, seed, PLAN_STREAM);
+    draw_pool(&draw);
+    draw_nodes(&draw);
+    draw_events(&draw);
+    draw_faults(&draw);
+}

@@ -1,0 +1,148 @@
+// What happens in one run of the search: the pool, its nodes, honest events and faults.
+//
+// A plan depends on the seed alone. It has a random sequence of its own and reads nothing from the
+// node's code, so a kept seed keeps its plan when that code changes. A change of plan.c does give
+// the seeds other plans. Times are seconds since the end of the pool's history.
+#ifndef SHOAL_TESTS_SIM_SEARCH_PLAN_H
+#define SHOAL_TESTS_SIM_SEARCH_PLAN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#define PLAN_NODES_MAX  16
+#define PLAN_EVENTS_MAX 24
+#define PLAN_FAULTS_MAX 24
+#define PLAN_CALM_S     600  // no event and no fault begins earlier
+#define PLAN_END_S      9000 // partitions and pauses end an hour earlier
+#define PLAN_ANY        (-1)
+
+enum plan_role {
+    ROLE_MEMBER,   // honest, and there from the start; node 0 is one, and never stops
+    ROLE_FAULTY,   // there from the start
+    ROLE_NEWCOMER, // honest, joins without data
+    ROLE_SLEEPER,  // honest, returns with a part of the history
+    ROLE_CONTROL,  // joins and leaves before the first fault, as the measure for the others
+};
+
+struct plan_node {
+    enum plan_role role;
+    double part; // of the honest hashrate
+    bool is_behind_router;
+    int64_t clock_error_ms;
+};
+
+enum plan_event_kind {
+    PLAN_JOIN,
+    PLAN_RESTART,
+    PLAN_NODE_PAUSE, // the node neither mines nor reaches a peer
+    PLAN_POOL_PAUSE, // no node mines
+    PLAN_PARTITION,
+    PLAN_JUMP, // of all hashrates
+    PLAN_RACE, // two nodes find a link at the same moment, and a grain on it
+};
+
+struct plan_event {
+    enum plan_event_kind kind;
+    int64_t start_s, end_s;
+    size_t node;
+    uint32_t side; // of a partition: a bit for each node that is cut off
+    double level;  // after a jump: the hashrate, as a multiple of the first one
+};
+
+enum fault_kind {
+    FAULT_ALTER,
+    FAULT_WITHHOLD,
+    FAULT_DELAY,
+    FAULT_REPLAY,    // repeats a message
+    FAULT_STALE,     // answers a request with the content of an earlier answer
+    FAULT_CLAIM,     // false values in HELLO
+    FAULT_BRANCH,    // shares on a cheap side branch
+    FAULT_INVENT,    // shares and ids with unknown parents
+    FAULT_MISDATE,   // shares on the best chain with a false time
+    FAULT_RECONNECT, // with the same or with a new address
+};
+
+// The part of a message that is altered.
+enum alter_target {
+    ALTER_SHARE,   // a field of its share, or of the shares among its items
+    ALTER_CONTENT, // a byte of its share, body, ids or items
+    ALTER_ELEMENT, // one of its numbers or hashes
+    ALTER_LIST,    // the order or number of its items or ids
+    ALTER_TYPE,
+    ALTER_ENCODING,
+};
+
+struct alter_plan {
+    enum alter_target target;
+    int field;      // for alter_field_name; PLAN_ANY: drawn for each message
+    bool is_of_all; // all items of the message, instead of one
+};
+
+enum claim {
+    CLAIM_WORK = 1,
+    CLAIM_TIP = 2,
+    CLAIM_HEIGHT = 4,
+    CLAIM_OLDEST = 8,
+    CLAIM_BLOCKS = 16,
+    CLAIM_TIME = 32,
+    CLAIM_SWITCH = 64,
+    CLAIMS_END = 128,
+};
+
+enum branch_yield { YIELD_GRAINS, YIELD_LINKS, YIELD_BODILESS };
+enum branch_route {
+    ROUTE_PUSH,   // to every peer, and then forgotten
+    ROUTE_SERVE,  // the same, but kept for requests
+    ROUTE_GOSSIP, // as an honest node relays
+    ROUTE_SECRET, // only on request
+};
+
+struct branch_plan {
+    uint32_t depth;      // of the fork, in links
+    uint32_t late_links; // that make the branch cheap; 0: the shares are detached instead
+    enum branch_yield yield;
+    enum branch_route route;
+    unsigned id_bits; // shares are discarded unless their id begins with so many zero bits
+    bool is_credited; // by the links that faulty peers find on the best chain
+};
+
+struct plan_fault {
+    enum fault_kind kind;
+    int64_t start_s, end_s;
+    uint32_t peers;    // a bit for each faulty node that takes part
+    int victim;        // the only node that is treated so, or PLAN_ANY
+    uint32_t types;    // a bit for each type of message, from PEER_HELLO on
+    unsigned permille; // of these messages
+    unsigned count;    // the fault ends after so many messages or shares
+    double rate;       // of these, per second and peer
+    int64_t shift_ms;  // the delay, or the error of a time
+    unsigned claims;
+    bool has_new_address;
+    struct alter_plan alter;
+    struct branch_plan branch;
+};
+
+struct plan {
+    const char *pool; // "bitcoin" or "litecoin"
+    double coin_hashrate;
+    double scale;            // of the honest hashrate; at 1 it just fits the easiest target
+    uint32_t quiet_blocks;   // the history begins with so many blocks of very few links
+    uint32_t sleeper_blocks; // of these, a sleeper misses so many
+    bool is_pruned;          // enough links before and after them for newcomers to start at a base
+    int64_t busy_s;          // then follows this time with the full hashrate
+    double faulty_part;      // of all hashrate on each side of a partition
+    double faulty_mining;    // the part of this that mines on the best chain; the rest is saved
+    struct plan_node nodes[PLAN_NODES_MAX];
+    size_t nodes_count;
+    struct plan_event events[PLAN_EVENTS_MAX];
+    size_t events_count;
+    struct plan_fault faults[PLAN_FAULTS_MAX];
+    size_t faults_count;
+};
+
+void plan_draw(struct plan *plan, uint64_t seed);
+void plan_print(const struct plan *plan, FILE *out);
+
+#endif
