@@ -3,9 +3,10 @@
 #include "dht/network_state.h"
 #include "dht/transport/transport_state.h"
 
+// An inbound connection comes from any port.
 static const struct host *host_of(const struct swarm_node *node, const struct stream *stream)
 {
-    return sim_find(node->swarm->sim, &stream->endpoint);
+    return sim_find(node->swarm->sim, &(struct endpoint){stream->endpoint.address, SIM_PORT});
 }
 
 // False if the node has no tap.

@@ -103,14 +103,14 @@ static bool has_caught_up(const struct search_node *node)
     return sharechain_link(node->full->chain, &link.id, &own);
 }
 
-static void note_slow_join(const struct search_node *node)
+static void note_state(const struct search_node *node)
 {
     const struct swarm_node *own = node->full->swarm_node;
     const struct sync_stats sync = full_node_stats(node->full).sync;
     struct sharechain_counts counts;
     sharechain_counts(node->full->chain, &counts);
     search_note(node->search,
-                "node %zu is still at link %u: %s, proven %u, fetched %u, %zu objects lacking, "
+                "node %zu is at link %u: %s, proven %u, fetched %u, %zu objects lacking, "
                 "%zu waiting, %zu peers, %llu bans",
                 node->index, sharechain_tip_height(node->full->chain), sync_phase_text(sync.phase),
                 sync.proven_height, sync.fetched_height, sync.lacking, counts.waiting, own->peers,
@@ -129,10 +129,11 @@ void checks_watch_joins(struct search *search)
         int64_t ms = search->now_ms - node->joining_ms;
         node->join_most_ms = ms > node->join_most_ms ? ms : node->join_most_ms;
         if (ms == SLOW_JOIN_MS || (ms > 0 && ms % (10 * SLOW_JOIN_MS) == 0))
-            note_slow_join(node);
+            note_state(node);
         if (!has_caught_up(node))
             continue;
-        search_note(search, "node %zu has caught up after %.1f s", i, (double)ms / 1000);
+        search_note(search, "node %zu has caught up after %.1f s, with %zu peers", i,
+                    (double)ms / 1000, node->full->swarm_node->peers);
         if (!node->has_joined || node->plan->role == ROLE_SLEEPER)
             node->costs.bytes_at_join = node->costs.store.bytes;
         node->has_joined = true;
@@ -282,10 +283,8 @@ void checks_report(struct search *search)
         miner_set_hashrate(search->nodes[i].full, 0);
     sim_run_while(search->net->swarm.sim, AGREEMENT_MS, lacks_agreement, search);
     for (size_t i = 0; i < search->plan.nodes_count; i++) {
-        if (has_other_tip(&search->nodes[i]))
-            search_note(search, "node %zu ends at link %u, node 0 at another link %u", i,
-                        sharechain_tip_height(search->nodes[i].full->chain),
-                        sharechain_tip_height(search->nodes[0].full->chain));
+        if (lacks_agreement(search) && search_is_up(&search->nodes[i]))
+            note_state(&search->nodes[i]);
     }
     report_at_most(report, "bans between honest nodes", (double)search->honest_bans, each, 0);
     report_at_most(report, "honest nodes that end on another tip", (double)count_other_tips(search),

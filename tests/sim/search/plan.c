@@ -97,6 +97,11 @@ static void draw_nodes(struct draw *draw)
     struct plan *plan = draw->plan;
     draw->members_count = (size_t)between(draw, 4, 6);
     draw->faulty_count = (size_t)between(draw, 1, 3);
+    // Addresses are cheap, so most peers of a node may be faulty.
+    if (chance(draw, 12)) {
+        draw->members_count = 4;
+        draw->faulty_count = 6;
+    }
     add_nodes(draw, ROLE_MEMBER, draw->members_count);
     add_nodes(draw, ROLE_FAULTY, draw->faulty_count);
     add_nodes(draw, ROLE_NEWCOMER, (size_t)between(draw, 1, 2));
@@ -197,7 +202,7 @@ static void draw_pace(struct draw *draw, struct plan_fault *fault)
     switch (weighted(draw, paces, COUNT(paces))) {
     case 0:
         fault->rate = spread(draw, 200, 1000);
-        fault->count = peers * (unsigned)between(draw, 800, 1900);
+        fault->count = (peers < 3 ? peers : 3) * (unsigned)between(draw, 1100, 1900);
         return;
     case 1:
         fault->rate = spread(draw, 20, 190);

@@ -148,4 +148,5 @@ void plan_print(const struct plan *plan, FILE *out)
                 print_fault(&plan->faults[i], i, out);
         }
     }
+    fflush(out);
 }
