@@ -23,7 +23,7 @@
 #define PEERS_TRIED          24 // round trips measured before the nearest are chosen
 #define PEERS_EXTRA          4  // more than 8: for the trial, or when no peer sends shares
 #define PEERS_INBOUND        64
-#define PEERS_INBOUND_WORK   21 // of these, reserved for nodes that prove work
+#define PEERS_INBOUND_WORK   21 // of these, nodes that prove work can always get
 #define PEERS_INBOUND_LIMIT  256
 #define PEERS_OUTBOUND_LIMIT 32
 #define PEERS_FIXED_MAX      16

@@ -147,28 +147,38 @@ static bool is_source_full(const struct peers *peers, const struct ip *address)
     return of_address >= PER_ADDRESS_MAX || of_network >= PER_NETWORK_MAX;
 }
 
+// With few slots, all peers are protected, and one of them holds a slot that is reserved for work.
+static struct connected_peer *choose_without_work(const struct peers *peers)
+{
+    struct eviction_candidates candidates = {.count = 0};
+    for (size_t i = 0; i < peers->connections_count; i++) {
+        struct connected_peer *connection = &peers->connections[i];
+        if (connection->role == PEER_ROLE_NONE && !connection->connection.has_work &&
+            candidates.count < PEERS_INBOUND_LIMIT)
+            candidates.connections[candidates.count++] = connection;
+    }
+    return find_loser(&candidates);
+}
+
 enum peers_admission inbound_admit(const struct peers *peers,
                                    const struct peers_connection *connection,
                                    struct connected_peer **evicted)
 {
     size_t inbound = 0;
-    size_t without_work = 0;
+    size_t with_work = 0;
     if (is_source_full(peers, &connection->endpoint.address))
         return PEERS_FULL;
     for (size_t i = 0; i < peers->connections_count; i++) {
         if (peers->connections[i].role != PEER_ROLE_NONE)
             continue;
         inbound++;
-        without_work += !peers->connections[i].connection.has_work;
+        with_work += peers->connections[i].connection.has_work;
     }
-    // Reserved slots stay free for nodes that prove work. Peers without proof compete only among
-    // themselves: if they hold all their slots, there are no more peers with proof than protected
-    // ones.
-    size_t open_slots = peers->config.inbound_max - work_slots(peers);
-    bool is_full = inbound >= peers->config.inbound_max;
-    bool is_open = connection->has_work || without_work < open_slots;
-    if (!is_full && is_open)
+    // Few nodes prove work, so others use their reserved slots until they come.
+    if (inbound < peers->config.inbound_max)
         return PEERS_ADMITTED;
     *evicted = choose_evicted(peers);
+    if (*evicted == NULL && connection->has_work && with_work < work_slots(peers))
+        *evicted = choose_without_work(peers);
     return *evicted != NULL ? PEERS_ADMITTED_EVICTS : PEERS_FULL;
 }

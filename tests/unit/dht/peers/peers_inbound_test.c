@@ -21,33 +21,34 @@ static enum peers_admission worker_calls(struct pool *pool, unsigned n, struct e
     return peers_opened(pool->peers, &connection, pool->now, evicted);
 }
 
-static void third_of_the_places_is_for_those_who_prove_work(void **state)
+static void places_for_work_are_lent_until_nodes_that_prove_it_come(void **state)
 {
     (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
-    fill(&pool, OPEN_PLACES);
-    assert_int_equal(call_us(&pool, 100, apart(100), &evicted), PEERS_ADMITTED_EVICTS);
-    assert_int_equal(peers_count(pool.peers, PEER_INBOUND), OPEN_PLACES);
-    for (unsigned n = 0; n < PEERS_INBOUND_WORK; n++)
-        assert_int_equal(worker_calls(&pool, 200 + n, apart(200 + n), &evicted), PEERS_ADMITTED);
-    assert_int_equal(peers_count(pool.peers, PEER_INBOUND), PEERS_INBOUND);
+    fill(&pool, PEERS_INBOUND);
+    for (unsigned n = 0; n < PEERS_INBOUND_WORK; n++) {
+        assert_int_equal(worker_calls(&pool, 200 + n, apart(200 + n), &evicted),
+                         PEERS_ADMITTED_EVICTS);
+        assert_true(evicted <= PEERS_INBOUND);
+    }
     assert_int_equal(worker_calls(&pool, 300, apart(300), &evicted), PEERS_ADMITTED_EVICTS);
     assert_int_equal(peers_count(pool.peers, PEER_INBOUND), PEERS_INBOUND);
     pool_close(&pool);
 }
 
-static void proof_of_work_after_the_handshake_frees_a_place(void **state)
+static void proof_of_work_after_the_handshake_protects(void **state)
 {
     (void)state;
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
-    fill(&pool, OPEN_PLACES);
-    peers_proved_work(pool.peers, 1);
-    assert_int_equal(call_us(&pool, 100, apart(100), &evicted), PEERS_ADMITTED);
-    assert_int_equal(call_us(&pool, 101, apart(101), &evicted), PEERS_ADMITTED_EVICTS);
+    fill(&pool, PEERS_INBOUND);
+    peers_proved_work(pool.peers, PEERS_INBOUND);
+    for (unsigned n = 100; n < 110; n++)
+        assert_int_equal(call_us(&pool, n, apart(n), &evicted), PEERS_ADMITTED_EVICTS);
+    assert_true(is_there(&pool, PEERS_INBOUND));
     pool_close(&pool);
 }
 
@@ -83,13 +84,13 @@ static void one_network_does_not_displace_others(void **state)
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
-    fill(&pool, OPEN_PLACES);
+    fill(&pool, PEERS_INBOUND);
     for (unsigned n = 0; n < 65; n++) {
         call_us(&pool, 1000 + n, host(99, 1, (uint8_t)n, 1), &evicted);
         pool_wait(&pool, 1000);
     }
     // The first one may take a slot, as any new node; the others then replace each other.
-    assert_true(count_first(&pool, OPEN_PLACES) >= OPEN_PLACES - 1);
+    assert_true(count_first(&pool, PEERS_INBOUND) >= PEERS_INBOUND - 1);
     pool_close(&pool);
 }
 
@@ -118,11 +119,11 @@ static void flood_from_many_networks_leaves_the_protected_ones(void **state)
     struct pool pool;
     uint32_t evicted = 0;
     pool_open(&pool, NULL);
-    fill(&pool, OPEN_PLACES);
+    fill(&pool, PEERS_INBOUND);
     // The youngest of all, protected by their behaviour: four are near, four deliver shares.
-    for (uint32_t peer = OPEN_PLACES - 7; peer <= OPEN_PLACES - 4; peer++)
+    for (uint32_t peer = PEERS_INBOUND - 7; peer <= PEERS_INBOUND - 4; peer++)
         peers_round_trip(pool.peers, peer, 5);
-    for (uint32_t peer = OPEN_PLACES - 3; peer <= OPEN_PLACES; peer++)
+    for (uint32_t peer = PEERS_INBOUND - 3; peer <= PEERS_INBOUND; peer++)
         peers_delivered(pool.peers, peer, pool.now);
     for (unsigned n = 0; n < 1000; n++) {
         enum peers_admission admission = call_us(&pool, 1000 + n, apart(1000 + n), &evicted);
@@ -130,10 +131,10 @@ static void flood_from_many_networks_leaves_the_protected_ones(void **state)
         peers_round_trip(pool.peers, pool.last_peer, 20);
         pool_wait(&pool, 10);
     }
-    for (uint32_t peer = OPEN_PLACES - 7; peer <= OPEN_PLACES; peer++)
+    for (uint32_t peer = PEERS_INBOUND - 7; peer <= PEERS_INBOUND; peer++)
         assert_true(is_there(&pool, peer));
     // Of the remaining ones, the older half stays.
-    assert_true(count_first(&pool, OPEN_PLACES) >= 8 + (OPEN_PLACES - 16) / 2);
+    assert_true(count_first(&pool, PEERS_INBOUND) >= 8 + (PEERS_INBOUND - 16) / 2);
     assert_true(count_first(&pool, 15) == 15);
     pool_close(&pool);
 }
@@ -148,13 +149,13 @@ static uint32_t first_evicted(uint64_t seed)
     pool.seeded.state = seed;
     struct peers_config config = pool_config(&pool);
     pool.peers = peers_new(&pool.env, &config);
-    fill(&pool, OPEN_PLACES);
+    fill(&pool, PEERS_INBOUND);
     assert_int_equal(call_us(&pool, 1000, apart(1000), &evicted), PEERS_ADMITTED_EVICTS);
     pool_close(&pool);
     return evicted;
 }
 
-// Peers of four networks are protected, of 43; a secret key selects them at the start.
+// Peers of four networks are protected, of 64; a secret key selects them at the start.
 static void protected_networks_cannot_be_foretold(void **state)
 {
     (void)state;
@@ -162,8 +163,8 @@ static void protected_networks_cannot_be_foretold(void **state)
     for (uint64_t seed = 0; seed < 100; seed++) {
         uint32_t evicted = first_evicted(seed);
         assert_int_equal(evicted, first_evicted(seed));
-        assert_in_range(evicted, OPEN_PLACES - 4, OPEN_PLACES);
-        is_youngest += evicted == OPEN_PLACES;
+        assert_in_range(evicted, PEERS_INBOUND - 4, PEERS_INBOUND);
+        is_youngest += evicted == PEERS_INBOUND;
     }
     assert_in_range(is_youngest, 80, 99);
 }
@@ -198,7 +199,7 @@ static void age_protects_where_its_network_is_the_largest(void **state)
                          PEERS_ADMITTED);
         pool_wait(&pool, 1000);
     }
-    fill(&pool, OPEN_PLACES - 20);
+    fill(&pool, PEERS_INBOUND - 20);
     assert_int_equal(call_us(&pool, 600, apart(600), &evicted), PEERS_ADMITTED_EVICTS);
     assert_true(evicted > 20);
     pool_close(&pool);
@@ -211,9 +212,12 @@ static void few_places_are_all_protected(void **state)
     uint32_t evicted = 0;
     struct peers_config config = {.inbound_max = 4};
     pool_open(&pool, &config);
-    fill(&pool, 3); // one of four slots is reserved for work
+    fill(&pool, 4);
     assert_int_equal(call_us(&pool, 100, apart(100), &evicted), PEERS_FULL);
-    assert_int_equal(peers_count(pool.peers, PEER_INBOUND), 3);
+    // One of four slots is reserved for work.
+    assert_int_equal(worker_calls(&pool, 101, apart(101), &evicted), PEERS_ADMITTED_EVICTS);
+    assert_int_equal(worker_calls(&pool, 102, apart(102), &evicted), PEERS_FULL);
+    assert_int_equal(peers_count(pool.peers, PEER_INBOUND), 4);
     pool_close(&pool);
 }
 
@@ -224,12 +228,12 @@ static void crowded_pool_evicts_its_youngest(void **state)
     uint32_t evicted = 0;
     struct peers_config config = {.is_crowded = true};
     pool_open(&pool, &config);
-    for (unsigned n = 0; n < OPEN_PLACES; n++) {
+    for (unsigned n = 0; n < PEERS_INBOUND; n++) {
         assert_int_equal(call_us(&pool, n, host(127, 0, 0, 1), &evicted), PEERS_ADMITTED);
         pool_wait(&pool, 1000);
     }
     assert_int_equal(call_us(&pool, 100, host(127, 0, 0, 1), &evicted), PEERS_ADMITTED_EVICTS);
-    assert_int_equal(evicted, OPEN_PLACES);
+    assert_int_equal(evicted, PEERS_INBOUND);
     pool_close(&pool);
 }
 
@@ -284,8 +288,8 @@ static void address_in_a_crowded_pool_has_no_limit(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(third_of_the_places_is_for_those_who_prove_work),
-        cmocka_unit_test(proof_of_work_after_the_handshake_frees_a_place),
+        cmocka_unit_test(places_for_work_are_lent_until_nodes_that_prove_it_come),
+        cmocka_unit_test(proof_of_work_after_the_handshake_protects),
         cmocka_unit_test(those_without_work_never_displace_those_who_prove_it),
         cmocka_unit_test(one_network_does_not_displace_others),
         cmocka_unit_test(network_that_came_first_gives_way_to_others),
