@@ -1,4 +1,4 @@
-// Twins: two nodes with one identity, as after a disk was cloned (docs/p2p.md, Twins).
+// Twins: two nodes with one identity, as after a disk was cloned (docs/p2p.md, Connections).
 //
 // Peers keep one connection for each identity, so twins displace each other. A peer cannot tell
 // that from a restart. It only passes the record of the newer connection to the older one. The

@@ -1,4 +1,5 @@
 // The state of one miner, without the connection that it came on.
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include "stratum/engine.h"
@@ -6,6 +7,24 @@
 
 #define RATE_REPORT_MS   600000
 #define TICK_STEP_MIN_MS 10
+
+// A counter ensures that two open channels never search the same space. Shares publish the number,
+// and neighbouring ones would link the payout addresses at this node. So each byte is masked by a
+// secret hash of the bytes after it. The last n bytes still differ wherever those of the counter
+// do.
+static void set_number(struct channel *channel, struct stratum *stratum)
+{
+    _Static_assert(sizeof(stratum->extranonce_key) == crypto_shorthash_KEYBYTES,
+                   "a key of SipHash");
+    uint32_t counter = stratum->next_extranonce++;
+    for (size_t after = 0; after < EXTRANONCE_NUMBER_SIZE; after++) {
+        uint8_t *byte = &channel->number[EXTRANONCE_NUMBER_SIZE - 1 - after];
+        uint8_t mask[crypto_shorthash_BYTES] = {0};
+        if (after > 0)
+            crypto_shorthash(mask, byte + 1, after, stratum->extranonce_key);
+        *byte = (uint8_t)(counter >> (8 * after)) ^ mask[0];
+    }
+}
 
 void channel_open(struct channel *channel, struct session *session, uint64_t id)
 {
@@ -19,10 +38,7 @@ void channel_open(struct channel *channel, struct session *session, uint64_t id)
     channel->rejects_since = MONO_NEVER;
     channel->rate_sent_at = stratum->now.mono;
     rate_init(&channel->rate, stratum->now.mono);
-    // A counter ensures that two open channels never search the same space.
-    uint32_t extranonce = stratum->next_extranonce++;
-    for (size_t i = 0; i < EXTRANONCE_NUMBER_SIZE; i++)
-        channel->number[i] = (uint8_t)(extranonce >> (8 * (3 - i)));
+    set_number(channel, stratum);
     schedule_add(&stratum->channels_schedule, &channel->node, MONO_NEVER);
 }
 

@@ -283,6 +283,7 @@ struct stratum {
     size_t channels_further; // beyond one for each connection
     uint64_t next_serial;
     uint32_t next_extranonce;
+    uint8_t extranonce_key[16]; // see set_number in channel.c
     uint32_t next_job;
     struct schedule schedule; // of sessions
     struct schedule channels_schedule;

@@ -36,6 +36,7 @@ void saved_engine_fields(struct codec *codec, struct stratum *stratum)
 {
     codec_u64(codec, "next_serial", &stratum->next_serial);
     codec_u32(codec, "next_extranonce", &stratum->next_extranonce);
+    codec_bytes(codec, "extranonce_key", stratum->extranonce_key, sizeof(stratum->extranonce_key));
     codec_u32(codec, "next_job", &stratum->next_job);
     rate_fields(codec, &stratum->rate);
     codec_doubles(codec, "pool_rate.sums", stratum->pool_rate.sums, RATE_SPANS);

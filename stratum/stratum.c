@@ -58,6 +58,7 @@ struct stratum *stratum_new(const struct env *env, const struct stratum_events *
     stratum->hashes_per_difficulty = exp2(256) / u256_to_double(&easiest);
     stratum->duplicates_seed = env_random_u64(env);
     stratum->next_extranonce = (uint32_t)env_random_u64(env);
+    env_random_bytes(env, stratum->extranonce_key, sizeof(stratum->extranonce_key));
     // Jobs of an earlier run of the node must not match new ones.
     stratum->next_job = (uint32_t)env_random_u64(env);
     stratum->next_serial = 1;

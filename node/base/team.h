@@ -11,7 +11,7 @@
 
 #define TEAM_NAME_MAX  11
 #define TEAM_TAG_SIZE  16   // size of a node_tag
-#define TEAM_TAG_OWN   4    // leading bytes that identify the node
+#define TEAM_TAG_OWN   4    // leading bytes that are the node's own
 #define TEAM_TAG_MARK  0x7e // the byte between the node's bytes and the name
 #define TEAM_NAME_RULE "a team is 1 to 11 of the characters a-z, 0-9 and -"
 

@@ -94,7 +94,7 @@ struct config {
     bool aux_required;
     struct config_list peer_listen; // "0.0.0.0:8400"; empty: outbound connections only
     struct config_list peer_public; // "203.0.113.5" or "203.0.113.5:8400"
-    bool peer_entry;
+    bool peer_entry, peer_proof;
     uint32_t peer_inbound, peer_outbound; // maximum numbers of connections
     struct config_list stratum_listen;    // "0.0.0.0:3333"
     uint32_t stratum_connections;         // maximum

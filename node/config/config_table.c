@@ -128,6 +128,11 @@ static const struct config_row rows[] = {
     {"peer-entry", "peer", CONFIG_SWITCH, FIELD(peer_entry), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
      .help = "Advertise this node as a bootstrap node. It needs a stable public address"},
+    {"peer-proof", "peer", CONFIG_SWITCH, FIELD(peer_proof), "0", NO_RANGE, .value_name = "0|1",
+     .range = "0 or 1",
+     .help = "Publish a credited share in the record of this node, so that full peers keep a slot "
+             "for it. Any node of the pool can then link this node's IP address to the payout "
+             "addresses of its miners. 0: only direct peers can infer that"},
     {"peer-inbound", "peer", CONFIG_COUNT, FIELD(peer_inbound), "64", .min = 1, .max = 80,
      .value_name = "N", .range = "1 to 80", .help = "Maximum number of inbound peer connections"},
     {"peer-outbound", "peer", CONFIG_COUNT, FIELD(peer_outbound), "8", .min = 1, .max = 16,

@@ -43,6 +43,7 @@ const WRONG_VALUES = [
      /0\.0\.0\.0:8400/],
     ['peer-public', ['my.host', '1.2.3.4:0', '::1', '1.2.3.4.5'], /IP address/],
     ['peer-entry', ['maybe'], /0 or 1/],
+    ['peer-proof', ['maybe'], /0 or 1/],
     ['peer-inbound', ['0', '81', 'all'], /1 to 80/],
     ['peer-outbound', ['0', '17', '-3'], /1 to 16/],
     ['stratum-listen', ['x', '127.0.0.1', '1.2.3.4.5:3333', '127.0.0.1:70000', 'host:3333'],

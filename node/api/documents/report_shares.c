@@ -144,7 +144,7 @@ static const struct column info_columns[] = {
     COLUMN("grain_shift", share_info, grain_shift, COUNT,
            "Bits by which the miner made its grain target harder."),
     COLUMN("node_tag", share_info, node_tag, HEX,
-           "Chosen by the node: proves its work, or names a team."),
+           "Chosen by the node: zeros, the name of a team, or a proof of its work."),
     COLUMN("body_root", share_info, body_root, ID,
            "Commitment to the shares that it credits as a link."),
     COLUMN("aux", share_info, aux, HEX, "Commitment to merge-mined chains; null: none.",

@@ -54,7 +54,7 @@ void swarm_configure(struct swarm *swarm);
 // Before swarm_open: this process continues one that was synced. It counts as synced until that
 // time, so that its peers can connect again.
 void swarm_continue(struct swarm *swarm, struct mono_time until);
-// The tag of this node in new shares, SHARE_NODE_TAG_SIZE bytes.
+// The tag of this node in new shares, SHARE_NODE_TAG_SIZE bytes; zeros without peer-proof.
 const uint8_t *swarm_node_tag(const struct swarm *swarm);
 // Puts the known peers and DHT nodes into the store now, for a process that takes over.
 void swarm_save(struct swarm *swarm);

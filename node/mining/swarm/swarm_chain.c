@@ -1,5 +1,5 @@
-// Connects the share-chain and the network engine: relays new valid shares, and proves by a
-// credited share that this node mines.
+// Connects the share-chain and the network engine: relays new valid shares, and with peer-proof
+// proves by a credited share that this node mines.
 #include <string.h>
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm_state.h"
@@ -18,7 +18,7 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
     struct now now = net_loop_now(swarm->core->loop);
     swarm->has_own_share |= share->is_own;
     // A share with the tag of a team proves nothing.
-    if (share->is_own &&
+    if (swarm->proves_work && share->is_own &&
         memcmp(share->share->info.node_tag, swarm->node_tag, SHARE_NODE_TAG_SIZE) == 0) {
         swarm->own[ring_push(&swarm->own_ring, SWARM_OWN_MAX)] = share->id;
         swarm->proof_due.ms = now.mono.ms + PROOF_EVERY_MS;
@@ -29,7 +29,7 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
 
 bool swarm_wants_proof(const struct swarm *swarm)
 {
-    return swarm->port != NULL && net_loop_now(swarm->core->loop).mono.ms >= swarm->proof_due.ms;
+    return swarm->proves_work && net_loop_now(swarm->core->loop).mono.ms >= swarm->proof_due.ms;
 }
 
 void swarm_tip_changed(struct swarm *swarm)

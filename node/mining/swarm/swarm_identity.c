@@ -140,13 +140,17 @@ static bool make_identity(struct swarm *swarm)
     return true;
 }
 
-// Shares carry a tag derived from the identity and a stored salt. It identifies the node only to
-// those who know the salt.
+// With peer-proof, shares carry a tag derived from the identity and a stored salt, which the record
+// publishes. Otherwise the tag is zeros, as at all such nodes: any lasting value of its own would
+// link the payout addresses at this node.
 static void set_node_tag(struct swarm *swarm)
 {
     static const char key[] = "work_salt";
     const struct node_core *core = swarm->core;
     struct buffer value;
+    if (!core->config->peer_proof)
+        return;
+    swarm->proves_work = true;
     buffer_init_fixed(&value, swarm->work_salt, sizeof(swarm->work_salt));
     if (!store_get(core->store, STORE_META, key, sizeof(key) - 1, &value) ||
         value.size != sizeof(swarm->work_salt)) {

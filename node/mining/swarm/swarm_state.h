@@ -123,6 +123,7 @@ struct swarm {
     size_t bootstrap_count;
     char unreachable_text[64], unreachable_advice[320];
     // The share-chain
+    bool proves_work; // peer-proof at the start
     uint8_t work_salt[RECORD_SALT_SIZE];
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     struct hash256 own[SWARM_OWN_MAX]; // shares that may prove our work

@@ -75,6 +75,7 @@ static const struct {
     {"http-origin", "http://*", "not allowed in a host name"},
     {"http-origin", "http://a; script-src b", "not allowed in a host name"},
     {"peer-entry", "x", "must be 0 or 1"},
+    {"peer-proof", "x", "must be 0 or 1"},
     {"peer-inbound", "0", "must be 1 to 80"},
     {"peer-inbound", "81", "must be 1 to 80"},
     {"peer-outbound", "17", "must be 1 to 16"},

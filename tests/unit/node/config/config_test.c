@@ -134,6 +134,7 @@ static const char *const other_values[][2] = {
     {"peer-listen", "127.0.0.1:8401"},
     {"peer-public", "203.0.113.5"},
     {"peer-entry", "1"},
+    {"peer-proof", "1"},
     {"peer-inbound", "10"},
     {"peer-outbound", "3"},
     {"stratum-listen", "[::1]:1"},

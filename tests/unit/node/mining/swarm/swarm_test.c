@@ -223,6 +223,7 @@ static void identity_and_mark_are_the_same_after_a_restart(void **state)
     struct node_id id;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
     test->fixture.config.is_first_node = true;
+    test->fixture.config.peer_proof = true;
     open_swarm(test);
     run_until_begun(test);
     swarm_view(node->mining.swarm, &view);
@@ -432,6 +433,7 @@ static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
     test->fixture.config.is_first_node = true;
+    test->fixture.config.peer_proof = true;
     node_fixture_grow(&test->fixture, 80, 7);
     node_fixture_mint(&test->fixture);
     assert_true(job_is_of_team(test)); // without peers, no proof is needed
@@ -450,6 +452,18 @@ static void share_of_a_team_proves_nothing_and_one_job_in_eight_makes_up_for_it(
     tell_own_grain(test, swarm_node_tag(node->mining.swarm));
     assert_false(swarm_wants_proof(node->mining.swarm));
     for (size_t i = 0; i < 80; i++)
+        assert_true(job_is_of_team(test));
+}
+
+static void node_without_proof_names_the_team_in_every_job(void **state)
+{
+    struct test *test = *state;
+    test->fixture.config.is_first_node = true;
+    node_fixture_grow(&test->fixture, 3, 7);
+    node_fixture_mint(&test->fixture);
+    assert_true(swarm_open(test->fixture.node.mining.swarm, test->error));
+    run_until_begun(test);
+    for (size_t i = 0; i < 16; i++)
         assert_true(job_is_of_team(test));
 }
 
@@ -472,6 +486,8 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(damaged_identity_is_no_start, set_up, tear_down),
         cmocka_unit_test_setup_teardown(seed_line_names_the_best_address_that_is_known, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(node_without_proof_names_the_team_in_every_job, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(public_address_needs_a_port, set_up, tear_down),
         cmocka_unit_test_setup_teardown(bans_of_the_operator_hold_after_a_restart_until_they_end,
