@@ -244,7 +244,7 @@ enum rendezvous_state {
 };
 struct rendezvous_view {
     enum rendezvous_state state;
-    bool is_searching; // fewer than three peers have an address in their records
+    bool is_searching; // it has reachable outbound peers in fewer than three networks
     struct mainline_stats stats;
 };
 void network_rendezvous(const struct network *network, struct rendezvous_view *view);

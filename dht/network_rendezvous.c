@@ -2,7 +2,6 @@
 // knocks at the endpoints that it finds.
 #include "dht/network_state.h"
 
-#define PEERS_ENOUGH    3     // with an address in their records; a node with fewer is searching
 #define STANDING_MS     1000  // least time between two looks at the peers
 #define CONNECT_WAIT_MS 10000 // from the first knocks until their nodes count as not reachable
 
@@ -47,14 +46,17 @@ void network_knock_returned(void *context, const struct endpoint *knocked)
         mainline_knock_returned(network->mainline, knocked);
 }
 
+// An inbound peer proves nothing: one host can open many connections, and state any address.
+static bool is_found(const struct stream *stream, struct now now)
+{
+    (void)now;
+    return stream->kind == STREAM_OUTBOUND && stream->phase == STREAM_OPEN && stream->has_address;
+}
+
 static bool is_searching(const struct network *network)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < network->streams_count && count < PEERS_ENOUGH; i++) {
-        const struct stream *stream = network->summaries[i].stream;
-        count += stream->phase == STREAM_OPEN && stream->has_address;
-    }
-    return count < PEERS_ENOUGH;
+    struct stream *found[STREAMS_MAX];
+    return network_witnesses(network, is_found, network->now, found) < VOTERS_MIN;
 }
 
 static void update_standing(struct network *network, struct now now)

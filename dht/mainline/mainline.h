@@ -39,7 +39,7 @@ struct mainline_config {
 
 // What the schedule depends on.
 struct mainline_standing {
-    bool is_searching; // fewer than three peers have an address in their records
+    bool is_searching; // it has reachable outbound peers in fewer than three networks
     bool is_reachable;
     size_t population;   // reachable nodes of the pool
     struct endpoint own; // the address, if known, and the public peer port; port 0: never announce

@@ -147,22 +147,49 @@ static void plant(struct rig *rig, const struct net_node *seeker, struct endpoin
         model_node_store(&rig->model.nodes[i], &announcement);
 }
 
-static void node_searches_until_three_peers_have_an_address(void **state)
+// Starts a node that the others find only by a planted announcement.
+static const struct net_node *start_silent(struct net_node *node)
+{
+    node->config.has_rendezvous = false;
+    return start(node);
+}
+
+static void node_searches_until_it_has_dialled_three_networks(void **state)
 {
     (void)state;
     struct rig *rig = begin(MODEL_HONEST);
-    const struct net_node *first = start(add(rig, true));
-    for (size_t i = 0; i < 4; i++) {
+    for (size_t i = 0; i < 3; i++) {
+        start(add(rig, true));
         run(rig, 5000);
-        assert_true(view_of(first).is_searching);
-        start(add(rig, i != 0));
-        run(rig, 5000);
-        assert_int_equal(first->peers, i + 1);
     }
-    assert_false(view_of(first).is_searching);
-    assert_int_equal(view_of(first).state, RENDEZVOUS_CONNECTED);
+    assert_true(view_of(&rig->world->nodes[2]).is_searching);
+    const struct net_node *last = start(add(rig, false));
+    run(rig, 5000);
+    assert_int_equal(stats_of(last).outbound, 3);
+    assert_false(view_of(last).is_searching);
+    assert_int_equal(view_of(last).state, RENDEZVOUS_CONNECTED);
     run(rig, 10 * MINUTE_MS);
-    assert_int_equal(view_of(first).stats.rounds, 1);
+    assert_int_equal(view_of(last).stats.rounds, 1);
+    end(rig);
+}
+
+static void inbound_peers_keep_no_node_from_a_group_that_announces_itself_later(void **state)
+{
+    (void)state;
+    struct rig *rig = begin(MODEL_HONEST);
+    const struct net_node *node = start(add(rig, true));
+    for (size_t i = 0; i < 3; i++) {
+        struct net_node *stranger = add(rig, true);
+        stranger->config.has_rendezvous = false;
+        stranger->is_closed_in = true; // it only states an address
+        net_start(stranger);
+        run(rig, 5000);
+    }
+    assert_int_equal(stats_of(node).inbound, 3);
+    const struct net_node *other = start_silent(add(rig, true));
+    plant(rig, node, other->endpoint);
+    run(rig, 2 * MINUTE_MS);
+    assert_int_equal(net_connections_between(node, other), 1);
     end(rig);
 }
 
@@ -258,7 +285,8 @@ static void private_pool_on_a_real_chain_knocks_at_no_private_address(void **sta
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_searches_until_three_peers_have_an_address),
+        cmocka_unit_test(node_searches_until_it_has_dialled_three_networks),
+        cmocka_unit_test(inbound_peers_keep_no_node_from_a_group_that_announces_itself_later),
         cmocka_unit_test(state_tells_why_a_node_is_alone),
         cmocka_unit_test(own_announcement_is_no_other_node_although_the_dht_omits_our_address),
         cmocka_unit_test(public_port_is_announced),
