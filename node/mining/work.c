@@ -474,6 +474,18 @@ static void serve(struct node_work *work, struct mint *mint, const char *solo)
     address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
+// By work, not by height: on testnet4 any peer can add headers of the minimum difficulty.
+static bool leads_by_two_blocks(const struct header_node *best, const struct header_node *tip)
+{
+    struct u256 target;
+    if (!target_expand(tip->usual_bits, &target))
+        return false;
+    struct u256 block = target_work(&target);
+    struct u256 two_blocks = u256_multiply_u64(&block, 2, NULL);
+    struct u256 lead = u256_subtract(&best->chainwork, &tip->chainwork);
+    return best->height >= tip->height + 2 && u256_compare(&lead, &two_blocks) >= 0;
+}
+
 // Headers also arrive from peers. Their proof of work does not show that the blocks are valid; only
 // the daemon verifies that. So a longer chain is logged and has no other effect.
 static void watch_daemon_chain(struct node_work *work)
@@ -482,7 +494,7 @@ static void watch_daemon_chain(struct node_work *work)
     const struct header_node *best = header_chain_best(headers);
     const struct header_node *tip = header_chain_find(headers, &work->block_template->prev);
     struct mono_time now = net_loop_now(work->core->loop).mono;
-    if (tip == NULL || best->height < tip->height + 2) {
+    if (tip == NULL || !leads_by_two_blocks(best, tip)) {
         work->short_chain_since = MONO_NEVER;
         return;
     }

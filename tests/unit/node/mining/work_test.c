@@ -158,6 +158,20 @@ static void daemon_that_stays_behind_the_other_nodes_is_told(void **state)
     assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
 }
 
+static void headers_below_the_usual_difficulty_are_no_longer_chain(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    // As on testnet4, whose real headers are too hard for a test.
+    struct header_node *tip = (struct header_node *)(uintptr_t)best_header(node);
+    bring_template(fixture, tip->bits);
+    node_fixture_add_blocks(fixture, 6);
+    tip->usual_bits = 0x1d00ffff;
+    work_make(&node->mining.work);
+    assert_true(is_served(node));
+    assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
+}
+
 // Miners come back with what they found meanwhile, and only a new block makes that worthless.
 static void work_after_a_pause_is_of_the_same_block(void **state)
 {
@@ -414,6 +428,8 @@ int main(void)
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(daemon_that_stays_behind_the_other_nodes_is_told, set_up,
                                         node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(headers_below_the_usual_difficulty_are_no_longer_chain,
+                                        set_up, node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(header_that_does_not_come_is_asked_for_once_a_second,
                                         set_up, node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(link_that_is_a_block_brings_no_new_work, set_up,
