@@ -103,12 +103,9 @@ void network_restore_addresses(struct network *network, const struct ip own[2], 
     }
 }
 
-struct address_group network_voter(const struct network *network, const struct endpoint *teller)
+static struct address_group voter_of(const struct network *network, const struct endpoint *teller)
 {
-    if (!network->config.is_crowded)
-        return address_group_wide(&teller->address);
-    uint64_t address = address_group(&teller->address, 32, 56).value;
-    return (struct address_group){address * 65537 + teller->port};
+    return address_group_voter(teller, network->config.is_crowded);
 }
 
 static void keep_vote(struct own_address *own, const struct address_vote *vote)
@@ -164,7 +161,7 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
         return;
     if (own->votes_count == 0)
         own->first_vote = now.mono;
-    const struct address_vote vote = {network_voter(network, teller), candidate.address, now.mono};
+    const struct address_vote vote = {voter_of(network, teller), candidate.address, now.mono};
     keep_vote(own, &vote);
     if (endpoint_equal(&candidate, &own->current) || endpoint_equal(&candidate, &own->candidate) ||
         !has_won(network, own, &candidate.address, now))
@@ -356,7 +353,7 @@ static size_t collect_witnesses(const struct network *network, bool asks_strange
         struct stream *stream = network->summaries[i].stream;
         if ((stream->kind == STREAM_INBOUND && !asks_strangers) || !is_witness(stream, now))
             continue;
-        from[count] = network_voter(network, &stream->endpoint);
+        from[count] = voter_of(network, &stream->endpoint);
         size_t other = 0;
         while (from[other].value != from[count].value)
             other++;
@@ -396,7 +393,7 @@ static int64_t find_clock_ahead_ms(const struct network *network, size_t voters_
     int64_t offsets[STREAMS_MAX]; // how far our clock is ahead of each peer's
     size_t count = network_witnesses(network, network_is_clock_witness, now, witnesses);
     if (count == 0) // a clock that is wrong by hours may prevent all connections
-        return dht_clock_ahead_ms(network->dht, now);
+        return dht_clock_ahead_ms(network->dht, voters_min, now);
     size_t needed = count / 2 + 1 > voters_min ? count / 2 + 1 : voters_min;
     if (count < needed)
         return 0;

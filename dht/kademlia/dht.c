@@ -183,13 +183,6 @@ void dht_tick(struct dht *dht, struct now now)
     dht_plan(dht);
 }
 
-int64_t dht_clock_ahead_ms(const struct dht *dht, struct now now)
-{
-    int64_t jumped_ms = now.wall.ms - now.mono.ms - dht->reported.clock_ms;
-    return jumped_ms > -DHT_CLOCK_JUMP_MS && jumped_ms < DHT_CLOCK_JUMP_MS ? dht->reported.ahead_ms
-                                                                           : 0;
-}
-
 void dht_clock_was_set(struct dht *dht, struct now now)
 {
     if (dht->join.state != JOIN_ASKING)

@@ -155,10 +155,10 @@ bool dht_request_dial_back(struct dht *dht, enum ip_family family, uint16_t port
 // Result of the connection attempt that `dial_back_requested` requested. Late tickets are ignored.
 void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now now);
 
-// How far our clock is ahead of a seed whose record was refused because of the difference; negative
-// if behind. 0: no such record since our clock was set. Based on one node, and accurate to half an
-// hour.
-int64_t dht_clock_ahead_ms(const struct dht *dht, struct now now);
+// How far our clock is ahead of the seeds and saved nodes that answered lately, if most of their
+// records were refused because of the difference; negative if behind. 0 unless these are of a seed,
+// or of voters_min networks. Accurate to half an hour.
+int64_t dht_clock_ahead_ms(const struct dht *dht, size_t voters_min, struct now now);
 // The wall clock was set. A node that has not joined yet tries again at once.
 void dht_clock_was_set(struct dht *dht, struct now now);
 

@@ -143,14 +143,7 @@ bool dht_verify_record(struct dht *dht, const struct query *query, const struct 
 {
     enum record_verdict verdict = record_verify(answer->record.data, answer->record.size,
                                                 dht->config.membership, now.wall, record);
-    // The node is a member, but its record is not valid at this time. Nodes sign a new record every
-    // half hour, so one of the two clocks is wrong.
-    if ((query->purpose == QUERY_BOOT || query->is_seed) &&
-        (verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR)) {
-        int64_t signed_ms = 1000 * ((int64_t)record->expiry - RECORD_LIFETIME_SECONDS);
-        dht->reported.ahead_ms = now.wall.ms - signed_ms;
-        dht->reported.clock_ms = now.wall.ms - now.mono.ms;
-    }
+    dht_clock_note(dht, query, verdict, record, now);
     return verdict == RECORD_VALID;
 }
 

@@ -99,11 +99,15 @@ struct rates {
     struct request_rate slots[RATE_SLOTS];
 };
 
-// The clock difference found in the record of a seed or saved node, and our wall clock less the
-// monotonic one at that time.
+#define REPORTED_TIMES_MAX 16
+
+// The clock difference found in the latest record from one network.
 struct reported_time {
-    int64_t ahead_ms; // 0: none
-    int64_t clock_ms;
+    struct address_group from;
+    bool is_seed;
+    int64_t ahead_ms;       // 0: the record was valid
+    int64_t clock_ms;       // our wall clock less the monotonic one at that time
+    struct mono_time until; // then it is forgotten
 };
 
 enum join_state { JOIN_IDLE, JOIN_ASKING, JOIN_FILLING, JOIN_DONE };
@@ -145,7 +149,7 @@ struct dht {
     struct fill *fill;         // NULL unless joining
     struct mono_time answered; // last answer to any of our queries
     struct dht_stats stats;
-    struct reported_time reported;
+    struct reported_time reported[REPORTED_TIMES_MAX];
     struct dht_events events;
     size_t own_size;
     struct mono_time own_signed;
@@ -189,6 +193,9 @@ void dht_receive_retry(struct dht *dht, const struct endpoint *from,
 void dht_queries_tick(struct dht *dht, struct now now);
 struct mono_time dht_queries_deadline(struct dht *dht);
 
+// Keeps what a verified record in the answer to this query says about our clock (dht_clock.c).
+void dht_clock_note(struct dht *dht, const struct query *query, enum record_verdict verdict,
+                    const struct node_record *record, struct now now);
 // Verifies the record in the answer to a query. Notes a wrong clock that a seed or saved node
 // shows.
 bool dht_verify_record(struct dht *dht, const struct query *query, const struct dht_answer *answer,

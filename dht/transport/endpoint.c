@@ -27,6 +27,14 @@ struct address_group address_group_wide(const struct ip *address)
     return address_group(address, 16, 32);
 }
 
+struct address_group address_group_voter(const struct endpoint *endpoint, bool is_crowded)
+{
+    if (!is_crowded)
+        return address_group_wide(&endpoint->address);
+    uint64_t address = address_group(&endpoint->address, 32, 56).value;
+    return (struct address_group){address * 65537 + endpoint->port};
+}
+
 void endpoint_to_text(const struct endpoint *endpoint, char out[ENDPOINT_TEXT_SIZE])
 {
     if (endpoint->address.family == IP_NONE)

@@ -74,6 +74,54 @@ static void node_with_a_clock_ahead_joins_as_soon_as_it_is_set(void **state)
     node_learns_from_its_seed_that_its_clock_is_hours_off(5 * HOUR_MS);
 }
 
+static void refused_record_is_forgotten(void **state)
+{
+    (void)state;
+    struct net_world *world = net_world_new(53);
+    struct net_node *seed = net_add(world), *node = net_add(world);
+    seed->clock_error_ms = -5 * HOUR_MS;
+    net_start(seed);
+    net_start(node);
+    net_run(world, 10000);
+    assert_true(network_clock_ahead_ms(node->network, net_now(node)) > 0);
+    net_stop(seed);
+    net_run(world, HOUR_MS / 4);
+    assert_int_equal(network_clock_ahead_ms(node->network, net_now(node)), 0);
+    net_world_free(world);
+}
+
+// The node returns with a wrong clock, without a seed, and finds `left` of its saved nodes.
+static void return_to_saved_nodes(size_t left, int64_t *ahead_ms, int64_t *hint_ms)
+{
+    struct net_world *world = net_world_new(54);
+    net_fill(world, 4);
+    net_run(world, 120000);
+    struct net_node *node = &world->nodes[0];
+    net_stop(node);
+    node->config.saved = node->saved;
+    node->config.saved_size = node->saved_size;
+    for (size_t i = 1 + left; i < 4; i++)
+        net_stop(&world->nodes[i]);
+    node->clock_error_ms = 5 * HOUR_MS;
+    net_start(node);
+    net_run(world, 60000);
+    assert_int_equal(node->peers, 0);
+    *ahead_ms = network_clock_ahead_ms(node->network, net_now(node));
+    *hint_ms = network_clock_hint_ms(node->network, net_now(node));
+    net_world_free(world);
+}
+
+static void refused_records_of_strangers_count_from_three_networks_on(void **state)
+{
+    (void)state;
+    int64_t ahead_ms, hint_ms;
+    return_to_saved_nodes(2, &ahead_ms, &hint_ms);
+    assert_int_equal(ahead_ms, 0);
+    assert_in_range(hint_ms, 5 * HOUR_MS, 6 * HOUR_MS);
+    return_to_saved_nodes(3, &ahead_ms, &hint_ms);
+    assert_in_range(ahead_ms, 5 * HOUR_MS, 6 * HOUR_MS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -81,6 +129,8 @@ int main(void)
         cmocka_unit_test(seed_of_a_private_pool_says_nothing),
         cmocka_unit_test(node_with_a_clock_behind_joins_as_soon_as_it_is_set),
         cmocka_unit_test(node_with_a_clock_ahead_joins_as_soon_as_it_is_set),
+        cmocka_unit_test(refused_record_is_forgotten),
+        cmocka_unit_test(refused_records_of_strangers_count_from_three_networks_on),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,72 @@
+// What refused records say about our clock. A node whose clock is wrong by hours gets no peer that
+// could tell it. Nodes sign a new record every half hour, so if that of a member is not valid at
+// this time, one of the two clocks is wrong.
+//
+// The operator has chosen the seeds, so the word of one is enough. Other nodes are strangers.
+#include <stdlib.h>
+#include "dht/kademlia/dht_state.h"
+
+#define REPORTED_MS 600000 // a node that cannot join asks again every minute
+
+// The place of this network, or else the oldest.
+static struct reported_time *place_of(struct dht *dht, struct address_group from)
+{
+    struct reported_time *oldest = &dht->reported[0];
+    for (size_t i = 0; i < REPORTED_TIMES_MAX; i++) {
+        if (dht->reported[i].from.value == from.value)
+            return &dht->reported[i];
+        if (dht->reported[i].until.ms < oldest->until.ms)
+            oldest = &dht->reported[i];
+    }
+    return oldest;
+}
+
+void dht_clock_note(struct dht *dht, const struct query *query, enum record_verdict verdict,
+                    const struct node_record *record, struct now now)
+{
+    bool is_untimely = verdict == RECORD_EXPIRED || verdict == RECORD_EXPIRY_TOO_FAR;
+    bool is_boot = query->purpose == QUERY_BOOT;
+    if (!(is_boot || query->is_seed) || !(is_untimely || verdict == RECORD_VALID))
+        return;
+    int64_t signed_ms = 1000 * ((int64_t)record->expiry - RECORD_LIFETIME_SECONDS);
+    struct address_group from = address_group_voter(&query->to.endpoint, dht->config.is_crowded);
+    *place_of(dht, from) =
+        (struct reported_time){.from = from,
+                               .is_seed = query->is_seed || (is_boot && !query->has_id_start),
+                               .ahead_ms = is_untimely ? now.wall.ms - signed_ms : 0,
+                               .clock_ms = now.wall.ms - now.mono.ms,
+                               .until = mono_after(now.mono, REPORTED_MS)};
+}
+
+static bool is_current(const struct reported_time *reported, struct now now)
+{
+    int64_t jumped_ms = now.wall.ms - now.mono.ms - reported->clock_ms;
+    return !mono_is_due(reported->until, now) && llabs(jumped_ms) < DHT_CLOCK_JUMP_MS;
+}
+
+// The least difference with this sign, if enough reports have one; else 0.
+static int64_t agreed_ms(const struct dht *dht, int sign, size_t voters_min, struct now now)
+{
+    int64_t least_ms = INT64_MAX;
+    size_t count = 0;
+    size_t agreeing = 0;
+    bool has_seed = false;
+    for (size_t i = 0; i < REPORTED_TIMES_MAX; i++) {
+        const struct reported_time *reported = &dht->reported[i];
+        int64_t off_ms = sign * reported->ahead_ms;
+        if (!is_current(reported, now))
+            continue;
+        count++;
+        if (off_ms <= 0)
+            continue;
+        agreeing++;
+        has_seed = has_seed || reported->is_seed;
+        least_ms = off_ms < least_ms ? off_ms : least_ms;
+    }
+    return 2 * agreeing > count && (has_seed || agreeing >= voters_min) ? least_ms : 0;
+}
+
+int64_t dht_clock_ahead_ms(const struct dht *dht, size_t voters_min, struct now now)
+{
+    return agreed_ms(dht, 1, voters_min, now) - agreed_ms(dht, -1, voters_min, now);
+}
