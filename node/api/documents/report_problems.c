@@ -97,9 +97,10 @@ static void find_upstream(const struct report_sources *sources, const struct pro
                           false});
 }
 
-static void find_network(const struct report_sources *sources, const struct problem_list *list)
+static void find_network(const struct report_sources *sources, const char *clock_hint,
+                         const struct problem_list *list)
 {
-    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 920];
+    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 920 + CLOCK_TEXT_SIZE];
     struct swarm_problem network = swarm_problem(sources->swarm);
     struct swarm_view view;
     struct network_stats stats;
@@ -110,7 +111,7 @@ static void find_network(const struct report_sources *sources, const struct prob
         network_stats(view.network, &stats);
         report_sync_progress(&stats.sync, progress);
     }
-    snprintf(advice, sizeof(advice), "%s%s", progress, network.advice);
+    snprintf(advice, sizeof(advice), "%s%s%s", progress, network.advice, clock_hint);
     add_problem(list, &(struct report_problem){"network", "warning", network.text, advice, false});
 }
 
@@ -187,7 +188,7 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
                         "drained", "warning", drained,
                         "Run \"shoal undrain\" or restart the node to serve miners again.", true});
     if (!find_twin(sources, &list)) // its peers come and go, which would be news each time
-        find_network(sources, &list);
+        find_network(sources, clock.hint, &list);
     find_upstream(sources, &list);
     find_solo(sources, &list);
     if (totals.is_paused && has_begun)

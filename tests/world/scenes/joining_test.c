@@ -127,6 +127,18 @@ WORLD_TEST(joining_node_names_its_clock_that_is_ahead)
     assert_serves_once_the_clock_is_set(node);
 }
 
+WORLD_TEST(one_peer_with_a_later_time_is_a_hint_to_a_node_that_cannot_sync)
+{
+    struct scene scene = prepare_old_coin(world);
+    scene_start(&scene);
+    rig_submit(scene.rig, SHARE_LINK);
+    struct shoal *node = join(&scene, -20 * MINUTE);
+    world_advance(world, 10 * SECOND);
+    assert_true(json_is_null(value_at(shoal_ask(scene.node, "status"), "banner")));
+    assert_string_equal(text_at(shoal_ask(node, "status"), "banner.code"), "network");
+    assert_true(matches(advice_of(node), "(19|20) min.* later: check this machine's clock"));
+}
+
 static const char *digits_of(struct world *world, const struct pool *pool)
 {
     char id[65];
