@@ -1,7 +1,7 @@
 // The state of one miner, without the connection that it came on.
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/coin/pow/sha256.h"
 #include "stratum/engine.h"
 #include "stratum/v2_session.h"
 
@@ -14,15 +14,17 @@
 // do.
 static void set_number(struct channel *channel, struct stratum *stratum)
 {
-    _Static_assert(sizeof(stratum->extranonce_key) == crypto_shorthash_KEYBYTES,
-                   "a key of SipHash");
     uint32_t counter = stratum->next_extranonce++;
-    for (size_t after = 0; after < EXTRANONCE_NUMBER_SIZE; after++) {
+    channel->number[EXTRANONCE_NUMBER_SIZE - 1] = (uint8_t)counter;
+    for (size_t after = 1; after < EXTRANONCE_NUMBER_SIZE; after++) {
         uint8_t *byte = &channel->number[EXTRANONCE_NUMBER_SIZE - 1 - after];
-        uint8_t mask[crypto_shorthash_BYTES] = {0};
-        if (after > 0)
-            crypto_shorthash(mask, byte + 1, after, stratum->extranonce_key);
-        *byte = (uint8_t)(counter >> (8 * after)) ^ mask[0];
+        struct sha256 sha;
+        struct hash256 mask;
+        sha256_init(&sha);
+        sha256_update(&sha, stratum->extranonce_key, sizeof(stratum->extranonce_key));
+        sha256_update(&sha, byte + 1, after);
+        sha256_final(&sha, &mask);
+        *byte = (uint8_t)(counter >> (8 * after)) ^ mask.bytes[0];
     }
 }
 
