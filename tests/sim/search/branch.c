@@ -7,8 +7,9 @@
 #include "tests/sim/miner.h"
 #include "tests/sim/search/search.h"
 
-#define SIDE_LINKS  120 // a branch can be credited for so many links beyond the horizon
-#define SPARE_LINKS 6   // left for the way into a body
+#define SIDE_LINKS  120  // a branch can be credited for so many links beyond the horizon
+#define SPARE_LINKS 6    // left for the way into a body
+#define SAVING_S    1800 // the longest wait for the means of a burst
 
 static void set_bits(const struct pool *pool, struct mint *mint, uint32_t bits)
 {
@@ -60,15 +61,19 @@ static void date(const struct search_node *node, struct branch *branch)
     branch->mint->info.time = time > branch->last_time ? (uint32_t)time : branch->last_time + 1;
 }
 
+static double cost_of(const struct pool *pool, const struct mint *mint, enum maker_want want)
+{
+    double link_work = faulty_work_of(mint->info.link_bits);
+    return want == MAKER_LINK ? link_work : link_work / (pool->grains_per_link - 1);
+}
+
 // A link has the whole weight of its work. False if the savings do not cover the expected cost.
 static bool find(struct search *search, const struct mint *mint, enum maker_want want,
                  unsigned id_bits, struct made_share *made)
 {
-    double cost = faulty_work_of(mint->info.link_bits);
+    double cost = cost_of(&search->net->pool, mint, want);
     struct share share;
     struct header header;
-    if (want == MAKER_GRAIN)
-        cost /= search->net->pool.grains_per_link - 1;
     if (search->savings < ldexp(cost, (int)id_bits))
         return false;
     faulty_fill(search, mint, want == MAKER_LINK ? mint->grain_shift_max : 0, &share);
@@ -141,17 +146,26 @@ static bool prepare(struct search_node *node, struct fault *fault)
     return true;
 }
 
+static bool saves_for_burst(const struct search *search, const struct fault *fault,
+                            enum maker_want want)
+{
+    const struct plan_fault *plan = fault->plan;
+    return fault->done == 0 && plan->rate >= PLAN_BURST_RATE &&
+           search->now_ms < 1000 * (plan->start_s + SAVING_S) &&
+           search->savings < plan->count * cost_of(&search->net->pool, fault->branch.mint, want);
+}
+
 bool branch_yield(struct search_node *node, struct fault *fault)
 {
     const struct branch_plan *plan = &fault->plan->branch;
     struct branch *branch = &fault->branch;
     struct made_share made;
-    if (!prepare(node, fault))
+    enum maker_want want = plan->yield == YIELD_GRAINS ? MAKER_GRAIN : MAKER_LINK;
+    if (!prepare(node, fault) || saves_for_burst(node->search, fault, want))
         return false;
     date(node, branch);
     if (plan->yield == YIELD_BODILESS)
         branch->mint->info.body_root = random_hash(&fault->random);
-    enum maker_want want = plan->yield == YIELD_GRAINS ? MAKER_GRAIN : MAKER_LINK;
     if (!find(node->search, branch->mint, want, plan->id_bits, &made))
         return false;
     if (plan->yield != YIELD_LINKS)

@@ -201,7 +201,7 @@ static void draw_pace(struct draw *draw, struct plan_fault *fault)
     unsigned peers = (unsigned)__builtin_popcount(fault->peers);
     switch (weighted(draw, paces, COUNT(paces))) {
     case 0:
-        fault->rate = spread(draw, 200, 1000);
+        fault->rate = spread(draw, PLAN_BURST_RATE, 2000);
         fault->count = (peers < 3 ? peers : 3) * (unsigned)between(draw, 1100, 1900);
         return;
     case 1:
@@ -220,14 +220,27 @@ static void draw_pace(struct draw *draw, struct plan_fault *fault)
     }
 }
 
+// Whether the savings last for a stream of shares. Each 20 links of depth halve the cost.
+static bool is_affordable(const struct draw *draw, const struct plan_fault *fault)
+{
+    const struct plan *plan = draw->plan;
+    const struct branch_plan *branch = &fault->branch;
+    double cheapness =
+        fmin(plan->scale, exp2(fmin(branch->depth / 20.0, 4.0 * branch->late_links)));
+    double grains_per_link = 30 * draw->full_rate / 8;
+    double links = 30 * fault->rate * __builtin_popcount(fault->peers) * (1 << branch->id_bits) /
+                   cheapness / (branch->yield == YIELD_GRAINS ? grains_per_link : 1);
+    return links < plan->faulty_part * (1 - plan->faulty_mining);
+}
+
 static void draw_branch(struct draw *draw, struct plan_fault *fault)
 {
-    static const unsigned late_links[] = {1, 1, 3, 6};
+    static const unsigned late_links[] = {1, 1, 2, 8};
     static const unsigned yields[] = {[YIELD_GRAINS] = 5, [YIELD_LINKS] = 1, [YIELD_BODILESS] = 3};
     static const unsigned routes[] = {
         [ROUTE_PUSH] = 5, [ROUTE_SERVE] = 3, [ROUTE_GOSSIP] = 1, [ROUTE_SECRET] = 1};
     struct branch_plan *branch = &fault->branch;
-    branch->depth = (uint32_t)(chance(draw, 80) ? between(draw, 170, 232) : between(draw, 20, 300));
+    branch->depth = (uint32_t)(chance(draw, 80) ? between(draw, 195, 232) : between(draw, 20, 300));
     branch->late_links = weighted(draw, late_links, COUNT(late_links));
     branch->yield = weighted(draw, yields, COUNT(yields));
     branch->route = weighted(draw, routes, COUNT(routes));
@@ -235,6 +248,8 @@ static void draw_branch(struct draw *draw, struct plan_fault *fault)
     draw_pace(draw, fault);
     if (chance(draw, fault->rate < 10 ? 70 : 15))
         branch->id_bits = (unsigned)between(draw, 1, 4);
+    while (branch->id_bits > 0 && !is_affordable(draw, fault))
+        branch->id_bits--;
     fault->end_s = PLAN_END_S;
 }
 

@@ -16,6 +16,7 @@
 #define PLAN_FAULTS_MAX 24
 #define PLAN_CALM_S     600  // no event and no fault begins earlier
 #define PLAN_END_S      9000 // partitions and pauses end an hour earlier
+#define PLAN_BURST_RATE 400  // for so many shares a second, faulty peers save up first
 #define PLAN_ANY        (-1)
 
 enum plan_role {
