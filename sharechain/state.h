@@ -12,7 +12,7 @@
 //   views.c        queries for reports
 //   serve.c        locators and skeletons for peers
 //   prune.c        removing old links and moving the root
-//   root.c         saving and restoring the root
+//   root.c         saving and restoring the roots of the own and the other chain
 //   old.c          skeletons of links below the root
 //   beside.c       another chain that is fetched beside the own one, and replaces it
 //   trust.c        data of such a chain that is accepted on trust
