@@ -14,6 +14,7 @@ static const char usage[] =
     "Usage: sim --scenario NAME [--nodes N] [--seed S] [--small] [--trace FILE] [--log]\n"
     "           [--crypto model|real] [--json]\n"
     "       sim --scenario NAME --seed FIRST --last-seed LAST\n"
+    "       sim --scenario search --seed S --except FAULT,...\n"
     "       sim --selection | --all [--except NAME,...] [--seed S] [--json]\n"
     "       sim --list\n"
     "\n"
@@ -65,6 +66,7 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
                                .seed = settings->seed,
                                .trace_file = trace_file,
                                .notes = settings->format == REPORT_TEXT ? stdout : NULL,
+                               .except = settings->except,
                                .report = &report};
     double start = cpu_seconds();
     scenario->run(&run);
@@ -91,18 +93,9 @@ static void list(void)
         printf("%-20s %5zu nodes  %s\n", scenarios[i].name, scenarios[i].nodes, scenarios[i].about);
 }
 
-static bool is_listed(const char *name, const char *names)
-{
-    size_t size = strlen(name);
-    for (const char *at = names; (at = strstr(at, name)) != NULL; at += size)
-        if ((at == names || at[-1] == ',') && (at[size] == ',' || at[size] == '\0'))
-            return true;
-    return false;
-}
-
 static bool is_chosen(const struct scenario *scenario, const struct settings *settings)
 {
-    if (settings->except != NULL && is_listed(scenario->name, settings->except))
+    if (scenario_is_listed(scenario->name, settings->except))
         return false;
     if (settings->is_all)
         return true;

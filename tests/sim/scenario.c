@@ -1,5 +1,6 @@
 #include "tests/sim/scenario.h"
 
+#include <string.h>
 #include "tests/sim/crypto_model.h"
 
 const struct scenario scenarios[] = {
@@ -50,6 +51,15 @@ const struct scenario scenarios[] = {
     {"replay", "the same seed gives the same run", 60, 40, scenario_replay},
 };
 const size_t scenarios_count = sizeof scenarios / sizeof scenarios[0];
+
+bool scenario_is_listed(const char *name, const char *names)
+{
+    size_t size = strlen(name);
+    for (const char *at = names; at != NULL && (at = strstr(at, name)) != NULL; at += size)
+        if ((at == names || at[-1] == ',') && (at[size] == ',' || at[size] == '\0'))
+            return true;
+    return false;
+}
 
 struct sim *scenario_sim(const struct scenario_run *run)
 {

@@ -14,8 +14,9 @@ struct scenario_run {
     bool is_small; // as in --selection: scenarios with a long history make a cheaper one
     bool has_log;
     uint64_t seed;
-    FILE *trace_file; // or NULL
-    FILE *notes;      // for an account of what happens, or NULL
+    FILE *trace_file;   // or NULL
+    FILE *notes;        // for an account of what happens, or NULL
+    const char *except; // the list of --except, or NULL
     struct report *report;
 };
 
@@ -30,6 +31,8 @@ struct scenario {
 extern const struct scenario scenarios[];
 extern const size_t scenarios_count;
 
+// Whether a list with commas has this name. The list may be NULL.
+bool scenario_is_listed(const char *name, const char *names);
 // Creates a simulation with the seed and trace of this run, and the usual faults of a network: per
 // thousand datagrams, 2 are lost, 5 late and 1 duplicated.
 struct sim *scenario_sim(const struct scenario_run *run);

@@ -48,12 +48,24 @@ static void step(struct search *search)
     checks_watch_joins(search);
 }
 
+// Leaving out faults one by one shows which of them a failure needs.
+static void leave_out_faults(struct plan *plan, const char *numbers)
+{
+    for (size_t i = 0; i < plan->faults_count; i++) {
+        char number[24];
+        snprintf(number, sizeof number, "%zu", i);
+        if (scenario_is_listed(number, numbers))
+            plan->faults[i].count = 0;
+    }
+}
+
 void scenario_search(const struct scenario_run *run)
 {
     struct search *search = memory_new(1, sizeof *search);
     const struct plan *plan = &search->plan;
     search->run = run;
     plan_draw(&search->plan, run->seed);
+    leave_out_faults(&search->plan, run->except);
     run->report->nodes = plan->nodes_count;
     if (run->notes != NULL)
         plan_print(plan, run->notes);

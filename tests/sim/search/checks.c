@@ -19,11 +19,8 @@
 #define AGREEMENT_MS   120000
 // In a longer partition the payout lists differ. The sixth block may be known on one side only.
 #define PARTITION_BLOCKS 5
-// What the store keeps besides a share: its key, its hash and its id in a body; and for a link.
-#define SHARE_EXTRA_BYTES 72
-#define LINK_EXTRA_BYTES  700
-#define SLOW_JOIN_MS      60000
-#define BANS_NOTED        12
+#define SLOW_JOIN_MS     60000
+#define BANS_NOTED       12
 
 static const struct unit each = {"", 0}, seconds = {"s", 1}, part = {"", 3};
 
@@ -55,8 +52,7 @@ static bool watch_share(void *context, struct full_node *full, const struct new_
     const struct search_node *node = search_node_of(search, full);
     if (!search_is_honest(node) || !sharechain_share(full->chain, &share->id, &view))
         return true;
-    search->honest_bytes +=
-        (double)share->size + SHARE_EXTRA_BYTES + (share->body != NULL ? LINK_EXTRA_BYTES : 0);
+    costs_add_honest(search, share);
     if (!is_measured(search) || !is_promised(node, &view))
         return true;
     search->found = memory_grow(search->found, search->found_count, &search->found_capacity,

@@ -16,6 +16,10 @@
 #define RECORD_US     20   // in the store
 #define CONNECTION_US 1500 // the handshake, and the signatures of the records that follow
 
+// What the store keeps besides a share: its key and its hash; and for a link, its skeleton.
+#define SHARE_EXTRA_BYTES 40
+#define LINK_EXTRA_BYTES  700
+
 static uint64_t add_counted(struct store *store, struct store_entry *entry)
 {
     struct counted_store *counted = ((const struct counted_store *)store->kind)->self;
@@ -33,21 +37,32 @@ void costs_count_store(struct search_node *node)
     store->kind = &counted->kind;
 }
 
+static double proof_us(const struct pool *pool)
+{
+    return SHA256D_US + (pow_algorithm(pool->chain->pow)->is_slow ? SCRYPT_US : 0);
+}
+
+void costs_add_honest(struct search *search, const struct new_share *share)
+{
+    search->honest_bytes += (double)(share->size + SHARE_EXTRA_BYTES);
+    search->honest_bytes += share->body != NULL ? (double)(share->body_size + LINK_EXTRA_BYTES) : 0;
+    search->honest_us += proof_us(&search->net->pool) + MESSAGE_US + RECORD_US;
+}
+
 static double work_us(const struct search_node *node, const struct network_stats *stats)
 {
     const struct host *host = search_host(node);
-    bool is_slow = pow_algorithm(node->full->pool->chain->pow)->is_slow;
     uint64_t messages = 0;
     for (size_t i = 0; i < NETWORK_TYPES_COUNT; i++)
         messages += stats->traffic[i].messages_received + stats->traffic[i].messages_sent;
-    return (double)host->proofs_checked * (SHA256D_US + (is_slow ? SCRYPT_US : 0)) +
+    return (double)host->proofs_checked * proof_us(node->full->pool) +
            (double)messages * MESSAGE_US +
            (double)(host->bytes_received + host->bytes_sent) * BYTE_US +
            (double)node->costs.store.records * RECORD_US +
            (double)(stats->accepted + stats->dialled) * CONNECTION_US;
 }
 
-// The honest work is small and counts too, except while the node catches up.
+// The usual traffic is small and counts too, except while the node catches up.
 static void sample(struct search_node *node, bool is_new_minute)
 {
     struct costs *costs = &node->costs;
@@ -59,11 +74,11 @@ static void sample(struct search_node *node, bool is_new_minute)
     size_t buffered = stats.memory + stats.gossip.memory + counts.waiting_bytes + port.held_bytes;
     costs->buffered_most = buffered > costs->buffered_most ? buffered : costs->buffered_most;
     if (node->joining_ms >= 0)
-        costs->work_us = -1;
+        costs->work_us = NAN;
     if (node->joining_ms >= 0 || !is_new_minute)
         return;
-    double us = work_us(node, &stats);
-    if (costs->work_us >= 0)
+    double us = work_us(node, &stats) - node->search->honest_us;
+    if (!isnan(costs->work_us))
         costs->minute_most_us = fmax(costs->minute_most_us, us - costs->work_us);
     costs->work_us = us;
 }
@@ -75,7 +90,7 @@ void costs_each_second(struct search *search)
         struct search_node *node = &search->nodes[i];
         if (second == 0) {
             node->costs.bytes_at_join = node->costs.store.bytes;
-            node->costs.work_us = -1;
+            node->costs.work_us = NAN;
         }
         if (search_is_honest(node) && search_is_up(node) &&
             (second % 5 == 0 || node->joining_ms >= 0))
@@ -90,7 +105,7 @@ void costs_stop(struct search_node *node)
     full_node_stop(node->full);
     int64_t freed = before - heap()->bytes;
     node->costs.freed_most = freed > node->costs.freed_most ? freed : node->costs.freed_most;
-    node->costs.work_us = -1;
+    node->costs.work_us = NAN;
 }
 
 // Disk is what was written, even if it was removed again. A newcomer's first fetch is left out.

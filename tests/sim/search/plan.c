@@ -215,7 +215,8 @@ static void draw_pace(struct draw *draw, struct plan_fault *fault)
     default:
         fault->rate = draw->full_rate * spread(draw, 1, 1.4) / peers;
         fault->count = 12000;
-        if (chance(draw, 70))
+        // Displaced grains are credited late if the stream ends before the run does.
+        if (chance(draw, 90))
             fault->start_s = PLAN_END_S - (int64_t)(fault->count / fault->rate / peers);
     }
 }

@@ -34,7 +34,7 @@ struct costs {
     uint64_t bytes_at_join; // written to the store until it had the pool's chain
     int64_t freed_most;     // memory that a stop has released
     size_t buffered_most;   // memory of connections and of objects that wait
-    double work_us;         // processor time so far; negative: not known
+    double work_us;         // processor time so far, less that for honest shares; NAN: not known
     double minute_most_us;
 };
 
@@ -117,6 +117,7 @@ struct search {
     size_t found_count, found_capacity;
     uint32_t start_height;
     double honest_bytes; // that the shares of honest miners take in a store
+    double honest_us;    // that a node needs to receive, check and store them
     size_t honest_bans;
 };
 
@@ -188,6 +189,8 @@ void checks_report(struct search *search);
 
 // costs.c
 void costs_count_store(struct search_node *node);
+// An honest miner has found this share, so its costs are not those of a fault.
+void costs_add_honest(struct search *search, const struct new_share *share);
 void costs_each_second(struct search *search);
 // Stops the node, and measures its memory.
 void costs_stop(struct search_node *node);
