@@ -31,7 +31,10 @@ static void on_tip_changed(void *context, const struct new_tip *tip)
     }
     swarm_tip_changed(mining->swarm);
     core_publish(mining->core, &(struct event){.kind = EVENT_LINK, .link = tip});
-    if (!work_is_alone(&mining->work)) // solo jobs depend on no link, and a sync brings many
+    if (!work_is_alone(&mining->work) && // solo jobs depend on no link, and a sync brings many
+        surge_wants_job(&mining->work.surge, mining->work.mint,
+                        sharechain_tip_height(mining->core->sharechain),
+                        net_loop_now(mining->core->loop).mono))
         work_want(&mining->work);
 }
 

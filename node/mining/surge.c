@@ -62,6 +62,13 @@ uint8_t surge_job_shift(const struct surge *surge, const struct u256 *grain_targ
     return excess < 2 ? 0 : (uint8_t)fmin(log2(excess), UINT8_MAX);
 }
 
+bool surge_wants_job(const struct surge *surge, const struct mint *mint, uint32_t tip_height,
+                     struct mono_time now)
+{
+    return mint == NULL || tip_height + 1 != mint->info.link_height ||
+           !surge_is_on(surge, mint, now);
+}
+
 int64_t surge_job_ms(const struct surge *surge, const struct mint *mint, struct now now,
                      int64_t usual_ms)
 {

@@ -35,6 +35,11 @@ bool surge_is_on(const struct surge *surge, const struct mint *mint, struct mono
 // The number of times that a job may halve this grain target; 0 outside a surge.
 uint8_t surge_job_shift(const struct surge *surge, const struct u256 *grain_target,
                         struct mono_time now);
+// Whether a new best link of this height calls for new jobs at once. In a surge, competing links
+// would otherwise replace jobs faster than devices begin them. `mint` is that of the newest jobs,
+// or NULL.
+bool surge_wants_job(const struct surge *surge, const struct mint *mint, uint32_t tip_height,
+                     struct mono_time now);
 // The time until a job of this mint is replaced even without a new link or block: `usual_ms`, or
 // until the clock's next second if the difficulty or the anchor can have changed by then.
 int64_t surge_job_ms(const struct surge *surge, const struct mint *mint, struct now now,

@@ -193,7 +193,7 @@ static void on_tip(void *context, const struct new_tip *tip)
         return;
     if (node->swarm_node->network != NULL)
         network_chain_moved(node->swarm_node->network);
-    miner_renew(node);
+    miner_link_changed(node);
 }
 
 struct full_node *full_node_of_port(void *port)

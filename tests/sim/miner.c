@@ -251,6 +251,16 @@ void miner_renew(struct full_node *node)
     schedule(node, node->miner.renew_us);
 }
 
+void miner_link_changed(struct full_node *node)
+{
+    const struct miner *miner = &node->miner;
+    const struct mint *mint =
+        miner->jobs_count > 0 ? miner->jobs[miner->jobs_count - 1].mint : NULL;
+    if (surge_wants_job(&miner->surge, mint, sharechain_tip_height(node->chain),
+                        sim_now(node->swarm_node->host).mono))
+        miner_renew(node);
+}
+
 void miner_set_hashrate(struct full_node *node, double hashrate)
 {
     node->miner.hashrate = hashrate;

@@ -8,8 +8,10 @@
 #include "tests/sim/full_node.h"
 
 void miner_set_hashrate(struct full_node *node, double hashrate);
-// The node has a new link or block. May be called from a callback of the share-chain.
+// The node has a new block, or a new best link. Both may be called from a callback of the
+// share-chain.
 void miner_renew(struct full_node *node);
+void miner_link_changed(struct full_node *node);
 // Call it before the node's chain is freed.
 void miner_drop_jobs(struct full_node *node);
 // A mint on the node's best link and block, or NULL; the caller releases it.

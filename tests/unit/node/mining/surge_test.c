@@ -91,6 +91,17 @@ static void jobs_are_hard_and_brief_until_the_site_leaves(void **state)
     assert_int_equal(job_ms(&site), USUAL_MS);
 }
 
+static void competing_link_brings_no_job_in_a_surge(void **state)
+{
+    (void)state;
+    struct site site = site_new(30, 64);
+    site.mint.info.link_height = 8;
+    assert_true(surge_wants_job(&site.surge, &site.mint, 7, site.now.mono));
+    mine(&site, 1000, 1);
+    assert_false(surge_wants_job(&site.surge, &site.mint, 7, site.now.mono));
+    assert_true(surge_wants_job(&site.surge, &site.mint, 8, site.now.mono));
+}
+
 static void job_at_the_limit_of_the_clock_ends_with_its_second(void **state)
 {
     (void)state;
@@ -106,6 +117,7 @@ int main(void)
         cmocka_unit_test(pool_with_fast_links_has_a_larger_budget),
         cmocka_unit_test(no_rate_brings_more_than_thirty_shares_a_second),
         cmocka_unit_test(jobs_are_hard_and_brief_until_the_site_leaves),
+        cmocka_unit_test(competing_link_brings_no_job_in_a_surge),
         cmocka_unit_test(job_at_the_limit_of_the_clock_ends_with_its_second),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
