@@ -15,10 +15,11 @@ static const struct {
     [PEER_FAULT_INVALID_SHARE] = {50, "sent an invalid share"},
     [PEER_FAULT_JUNK_ID] = {20, "announced an id that cannot be a share"},
     [PEER_FAULT_FLOOD] = {10, "sent too many messages"},
-    [PEER_FAULT_BAD_PROOF] = {100, "did not prove the work it claimed"},
+    [PEER_FAULT_BAD_PROOF] = {100, "sent an invalid proof of work"},
     [PEER_FAULT_BAD_HEADERS] = {100, "sent invalid block headers"},
     [PEER_FAULT_BAD_ANSWER] = {50, "sent an unrequested answer"},
-    [PEER_FAULT_NO_ANSWER] = {5, "did not answer a request"},
+    // One is no ban: the peer may have changed its chain since its HELLO.
+    [PEER_FAULT_FALSE_CLAIM] = {60, "did not prove the work it claimed"},
 };
 
 static const struct token_limit records_allowed = {.count = 1, .per_ms = 60000, .burst = 2};

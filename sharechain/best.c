@@ -82,6 +82,14 @@ bool link_is_better(const struct sharechain *chain, struct link *a, struct link 
     return has_smaller_id(&a->entry->id, &b->entry->id);
 }
 
+bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uint32_t bits,
+                        const struct hash256 *id)
+{
+    struct u256 work = work_of(bits);
+    int order = compare_work(chain, anchor, &work, chain->best);
+    return order > 0 || (order == 0 && has_smaller_id(id, link_id(chain, chain->best)));
+}
+
 // Writes the links from `best` down to `kept`, which stays, into the ring.
 static void best_set(struct sharechain *chain, struct link *best, const struct link *kept)
 {
@@ -141,41 +149,4 @@ void best_update(struct sharechain *chain, size_t first)
         changes_count(chain, tip.depth, false);
     if (!chain->is_loading && chain->events.tip_changed != NULL)
         chain->events.tip_changed(chain->events.context, &tip);
-}
-
-// Detached shares of peers.
-//
-// Easing makes shares on old anchors nearly free. Links of nodes that wake a pool together have
-// about the same work, and must be kept: the next link decides between them.
-
-void sharechain_drop_cheap_shares(struct sharechain *chain)
-{
-    chain->home->drops_cheap = chain->pool->version >= 3;
-}
-
-static bool meets(const struct hash256 *pow, uint32_t bits)
-{
-    struct u256 target = link_target_of(bits);
-    return target_is_met(pow, &target);
-}
-
-bool is_cheap_share(struct sharechain *chain, const struct copy *copy, struct link *anchor)
-{
-    struct header header;
-    uint32_t bits = copy->share->info.link_bits;
-    header_decode(copy->share->header, &header);
-    if (!chain->home->drops_cheap || copy->source == SHARECHAIN_OWN || copy->is_proven ||
-        meets(&copy->pow, header.bits))
-        return false;
-    if (!meets(&copy->pow, bits))
-        return true;
-    struct u256 work = work_of(bits);
-    int order = compare_work(chain, anchor, &work, chain->best);
-    if (order > 0 || (order == 0 && has_smaller_id(&copy->id, link_id(chain, chain->best))))
-        return false;
-    if (anchor->height >= chain->best->height)
-        return true;
-    struct u256 rival = work_of(best_at(chain, anchor->height + 1)->bits);
-    struct u256 half = u256_shift_right(&rival, 1); // rounded down, as the work of twice the target
-    return u256_compare(&work, &half) < 0;
 }

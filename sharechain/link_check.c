@@ -1,13 +1,16 @@
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/retarget.h"
 #include "sharechain/state.h"
 
-// True if `link` or one of its ancestors credits the share.
+// True if `link` or one of its ancestors credits the share. The search ends at the height of
+// `link`, so its many competing children cost nothing, although they all credit the same grains.
 static bool entry_is_credited(const struct entry *entry, struct link *link)
 {
-    for (const struct inclusion *at = entry->inclusions; at != NULL; at = at->next) {
+    const struct inclusion *at = entry->inclusions;
+    for (; at != NULL && at->link->height <= link->height; at = at->next) {
         if (link_is_ancestor(at->link, link))
             return true;
     }
@@ -183,11 +186,16 @@ static void inclusion_add(struct sharechain *chain, const struct hash256 *id,
                           struct inclusion *inclusion)
 {
     struct entry *grain = map_find(chain->entries, id);
-    inclusion->next = grain != NULL ? grain->inclusions : map_find(chain->trust.early, id);
+    struct inclusion *first = grain != NULL ? grain->inclusions : map_find(chain->trust.early, id);
+    struct inclusion **place = &first;
+    while (*place != NULL && (*place)->link->height < inclusion->link->height)
+        place = &(*place)->next;
+    inclusion->next = *place;
+    *place = inclusion;
     if (grain != NULL)
-        grain->inclusions = inclusion;
+        grain->inclusions = first;
     else
-        map_set(chain->trust.early, id, inclusion);
+        map_set(chain->trust.early, id, first);
 }
 
 static struct link *link_new(struct sharechain *chain, struct entry *entry, uint32_t time,
@@ -284,26 +292,46 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
     body_entry_mark_used(chain, bytes);
 }
 
+// A candidate stays for weeks if a link credits it, and its body can name thousands of grains that
+// do not exist. So only the newest candidates wait for grains; an older one waits for its body
+// again, which is requested if a share needs it.
+static void candidate_keep_young(struct sharechain *chain, struct candidate *candidate)
+{
+    if (candidate->is_young)
+        return;
+    bool is_full = chain->young_ring.count == YOUNG_CANDIDATES_MAX;
+    struct hash256 *id = &chain->young[ring_push(&chain->young_ring, YOUNG_CANDIDATES_MAX)];
+    struct candidate *old = is_full ? map_find(chain->candidates, id) : NULL;
+    if (old != NULL)
+        old->is_young = false;
+    if (old != NULL && old != candidate && old->source != SHARECHAIN_OWN &&
+        !old->waiter.is_queued) {
+        waiting_cancel(chain, &old->waiter);
+        waiting_add(chain, &old->waiter, WAIT_BODY, &old->body_root);
+    }
+    *id = candidate->entry->id;
+    candidate->is_young = true;
+}
+
 void candidate_check(struct sharechain *chain, struct candidate *candidate)
 {
     struct body_entry *bytes = map_find(chain->bodies, &candidate->body_root);
-    if (bytes == NULL) {
-        waiting_add(chain, &candidate->waiter, WAIT_BODY, &candidate->body_root);
-        announce_candidate(chain, candidate, NULL);
-        return;
-    }
     struct body body;
-    enum verdict verdict = VERDICT_INVALID;
-    if (!bytes->is_bad &&
+    enum verdict verdict = bytes == NULL ? VERDICT_UNKNOWN : VERDICT_INVALID;
+    if (bytes != NULL && !bytes->is_bad &&
         body_decode(bytes->bytes, bytes->size, chain->pool->body_grains_max, &body))
         verdict = body_check(chain, candidate, &body);
-    if (verdict == VERDICT_VALID) {
+    if (verdict == VERDICT_VALID && cheap_admit_link(chain, candidate, bytes->size)) {
         link_is_valid(chain, candidate, bytes, &body);
         return;
     }
+    if (bytes == NULL || verdict == VERDICT_VALID)
+        waiting_add(chain, &candidate->waiter, WAIT_BODY, &candidate->body_root);
     announce_candidate(chain, candidate, NULL);
-    if (verdict == VERDICT_UNKNOWN)
+    if (verdict != VERDICT_INVALID) {
+        candidate_keep_young(chain, candidate);
         return;
+    }
     struct entry *entry = candidate->entry;
     entry->is_invalid_link = true;
     candidate_free(chain, candidate);
@@ -392,24 +420,39 @@ void loose_move(struct sharechain *chain, struct link *from, struct link *to)
 
 struct grain_choice {
     struct entry *entry;
+    int halvings; // of the current work, down to that of the grain's link target
     bool is_chosen;
 };
 
-static int compare_ids(const void *a, const void *b)
+static struct grain_choice choice_of(struct entry *grain, const struct link *anchor)
+{
+    int halvings = -ilogb(work_part(anchor, grain->anchor->child_bits)) - 1;
+    return (struct grain_choice){grain, halvings > 0 ? halvings : 0, false};
+}
+
+static int compare_choices(const void *a, const void *b)
 {
     const struct grain_choice *left = a;
     const struct grain_choice *right = b;
+    if (left->halvings != right->halvings)
+        return left->halvings < right->halvings ? -1 : 1;
     return hash_compare(&left->entry->id, &right->entry->id);
 }
 
-static bool is_chosen(const struct grain_choice *choices, size_t count, struct entry *entry)
+static int compare_ids(const void *a, const void *b)
 {
-    struct grain_choice key = {.entry = entry};
-    const struct grain_choice *found = bsearch(&key, choices, count, sizeof(*choices), compare_ids);
+    return hash_compare(a, b);
+}
+
+static bool is_chosen(const struct grain_choice *choices, size_t count, struct grain_choice key)
+{
+    const struct grain_choice *found =
+        bsearch(&key, choices, count, sizeof(*choices), compare_choices);
     return found != NULL && found->is_chosen;
 }
 
-// Chooses in id order, so that no size of miner is disadvantaged. Repeats while a chosen anchor
+// Chooses in id order, so that no size of miner is disadvantaged; but grains on cheap anchors come
+// after the others, because a miner can afford to choose their ids. Repeats while a chosen anchor
 // makes other grains includable.
 static size_t choose(struct grain_choice *choices, size_t count, struct link *anchor,
                      size_t chosen_max)
@@ -420,8 +463,9 @@ static size_t choose(struct grain_choice *choices, size_t count, struct link *an
         is_changed = false;
         for (size_t i = 0; i < count && chosen < chosen_max; i++) {
             struct entry *grain = choices[i].entry;
-            if (choices[i].is_chosen || (!grain_anchor_is_credited(grain, anchor) &&
-                                         !is_chosen(choices, count, grain->anchor->entry)))
+            if (choices[i].is_chosen ||
+                (!grain_anchor_is_credited(grain, anchor) &&
+                 !is_chosen(choices, count, choice_of(grain->anchor->entry, anchor))))
                 continue;
             choices[i].is_chosen = true;
             is_changed = true;
@@ -440,9 +484,9 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
         // In versions 1 and 2, rule 6 is policy.
         if (grain_is_includable(chain, chain->loose[i], anchor) &&
             grain_branch_is_recent(chain, chain->loose[i], anchor))
-            choices[candidates++] = (struct grain_choice){chain->loose[i], false};
+            choices[candidates++] = choice_of(chain->loose[i], anchor);
     }
-    qsort(choices, candidates, sizeof(*choices), compare_ids);
+    qsort(choices, candidates, sizeof(*choices), compare_choices);
     size_t chosen = choose(choices, candidates, anchor, chain->pool->body_grains_max);
     struct hash256 *ids = memory_resize(NULL, chosen, sizeof(*ids));
     for (size_t i = 0; i < candidates; i++) {
@@ -450,5 +494,6 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
             ids[(*count)++] = choices[i].entry->id;
     }
     free(choices);
+    qsort(ids, *count, sizeof(*ids), compare_ids);
     return ids;
 }

@@ -1,4 +1,6 @@
-// Answers peers from the best chain: locators and skeletons.
+// Answers peers from the best chain: locators, skeletons and uncredited shares.
+#include <stdlib.h>
+#include "node/base/memory.h"
 #include "sharechain/locator.h"
 #include "sharechain/state.h"
 
@@ -96,4 +98,32 @@ bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *
     walk->tip = link->tip;
     walk->work = link->work;
     return true;
+}
+
+// By height; a link can credit the grains of its own height.
+static int compare_loose(const void *a, const void *b)
+{
+    const struct entry *left = *(struct entry *const *)a;
+    const struct entry *right = *(struct entry *const *)b;
+    if (left->anchor->height != right->anchor->height)
+        return left->anchor->height < right->anchor->height ? -1 : 1;
+    if (left->misses_link != right->misses_link)
+        return left->misses_link ? -1 : 1;
+    return hash_compare(&left->id, &right->id);
+}
+
+size_t sharechain_loose_ids(const struct sharechain *chain, struct hash256 *ids, size_t count_max)
+{
+    struct entry **sorted = memory_resize(NULL, chain->loose_count, sizeof(struct entry *));
+    size_t count = 0;
+    for (size_t i = 0; i < chain->loose_count; i++) {
+        if ((uint64_t)chain->loose[i]->anchor->height + chain->pool->horizon >= chain->best->height)
+            sorted[count++] = chain->loose[i];
+    }
+    qsort(sorted, count, sizeof(struct entry *), compare_loose);
+    size_t skipped = count > count_max ? count - count_max : 0;
+    for (size_t i = skipped; i < count; i++)
+        ids[i - skipped] = sorted[i]->id;
+    free(sorted);
+    return count - skipped;
 }

@@ -297,7 +297,7 @@ static enum verdict check_coinbase(struct sharechain *chain, const struct copy *
     // prove them (trust.c).
     *is_on_trust = context.is_out_of_reach && trusts_coinbase(chain, anchor);
     if (*is_on_trust)
-        return VERDICT_VALID;
+        return trust_check_link(chain, copy);
     if (context.is_out_of_reach)
         return VERDICT_UNKNOWN;
     if (!coinbase_matches(chain, copy->share, &context))
@@ -361,10 +361,8 @@ static enum verdict check_in_context(struct sharechain *chain, const struct copy
     }
     if (map_find(chain->entries, &copy->id) != NULL)
         return VERDICT_VALID;
-    if (is_detached(anchor, prev) && is_cheap_share(chain, copy, anchor)) {
-        hash_set_add(&chain->cheap_ids, &copy->id);
+    if (!cheap_admit_share(chain, copy, anchor, prev))
         return VERDICT_IGNORED;
-    }
     *made = entry_new(chain, copy, anchor, prev);
     return VERDICT_VALID;
 }
@@ -379,6 +377,9 @@ enum verdict share_check(struct sharechain *chain, const struct copy *copy, stru
     struct link *anchor = find_link(chain, anchor_id);
     const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
     *made = NULL;
+    // A grain on link 0 can build on an older header than any link does, which memory may lack.
+    if (anchor != NULL && prev == NULL && copy->is_proven)
+        prev = header_chain_recall(chain->headers, &header.prev);
     if (anchor != NULL && prev != NULL)
         return check_in_context(chain, copy, anchor, prev, made);
     bool is_bad = link_verdict(chain, anchor_id) == VERDICT_INVALID ||

@@ -315,8 +315,22 @@ static void add_body(struct sharechain *chain, const uint8_t *bytes, size_t size
         body_root(bytes, size, &root);
         is_kept = map_find(chain->waits[WAIT_BODY], &root) != NULL;
     }
-    if (is_kept)
-        waiting_wake(chain, WAIT_BODY, &body_entry_add(chain, bytes, size, payer)->root, false);
+    if (!is_kept)
+        return;
+    const struct hash256 *root = &body_entry_add(chain, bytes, size, payer)->root;
+    const struct wait_list *list = map_find(chain->waits[WAIT_BODY], root);
+    bool is_wanted = payer.source == SHARECHAIN_OWN || payer.is_proven;
+    for (struct wait *wait = list != NULL && is_wanted ? list->first : NULL; wait != NULL;
+         wait = wait->list_next)
+        ((struct candidate *)(void *)wait->waiter)->is_wanted = true;
+    waiting_wake(chain, WAIT_BODY, root, false);
+}
+
+void sharechain_add_proven_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
+                                uint32_t source)
+{
+    add_body(chain, bytes, size, (struct payer){source, true});
+    sharechain_settle(chain);
 }
 
 void sharechain_add_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
@@ -365,8 +379,14 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
     if (is_id_known(chain, &copy->id)) {
         copy_hash(copy);
         enum verdict known = verdict_of_object(chain, &copy->object, &copy->id);
-        if (known != VERDICT_UNKNOWN || map_find(chain->copies, &copy->object) != NULL)
+        struct waiting_copy *waiting = map_find(chain->copies, &copy->object);
+        if (known != VERDICT_UNKNOWN)
             return known;
+        if (waiting != NULL && (waiting->copy.is_proven || !copy->is_proven))
+            return known;
+        // A proven chain needs this copy, so it must not be dropped with those of its first sender.
+        if (waiting != NULL)
+            waiting_copy_free(chain, waiting);
     }
     if (pow != NULL)
         copy->pow = *pow;

@@ -79,8 +79,23 @@ enum verdict sharechain_add_share(struct sharechain *chain, const struct share_a
 // only if a valid link waits for it.
 void sharechain_add_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
                          uint32_t source);
+// The same for a body that a proven chain needs.
+void sharechain_add_proven_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
+                                uint32_t source);
+// Drops what waits of a proven chain, from all sources.
+void sharechain_forget_proven(struct sharechain *chain);
 // Drops everything that waits on behalf of a disconnected source.
 void sharechain_forget_source(struct sharechain *chain, uint32_t number);
+
+// What is known of a peer's share before its proof of work is computed.
+enum share_outlook {
+    SHARE_DECIDABLE, // it will be kept, or is invalid
+    SHARE_DOUBTFUL,  // it may have to wait, or be dropped as cheap
+    SHARE_DROPPED,   // it was dropped as cheap, and is still not worth keeping
+};
+// The arrival must have `share` and `id`.
+enum share_outlook sharechain_share_outlook(struct sharechain *chain,
+                                            const struct share_arrival *arrival);
 
 // The verdict on exactly these bytes, which are a share with this id. There is no verdict on an id
 // alone, because a peer can alter a copy without changing the id.
@@ -158,6 +173,10 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
 void sharechain_each_loose(const struct sharechain *chain,
                            void (*visit)(void *context, const struct share_view *view),
                            void *context);
+
+// The ids of those within the horizon, each after the ones that it can refer to. If there are more
+// than count_max, the newest. Returns their number.
+size_t sharechain_loose_ids(const struct sharechain *chain, struct hash256 *ids, size_t count_max);
 
 // A share that a link credits, with the public data about its miner.
 struct credited_share {
@@ -320,7 +339,7 @@ bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id
 // The lowest height of the best chain from which other branches can be checked; above the best link
 // if there is none.
 uint32_t sharechain_checkable_from(const struct sharechain *chain);
-// From now on, detached shares of peers are dropped unless they help to wake the pool (Relay).
+// From now on, shares of peers are dropped unless work pays for them (Cheap shares).
 void sharechain_drop_cheap_shares(struct sharechain *chain);
 
 struct sharechain_changes {
@@ -402,9 +421,13 @@ bool sharechain_frees_room(const struct sharechain *chain);
 struct u256 sharechain_window_wanted(const struct sharechain *chain, const struct header_node *tip);
 
 // Returns up to count_max missing objects of one kind, each with the source of an object that waits
-// for it. If there are more, the next call continues after the last one.
+// for it. If there are more, each source gets an equal part. Proven chains are left out.
 size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, struct hash256 *ids,
                           uint32_t *sources, size_t count_max);
+
+// The same for a link of a proven chain and for all that waits of that chain.
+size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack *wanted,
+                               struct hash256 *ids, uint32_t *sources, size_t count_max);
 
 struct mint_spec {
     struct hash256 prev;     // the daemon's tip; must be a valid header here

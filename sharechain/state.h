@@ -1,7 +1,9 @@
 // Internal state of the share-chain engine, for its own files and their tests only.
 //
 //   sharechain.c   adding and announcing objects, queries
-//   waiting.c      objects that refer to missing ones; what to request from peers
+//   waiting.c      objects that refer to missing ones
+//   lacking.c      what to request from peers
+//   cheap.c        which shares of peers are worth keeping
 //   share_check.c  validity of shares (section 5), with their coinbases (section 3)
 //   link_check.c   validity of links, credits (section 7), grains that the next link can include
 //   links.c        tree of links: ancestors, epochs; payout windows and plans
@@ -41,7 +43,7 @@ struct credit {
     struct u256 weight;
 };
 
-// In the list of the links that credit a share.
+// In the list of the links that credit a share, which is ordered by height, the lowest first.
 struct inclusion {
     struct inclusion *next;
     struct link *link;
@@ -56,6 +58,7 @@ struct link {
     struct link *dead_next; // list used while links are removed (prune.c)
     bool is_dead;
     bool is_own;          // as in struct new_share
+    float spare_bytes;    // of the side branch that begins with this link (cheap.c)
     int64_t skip_tip_min; // lowest tip height from this link down to skip, without skip
     const struct header_node *tip;
     struct u256 work; // cumulative
@@ -118,6 +121,7 @@ struct wait_list {
     struct hash256 key;
     enum wait_kind kind;
     struct wait *first;
+    uint64_t search; // the last one that has listed it (lacking.c)
 };
 
 // Bytes held for a source: unknown copies and unused bodies.
@@ -165,6 +169,12 @@ struct waiting_copy {
     uint8_t bytes[];
 };
 
+static inline struct waiting_copy *holding_copy(struct holding *holding)
+{
+    return (struct waiting_copy *)(void *)((char *)holding -
+                                           offsetof(struct waiting_copy, holding));
+}
+
 struct body_entry {
     struct holding holding;
     struct hash256 root;
@@ -184,7 +194,10 @@ struct candidate {
     uint32_t source; // of the share
     bool is_fetched; // as in struct new_share
     bool is_announced;
+    bool is_wanted; // its body is an own one, or one that a proven chain needs
+    bool is_young;  // it is in the ring `young`
 };
+#define YOUNG_CANDIDATES_MAX 256
 
 struct plan_slot {
     const struct link *epoch;
@@ -289,7 +302,12 @@ struct sharechain {
     struct hash_set bad_ids;     // ids that are invalid in their unaltered form
     struct hash_set waiting_ids; // ids of copies that waited recently: a hint for waiting.c
     struct hash_set cheap_ids;   // shares that were dropped: see sharechain_drop_cheap_shares
-    size_t missing_cursors[WAIT_KINDS_COUNT];
+    double cheap_spent;          // bytes of the common budget for cheap shares, at:
+    uint32_t cheap_height;       // a height of the best link
+    uint64_t searches_count;     // for missing objects
+    // The candidates that last had to wait. Others are requested only if a share needs them.
+    struct hash256 young[YOUNG_CANDIDATES_MAX];
+    struct ring young_ring;
     struct link *genesis;
     // The oldest complete link: link 0, or the root left by pruning or by a start at a base. Of
     // older links, versions 1 and 2 have the skeletons in the store.
@@ -369,10 +387,22 @@ void best_reset(struct sharechain *chain);
 // Switches to the best of the links from index `first` on, if it is better than the best link.
 void best_update(struct sharechain *chain, size_t first);
 bool link_is_better(const struct sharechain *chain, struct link *a, struct link *b);
-// Section 9, Relay: true for a detached share that is not worth keeping.
-bool is_cheap_share(struct sharechain *chain, const struct copy *copy, struct link *anchor);
+// True if a link with this anchor, these link_bits and this id would become the best link.
+bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uint32_t bits,
+                        const struct hash256 *id);
 // Counts a change to another branch or chain.
 void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced);
+
+// cheap.c
+// The work of a link with these bits, as a part of the current work on this tip.
+double work_part(const struct link *tip, uint32_t bits);
+bool candidate_would_be_best(const struct sharechain *chain, const struct candidate *candidate);
+// Whether to keep a valid share, or to make a candidate with a valid body a link. If so, its bytes
+// are charged.
+bool cheap_admit_share(struct sharechain *chain, const struct copy *copy, struct link *anchor,
+                       const struct header_node *prev);
+bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidate,
+                      size_t body_size);
 
 // waiting.c
 void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind kind,
@@ -557,6 +587,9 @@ void trust_clear(struct sharechain *chain);
 // For a share with this anchor.
 bool trusts_body(const struct sharechain *chain, const struct link *anchor);
 bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor);
+// VERDICT_INVALID if the share is a link of the proven chain and differs from its skeleton;
+// VERDICT_IGNORED if the disk did not respond in time.
+enum verdict trust_check_link(const struct sharechain *chain, const struct copy *copy);
 // Call after the root moved up and links below it were marked dead.
 void trust_follow_root(struct sharechain *chain);
 

@@ -12,6 +12,7 @@
 // trusted data, before the chain replaces the own one. Data from the own disk was checked before it
 // was written; after a restart the first links after the root are treated as above. The other chain
 // keeps its trusted_to, and is still confirmed before it replaces the own one.
+#include <string.h>
 #include "sharechain/state.h"
 
 uint32_t sharechain_whole_from(const struct sharechain *chain)
@@ -27,6 +28,31 @@ bool trusts_body(const struct sharechain *chain, const struct link *anchor)
 bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor)
 {
     return chain->is_loading || anchor->height < chain->trust.trusted_to;
+}
+
+// The skeleton proves the share_info of a link, with its body_root, where the coinbase cannot.
+enum verdict trust_check_link(const struct sharechain *chain, const struct copy *copy)
+{
+    const struct share_info *info = &copy->share->info;
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer buffer;
+    struct skeleton skeleton;
+    struct u256 target;
+    struct hash256 hash, proven;
+    if (chain->is_loading || !target_expand(info->link_bits, &target) ||
+        !target_is_met(&copy->pow, &target))
+        return VERDICT_VALID;
+    uint64_t reads_refused = sharechain_reads_refused(chain);
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    if (!sharechain_proof_get(chain, old_serial(chain, info->link_height), info->link_height,
+                              &buffer))
+        return sharechain_reads_refused(chain) == reads_refused ? VERDICT_VALID : VERDICT_IGNORED;
+    if (!skeleton_decode(chain->pool, bytes, buffer.size, &skeleton) ||
+        memcmp(skeleton.header, copy->share->header, HEADER_SIZE) != 0)
+        return VERDICT_VALID; // a link that lost its race
+    share_info_hash(info, &hash);
+    share_info_hash(&skeleton.info, &proven);
+    return hash_equal(&hash, &proven) ? VERDICT_VALID : VERDICT_INVALID;
 }
 
 // True if the grains that a link on this one may credit have whole windows.

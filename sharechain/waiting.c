@@ -15,8 +15,7 @@
 #include "sharechain/state.h"
 
 #define RECENT_BODIES_MAX 1024
-#define LOOKED_AT_MAX     1024 // wait lists examined per call of sharechain_lacking
-#define WAITS_COST        384  // bytes charged for the ids that a copy waits for
+#define WAITS_COST        384 // bytes charged for the ids that a copy waits for
 
 static struct wait_list *wait_list_get(struct sharechain *chain, enum wait_kind kind,
                                        const struct hash256 *key)
@@ -183,9 +182,7 @@ static void holding_drop(struct sharechain *chain, struct holding *holding)
     if (holding->is_body)
         body_entry_free(chain, (struct body_entry *)(void *)holding);
     else
-        waiting_copy_free(chain,
-                          (struct waiting_copy *)(void *)((char *)holding -
-                                                          offsetof(struct waiting_copy, holding)));
+        waiting_copy_free(chain, holding_copy(holding));
 }
 
 // Own objects are limited by the node's own work. Only those of peers are dropped.
@@ -219,16 +216,30 @@ void holding_enforce(struct sharechain *chain)
     }
 }
 
+static void source_drop(struct sharechain *chain, const struct source *source)
+{
+    while (source->oldest->newer != NULL)
+        holding_drop(chain, source->oldest);
+    holding_drop(chain, source->oldest); // the last one frees the source
+}
+
 void sharechain_forget_source(struct sharechain *chain, uint32_t number)
 {
     struct source *next;
     for (struct source *source = chain->sources; source != NULL; source = next) {
         next = source->next;
-        if (source->number != number)
-            continue;
-        while (source->oldest->newer != NULL)
-            holding_drop(chain, source->oldest);
-        holding_drop(chain, source->oldest); // the last one frees the source
+        if (source->number == number)
+            source_drop(chain, source);
+    }
+}
+
+void sharechain_forget_proven(struct sharechain *chain)
+{
+    struct source *next;
+    for (struct source *source = chain->sources; source != NULL; source = next) {
+        next = source->next;
+        if (source->is_proven)
+            source_drop(chain, source);
     }
 }
 
@@ -329,77 +340,4 @@ void body_entry_free(struct sharechain *chain, struct body_entry *body)
         holding_remove(chain, &body->holding);
     map_remove(chain->bodies, &body->root);
     free(body);
-}
-
-struct missing_search {
-    struct sharechain *chain;
-    struct hash256 *ids;
-    uint32_t *sources;
-    size_t count, max;
-};
-
-static uint32_t waiter_source(const struct waiter *waiter)
-{
-    if (waiter->kind == WAITER_CANDIDATE)
-        return ((const struct candidate *)(const void *)waiter)->source;
-    return ((const struct waiting_copy *)(const void *)waiter)->copy.source;
-}
-
-// Adds missing objects from up to LOOKED_AT_MAX wait lists and continues where the last call ended.
-// Of shares, it adds only those of which a copy waits itself, or only the others.
-static void add_missing(struct missing_search *search, enum wait_kind kind, bool is_waiting)
-{
-    struct sharechain *chain = search->chain;
-    const struct map *map = chain->waits[kind];
-    size_t *cursor = &chain->missing_cursors[kind];
-    size_t left = map_count(map) < LOOKED_AT_MAX ? map_count(map) : LOOKED_AT_MAX;
-    if (*cursor > map_count(map))
-        *cursor = 0;
-    for (; left > 0 && search->count < search->max; left--) {
-        struct hash256 key;
-        void *value;
-        if (!map_next(map, cursor, &key, &value)) {
-            *cursor = 0;
-            map_next(map, cursor, &key, &value);
-        }
-        bool is_share = kind == WAIT_LINK || kind == WAIT_SHARE;
-        if (is_share && (map_find(chain->entries, &key) != NULL ||
-                         (kind == WAIT_LINK && hash_set_has(&chain->cheap_ids, &key)) ||
-                         hash_set_has(&chain->waiting_ids, &key) != is_waiting))
-            continue;
-        const struct waiter *waiter = ((const struct wait_list *)value)->first->waiter;
-        if (kind == WAIT_BODY) // only candidates wait for one: the id of their share
-            key = ((const struct candidate *)(const void *)waiter)->entry->id;
-        search->ids[search->count] = key;
-        search->sources[search->count] = waiter_source(waiter);
-        search->count++;
-    }
-}
-
-size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, struct hash256 *ids,
-                          uint32_t *sources, size_t count_max)
-{
-    struct missing_search search = {chain, ids, sources, 0, count_max};
-    switch (kind) {
-    case MISSING_SHARE:
-        // Ids of waiting copies come last. They cannot be skipped, since the waiting copy may be an
-        // altered one; but in a chain of orphans only the first one's parent is missing. A share
-        // can be in both lists. It is then returned twice and requested once.
-        add_missing(&search, WAIT_LINK, false);
-        add_missing(&search, WAIT_SHARE, false);
-        add_missing(&search, WAIT_LINK, true);
-        add_missing(&search, WAIT_SHARE, true);
-        break;
-    case MISSING_BODY:
-        add_missing(&search, WAIT_BODY, false);
-        break;
-    case MISSING_HEADER:
-        if (count_max > 0 && header_chain_lost(chain->headers, &ids[0]))
-            sources[search.count++] = SHARECHAIN_OWN;
-        add_missing(&search, WAIT_HEADER, false);
-        break;
-    case MISSING_KINDS:
-        break;
-    }
-    return search.count;
 }

@@ -76,6 +76,7 @@ enum chain_proof_result {
 struct chain_proof_state {
     struct chain_tip tip;  // the last proven link, with cumulative work; at first the start
     struct hash256 header; // for CHAIN_PROOF_LACKS_HEADER
+    bool is_partial; // its skeletons were not kept: if it shows more work, it must be repeated
 };
 
 // How to fetch a proven chain.
@@ -97,6 +98,8 @@ enum chain_fetch {
 
 struct network_chain {
     void *context;
+    // Every node has checked the coinbases of this many links below its tip, and of their grains.
+    uint32_t checked_links;
 
     void (*tip)(void *context, struct chain_tip *tip);
     bool (*has_share)(void *context, const struct hash256 *id); // valid
@@ -117,14 +120,18 @@ struct network_chain {
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
     // received.
     bool (*awaits_block)(void *context, const struct hash256 *share_id, enum coin coin);
-    // A body without its share, charged to the source until a share uses it.
-    void (*add_body)(void *context, uint32_t source, const uint8_t *bytes, size_t size);
+    // A body without its share, charged to the source until a share uses it. is_sync: as in struct
+    // share_arrival.
+    void (*add_body)(void *context, uint32_t source, const uint8_t *bytes, size_t size,
+                     bool is_sync);
     // `count` headers of CHAIN_HEADER_SIZE bytes, oldest first. VERDICT_INVALID if one breaks the
     // coin's rules, VERDICT_UNKNOWN if the first one does not connect. VERDICT_IGNORED if one is
     // over a limit of the chain, which is no fault of the peer.
     enum verdict (*add_headers)(void *context, uint32_t source, const uint8_t *headers,
                                 size_t count, struct now now);
     void (*forget_source)(void *context, uint32_t source);
+    // Drops what was added with is_sync and still waits. NULL: nothing waits.
+    void (*forget_fetched)(void *context);
 
     // Up to CHAIN_LOCATOR_MAX ids of the best chain of links, or of headers: newest first, with
     // growing distances. The last one is the pool id or the anchor header's id. Links that
@@ -141,8 +148,8 @@ struct network_chain {
     size_t (*links_after)(void *context, const struct locator *locator, size_t count_max,
                           struct hash256 *from, struct buffer *out);
 
-    // Ids of valid shares that no link of the best chain credits, but one still may; returns their
-    // number. NULL: there are none.
+    // Ids of valid shares that no link of the best chain credits, but one still may, each after
+    // those that it refers to; returns their number. NULL: there are none.
     size_t (*loose)(void *context, struct hash256 *ids, size_t count_max);
 
     // Begins a proof after this link, in answer to the last locator. NULL if none can begin there.
@@ -159,6 +166,18 @@ struct network_chain {
     enum chain_fetch (*proof_fetched)(struct chain_proof *proof, struct now now);
     // The proven link at a height, from < height <= tip's. False outside this range.
     bool (*proof_link)(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
+
+    // Sets *id to the anchor of a share if that is not a link of the proven chain. Its body is
+    // needed too. NULL: never.
+    bool (*side_anchor)(const struct chain_proof *proof, const struct bytes_view *share,
+                        struct hash256 *id);
+    // Most peers serve the proven link at this height, but it does not become valid here. So what
+    // this node has may be wrong or too short: the next fetch starts from the base. False if that
+    // would not help. NULL: it never does.
+    bool (*proof_stuck)(struct chain_proof *proof, uint32_t height, struct now now);
+    // False while the chain takes shares whose coinbases it cannot check, or has not yet confirmed
+    // them by later ones. NULL: it never does.
+    bool (*is_confirmed)(void *context);
 
     // The recent work of an own tip, counted at another height of the coin. NULL: work is
     // cumulative.
@@ -177,10 +196,14 @@ struct network_chain {
     bool (*proves_work)(void *context, const struct hash256 *id, const uint8_t node_tag[16]);
 
     // Returns up to count_max, at most CHAIN_LACKING_MAX, ids of missing objects, each with the
-    // source of an object that waits for it. For bodies these are the ids of their shares. The
-    // start is arbitrary. If there are fewer than count_max, the list is complete.
+    // source of an object that waits for it. For bodies these are the ids of their shares. No
+    // source can displace the ids of the others.
     size_t (*lacking)(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
                       size_t count_max);
+    // The same for a link that was added with is_sync, and for all that was added so and waits.
+    // NULL: nothing waits.
+    size_t (*link_lacking)(void *context, const struct link_lack *wanted, struct hash256 *ids,
+                           uint32_t *sources, size_t count_max);
 
     // The number of reads that failed, or were given up because the disk did not respond in time.
     // If it grows during a call, something may exist that the call did not find. NULL: memory has

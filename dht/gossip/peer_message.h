@@ -92,10 +92,10 @@ enum peer_fault {
     PEER_FAULT_INVALID_SHARE, // or link, or block
     PEER_FAULT_JUNK_ID,       // announced an id that cannot be a share
     PEER_FAULT_FLOOD,         // more messages than an honest node can send
-    PEER_FAULT_BAD_PROOF,     // invalid skeletons, or less work than claimed
+    PEER_FAULT_BAD_PROOF,     // invalid skeletons
     PEER_FAULT_BAD_HEADERS,   // headers that break the coin's rules
     PEER_FAULT_BAD_ANSWER,    // an unrequested answer, or one with an invalid share
-    PEER_FAULT_NO_ANSWER,     // no answer in time
+    PEER_FAULT_FALSE_CLAIM,   // its chain has less work than its HELLO stated
     PEER_FAULTS_COUNT
 };
 

@@ -65,6 +65,12 @@ void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct 
         sync->events.fault(sync->events.context, peer, fault, now);
 }
 
+// Attackers are rare among outbound peers, and can renew an inbound connection to shed its doubts.
+unsigned sync_peer_rank(const struct sync_peer *peer)
+{
+    return peer->doubts + (peer->is_chosen ? 0 : 2);
+}
+
 static void look_at_claims(struct sync *sync, struct now now)
 {
     size_t claims = 0;
@@ -95,18 +101,21 @@ static bool is_any_checked(const struct sync *sync)
 }
 
 // Whether no peer has more work than we do. There may always be one that claims so: attackers can
-// reconnect as fast as they are banned.
+// reconnect as fast as they are banned. A claim alone expires, but not one of the only peers whose
+// proof has already passed the own height.
 static bool has_caught_up(struct sync *sync, struct now now)
 {
-    if (!sync->is_compared || sync->fetching.proof != NULL || !is_any_checked(sync)) {
+    if (!sync->is_compared || sync->fetching.proof != NULL) {
         sync->doubt_until = MONO_NEVER;
         return false;
     }
     if (sync->doubt_until.ms == MONO_NEVER.ms)
         sync->doubt_until = mono_after(now.mono, SYNC_DOUBT_MS);
     if (mono_is_due(sync->doubt_until, now))
-        return !sync_prove_is_promising(sync);
-    return sync->proving.peer == 0 && !sync_prove_has_candidate(sync, now);
+        return !sync_prove_is_promising(sync) &&
+               (is_any_checked(sync) || sync->proving.state.tip.height <= sync->own.height);
+    return is_any_checked(sync) && sync->proving.peer == 0 &&
+           !sync_claim_has_candidate(sync, 0, now);
 }
 
 // Claims alone do not end the synced state (docs/protocol.md, section 9), only a proven chain does.
@@ -129,6 +138,8 @@ static struct mono_time deadline(const struct sync *sync, struct now now)
     if (sync_feed_is_busy(sync))
         return mono_after(now.mono, sync->fetching.is_waiting ? READY_MS : 0);
     struct mono_time earliest = sync_request_deadline(sync);
+    if (!sync->was_done && !mono_is_due(sync->doubt_until, now))
+        earliest = mono_min(earliest, sync->doubt_until);
     earliest = mono_min(earliest, sync_prove_deadline(sync, now));
     earliest = mono_min(earliest, sync_fetch_deadline(sync, now));
     earliest = mono_min(earliest, sync_lead_deadline(sync, now));
@@ -165,6 +176,7 @@ static void end_request(struct sync *sync, struct sync_peer *peer,
         sync_lack_answer(sync, peer, request, message, now);
         return;
     case FOR_LOOSE_IDS:
+    case FOR_LOOSE_BODIES:
     case FOR_LOOSE_SHARES:
         if (request->number == sync->loose.request)
             sync_loose_answer(sync, request, message, now);
@@ -210,8 +222,8 @@ bool sync_peer_opened(struct sync *sync, uint32_t number, struct now now)
             .number = number,
             .better_since = MONO_NEVER,
             .answered_at = {INT64_MIN},
-            .blamed = {INT64_MIN},
             .silent_until = {INT64_MIN},
+            .shunned_until = {INT64_MIN},
         };
         if (sync->peers_count == 0)
             sync->compare_until = mono_after(now.mono, SYNC_COMPARE_MS);
@@ -238,8 +250,7 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     if (sync->proving.peer == number)
         sync_prove_pause(sync, now);
     sync_fetch_forget_peer(sync, peer);
-    for (unsigned kind = 0; kind < MISSING_KINDS; kind++)
-        sync_lack_give_up(sync, number, (enum missing_kind)kind, now);
+    sync_lack_forget_peer(sync, number, now);
     sync_loose_give_up(sync, number);
     *peer = (struct sync_peer){0};
     sync->peers_count--;
@@ -260,9 +271,10 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
         return;
     sync->chain->tip(sync->chain->context, &sync->own);
     if (message->type == PEER_HELLO) {
-        sync_loose_claim(sync, peer, &message->tip.id);
         peer->has_claim = true;
         peer->claim = message->tip;
+        sync_lead_weigh(sync, peer);
+        sync_loose_claim(sync, peer);
     } else if (message->type == PEER_LINKS || message->type == PEER_HEADERS ||
                message->type == PEER_BODIES || message->type == PEER_SHARES ||
                message->type == PEER_LOOSE) {
@@ -328,7 +340,7 @@ void sync_stats(const struct sync *sync, struct sync_stats *stats)
     }
     stats->memory = sizeof *sync + proving->rest.capacity + proving->headers.capacity;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++)
-        stats->lacking += sync->lacks[kind].count;
+        stats->lacking += sync->lacks.lists[kind].count + sync->batch_lacks.lists[kind].count;
     for (size_t i = 0; i < fetching->count; i++)
         stats->memory += sync_batch_memory(fetching->batches[i]);
 }

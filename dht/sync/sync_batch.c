@@ -26,6 +26,9 @@ static void forget_bytes(struct batch *batch)
     batch->items = NULL;
     batch->items_count = 0;
     batch->missing_count = 0;
+    free(batch->side_bodies);
+    batch->side_bodies = NULL;
+    batch->side_bodies_count = 0;
     for (size_t i = 0; i < batch->links_count; i++)
         batch->bodies[i].size = 0;
 }
@@ -40,7 +43,8 @@ void sync_batch_free(struct batch *batch)
 
 size_t sync_batch_memory(const struct batch *batch)
 {
-    return sizeof *batch + batch->bytes.capacity + batch->items_count * sizeof *batch->items;
+    return sizeof *batch + batch->bytes.capacity +
+           (batch->items_count + batch->side_bodies_count) * sizeof *batch->items;
 }
 
 // False if the body is malformed.
@@ -63,6 +67,9 @@ size_t sync_batch_missing(const struct batch *batch, struct hash256 *ids)
     if (batch->stage == BATCH_WANTS_BODIES) {
         items = batch->bodies;
         items_count = batch->links_count;
+    } else if (batch->stage == BATCH_WANTS_SIDE_BODIES) {
+        items = batch->side_bodies;
+        items_count = batch->side_bodies_count;
     }
     for (size_t i = 0; i < items_count && count < PEER_GET_IDS_MAX; i++) {
         if (items[i].size == 0)
@@ -78,7 +85,7 @@ static int compare_items(const void *a, const void *b)
     return hash_compare(&left->id, &right->id);
 }
 
-static struct item *find_item(const struct batch *batch, const struct hash256 *id)
+struct item *sync_batch_find_share(const struct batch *batch, const struct hash256 *id)
 {
     struct item key = {.id = *id};
     if (batch->items_count == 0)
@@ -99,9 +106,11 @@ static bool keep(struct batch *batch, struct item *item, struct bytes_view bytes
 
 static struct item *find_body(struct batch *batch, const struct hash256 *id)
 {
-    for (size_t i = 0; i < batch->links_count; i++) {
-        if (hash_equal(&batch->bodies[i].id, id))
-            return &batch->bodies[i];
+    bool is_side = batch->stage == BATCH_WANTS_SIDE_BODIES;
+    struct item *bodies = is_side ? batch->side_bodies : batch->bodies;
+    for (size_t i = 0; i < (is_side ? batch->side_bodies_count : batch->links_count); i++) {
+        if (hash_equal(&bodies[i].id, id))
+            return &bodies[i];
     }
     return NULL;
 }
@@ -139,7 +148,7 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
         struct hash256 id;
         if (bytes.size > CHAIN_SHARE_MAX || !peer_share_id(&bytes, &id))
             return false;
-        struct item *item = find_item(batch, &id);
+        struct item *item = sync_batch_find_share(batch, &id);
         if (item == NULL)
             return false;
         if (item->size > 0 || !keep(batch, item, bytes, peer))
@@ -147,12 +156,10 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
         batch->missing_count--;
         (*added)++;
     }
-    if (batch->missing_count == 0)
-        batch->stage = BATCH_IS_HERE;
     return true;
 }
 
-static size_t body_ids(const struct batch *batch, size_t link, const uint8_t **ids)
+size_t sync_batch_grains(const struct batch *batch, size_t link, const uint8_t **ids)
 {
     const struct item *body = &batch->bodies[link];
     size_t count = 0;
@@ -168,7 +175,7 @@ static size_t links_that_fit(const struct batch *batch, size_t *shares_count)
     *shares_count = 0;
     while (links < batch->links_count) {
         const uint8_t *ids;
-        size_t count = 1 + body_ids(batch, links, &ids);
+        size_t count = 1 + sync_batch_grains(batch, links, &ids);
         if (links > 0 && *shares_count + count > BATCH_SHARES_MAX)
             break;
         *shares_count += count;
@@ -183,7 +190,7 @@ static size_t list_link(struct batch *batch, size_t link, const struct fetching 
     const struct network_chain *chain = fetching->chain;
     const uint8_t *ids = NULL;
     size_t ids_count =
-        batch->heights[link] > fetching->bodies_only_to ? body_ids(batch, link, &ids) : 0;
+        batch->heights[link] > fetching->bodies_only_to ? sync_batch_grains(batch, link, &ids) : 0;
     batch->items[count++] = (struct item){.id = batch->bodies[link].id};
     for (size_t i = 0; i < ids_count; i++) {
         struct item item = {.size = 0};
@@ -211,6 +218,28 @@ void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching
     }
     batch->missing_count = batch->items_count;
     batch->stage = BATCH_WANTS_SHARES;
+}
+
+// Without them, the first batch would wait a round trip for each side link, and all others with it.
+void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fetching)
+{
+    const struct network_chain *chain = fetching->chain;
+    size_t most = sync_side_count(fetching, MISSING_BODY);
+    size_t capacity = 0;
+    batch->stage = BATCH_WANTS_SIDE_BODIES;
+    for (size_t i = 0; chain->side_anchor != NULL && i < batch->items_count; i++) {
+        const struct item *item = &batch->items[i];
+        const struct bytes_view share = {batch->bytes.data + item->offset, item->size};
+        struct hash256 id;
+        if (batch->side_bodies_count == most || !chain->side_anchor(fetching->proof, &share, &id) ||
+            chain->has_link(chain->context, &id) || find_body(batch, &id) != NULL)
+            continue;
+        batch->side_bodies = memory_grow(batch->side_bodies, batch->side_bodies_count, &capacity,
+                                         sizeof *batch->side_bodies);
+        batch->side_bodies[batch->side_bodies_count++] = (struct item){.id = id};
+    }
+    if (batch->side_bodies_count == 0)
+        batch->stage = BATCH_IS_HERE;
 }
 
 static void hash_body(const struct batch *batch, const struct item *body, struct hash256 *hash)
@@ -245,11 +274,11 @@ bool sync_batch_find_missing(const struct batch *batch, size_t *link)
 {
     for (size_t i = 0; i < batch->links_now; i++) {
         const uint8_t *ids = NULL;
-        size_t count = body_ids(batch, i, &ids);
+        size_t count = sync_batch_grains(batch, i, &ids);
         for (size_t k = 0; k < count; k++) {
             struct hash256 id;
             memcpy(id.bytes, ids + k * ID_SIZE, ID_SIZE);
-            const struct item *item = find_item(batch, &id);
+            const struct item *item = sync_batch_find_share(batch, &id);
             *link = i;
             if (item != NULL && item->size == 0)
                 return true;
@@ -278,158 +307,4 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain)
     batch->grain = 0;
     batch->is_fed = false;
     batch->is_hashing = false;
-}
-
-// Adding to the share-chain.
-//
-// Adds batches to the share-chain, one after another by height, and each link after its grains. So
-// nearly all referenced objects are present. The exceptions, such as a grain on a stale link whose
-// body is in no batch, are requested as missing objects. The batch is kept until its links are
-// valid, so that nothing has to be fetched twice.
-
-#define SHARES_STEP    256   // added at once, before the event loop continues
-#define HASHED_BATCHES 4     // the first ones are hashed ahead
-#define PENDING_MS     30000 // to wait for missing objects
-
-bool sync_feed_is_busy(const struct sync *sync)
-{
-    const struct fetching *fetching = &sync->fetching;
-    return fetching->count > 0 && fetching->batches[0]->stage == BATCH_IS_HERE &&
-           !fetching->batches[0]->is_fed;
-}
-
-static enum verdict feed(struct sync *sync, const struct batch *batch, const struct item *share,
-                         const struct item *body, struct now now)
-{
-    struct share_arrival arrival = {
-        .source = share->peer,
-        .bytes = batch->bytes.data + share->offset,
-        .size = share->size,
-        .body = body == NULL ? NULL : batch->bytes.data + body->offset,
-        .body_size = body == NULL ? 0 : body->size,
-        .is_sync = true,
-    };
-    return sync->fetching.chain->add_share(sync->fetching.chain->context, &arrival, now);
-}
-
-static void has_failed(struct sync *sync, struct batch *batch, uint32_t peer, struct now now)
-{
-    sync_blame(sync, peer, PEER_FAULT_BAD_ANSWER, now);
-    sync_fetch_batch_failed(sync, batch, peer, now);
-}
-
-// False if the link was invalid; then the batch was dropped or starts again.
-static bool feed_link(struct sync *sync, struct batch *batch, struct now now)
-{
-    const struct item *body = &batch->bodies[batch->link];
-    const struct item *share = find_item(batch, &body->id);
-    if (feed(sync, batch, share, body, now) != VERDICT_INVALID)
-        return true;
-    // Share and body may come from two peers. Checking the share without the body shows which one
-    // is at fault.
-    uint32_t guilty = body->peer;
-    if (share->peer == guilty || feed(sync, batch, share, NULL, now) == VERDICT_INVALID)
-        guilty = share->peer;
-    has_failed(sync, batch, guilty, now);
-    return false;
-}
-
-// Adds the next share of the batch. False if it was invalid.
-static bool feed_next(struct sync *sync, struct batch *batch, struct now now)
-{
-    const struct item *body = &batch->bodies[batch->link];
-    const uint8_t *ids;
-    size_t count;
-    bool has_grain = read_body(batch->bytes.data + body->offset, body->size, &ids, &count) &&
-                     batch->grain < count;
-    if (!has_grain) {
-        if (!feed_link(sync, batch, now))
-            return false;
-        batch->link++;
-        batch->grain = 0;
-        return true;
-    }
-    struct hash256 id;
-    memcpy(id.bytes, ids + batch->grain * sizeof id, sizeof id);
-    batch->grain++;
-    const struct item *share = find_item(batch, &id);
-    if (share == NULL || feed(sync, batch, share, NULL, now) != VERDICT_INVALID)
-        return true;
-    has_failed(sync, batch, share->peer, now);
-    return false;
-}
-
-// The first link of the batch that is not valid yet; links_now if all are.
-static size_t first_pending(const struct sync *sync, const struct batch *batch)
-{
-    size_t i = 0;
-    while (i < batch->links_now &&
-           sync->fetching.chain->has_link(sync->fetching.chain->context, &batch->bodies[i].id))
-        i++;
-    return i;
-}
-
-// A link with a time ahead of the clock is held, without its body if that is large. Then the body
-// is added again later. If it is still missing, the received body was a wrong one.
-static bool lacks_body(struct sync *sync, const struct batch *batch, const struct item *body,
-                       struct now now)
-{
-    if (!sync_lack_has(sync, MISSING_BODY, &body->id))
-        return false;
-    sync->fetching.chain->add_body(sync->fetching.chain->context, body->peer,
-                                   batch->bytes.data + body->offset, body->size);
-    sync_lack_update(sync, now);
-    return sync_lack_has(sync, MISSING_BODY, &body->id);
-}
-
-static void check_batch(struct sync *sync, struct batch *batch, struct now now)
-{
-    size_t pending = first_pending(sync, batch);
-    if (pending == batch->links_now) {
-        sync_fetch_batch_done(sync, now);
-        return;
-    }
-    const struct item *body = &batch->bodies[pending];
-    if (lacks_body(sync, batch, body, now))
-        has_failed(sync, batch, body->peer, now);
-    else if (now.mono.ms - batch->fed_at.ms >= PENDING_MS)
-        sync_fetch_suspect_body(sync, batch, pending, now);
-}
-
-static void hash_ahead(struct sync *sync, struct batch *batch)
-{
-    if (batch->stage != BATCH_IS_HERE || batch->is_hashing)
-        return;
-    batch->is_hashing = true;
-    for (size_t i = 0; i < batch->items_count; i++) {
-        const struct item *item = &batch->items[i];
-        const struct bytes_view share = {batch->bytes.data + item->offset, item->size};
-        batch->hashes = sync_hash_ahead(sync, PEER_SHARES, &share, batch->hashes);
-    }
-}
-
-void sync_feed_step(struct sync *sync, struct now now)
-{
-    struct fetching *fetching = &sync->fetching;
-    if (!sync_fetch_lacks_links(sync, now) || fetching->count == 0)
-        return;
-    for (size_t i = 0; i < fetching->count && i < HASHED_BATCHES; i++)
-        hash_ahead(sync, fetching->batches[i]);
-    struct batch *batch = fetching->batches[0];
-    fetching->is_waiting = batch->stage == BATCH_IS_HERE && !sync_is_ready(sync, batch->hashes);
-    if (batch->stage != BATCH_IS_HERE || fetching->is_waiting)
-        return;
-    for (size_t i = 0; i < SHARES_STEP && batch->link < batch->links_now; i++) {
-        if (!feed_next(sync, batch, now))
-            return;
-    }
-    if (batch->link < batch->links_now)
-        return;
-    if (!batch->is_fed) {
-        batch->is_fed = true;
-        batch->fed_at = now.mono;
-        if (first_pending(sync, batch) < batch->links_now)
-            sync_lack_update(sync, now);
-    }
-    check_batch(sync, batch, now);
 }

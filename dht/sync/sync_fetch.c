@@ -1,14 +1,34 @@
+// Fetches a proven chain in batches, from all peers that may have it. A batch goes through the
+// stages of enum batch_stage; sync_feed.c then adds it to the share-chain. What can go wrong:
+//
+//   a request times out       another peer is asked, or the same one again. This proves nothing
+//   a peer lacks something    the next one is asked. After the last, the body that names a missing
+//                             share is suspect, and is fetched from another peer
+//   a link stays invalid      the batch starts again without the peer, which becomes a witness
+//   no peer is left to ask    after some rounds, the tip is given up for a while
+//
+// If most peers are witnesses when the tip is given up, the fault is in what this node has, and the
+// chain is told to start from the base.
 #include "dht/sync/sync_state.h"
 
 #include <string.h>
 
 #define HEDGE_MS           2000 // for the first batch, which all others wait for
+#define HEDGES_MAX         3    // requests for it at a time
 #define ROUND_MS           5000 // no peer is left to ask: next round after this time
 #define ROUNDS_MAX         3    // this many rounds
+#define TIME_OUTS_MAX      3    // of peers that were late before
+#define STALLED_MS         5000 // without data; then another claim is checked, if there is one
 #define REFUSED_INVALID    600000
 #define REFUSED_MISSING    60000
+#define REFUSED_STALLED    5000
+#define SHUNNED_FAILED     600000
+#define SHUNNED_OVERTAKEN  60000
 #define BODY_SIZE_GUESSED  4096
 #define SHARE_SIZE_GUESSED 400
+// A grain can need a side link, whose body needs further grains, and so on without end. Each link
+// of the proven chain pays for this much of them.
+#define SIDE_BYTES_LINK 32768
 
 // The peer kept mining: its links now show more than its HELLO did.
 static void raise_claim(struct sync *sync)
@@ -24,6 +44,13 @@ static void raise_claim(struct sync *sync)
     peer->claim.work = work;
 }
 
+static void look_at_trust(struct fetching *fetching)
+{
+    const struct network_chain *chain = fetching->chain;
+    fetching->is_confirmed = fetching->is_confirmed || chain->is_confirmed == NULL ||
+                             chain->is_confirmed(chain->context);
+}
+
 bool sync_fetch_begin(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
@@ -34,9 +61,10 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
     if (!sync->chain->proof_accept(sync->chain->context, proving->proof, &plan, now)) {
         if (chain_reads_refused(sync->chain) != reads_refused)
             return false;
-        sync_prove_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
+        sync_claim_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
         return true;
     }
+    uint32_t links = tip->height >= plan.height ? tip->height + 1 - plan.height : 0;
     sync->fetching = (struct fetching){
         .proof = proving->proof,
         .chain = plan.chain != NULL ? plan.chain : sync->chain,
@@ -46,50 +74,72 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
         .first_height = plan.height,
         .next_height = plan.height,
         .bodies_only_to = plan.bodies_only_to,
+        .progress_at = now.mono,
+        .side_bytes_left = (int64_t)links * SIDE_BYTES_LINK,
         .share_size = SHARE_SIZE_GUESSED,
         .body_size = BODY_SIZE_GUESSED,
     };
     proving->proof = NULL;
-    sync_progress_set(sync, 0, tip->height >= plan.height ? tip->height + 1 - plan.height : 0, now);
+    look_at_trust(&sync->fetching);
+    sync_progress_set(sync, 0, links, now);
     return true;
 }
 
-// The share-chain drops waiting objects of a peer when it disconnects. This drops those that were
-// added since.
-static void forget_gone_sources(struct sync *sync, const struct batch *batch)
+// Only the first batch has added anything to the share-chain.
+static void forget_fed(struct sync *sync)
 {
-    uint32_t last = 0;
-    for (size_t i = 0; i < batch->items_count + batch->links_count; i++) {
-        const struct item *item =
-            i < batch->items_count ? &batch->items[i] : &batch->bodies[i - batch->items_count];
-        if (item->size == 0 || item->peer == last)
-            continue;
-        last = item->peer;
-        if (sync_find_peer(sync, last) == NULL)
-            sync->chain->forget_source(sync->chain->context, last);
-    }
+    if (sync->chain->forget_fetched != NULL)
+        sync->chain->forget_fetched(sync->chain->context);
+    sync->batch_lacks.batch = 0;
+    for (size_t kind = 0; kind < MISSING_KINDS; kind++)
+        sync->batch_lacks.lists[kind].count = 0;
 }
 
 void sync_fetch_clear(struct sync *sync)
 {
     struct fetching *fetching = &sync->fetching;
-    for (size_t i = 0; i < fetching->count; i++) {
-        if (i == 0)
-            forget_gone_sources(sync, fetching->batches[i]);
+    if (fetching->proof == NULL)
+        return;
+    forget_fed(sync);
+    for (size_t i = 0; i < fetching->count; i++)
         sync_batch_free(fetching->batches[i]);
-    }
-    if (fetching->proof != NULL)
-        sync->chain->proof_free(fetching->proof);
+    sync->chain->proof_free(fetching->proof);
     *fetching = (struct fetching){0};
+    sync->supply.peer = 0;
     sync->lacks_are_stale = true;
 }
 
-// The chain is incomplete or invalid: look at other ones.
+// The chain is incomplete or invalid: looks at other ones.
 static void give_up(struct sync *sync, int64_t refused_ms, struct now now)
 {
+    struct sync_peer *prover = sync_find_peer(sync, sync->fetching.peer);
     struct hash256 id = sync->fetching.tip.id;
+    if (prover != NULL)
+        prover->doubts++;
     sync_fetch_clear(sync);
-    sync_prove_refuse_tip(sync, &id, mono_after(now.mono, refused_ms));
+    sync_claim_refuse_tip(sync, &id, mono_after(now.mono, refused_ms));
+}
+
+// Ends the fetch, and returns true, if the next one will start from the base. A synced node does
+// not do that for a few links, which one peer could mine and spoil.
+static bool starts_from_base(struct sync *sync, const struct batch *batch, struct now now)
+{
+    struct fetching *fetching = &sync->fetching;
+    if (batch->links_count == 0 || sync->chain->proof_stuck == NULL ||
+        (fetching->chain == sync->chain && !fetching->is_far_ahead) ||
+        !sync_choice_is_witnessed(sync, batch, now) ||
+        !sync->chain->proof_stuck(fetching->proof, batch->heights[0], now))
+        return false;
+    if (sync_fetch_lacks_links(sync, now))
+        give_up(sync, 0, now);
+    return true;
+}
+
+static void give_up_at(struct sync *sync, const struct batch *batch, int64_t refused_ms,
+                       struct now now)
+{
+    if (!starts_from_base(sync, batch, now))
+        give_up(sync, refused_ms, now);
 }
 
 // Answers to earlier requests are of no use any more.
@@ -102,7 +152,8 @@ static void forget_requests(struct sync *sync, struct batch *batch)
 
 static void restart(struct sync *sync, struct batch *batch)
 {
-    forget_gone_sources(sync, batch);
+    if (batch == sync->fetching.batches[0])
+        forget_fed(sync);
     sync_batch_reset(batch, sync->fetching.chain);
     forget_requests(sync, batch);
     batch->tried = (struct peer_set){{0}};
@@ -121,23 +172,42 @@ static void drop_empty_batches(struct fetching *fetching)
     fetching->count = kept;
 }
 
+static void start_again(struct sync *sync, struct batch *batch, struct now now)
+{
+    sync->fetching.has_failed = true;
+    sync->fetching.progress_at = now.mono;
+    restart(sync, batch);
+    if (++batch->failures >= FAILURES_MAX)
+        give_up_at(sync, batch, REFUSED_INVALID, now);
+}
+
 void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t number,
                              struct now now)
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer != NULL)
+    if (peer != NULL) {
         peer_set_add(&batch->failed, sync_slot(sync, peer));
-    batch->failures++;
-    if (batch->failures >= FAILURES_MAX)
-        give_up(sync, REFUSED_INVALID, now);
-    else
-        restart(sync, batch);
+        peer_set_add(&batch->witnesses, sync_slot(sync, peer));
+        sync_choice_shun(peer, SHUNNED_FAILED, now);
+    }
+    start_again(sync, batch, now);
 }
 
-void sync_fetch_suspect_body(struct sync *sync, struct batch *batch, size_t link, struct now now)
+static void suspect_body(struct sync *sync, struct batch *batch, size_t link, struct now now)
 {
+    const struct sync_peer *peer = sync_find_peer(sync, batch->bodies[link].peer);
     sync_batch_suspect(batch, link);
-    sync_fetch_batch_failed(sync, batch, batch->bodies[link].peer, now);
+    if (peer != NULL)
+        peer_set_add(&batch->doubted, sync_slot(sync, peer));
+    start_again(sync, batch, now);
+}
+
+// A node that has started from a base serves old shares whose coinbases it could not check.
+bool sync_fetch_was_checked(struct sync *sync, uint32_t number, uint32_t height)
+{
+    const struct sync_peer *peer = sync_find_peer(sync, number);
+    return peer != NULL && (peer->claim.oldest == 1 ||
+                            (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
 }
 
 void sync_fetch_batch_done(struct sync *sync, struct now now)
@@ -145,10 +215,17 @@ void sync_fetch_batch_done(struct sync *sync, struct now now)
     struct fetching *fetching = &sync->fetching;
     struct batch *batch = fetching->batches[0];
     for (size_t i = 0; i < batch->suspects_count; i++) {
-        if (sync_batch_is_guilty(batch, &batch->suspects[i]))
-            sync_blame(sync, batch->suspects[i].peer, PEER_FAULT_BAD_ANSWER, now);
+        struct sync_peer *peer = sync_find_peer(sync, batch->suspects[i].peer);
+        if (peer == NULL || !sync_batch_is_guilty(batch, &batch->suspects[i]))
+            continue;
+        sync_choice_shun(peer, SHUNNED_FAILED, now);
+        sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
     }
     batch->suspects_count = 0;
+    batch->witnesses = (struct peer_set){{0}};
+    sync_supply_batch_done(sync, batch);
+    look_at_trust(fetching);
+    fetching->progress_at = now.mono;
     fetching->fetched_height = batch->heights[batch->links_now - 1];
     if (fetching->is_far_ahead)
         sync->lead.progress_at = now.mono;
@@ -172,6 +249,8 @@ static size_t expected_bytes(const struct fetching *fetching, const struct batch
         return batch->links_count * (fetching->body_size + shares_link * fetching->share_size);
     case BATCH_WANTS_SHARES:
         return batch->missing_count * fetching->share_size;
+    case BATCH_WANTS_SIDE_BODIES:
+        return batch->side_bodies_count * fetching->body_size;
     case BATCH_IS_HERE:
         return 0;
     }
@@ -196,105 +275,19 @@ static bool has_room(const struct fetching *fetching, const struct batch *batch,
            held_bytes(fetching, false) + bytes <= SYNC_AHEAD_BYTES_MAX - BATCH_BYTES_MAX;
 }
 
-// Choice of a peer.
-//
-// Of all peers that may have a batch, the least busy one is asked for it. Peers with unanswered
-// requests or without a result are asked last.
-
-// Whether the peer may serve the links of these heights, by its HELLO.
-static bool serves(const struct sync *sync, const struct sync_peer *peer, uint32_t first,
-                   uint32_t last)
-{
-    return peer->number != 0 && peer->has_claim && peer->claim.height >= last &&
-           peer->claim.oldest <= first && (!sync->is_single || peer->number == sync->fetching.peer);
-}
-
-static bool may_have(const struct sync *sync, const struct sync_peer *peer,
-                     const struct batch *batch)
-{
-    unsigned slot = sync_slot(sync, peer);
-    return serves(sync, peer, batch->heights[0], batch->heights[batch->links_count - 1]) &&
-           !peer_set_has(&batch->tried, slot) && !peer_set_has(&batch->failed, slot) &&
-           !peer_set_has(&batch->requested, slot);
-}
-
-static size_t in_flight(const struct sync_peer *peer)
-{
-    return sync_request_count(peer, FOR_BATCH_BODIES, FOR_BATCH_SHARES);
-}
-
-static bool has_answered(const struct sync_peer *peer)
-{
-    return peer->answered_at.ms != INT64_MIN;
-}
-
-// Requests for bodies have small answers and do not delay shares. A peer that has sent nothing yet
-// gets a single request.
-static bool is_free(const struct sync_peer *peer, enum batch_stage stage, struct now now)
-{
-    enum purpose purpose = stage == BATCH_WANTS_BODIES ? FOR_BATCH_BODIES : FOR_BATCH_SHARES;
-    size_t most = has_answered(peer) ? SYNC_BATCHES_PEER_MAX : 1;
-    return sync_request_can(peer, now) && sync_request_count(peer, purpose, purpose) < most;
-}
-
-// A peer with an unanswered request is asked only if no other peer may have the batch. All other
-// batches wait for the first one, so that one is not requested from unproven peers, which may
-// disconnect and return with a new identity.
-static bool is_better(const struct sync_peer *peer, const struct sync_peer *best, bool is_first,
-                      struct now now)
-{
-    bool is_silent = sync_request_is_silent(peer, now);
-    if (best == NULL || is_silent != sync_request_is_silent(best, now))
-        return best == NULL || !is_silent;
-    if (is_first && has_answered(peer) != has_answered(best))
-        return has_answered(peer);
-    if (in_flight(peer) != in_flight(best))
-        return in_flight(peer) < in_flight(best);
-    return peer->bytes_ms > best->bytes_ms;
-}
-
-// NULL if none can be asked now. *is_known: some peer may still have the missing data.
-static struct sync_peer *choose_peer(struct sync *sync, const struct batch *batch, struct now now,
-                                     bool *is_known)
-{
-    struct sync_peer *best = NULL;
-    bool is_first = batch == sync->fetching.batches[0];
-    bool is_good_known = false;
-    *is_known = false;
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        struct sync_peer *peer = &sync->peers[i];
-        if (!may_have(sync, peer, batch))
-            continue;
-        *is_known = true;
-        is_good_known = is_good_known || !sync_request_is_silent(peer, now);
-        if (is_free(peer, batch->stage, now) && is_better(peer, best, is_first, now))
-            best = peer;
-    }
-    bool is_to_wait = best != NULL && is_good_known && sync_request_is_silent(best, now);
-    return is_to_wait ? NULL : best;
-}
-
-// Whether a peer that may have the next links can be asked for their bodies.
-static bool has_free_peer(const struct sync *sync, struct now now)
-{
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        const struct sync_peer *peer = &sync->peers[i];
-        if (is_free(peer, BATCH_WANTS_BODIES, now) &&
-            serves(sync, peer, sync->fetching.next_height, sync->fetching.next_height) &&
-            !sync_request_is_silent(peer, now))
-            return true;
-    }
-    return false;
-}
-
 static bool wants_request(const struct sync *sync, const struct batch *batch, struct now now)
 {
     if (batch->stage == BATCH_IS_HERE || batch->links_count == 0 ||
         !mono_is_due(batch->round_at, now))
         return false;
-    bool is_late = batch == sync->fetching.batches[0] && batch->requests == 1 &&
-                   now.mono.ms - batch->requested_at.ms >= HEDGE_MS;
+    bool is_late = batch == sync->fetching.batches[0] && batch->requests < HEDGES_MAX &&
+                   !sync_supply_is_single(sync) && now.mono.ms - batch->requested_at.ms >= HEDGE_MS;
     return batch->requests == 0 || is_late;
+}
+
+static enum purpose purpose_of(const struct batch *batch)
+{
+    return batch->stage == BATCH_WANTS_SHARES ? FOR_BATCH_SHARES : FOR_BATCH_BODIES;
 }
 
 static void request_batch(struct sync *sync, struct batch *batch, struct sync_peer *peer,
@@ -302,7 +295,7 @@ static void request_batch(struct sync *sync, struct batch *batch, struct sync_pe
 {
     bool wants_bodies = batch->stage == BATCH_WANTS_BODIES;
     struct request_spec spec = {
-        .purpose = wants_bodies ? FOR_BATCH_BODIES : FOR_BATCH_SHARES,
+        .purpose = purpose_of(batch),
         .ids = sync->ids,
         .ids_count = sync_batch_missing(batch, sync->ids),
         .batch = batch->serial,
@@ -316,28 +309,42 @@ static void request_batch(struct sync *sync, struct batch *batch, struct sync_pe
     batch->requested_at = now.mono;
 }
 
-// False if no peer had it in several rounds.
-static bool request_from_any(struct sync *sync, struct batch *batch, struct now now)
+// Every peer that may have the batch has been asked.
+static void end_round(struct sync *sync, struct batch *batch, struct now now)
+{
+    batch->tried = (struct peer_set){{0}};
+    batch->doubted = (struct peer_set){{0}};
+    batch->round_at = mono_after(now.mono, ROUND_MS);
+    // The first pause gives further peers time to connect.
+    if (++batch->rounds > 1 && starts_from_base(sync, batch, now))
+        return;
+    if (batch->rounds > ROUNDS_MAX)
+        give_up(sync, REFUSED_MISSING, now);
+}
+
+// The fetch may have ended afterwards.
+static void request_from_any(struct sync *sync, struct batch *batch, struct now now)
 {
     bool is_known;
-    if (!wants_request(sync, batch, now))
-        return true;
-    struct sync_peer *peer = choose_peer(sync, batch, now, &is_known);
-    if (peer != NULL)
-        request_batch(sync, batch, peer, now);
-    if (is_known || batch->requests > 0)
-        return true;
     size_t link;
-    // No peer has the share. Perhaps it does not exist, and a false body refers to it.
-    if (batch->stage == BATCH_WANTS_SHARES && batch->failures + 1 < FAILURES_MAX &&
-        sync_batch_find_missing(batch, &link)) {
-        sync_fetch_suspect_body(sync, batch, link, now);
-        return true;
+    if (!wants_request(sync, batch, now))
+        return;
+    // All peers that answer lack something. The late ones may never answer.
+    bool is_missing = batch->requests == 0 && !peer_set_is_empty(&batch->tried) &&
+                      !sync_choice_has_prospect(sync, batch, 0);
+    if (is_missing && batch->stage == BATCH_WANTS_SHARES && batch->rounds == 0 &&
+        sync->peers_count > 1 && sync_batch_find_missing(batch, &link)) {
+        // Perhaps the share does not exist, and a false body refers to it.
+        suspect_body(sync, batch, link, now);
+        return;
     }
-    batch->tried = (struct peer_set){{0}};
-    batch->round_at = mono_after(now.mono, ROUND_MS);
-    batch->rounds++;
-    return batch->rounds <= ROUNDS_MAX;
+    struct sync_peer *peer = sync_choice_peer(sync, batch, now, &is_known);
+    if (batch->stage == BATCH_WANTS_SIDE_BODIES && (is_missing || !is_known))
+        batch->stage = BATCH_IS_HERE;
+    else if (peer != NULL)
+        request_batch(sync, batch, peer, now);
+    else if (!is_known && batch->requests == 0)
+        end_round(sync, batch, now);
 }
 
 // Limits the number of links, so that one request can return all their shares.
@@ -372,15 +379,15 @@ static struct batch *next_batch(struct sync *sync)
     return NULL;
 }
 
-static bool may_begin_batch(const struct sync *sync, struct now now)
+static bool may_begin_batch(struct sync *sync, struct now now)
 {
     const struct fetching *fetching = &sync->fetching;
     if (fetching->next_height > fetching->tip.height || fetching->count == BATCHES_MAX)
         return false;
     struct batch next = {.links_count = links_wanted(fetching)};
     size_t bytes = held_bytes(fetching, true) + expected_bytes(fetching, &next);
-    return fetching->count == 0 ||
-           (bytes <= SYNC_AHEAD_BYTES_MAX - BATCH_BYTES_MAX && has_free_peer(sync, now));
+    return fetching->count == 0 || (bytes <= SYNC_AHEAD_BYTES_MAX - BATCH_BYTES_MAX &&
+                                    sync_choice_has_free_peer(sync, now));
 }
 
 static enum chain_fetch fetch_state(struct sync *sync, struct now now)
@@ -397,30 +404,56 @@ bool sync_fetch_lacks_links(struct sync *sync, struct now now)
 {
     if (sync->fetching.proof == NULL)
         return false;
-    struct sync_peer *peer = sync_find_peer(sync, sync->fetching.peer);
+    struct sync_peer *prover = sync_find_peer(sync, sync->fetching.peer);
     switch (fetch_state(sync, now)) {
     case CHAIN_FETCH_LACKS_LINKS:
         return true;
     case CHAIN_FETCH_WAITS:
         break;
     case CHAIN_FETCH_DONE:
+        if (prover != NULL && sync->fetching.fetched_height > 0)
+            prover->doubts = 0;
+        if (sync->fetching.chain != sync->chain)
+            sync_supply_end(sync, false);
         sync_fetch_clear(sync);
-        sync->is_single = false;
         sync->chain->tip(sync->chain->context, &sync->own); // the chain may have been replaced
         break;
     case CHAIN_FETCH_REFUSED:
         give_up(sync, REFUSED_MISSING, now);
         break;
     case CHAIN_FETCH_CONTRADICTED:
+        // A chain that is invalid itself must not be fetched again and again without a pause.
+        if (prover != NULL && sync->supply.is_single)
+            prover->retry_at = mono_after(now.mono, (int64_t)ROUND_MS * (prover->doubts + 1));
+        sync_supply_end(sync, true);
         sync_fetch_clear(sync);
-        if (peer != NULL && sync->is_single) {
-            peer->contradictions++;
-            peer->retry_at = mono_after(now.mono, (int64_t)ROUND_MS * peer->contradictions);
-        }
-        sync->is_single = true;
         break;
     }
     return false;
+}
+
+// A peer can prove a link and withhold its data. Its chain must not keep the others waiting.
+static bool is_stalled(const struct sync *sync, struct now now)
+{
+    const struct fetching *fetching = &sync->fetching;
+    return fetching->count > 0 && fetching->batches[0]->stage != BATCH_IS_HERE &&
+           now.mono.ms - fetching->progress_at.ms >= STALLED_MS &&
+           !sync_choice_has_prospect(sync, fetching->batches[0], fetching->peer) &&
+           sync_claim_has_candidate(sync, fetching->peer, now);
+}
+
+static void begin_batches(struct sync *sync, struct now now)
+{
+    struct fetching *fetching = &sync->fetching;
+    while (fetching->proof != NULL && may_begin_batch(sync, now)) {
+        struct batch *batch = next_batch(sync);
+        if (batch == NULL)
+            return;
+        fetching->batches[fetching->count++] = batch;
+        request_from_any(sync, batch, now);
+        if (fetching->proof == NULL || batch->requests == 0)
+            return;
+    }
 }
 
 void sync_fetch_step(struct sync *sync, struct now now)
@@ -429,23 +462,19 @@ void sync_fetch_step(struct sync *sync, struct now now)
     if (!sync_fetch_lacks_links(sync, now))
         return;
     drop_empty_batches(fetching);
-    for (size_t i = 0; i < fetching->count; i++) {
-        if (!request_from_any(sync, fetching->batches[i], now)) {
-            give_up(sync, REFUSED_MISSING, now);
-            return;
-        }
-    }
-    while (may_begin_batch(sync, now)) {
-        struct batch *batch = next_batch(sync);
-        if (batch == NULL)
-            break;
-        fetching->batches[fetching->count++] = batch;
-        (void)request_from_any(sync, batch, now); // never its last round
-        if (batch->requests == 0)
-            break;
-    }
+    sync_supply_step(sync, now);
+    for (size_t i = 0; i < fetching->count; i++)
+        request_from_any(sync, fetching->batches[i], now);
+    begin_batches(sync, now);
+    if (fetching->proof == NULL)
+        return;
     if (fetching->count == 0 && fetching->next_height > fetching->tip.height)
         give_up(sync, REFUSED_MISSING, now); // the chain is complete, but is not followed
+    else if (is_stalled(sync, now))
+        give_up_at(sync, fetching->batches[0], REFUSED_STALLED, now);
+    else if (fetching->count > 0 && fetching->side_bytes_left <= 0 &&
+             sync->batch_lacks.batch == fetching->batches[0]->serial && !fetching->wants_check)
+        give_up(sync, REFUSED_MISSING, now);
 }
 
 static struct batch *find_batch(const struct sync *sync, uint64_t serial)
@@ -468,8 +497,11 @@ static bool receive_batch(struct sync *sync, struct batch *batch,
 {
     if (message->type == PEER_BODIES) {
         bool is_good = sync_batch_add_bodies(batch, message, peer, added);
-        count_average(&sync->fetching.body_size, message->items.size,
-                      peer_ids_count(&message->ids));
+        if (batch->stage == BATCH_WANTS_SIDE_BODIES)
+            sync->fetching.side_bytes_left -= (int64_t)message->items.size;
+        else
+            count_average(&sync->fetching.body_size, message->items.size,
+                          peer_ids_count(&message->ids));
         return is_good;
     }
     bool is_good = sync_batch_add_shares(batch, message, peer, added);
@@ -478,42 +510,69 @@ static bool receive_batch(struct sync *sync, struct batch *batch,
     return is_good;
 }
 
+static void time_out(struct sync *sync, struct batch *batch, unsigned slot, struct now now)
+{
+    batch->time_outs += peer_set_has(&batch->late, slot);
+    peer_set_add(&batch->late, slot);
+    if (batch->time_outs >= TIME_OUTS_MAX)
+        give_up_at(sync, batch, REFUSED_STALLED, now);
+}
+
+// The batch has all that this stage needs. Peers that were asked earlier and have not answered yet
+// would delay the next batches too.
+static void end_stage(struct sync *sync, struct batch *batch, const struct sync_request *request,
+                      struct now now)
+{
+    bool has_overtaken = request->sent.ms == batch->requested_at.ms;
+    for (size_t i = 0; has_overtaken && i < sync->slots_used; i++) {
+        if (peer_set_has(&batch->requested, (unsigned)i))
+            sync_choice_shun(&sync->peers[i], SHUNNED_OVERTAKEN, now);
+    }
+    forget_requests(sync, batch);
+    batch->tried = (struct peer_set){{0}};
+    if (batch->stage == BATCH_WANTS_BODIES)
+        sync_batch_list_shares(batch, &sync->fetching);
+    else if (batch->stage == BATCH_WANTS_SHARES)
+        sync_batch_list_side_bodies(batch, &sync->fetching);
+    else
+        batch->stage = BATCH_IS_HERE;
+}
+
 void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        const struct sync_request *request, const struct peer_message *message,
                        struct now now)
 {
     struct batch *batch =
         sync_fetch_lacks_links(sync, now) ? find_batch(sync, request->batch) : NULL;
-    bool is_bodies = request->purpose == FOR_BATCH_BODIES;
+    unsigned slot = sync_slot(sync, peer);
+    size_t added;
     if (batch == NULL)
         return;
-    peer_set_remove(&batch->requested, sync_slot(sync, peer));
+    peer_set_remove(&batch->requested, slot);
     batch->requests--;
+    if (batch->stage == BATCH_IS_HERE)
+        return;
     if (message == NULL) {
-        peer_set_add(&batch->tried, sync_slot(sync, peer));
+        time_out(sync, batch, slot, now);
         return;
     }
-    if (batch->stage != (is_bodies ? BATCH_WANTS_BODIES : BATCH_WANTS_SHARES))
-        return;
     if (!has_room(&sync->fetching, batch, message->items.size)) {
         restart(sync, batch);
         return;
     }
-    size_t added;
     if (!receive_batch(sync, batch, message, peer->number, &added)) {
-        peer_set_add(&batch->failed, sync_slot(sync, peer));
+        peer_set_add(&batch->failed, slot);
+        sync_choice_shun(peer, SHUNNED_FAILED, now);
         sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
-        return;
     }
+    if (added > 0)
+        sync->fetching.progress_at = now.mono;
     // Objects that did not fit into the answer are requested again. Objects that the peer does not
     // have are requested from others.
     if (added == 0 || (added < request->ids_count && !peer_answer_is_full(message)))
-        peer_set_add(&batch->tried, sync_slot(sync, peer));
-    size_t missing = sync_batch_missing(batch, sync->ids);
-    if (is_bodies && missing == 0) {
-        forget_requests(sync, batch);
-        sync_batch_list_shares(batch, &sync->fetching);
-    }
+        peer_set_add(&batch->tried, slot);
+    if (sync_batch_missing(batch, sync->ids) == 0)
+        end_stage(sync, batch, request, now);
 }
 
 void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer)
@@ -524,7 +583,10 @@ void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer)
         batch->requests -= peer_set_has(&batch->requested, slot);
         peer_set_remove(&batch->requested, slot);
         peer_set_remove(&batch->tried, slot);
+        peer_set_remove(&batch->late, slot);
         peer_set_remove(&batch->failed, slot);
+        peer_set_remove(&batch->doubted, slot);
+        peer_set_remove(&batch->witnesses, slot);
     }
 }
 
@@ -532,5 +594,7 @@ struct mono_time sync_fetch_deadline(const struct sync *sync, struct now now)
 {
     if (sync->fetching.proof == NULL)
         return MONO_NEVER;
+    if (sync->fetching.wants_check)
+        return now.mono;
     return mono_after(now.mono, FULL_MS); // hedged requests, rounds, full queues
 }

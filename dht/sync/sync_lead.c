@@ -132,9 +132,8 @@ void sync_progress_stats(const struct sync *sync, struct sync_stats *stats)
     const struct progress *progress = &sync->progress;
     bool is_fetching = sync->fetching.proof != NULL;
     bool is_proving = sync->proving.peer != 0;
-    stats->is_behind =
-        (sync->phase != SYNC_ALONE && sync->phase != SYNC_DONE) ||
-        (sync->lead.has_majority && (sync->lead.is_proven || is_proving || is_fetching));
+    stats->is_behind = (sync->phase != SYNC_ALONE && sync->phase != SYNC_DONE) ||
+                       (sync->lead.has_majority && (sync->lead.is_proven || is_fetching));
     stats->done_permille = is_fetching ? PROOF_PERMILLE : 0;
     stats->remaining_ms = -1;
     if (progress->done == 0 || !(is_fetching || (is_proving && sync->proving.links > 0)))

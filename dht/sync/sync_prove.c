@@ -1,18 +1,9 @@
-#include "dht/sync/sync_state.h"
-
+// Proves one claim at a time: requests its skeletons, and the headers that they need, and hands a
+// better chain to sync_fetch.c. Only proven work counts.
 #include <assert.h>
 #include <string.h>
-#include "node/base/backoff.h"
+#include "dht/sync/sync_state.h"
 
-// Follows the best claim: asks one peer at a time for skeletons, the highest claim first. Only
-// proven work counts, and a false claim costs the peer points and delays its next one. Outbound
-// peers come first, then those waiting longest, then the highest claims; so attackers that claim,
-// stay silent and reconnect cannot block honest peers.
-
-#define SETTLE_MS           2000  // gossip delivers one or two links sooner than a proof
-#define RETRY_MIN_MS        10000 // after an unproven claim
-#define RETRY_MAX_MS        3600000
-#define POLICY_REFUSED_MS   60000
 #define MOVES_MAX           3
 #define ANSWERS_OF_PROGRESS 8
 #define SHORT_ANSWERS_MAX   3
@@ -20,58 +11,12 @@
 // With cumulative work, a chain of this length with less work than ours is an attack.
 #define LINKS_FREE   100000
 #define LINKS_FACTOR 4
-#define ANSWER_MS    2000  // average, if other peers could be asked instead
-#define WAITED_MS    10000 // longest silence of a peer
+#define ANSWER_MS    2000 // average, if other peers could be asked instead
+#define PROOF_COST   16   // of a request, in skeletons
 
-void sync_prove_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until)
-{
-    sync->refused[ring_push(&sync->refused_ring, REFUSED_MAX)] = (struct refused_tip){*id, until};
-}
-
-static bool is_refused(const struct sync *sync, const struct hash256 *id, struct now now)
-{
-    for (size_t i = 0; i < REFUSED_MAX; i++) {
-        if (hash_equal(&sync->refused[i].id, id) && !mono_is_due(sync->refused[i].until, now))
-            return true;
-    }
-    return false;
-}
-
-// Earliest time to check the peer's claim.
-static struct mono_time claim_time(const struct sync *sync, const struct sync_peer *peer)
-{
-    struct mono_time time = peer->better_since;
-    if (sync->was_done)
-        time.ms += SETTLE_MS;
-    return time.ms < peer->retry_at.ms ? peer->retry_at : time;
-}
-
-static bool is_candidate(const struct sync *sync, const struct sync_peer *peer, struct now now)
-{
-    return peer->claims_more && mono_is_due(claim_time(sync, peer), now) &&
-           peer->number != sync->proving.peer && !is_refused(sync, &peer->claim.id, now);
-}
-
-static bool is_before(const struct sync_peer *a, const struct sync_peer *b, struct now now)
-{
-    struct mono_time first = mono_min(a->better_since, b->better_since);
-    if (a->contradictions != b->contradictions)
-        return a->contradictions < b->contradictions;
-    if (a->is_chosen != b->is_chosen)
-        return a->is_chosen;
-    if (now.mono.ms - first.ms >= WAITED_MS && a->better_since.ms != b->better_since.ms)
-        return a->better_since.ms == first.ms;
-    return u256_compare(&a->claim.work, &b->claim.work) > 0;
-}
-
-bool sync_prove_has_candidate(const struct sync *sync, struct now now)
-{
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        if (is_candidate(sync, &sync->peers[i], now))
-            return true;
-    }
-    return false;
-}
+// Recent work shows only at the end of a proof, and old skeletons can be sent again at no cost. The
+// burst fits two whole chains; the rate is a fiftieth of a core with scrypt.
+static const struct token_limit futile_allowed = {.count = 64, .per_ms = 1000, .burst = 100000};
 
 bool sync_prove_is_promising(const struct sync *sync)
 {
@@ -79,19 +24,6 @@ bool sync_prove_is_promising(const struct sync *sync)
     // Recent work shows only in the last part of a proof.
     return proving->peer != 0 && (proving->lacks_header || proving->is_better ||
                                   (proving->links > 0 && sync->lead.has_majority));
-}
-
-static struct mono_time claim_deadline(const struct sync *sync, const struct sync_peer *peer)
-{
-    struct mono_time time = claim_time(sync, peer);
-    if (time.ms < peer->full_until.ms)
-        time = peer->full_until;
-    for (size_t i = 0; i < REFUSED_MAX; i++) {
-        const struct refused_tip *tip = &sync->refused[i];
-        if (hash_equal(&tip->id, &peer->claim.id) && time.ms < tip->until.ms)
-            time = tip->until;
-    }
-    return time;
 }
 
 static int64_t allowed_ms(const struct proving *proving)
@@ -102,7 +34,6 @@ static int64_t allowed_ms(const struct proving *proving)
 struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
 {
     const struct proving *proving = &sync->proving;
-    struct mono_time earliest = MONO_NEVER;
     if (!sync->is_compared)
         return mono_is_due(sync->compare_until, now) ? MONO_NEVER : sync->compare_until;
     if (proving->peer != 0 && proving->request == 0)
@@ -111,11 +42,7 @@ struct mono_time sync_prove_deadline(const struct sync *sync, struct now now)
         struct mono_time slow_at = mono_after(proving->started, allowed_ms(proving) + 1);
         return mono_is_due(slow_at, now) ? mono_after(now.mono, FULL_MS) : slow_at;
     }
-    for (size_t i = 0; sync->fetching.proof == NULL && i < sync->slots_used; i++) {
-        if (sync->peers[i].claims_more)
-            earliest = mono_min(earliest, claim_deadline(sync, &sync->peers[i]));
-    }
-    return earliest;
+    return sync->fetching.proof == NULL ? sync_claim_deadline(sync) : MONO_NEVER;
 }
 
 void sync_prove_clear(struct sync *sync)
@@ -128,19 +55,9 @@ void sync_prove_clear(struct sync *sync)
     *proving = (struct proving){0};
 }
 
-static void delay(struct sync *sync, uint32_t number, struct now now)
-{
-    struct sync_peer *peer = sync_find_peer(sync, number);
-    if (peer == NULL)
-        return;
-    peer->better_since = now.mono;
-    peer->retry_ms = backoff_next(peer->retry_ms, RETRY_MIN_MS, RETRY_MAX_MS);
-    peer->retry_at = mono_after(now.mono, peer->retry_ms);
-}
-
 static void give_up(struct sync *sync, struct now now)
 {
-    delay(sync, sync->proving.peer, now);
+    sync_claim_delay(sync, sync->proving.peer, now);
     sync_prove_clear(sync);
 }
 
@@ -155,7 +72,7 @@ void sync_prove_pause(struct sync *sync, struct now now)
     // A long proof meets many late answers. Only silence without progress makes the delay grow.
     if (proving->answers > ANSWERS_OF_PROGRESS)
         peer->retry_ms = 0;
-    delay(sync, proving->peer, now);
+    sync_claim_delay(sync, proving->peer, now);
     buffer_clear(&proving->rest);
     buffer_clear(&proving->headers);
     *proving = (struct proving){
@@ -164,6 +81,7 @@ void sync_prove_pause(struct sync *sync, struct now now)
         .from = proving->from,
         .links = proving->links,
         .first_height = proving->first_height,
+        .charged = proving->charged,
         .is_better = proving->is_better,
         .is_inherited = true,
     };
@@ -174,6 +92,8 @@ static void refute(struct sync *sync, enum peer_fault fault, struct now now)
     uint32_t number = sync->proving.peer;
     struct sync_peer *peer = sync_find_peer(sync, number);
     peer->is_checked = true;
+    if (fault == PEER_FAULT_FALSE_CLAIM)
+        sync_claim_is_false(peer, &sync->proving.claim.work);
     give_up(sync, now);
     sync_blame(sync, number, fault, now);
 }
@@ -185,7 +105,7 @@ static void has_moved(struct sync *sync, struct now now)
     peer->moves++;
     if (peer->moves > MOVES_MAX) {
         peer->moves = 0;
-        refute(sync, PEER_FAULT_BAD_PROOF, now);
+        give_up(sync, now);
         return;
     }
     sync_prove_clear(sync);
@@ -197,10 +117,25 @@ static void wait_until_ready(struct proving *proving, struct now now)
     proving->waits_since = now.mono;
 }
 
-// Whether the proof shows the claimed work, counted as the peer does. *is_known: it can tell.
-static bool shows_claim(const struct sync *sync, bool *is_known)
+// Charges the skeletons of a proof until it shows a better chain, and gives them back then. Returns
+// false while the budget is overdrawn. A node without recent work has nothing to compare with.
+static bool charge_skeletons(struct sync *sync, struct now now)
 {
-    const struct chain_tip *claim = &sync->proving.claim;
+    struct proving *proving = &sync->proving;
+    struct futile *futile = &sync->futile[sync_find_peer(sync, proving->peer)->is_chosen];
+    if (sync->chain->work_at == NULL || u256_is_zero(&sync->own.work) || sync->own.is_damaged)
+        return true;
+    uint32_t due = proving->is_better ? 0 : proving->links + PROOF_COST;
+    token_bucket_fill(&futile->skeletons, &futile_allowed, now.mono);
+    token_bucket_charge(&futile->skeletons, &futile_allowed, (double)due - proving->charged);
+    proving->charged = due;
+    return token_bucket_is_ready(&futile->skeletons, &futile_allowed, now.mono, &futile->until) ||
+           proving->is_better;
+}
+
+// Whether the proof shows the claimed work, counted as the peer does. *is_known: it can tell.
+static bool shows_claim(const struct sync *sync, const struct chain_tip *claim, bool *is_known)
+{
     struct u256 work;
     *is_known = sync_proven_work(sync, claim->blocks, &work);
     return u256_compare(&work, &claim->work) >= 0;
@@ -212,10 +147,17 @@ static void finish(struct sync *sync, struct now now)
     struct sync_peer *peer = sync_find_peer(sync, proving->peer);
     struct u256 own = sync_own_work(sync, proving->claim.blocks);
     bool is_known;
-    bool is_shown = shows_claim(sync, &is_known);
+    // The peer may have changed to another chain, and sent a new HELLO since.
+    bool is_shown =
+        shows_claim(sync, &peer->claim, &is_known) || shows_claim(sync, &proving->claim, &is_known);
     // Claims that we have overtaken in the meantime need no proof.
     bool is_overtaken = u256_compare(&own, &proving->claim.work) >= 0;
     sync_lead_proven(sync, now);
+    charge_skeletons(sync, now);
+    if (proving->is_better && proving->state.is_partial) {
+        sync_prove_clear(sync);
+        return;
+    }
     // Proven work counts even if the claim was higher; otherwise a false claim would make us repeat
     // the whole proof.
     if (proving->is_better && !sync_fetch_begin(sync, now)) {
@@ -224,14 +166,14 @@ static void finish(struct sync *sync, struct now now)
         return;
     }
     if (!is_overtaken && !is_shown && is_known) {
-        refute(sync, PEER_FAULT_BAD_PROOF, now);
+        refute(sync, PEER_FAULT_FALSE_CLAIM, now);
         return;
     }
     peer->is_checked = true;
     peer->moves = 0;
     // Without a better chain, the next proof waits as after a false claim.
     if (sync->fetching.proof == NULL && (!is_overtaken || sync->own.is_damaged))
-        delay(sync, peer->number, now);
+        sync_claim_delay(sync, peer->number, now);
     else
         peer->retry_ms = 0;
     sync_prove_clear(sync);
@@ -293,13 +235,14 @@ static void resume(struct sync *sync, struct now now);
 void sync_prove_step(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
+    sync_claim_judge(sync, now);
     if (proving->is_waiting)
         resume(sync, now);
     if (proving->is_waiting)
         return;
     // A slow peer delays all other claims.
     if (proving->peer != 0 && now.mono.ms - proving->started.ms > allowed_ms(proving) &&
-        sync_prove_has_candidate(sync, now))
+        sync_claim_has_candidate(sync, 0, now))
         sync_prove_pause(sync, now);
     if (proving->peer != 0) {
         if (proving->request == 0 && proving->lacks_header)
@@ -310,16 +253,12 @@ void sync_prove_step(struct sync *sync, struct now now)
     }
     if (sync->fetching.proof != NULL || !sync->is_compared)
         return;
-    struct sync_peer *best = NULL;
+    const struct sync_peer *best = sync_claim_best(sync, now);
     bool has_claims = false;
     bool is_wanted = false;
     for (size_t i = 0; i < sync->slots_used; i++) {
-        struct sync_peer *peer = &sync->peers[i];
-        has_claims = has_claims || peer->has_claim;
-        is_wanted = is_wanted || peer->claims_more;
-        if (is_candidate(sync, peer, now) && sync_request_can(peer, now) &&
-            (best == NULL || is_before(peer, best, now)))
-            best = peer;
+        has_claims = has_claims || sync->peers[i].has_claim;
+        is_wanted = is_wanted || sync->peers[i].claims_more;
     }
     if (best != NULL)
         begin(sync, best, now);
@@ -372,7 +311,7 @@ static void go_on(struct sync *sync, bool is_short, struct now now)
     struct proving *proving = &sync->proving;
     bool is_known;
     if (hash_equal(&proving->state.tip.id, &proving->claim.id) ||
-        (is_short && shows_claim(sync, &is_known))) {
+        (is_short && shows_claim(sync, &proving->claim, &is_known))) {
         finish(sync, now);
         return;
     }
@@ -380,11 +319,12 @@ static void go_on(struct sync *sync, bool is_short, struct now now)
     sync_lead_proven(sync, now);
     bool is_flood = sync->chain->work_at == NULL && !proving->is_better &&
                     proving->links > LINKS_FREE + (uint64_t)LINKS_FACTOR * sync->own.height;
-    if (is_flood || proving->short_answers > SHORT_ANSWERS_MAX) {
-        refute(sync, PEER_FAULT_BAD_PROOF, now);
-        return;
-    }
-    request_links(sync, now);
+    if (is_flood || proving->short_answers > SHORT_ANSWERS_MAX)
+        refute(sync, is_flood ? PEER_FAULT_BAD_PROOF : PEER_FAULT_FALSE_CLAIM, now);
+    else if (charge_skeletons(sync, now))
+        request_links(sync, now);
+    else
+        sync_prove_pause(sync, now);
 }
 
 // Starts to hash the items of an answer. False if they must wait for that, or for the disk.
@@ -449,6 +389,7 @@ static void settle_inheritance(struct sync *sync, const struct hash256 *from)
         sync->chain->proof_free(proving->proof);
         proving->proof = NULL;
         proving->links = 0;
+        proving->charged = 0;
         proving->is_better = false;
     }
     proving->is_inherited = false;
@@ -522,10 +463,12 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
         refute(sync, PEER_FAULT_BAD_HEADERS, now);
     else if (chain->has_header(chain->context, &proving->state.header))
         follow_rest(sync, now);
+    else if (verdict == VERDICT_IGNORED && count > 0) // cheap headers, above their budget
+        sync_prove_pause(sync, now);
     else if (may_still_come(sync, count))
         request_headers(sync, now);
     else
-        refute(sync, PEER_FAULT_BAD_PROOF, now);
+        refute(sync, PEER_FAULT_FALSE_CLAIM, now);
 }
 
 void sync_prove_headers(struct sync *sync, const struct peer_message *message, struct now now)

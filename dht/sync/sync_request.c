@@ -20,6 +20,7 @@ static const struct {
     [FOR_LACKING_BODIES] = {PEER_GET_BODIES, 0},
     [FOR_LACKING_HEADERS] = {PEER_GET_HEADERS, CHAIN_HEADERS_MAX},
     [FOR_LOOSE_IDS] = {PEER_GET_LOOSE, 0},
+    [FOR_LOOSE_BODIES] = {PEER_GET_BODIES, 0},
     [FOR_LOOSE_SHARES] = {PEER_GET_SHARES, 0},
 };
 
@@ -39,9 +40,11 @@ size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum
     return count;
 }
 
+// Requests that timed out may still fill the peer's queue, and one more would count as a flood.
 bool sync_request_can(const struct sync_peer *peer, struct now now)
 {
-    return peer->number != 0 && mono_is_due(peer->full_until, now);
+    return peer->number != 0 && mono_is_due(peer->full_until, now) &&
+           (peer->requests_count == 0 || peer->requests_count + peer->owed < REQUESTS_PEER_MAX);
 }
 
 bool sync_request_is_silent(const struct sync_peer *peer, struct now now)
@@ -53,7 +56,7 @@ bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct r
                        struct now now)
 {
     struct sync_request *request = peer->requests;
-    if (peer->requests_count == REQUESTS_PEER_MAX || !sync_request_can(peer, now))
+    if (!sync_request_can(peer, now))
         return false;
     while (request->number != 0)
         request++;
@@ -107,6 +110,7 @@ bool sync_request_answered(struct sync *sync, struct sync_peer *peer,
             break;
         *taken = *request;
         free_up(peer, request);
+        peer->owed = 0; // a peer answers in order
         peer->answered_at = now.mono;
         peer->silent_until = now.mono;
         if (bytes < MEASURED_BYTES_MIN)
@@ -123,6 +127,7 @@ bool sync_request_answered(struct sync *sync, struct sync_peer *peer,
         return false;
     }
     peer->late--;
+    peer->owed -= peer->owed > 0;
     peer->answered_at = now.mono;
     peer->silent_until = now.mono;
     return false;
@@ -138,14 +143,11 @@ bool sync_request_next_overdue(struct sync *sync, struct sync_peer *peer, struct
         *taken = *request;
         free_up(peer, request);
         peer->late++;
+        peer->owed++;
         sync->stats.time_outs++;
-        // One silence is one fault, however many requests time out. A peer that answers other
-        // requests is only slow.
-        if (peer->answered_at.ms <= taken->sent.ms && peer->blamed.ms < taken->sent.ms) {
-            peer->blamed = now.mono;
+        // A peer that answers other requests is only slow.
+        if (peer->answered_at.ms <= taken->sent.ms)
             peer->silent_until = mono_after(now.mono, SILENT_MS);
-            sync_blame(sync, peer->number, PEER_FAULT_NO_ANSWER, now);
-        }
         return true;
     }
     return false;

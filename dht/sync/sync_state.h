@@ -1,5 +1,17 @@
-// Internals of sync, for sync*.c only: peers and their open requests, the proof in progress, the
-// batches of the proven chain, and missing objects.
+// Internals of sync, for sync*.c only.
+//
+//   sync_lead.c     compares claims and proofs with the own chain
+//   sync_claim.c    chooses the claim to prove next
+//   sync_prove.c    fetches the skeletons of one claim
+//   sync_fetch.c    divides a proven chain into batches, and handles their failures
+//   sync_choice.c   chooses the peer for a batch
+//   sync_batch.c    the data of one batch
+//   sync_feed.c     adds the first batch to the share-chain
+//   sync_lack.c     requests what waiting objects refer to
+//   sync_loose.c    fetches shares that no link has credited yet
+//
+// Only proof costs a peer points. A peer that is late, lacks something, or sends a share that does
+// not fit what this node took on trust, is merely asked after the others.
 //
 // A peer keeps its slot while it is connected, so sets of peers are bit sets. All loops run by
 // slot, height or id, so the same events give the same actions.
@@ -9,8 +21,9 @@
 #include "dht/gossip/peer_set.h"
 #include "dht/sync/sync.h"
 #include "node/base/ring.h"
+#include "node/base/token_bucket.h"
 
-#define REQUESTS_PEER_MAX 24 // for batches, a proof, and one of each kind of missing object
+#define REQUESTS_PEER_MAX 28 // for batches, a proof and missing objects; a peer queues 32
 #define BATCHES_MAX       64 // started, not yet added to the share-chain
 #define LACKS_MAX         CHAIN_LACKING_MAX // per kind
 #define REFUSED_MAX       16                // tips ignored for a while
@@ -28,13 +41,14 @@ enum purpose {
     FOR_LACKING_BODIES,
     FOR_LACKING_HEADERS,
     FOR_LOOSE_IDS,
+    FOR_LOOSE_BODIES,
     FOR_LOOSE_SHARES,
 };
 
 struct sync_request {
     uint32_t number; // 0: none
     enum purpose purpose;
-    uint64_t batch; // serial number of the batch
+    uint64_t batch; // serial number of the batch; 0: the request is for none
     size_t ids_count;
     struct mono_time sent;
     struct mono_time deadline;
@@ -57,19 +71,25 @@ struct sync_peer {
     struct chain_tip claim;
     bool claims_more;              // than the own chain has
     bool claims_far_more;          // by more than SYNC_BEHIND_LINKS links
-    unsigned contradictions;       // of chains that it proved
+    unsigned doubts;               // fetches that failed while it was their prover or supplier
+    bool is_supplier;              // it has sent shares that were taken on trust
     struct mono_time better_since; // since when it claims a better tip that was not checked
     struct mono_time retry_at;     // its claims are not checked before
     int64_t retry_ms;
-    unsigned moves;                // how often its chain changed during a proof
-    struct mono_time full_until;   // its queue was full; retry at this time
-    struct mono_time answered_at;  // last answer
-    struct mono_time blamed;       // last time-out that counted as a fault
-    struct mono_time silent_until; // after a time-out: until then, others are asked first
-    unsigned late;                 // timed-out requests whose answers may still arrive
-    uint32_t bytes_ms;             // measured rate in bytes per ms; 0: not known
-    bool was_asked_for_loose;      // it has been asked for its uncredited shares
-    size_t requests_count;         // in use; usually 0
+    struct u256 false_work; // a claim that it did not prove, and must retract by retry_at; 0: none
+    unsigned moves;         // how often its chain changed during a proof
+    struct mono_time full_until;    // its queue was full; retry at this time
+    struct mono_time answered_at;   // last answer
+    struct mono_time silent_until;  // after a time-out: until then, others are asked first
+    struct mono_time shunned_until; // the same after a failed or overtaken answer
+    unsigned late;                  // timed-out requests whose answers may still arrive
+    unsigned owed;                  // those of them that may still be in its queue
+    struct token_bucket lack_requests;
+    bool has_dropped_lacks;   // its open requests name objects that are no longer listed
+    bool is_apart;            // its last claim was a lighter chain that this node does not have
+    uint32_t bytes_ms;        // measured rate in bytes per ms; 0: not known
+    bool was_asked_for_loose; // it has been asked for its uncredited shares
+    size_t requests_count;    // in use; usually 0
     struct sync_request requests[REQUESTS_PEER_MAX];
 };
 
@@ -81,6 +101,7 @@ struct proving {
     struct hash256 from;
     uint32_t links; // proven so far
     uint32_t first_height;
+    uint32_t charged;  // skeletons, to the budget for proofs that show no better chain
     bool is_inherited; // from an earlier peer, and this one has not continued it yet
     bool is_better;    // than the own chain, so far
     bool is_far_ahead; // by more than SYNC_BEHIND_LINKS links of work
@@ -122,9 +143,14 @@ struct suspect {
     struct hash256 hash; // of the body
 };
 
-#define FAILURES_MAX 3 // after this many, the chain is not followed
+#define FAILURES_MAX 12 // of a batch: more than there are outbound peers
 
-enum batch_stage { BATCH_WANTS_BODIES, BATCH_WANTS_SHARES, BATCH_IS_HERE };
+enum batch_stage {
+    BATCH_WANTS_BODIES,
+    BATCH_WANTS_SHARES,
+    BATCH_WANTS_SIDE_BODIES, // of links beside the proven chain on which its grains are anchored
+    BATCH_IS_HERE
+};
 
 // Consecutive links with their grains.
 struct batch {
@@ -137,12 +163,18 @@ struct batch {
     struct item *items; // shares, sorted by id
     size_t items_count;
     size_t missing_count;
+    struct item *side_bodies;
+    size_t side_bodies_count;
     struct buffer bytes;
     unsigned requests; // in progress
     struct peer_set requested;
     struct mono_time requested_at;
-    struct peer_set tried;  // peers that did not have everything, or were too late
-    struct peer_set failed; // peers that sent invalid data
+    struct peer_set tried;     // peers that did not have everything
+    struct peer_set late;      // peers whose request timed out; they are asked last
+    unsigned time_outs;        // of peers that were late before
+    struct peer_set failed;    // peers that sent data that cannot be used
+    struct peer_set doubted;   // peers whose body may be false; not asked for bodies in this round
+    struct peer_set witnesses; // peers whose data did not lead to a valid link
     unsigned failures;
     struct suspect suspects[FAILURES_MAX];
     size_t suspects_count;
@@ -153,7 +185,6 @@ struct batch {
     size_t link;  // the next one to add to the share-chain
     size_t grain; // its next grain
     bool is_fed;
-    struct mono_time fed_at;
 };
 
 struct fetching {
@@ -162,15 +193,38 @@ struct fetching {
     const struct network_chain *chain; // that takes the links
     uint32_t bodies_only_to;
     uint32_t first_height;
-    bool is_waiting;      // until the chain is ready
-    uint32_t peer;        // the peer that proved it
-    uint32_t next_height; // first height without a batch
+    bool is_waiting;              // until the chain is ready
+    bool wants_check;             // of the first batch, because a missing object has arrived
+    bool has_failed;              // a peer has sent data that could not be used
+    bool is_confirmed;            // as in struct network_chain
+    struct mono_time progress_at; // when requested data last arrived
+    int64_t side_bytes_left;      // for objects that no body of the proven chain names
+    uint32_t peer;                // the peer that proved it
+    uint32_t next_height;         // first height without a batch
     uint32_t fetched_height;
     bool is_far_ahead;                  // only such a chain prolongs a stop of minting
     struct batch *batches[BATCHES_MAX]; // by height
     size_t count;
     uint32_t share_size; // average sizes
     uint32_t body_size;
+};
+
+// How many objects beside the proven chain may be requested at once.
+static inline size_t sync_side_count(const struct fetching *fetching, enum missing_kind kind)
+{
+    int64_t size = kind == MISSING_BODY ? 4096 : 1024;
+    int64_t count = (fetching->side_bytes_left + size - 1) / size;
+    return count < 0 ? 0 : count < PEER_GET_IDS_MAX ? (size_t)count : PEER_GET_IDS_MAX;
+}
+
+// After a contradiction, one peer at a time supplies the shares that are taken on trust. Another
+// contradiction then shows which peer altered them.
+struct supply {
+    bool is_single;
+    uint32_t peer; // 0: none is chosen
+    struct mono_time since;
+    uint32_t links; // fetched since then
+    double link_ms; // the time that one peer may take for a link; 0: not known
 };
 
 // A proven chain that is far ahead. It stays between attempts to fetch it.
@@ -193,16 +247,22 @@ struct lack {
     struct hash256 id;
     uint32_t source;
     uint32_t requested; // the peer that was asked; 0: none at the moment
-    bool is_beside;     // the chain that is fetched beside the own one lacks it
     bool is_listed;     // the share-chain listed it as missing at the last query
     struct mono_time retry_at;
     int64_t retry_ms;
     unsigned attempts;
+    unsigned refusals; // answers that did not have it
 };
 
 struct lack_list {
-    struct lack lacks[LACKS_MAX]; // sorted by id
     size_t count;
+    struct lack lacks[LACKS_MAX]; // sorted by id
+};
+
+// What gossip has left waiting, or what the first batch lacks.
+struct lack_set {
+    uint64_t batch; // its serial number; 0 for gossip
+    struct lack_list lists[MISSING_KINDS];
 };
 
 struct loose {
@@ -210,8 +270,10 @@ struct loose {
     uint32_t request;    // its open request; 0: none
     struct hash256 *ids; // shares that it has and we lack
     size_t count;
-    size_t next;      // index of the first one not requested before
-    size_t requested; // number of those requested now
+    size_t next;        // index of the first one not requested before
+    size_t requested;   // number of those requested now
+    bool has_bodies;    // of those
+    unsigned fruitless; // answers without a share that was kept
     struct mono_time next_at;
 };
 
@@ -224,8 +286,8 @@ struct sync {
     bool is_compared;
     bool was_done;        // since the first peer connected
     bool lacks_are_stale; // query the share-chain in a later step
-    bool is_single;       // a chain was contradicted: one peer at a time supplies all of the next
     struct fetching fetching;
+    struct supply supply;
     struct lead lead;
     struct progress progress;
     struct chain_tip own;
@@ -236,17 +298,23 @@ struct sync {
     struct mono_time compare_until;
     struct mono_time doubt_until; // then unproven claims no longer count; MONO_NEVER: not started
     struct proving proving;
+    // Skeletons of proofs that show no better chain: of inbound, and of outbound peers.
+    struct futile {
+        struct token_bucket skeletons;
+        struct mono_time until; // the budget is overdrawn
+    } futile[2];
     struct refused_tip refused[REFUSED_MAX];
     struct ring refused_ring;
     struct loose loose;
-    size_t loose_slot;           // slot of the next peer to ask
-    struct mono_time done_since; // when the phase became SYNC_DONE
+    size_t loose_slot;               // slot of the next peer to ask
+    struct mono_time loose_again_at; // then that peer is asked even if it was before
+    struct mono_time done_since;     // when the phase became SYNC_DONE
     struct mono_time lacks_refresh_at;
     uint32_t last_request;
     uint64_t last_batch;
     struct sync_stats stats;
     struct sync_peer peers[SYNC_PEERS_MAX];
-    struct lack_list lacks[MISSING_KINDS];
+    struct lack_set lacks, batch_lacks;
     struct hash256 ids[PEER_GET_IDS_MAX]; // for the request being written
 };
 
@@ -254,6 +322,8 @@ struct sync {
 struct sync_peer *sync_find_peer(struct sync *sync, uint32_t number);
 unsigned sync_slot(const struct sync *sync, const struct sync_peer *peer);
 void sync_blame(struct sync *sync, uint32_t peer, enum peer_fault fault, struct now now);
+// Orders peers by how far their word can be trusted: the lower, the better.
+unsigned sync_peer_rank(const struct sync_peer *peer);
 
 // sync_lead.c: claims and proofs, compared with the own chain.
 //
@@ -292,6 +362,20 @@ uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
                          const struct bytes_view *item, uint64_t before);
 bool sync_is_ready(const struct sync *sync, uint64_t hashes);
 
+// sync_claim.c.
+//
+// The peer to ask for a proof now; NULL if there is none.
+const struct sync_peer *sync_claim_best(const struct sync *sync, struct now now);
+// Whether a peer other than this one claims more work, and its claim is due.
+bool sync_claim_has_candidate(const struct sync *sync, uint32_t except, struct now now);
+struct mono_time sync_claim_deadline(const struct sync *sync);
+void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until);
+// The peer's next claim waits, twice as long as the last one.
+void sync_claim_delay(struct sync *sync, uint32_t number, struct now now);
+// The peer has not shown this work. Call it before sync_claim_delay.
+void sync_claim_is_false(struct sync_peer *peer, const struct u256 *work);
+void sync_claim_judge(struct sync *sync, struct now now);
+
 // sync_prove.c: proves the best claim.
 void sync_prove_step(struct sync *sync, struct now now);
 void sync_prove_links(struct sync *sync, const struct peer_message *message, struct now now);
@@ -299,10 +383,8 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
 // The peer did not answer: it has timed out or disconnected. The next peer may continue the proof.
 void sync_prove_pause(struct sync *sync, struct now now);
 void sync_prove_clear(struct sync *sync);
-bool sync_prove_has_candidate(const struct sync *sync, struct now now);
 // Whether the chain being proven has more work than ours, or may have so soon.
 bool sync_prove_is_promising(const struct sync *sync);
-void sync_prove_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until);
 struct mono_time sync_prove_deadline(const struct sync *sync, struct now now);
 
 // sync_batch.c: one batch, plain data.
@@ -318,6 +400,12 @@ bool sync_batch_add_shares(struct batch *batch, const struct peer_message *messa
                            size_t *added);
 // All bodies are present: lists the missing shares.
 void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching);
+// All shares are present: lists the bodies of their anchors that are beside the proven chain.
+void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fetching);
+// NULL if the batch does not need this share.
+struct item *sync_batch_find_share(const struct batch *batch, const struct hash256 *id);
+// Returns the number of ids in the body of a link.
+size_t sync_batch_grains(const struct batch *batch, size_t link, const uint8_t **ids);
 // Remembers the body of a link as suspect.
 void sync_batch_suspect(struct batch *batch, size_t link);
 // Whether a suspect body differs from that of the link, which is valid now.
@@ -339,37 +427,60 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        struct now now);
 void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer);
 void sync_fetch_clear(struct sync *sync);
-// A peer sent invalid data: fetches the whole batch again from other peers.
+// The peer's data did not lead to a valid link: fetches the whole batch again from other peers. The
+// batch may be gone afterwards.
 void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t number,
                              struct now now);
-// The same if the body of a link only seems to be false.
-void sync_fetch_suspect_body(struct sync *sync, struct batch *batch, size_t link, struct now now);
+// Whether an invalid share at this height of the proven chain is the fault of its sender.
+bool sync_fetch_was_checked(struct sync *sync, uint32_t number, uint32_t height);
 // The first batch is complete.
 void sync_fetch_batch_done(struct sync *sync, struct now now);
 struct mono_time sync_fetch_deadline(const struct sync *sync, struct now now);
 
-// Adds the first batch to the share-chain, in small steps.
+// sync_choice.c.
+//
+// NULL if none can be asked now. *is_known: some peer may still have the missing data.
+struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch, struct now now,
+                                   bool *is_known);
+// Whether a peer that may have the next links can be asked for their bodies.
+bool sync_choice_has_free_peer(struct sync *sync, struct now now);
+// Whether a peer other than this one may have what the batch lacks, and has not been late.
+bool sync_choice_has_prospect(const struct sync *sync, const struct batch *batch, uint32_t except);
+// Whether most peers that should have the batch are among its witnesses.
+bool sync_choice_is_witnessed(struct sync *sync, const struct batch *batch, struct now now);
+void sync_choice_shun(struct sync_peer *peer, int64_t ms, struct now now);
+// Whether one peer supplies the batches at the moment.
+bool sync_supply_is_single(const struct sync *sync);
+// Replaces a supplier that is gone, late or slow.
+void sync_supply_step(struct sync *sync, struct now now);
+void sync_supply_batch_done(struct sync *sync, const struct batch *batch);
+// The fetch has ended: the chain is valid, or a coinbase has contradicted it.
+void sync_supply_end(struct sync *sync, bool is_contradicted);
+
+// sync_feed.c: adds the first batch to the share-chain, in small steps.
 void sync_feed_step(struct sync *sync, struct now now);
 // A batch is being added, so much of what the chain lacks is about to arrive.
 bool sync_feed_is_busy(const struct sync *sync);
 
 // sync_lack.c: missing objects.
 void sync_lack_step(struct sync *sync, struct now now);
-void sync_lack_answer(struct sync *sync, const struct sync_peer *peer,
-                      const struct sync_request *request, const struct peer_message *message,
-                      struct now now);
+void sync_lack_answer(struct sync *sync, struct sync_peer *peer, const struct sync_request *request,
+                      const struct peer_message *message, struct now now);
 // The peer disconnected.
-void sync_lack_give_up(struct sync *sync, uint32_t peer, enum missing_kind kind, struct now now);
-// Whether the object was missing at the last query to the share-chain.
+void sync_lack_forget_peer(struct sync *sync, uint32_t peer, struct now now);
+// Queries the fetched chain for what this link of the first batch lacks.
+void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now now);
+// Whether the first batch lacked the object at the last query.
 bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct hash256 *id);
-// Queries the share-chain for missing objects.
-void sync_lack_update(struct sync *sync, struct now now);
+// An object that the first batch lacks and that no peer has delivered; NULL if there is still hope
+// for all of them.
+const struct lack *sync_lack_hopeless(const struct sync *sync);
 struct mono_time sync_lack_deadline(const struct sync *sync, struct now now);
 
-// Uncredited shares, announced while this node was offline.
+// sync_loose.c: uncredited shares that gossip has not brought.
 void sync_loose_begin(struct sync *sync, struct now now); // we are online again
-// A peer names its tip.
-void sync_loose_claim(struct sync *sync, struct sync_peer *peer, const struct hash256 *tip);
+// A peer has named its tip.
+void sync_loose_claim(struct sync *sync, struct sync_peer *peer);
 void sync_loose_step(struct sync *sync, struct now now);
 void sync_loose_answer(struct sync *sync, const struct sync_request *request,
                        const struct peer_message *message, struct now now);

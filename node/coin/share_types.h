@@ -28,6 +28,13 @@ enum missing_kind {
     MISSING_KINDS,
 };
 
+// The question what keeps a link from becoming valid.
+struct link_lack {
+    struct hash256 link;
+    uint32_t source; // of its share
+    enum missing_kind kind;
+};
+
 // Ids of a chain that a node has, newest first. So another node finds the newest common one.
 struct locator {
     const struct hash256 *ids;

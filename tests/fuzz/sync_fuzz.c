@@ -93,7 +93,7 @@ static void on_fault(void *context, uint32_t peer, enum peer_fault fault, struct
 {
     (void)context;
     (void)now;
-    assert(peer != HONEST && fault <= PEER_FAULT_NO_ANSWER);
+    assert(peer != HONEST && fault < PEER_FAULTS_COUNT);
 }
 
 static void on_phase(void *context, enum sync_phase phase, struct now now)

@@ -29,8 +29,9 @@ static inline size_t no_headers_after(void *context, const struct hash256 *wante
 
 // Ignores a body that arrives without its share.
 static inline void no_headers_body(void *context, uint32_t source, const uint8_t *bytes,
-                                   size_t size)
+                                   size_t size, bool is_sync)
 {
+    (void)is_sync;
     (void)context;
     (void)source;
     (void)bytes;

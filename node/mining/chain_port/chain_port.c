@@ -6,10 +6,7 @@
 #include "node/mining/chain_port/chain_port_state.h"
 #include "node/coin/pow/target.h"
 
-// Limit for shares that must wait, with a slow hash function: see may_hash.
-#define WAITING_HASHES_SECOND 200
-#define WAITING_HASHES_BURST  400
-#define TIDY_MS               5 // between two steps of sharechain_tidy
+#define TIDY_MS 5 // between two steps of sharechain_tidy
 // Sync and tidying wait while this much is not on disk.
 #define PENDING_BYTES_MAX (8u << 20)
 
@@ -47,6 +44,7 @@ struct chain_port *chain_port_new(const struct env *env, struct sharechain *chai
     struct chain_port *port = port_new(env, sharechain_pool(chain), hashes);
     port->chain = chain;
     port->tidy_at = (struct mono_time){INT64_MIN};
+    port->whole_proof_at = (struct mono_time){INT64_MIN};
     port->beside = port_new(env, port->pool, hashes);
     chain_port_table(port->beside, &port->beside_table);
     sharechain_drop_cheap_shares(chain);
@@ -189,25 +187,22 @@ static bool is_far_from_tip(const struct chain_port *port, const struct share *s
     return ahead > horizon || -ahead > horizon;
 }
 
-static bool has_to_wait(struct chain_port *port, const struct share *share, struct now now)
+// Shares that wait or are dropped cause no penalty, yet their proof of work must be hashed. With a
+// slow hash function, peers could use up the processor with invented or repeated ones. So these
+// come from a small budget, common to all peers. Those left out are requested again when a link
+// credits them.
+static bool may_hash(struct chain_port *port, const struct share_arrival *arrival, struct now now)
 {
-    struct header header;
-    header_decode(share->header, &header);
-    return (int64_t)share->info.time - wall_seconds(now.wall) > CHAIN_PORT_AHEAD_S ||
-           !port_has_link(port, &share->info.anchor) || !port_has_header(port, &header.prev);
-}
-
-// Waiting shares cause no penalty, yet their proof of work must be hashed. With a slow hash
-// function, many peers could use up the processor with invented shares. So only a limited number
-// per second is checked, over all peers. Those left out are requested again when a link credits
-// them.
-static bool may_hash(struct chain_port *port, const struct share *share, struct now now)
-{
-    static const struct token_limit limit = {
-        .count = WAITING_HASHES_SECOND, .per_ms = 1000, .burst = WAITING_HASHES_BURST};
-    if (!pow_algorithm(port->pool->chain->pow)->is_slow || !has_to_wait(port, share, now))
+    static const struct token_limit limit = {.count = 100, .per_ms = 1000, .burst = 400};
+    if (!pow_algorithm(port->pool->chain->pow)->is_slow)
         return true;
-    return token_bucket_take(&port->waiting_hashes, &limit, 1, now.mono);
+    enum share_outlook outlook = sharechain_share_outlook(port->chain, arrival);
+    bool is_ahead =
+        (int64_t)arrival->share->info.time - wall_seconds(now.wall) > CHAIN_PORT_AHEAD_S;
+    if (outlook == SHARE_DECIDABLE && !is_ahead)
+        return true;
+    return outlook != SHARE_DROPPED &&
+           token_bucket_take(&port->waiting_hashes, &limit, 1, now.mono);
 }
 
 enum clock_test {
@@ -246,10 +241,13 @@ static bool has_wrong_body(const struct share_arrival *arrival)
     return !hash_equal(&root, &arrival->share->info.body_root);
 }
 
-static void port_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size)
+static void port_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size,
+                          bool is_sync)
 {
     struct chain_port *port = context;
-    if (size <= CHAIN_BODY_MAX)
+    if (size <= CHAIN_BODY_MAX && is_sync)
+        sharechain_add_proven_body(port->chain, bytes, size, source);
+    else if (size <= CHAIN_BODY_MAX)
         sharechain_add_body(port->chain, bytes, size, source);
 }
 
@@ -261,18 +259,16 @@ static enum verdict add_known(struct chain_port *port, const struct share_arriva
         return VERDICT_VALID;
     if (has_wrong_body(arrival))
         return VERDICT_INVALID;
-    port_add_body(port, arrival->source, arrival->body, arrival->body_size);
+    port_add_body(port, arrival->source, arrival->body, arrival->body_size, arrival->is_sync);
     return VERDICT_VALID;
 }
 
 // In a chain that starts at a base, an invalid share may be correct and the trusted data wrong. Any
 // peer can alter that data, so the sender is not penalised.
-static enum verdict invalid_or_doubtful(struct chain_port *port)
+static enum verdict invalid_or_doubtful(const struct chain_port *port)
 {
-    if (port->beside != NULL || sharechain_root_height(port->chain) == 0)
-        return VERDICT_INVALID;
-    port->is_contradicted = true;
-    return VERDICT_IGNORED;
+    bool is_doubtful = port->beside == NULL && sharechain_root_height(port->chain) > 0;
+    return is_doubtful ? VERDICT_IGNORED : VERDICT_INVALID;
 }
 
 static enum verdict ignore(struct chain_port *port)
@@ -287,7 +283,7 @@ static enum verdict add_new(struct chain_port *port, const struct share_arrival 
     struct share_arrival arrival = *decoded;
     if (has_wrong_body(&arrival))
         return VERDICT_INVALID;
-    if (!arrival.is_sync && !may_hash(port, arrival.share, now))
+    if (!arrival.is_sync && !may_hash(port, &arrival, now))
         return ignore(port);
     struct hash256 pow;
     if (arrival.is_sync && arrival.pow == NULL)
@@ -357,26 +353,10 @@ static size_t port_links_after(void *context, const struct locator *locator, siz
     return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
 }
 
-struct loose_ids {
-    struct hash256 *ids;
-    size_t count_max;
-    size_t seen;
-};
-
-// When the list is full, the newest shares replace the first ones: they can still be credited for
-// the longest time.
-static void add_loose(void *context, const struct share_view *share)
-{
-    struct loose_ids *loose = context;
-    loose->ids[loose->seen++ % loose->count_max] = share->id;
-}
-
 static size_t port_loose(void *context, struct hash256 *ids, size_t count_max)
 {
     const struct chain_port *port = context;
-    struct loose_ids loose = {ids, count_max, 0};
-    sharechain_each_loose(port->chain, add_loose, &loose);
-    return loose.seen < count_max ? loose.seen : count_max;
+    return sharechain_loose_ids(port->chain, ids, count_max);
 }
 
 static size_t port_lacking(void *context, enum missing_kind kind, struct hash256 *ids,
@@ -384,6 +364,23 @@ static size_t port_lacking(void *context, enum missing_kind kind, struct hash256
 {
     struct chain_port *port = context;
     return sharechain_lacking(port->chain, kind, ids, sources, count_max);
+}
+
+// A held link lacks only time.
+static size_t port_link_lacking(void *context, const struct link_lack *wanted, struct hash256 *ids,
+                                uint32_t *sources, size_t count_max)
+{
+    struct chain_port *port = context;
+    return port_holds(port, &wanted->link)
+               ? 0
+               : sharechain_link_lacking(port->chain, wanted, ids, sources, count_max);
+}
+
+static bool port_is_confirmed(void *context)
+{
+    const struct chain_port *port = context;
+    return port->beside != NULL ||
+           sharechain_checkable_from(port->chain) <= sharechain_tip_height(port->chain);
 }
 
 static uint64_t port_reads_refused(void *context)
@@ -402,6 +399,15 @@ static void port_forget_source(void *context, uint32_t source)
     }
 }
 
+static void port_forget_fetched(void *context)
+{
+    struct chain_port *port = context;
+    struct sharechain *other = sharechain_other(port->chain);
+    sharechain_forget_proven(port->chain);
+    if (other != NULL)
+        sharechain_forget_proven(other);
+}
+
 static bool disk_lags(const struct chain_port *port)
 {
     return sharechain_pending_bytes(port->chain) > PENDING_BYTES_MAX;
@@ -410,13 +416,14 @@ static bool disk_lags(const struct chain_port *port)
 static bool port_is_ready(void *context, uint64_t hashes)
 {
     const struct chain_port *port = context;
-    return port->hashes->done >= hashes && !disk_lags(port);
+    return port->hashes->done >= hashes && !disk_lags(port) && !sharechain_frees_room(port->chain);
 }
 
 void chain_port_table(struct chain_port *port, struct network_chain *table)
 {
     *table = (struct network_chain){
         .context = port,
+        .checked_links = port->pool->horizon,
         .tip = port_tip,
         .has_share = port_has_share,
         .has_link = port_has_link,
@@ -428,6 +435,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .add_body = port_add_body,
         .add_headers = port_add_headers,
         .forget_source = port_forget_source,
+        .forget_fetched = port_forget_fetched,
         .link_locator = port_link_locator,
         .header_locator = port_header_locator,
         .headers_after = port_headers_after,
@@ -438,6 +446,9 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .proof_accept = port_proof_accept,
         .proof_link = port_proof_link,
         .proof_fetched = port_proof_fetched,
+        .side_anchor = port_side_anchor,
+        .proof_stuck = port_proof_stuck,
+        .is_confirmed = port_is_confirmed,
         .work_at = port->pool->version >= 3 ? port_work_at : NULL,
         .proof_work = port_proof_work,
         .hash_ahead = port_hash_ahead,
@@ -447,6 +458,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .awaits_block = port_awaits_block,
         .loose = port_loose,
         .lacking = port_lacking,
+        .link_lacking = port_link_lacking,
         .reads_refused = port_reads_refused,
     };
 }

@@ -135,15 +135,6 @@ static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_p
     return true;
 }
 
-static bool has_more_work(const struct chain_proof *proof)
-{
-    struct chain_tip own;
-    struct u256 work;
-    port_tip(proof->port, &own);
-    port_proof_work(proof, own.blocks, &work);
-    return chain_is_outdone(&own, &work, &own.work);
-}
-
 bool port_proof_accept(void *context, const struct chain_proof *proven, struct chain_plan *plan,
                        struct now now)
 {
@@ -154,7 +145,7 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
         proof = proof->next;
     const struct sharechain *other = sharechain_other(port->chain);
     struct hash256 id;
-    if (!has_more_work(proof))
+    if (!proof_has_more_work(proof))
         return false;
     if (proof->is_from_other) {
         bool is_there =
@@ -201,7 +192,7 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
         port->failures += port->failures < CHAIN_PORT_FAILURES_MAX;
         return fail(port, "its links credit less than their work suggests", now);
     }
-    if (!has_more_work(proof)) {
+    if (!proof_has_more_work(proof)) {
         sharechain_other_set_used(port->chain, (struct wall_time){0});
         port->other_until = mono_after(now.mono, OTHER_LOST_MS);
         return CHAIN_FETCH_DONE;
@@ -237,7 +228,7 @@ static void make_room(const struct chain_proof *proof)
     sharechain_tip(port->chain, &own);
     int64_t blocks_behind = proof->walk.tip->height - own.tip_height;
     if (blocks_behind < 2 * (int64_t)port->pool->window_blocks || !daemon_agrees(proof) ||
-        !has_more_work(proof) || !sharechain_drop_own(port->chain))
+        !proof_has_more_work(proof) || !sharechain_drop_own(port->chain))
         return;
     log_event(port->env->log, LOG_WARN, "sharechain",
               "disk is nearly full: deleting the outdated share-chain before its replacement",
@@ -248,7 +239,7 @@ enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now)
 {
     struct chain_port *port = proof->port;
     if (!proof->is_beside)
-        return has_more_work(proof) ? CHAIN_FETCH_LACKS_LINKS : CHAIN_FETCH_DONE;
+        return proof_has_more_work(proof) ? CHAIN_FETCH_LACKS_LINKS : CHAIN_FETCH_DONE;
     port->other_until = mono_after(now.mono, OTHER_WAITS_MS);
     if (port->beside->chain == NULL)
         return CHAIN_FETCH_DONE;

@@ -64,6 +64,17 @@ static bool is_held(const struct chain_port *port, const struct hash256 *object)
     return false;
 }
 
+bool port_holds(const struct chain_port *port, const struct hash256 *id)
+{
+    for (const struct held_link *held = port->held_first; held != NULL; held = held->next) {
+        struct hash256 held_id;
+        header_id(held->bytes + share_header_at(port->pool), &held_id);
+        if (hash_equal(&held_id, id))
+            return true;
+    }
+    return false;
+}
+
 // When the clock will reach this second, if it is not set in the meantime.
 static struct mono_time when(int64_t seconds, struct now now)
 {

@@ -3,10 +3,11 @@
 #include "node/base/memory.h"
 #include "node/mining/chain_port/chain_port_state.h"
 
-#define SKELETONS_IN_MEMORY 2048  // larger proofs move to the store
-#define TRIMMED_AT_ONCE     65536 // links
-#define LUCK_LINKS          32    // margin for short windows, where luck counts more
-#define OTHER_IDS           8     // of a locator
+#define SKELETONS_IN_MEMORY 2048    // larger proofs move to the store
+#define TRIMMED_AT_ONCE     65536   // links
+#define LUCK_LINKS          32      // margin for short windows, where luck counts more
+#define OTHER_IDS           8       // of a locator
+#define WHOLE_PROOF_MS      3600000 // between two starts from the base, beside a stuck own chain
 // Version 3: a longer proof is unproven work.
 #define LINKS_FREE       100000
 #define LINKS_PER_WINDOW 12000
@@ -16,6 +17,14 @@ static uint32_t served_from(const struct chain_port *port, uint32_t oldest)
 {
     uint64_t height = (uint64_t)oldest + history_margin(port->pool);
     return oldest <= 1 ? 0 : height < UINT32_MAX ? (uint32_t)height : UINT32_MAX;
+}
+
+// The lowest own link from which a peer's chain may be followed.
+static uint32_t own_lowest(const struct chain_port *port)
+{
+    return port->wants_whole_proof || sharechain_is_damaged(port->chain)
+               ? UINT32_MAX
+               : sharechain_checkable_from(port->chain);
 }
 
 // The newest links of the other chain, so that a proof continues it.
@@ -44,11 +53,9 @@ size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids)
 {
     struct chain_port *port = context;
     uint32_t served = served_from(port, oldest);
-    uint32_t lowest = sharechain_checkable_from(port->chain);
+    uint32_t lowest = own_lowest(port);
     if (port->pool->version >= 3 && served > lowest)
         lowest = served;
-    if (port->wants_whole_proof || sharechain_is_damaged(port->chain))
-        lowest = UINT32_MAX;
     port->locator_lowest = lowest;
     port->locator_served = served;
     size_t count = other_ids(port, served, ids);
@@ -78,6 +85,16 @@ static bool start_walk(struct chain_port *port, struct chain_proof *proof)
     return port->pool->version >= 3;
 }
 
+// A peer can send old skeletons again and again at no cost. A node with recent work of its own
+// therefore stores a long proof only after one has shown more.
+static bool needs_trial(struct chain_port *port)
+{
+    struct chain_tip own;
+    port_tip(port, &own);
+    return port->pool->version >= 3 && !port->expects_better && own_lowest(port) != UINT32_MAX &&
+           !u256_is_zero(&own.work);
+}
+
 struct chain_proof *port_proof_new(void *context, const struct hash256 *from)
 {
     struct chain_port *port = context;
@@ -85,6 +102,8 @@ struct chain_proof *port_proof_new(void *context, const struct hash256 *from)
     proof->port = port;
     proof->from = *from;
     proof->served_from = port->locator_served;
+    proof->own_lowest = own_lowest(port);
+    proof->is_trial = needs_trial(port);
     if (!start_walk(port, proof)) {
         free(proof);
         return NULL;
@@ -105,6 +124,8 @@ void port_proof_free(struct chain_proof *proof)
     while (*at != proof)
         at = &(*at)->next;
     *at = proof->next;
+    if (proof->is_partial || proof->is_beside)
+        port->expects_better = proof->is_partial && proof_has_more_work(proof);
     sharechain_proof_end(port->chain, proof->serial);
     buffer_clear(&proof->skeletons);
     trail_clear(&proof->trail);
@@ -130,7 +151,7 @@ bool proof_move_to_store(struct chain_proof *proof)
     struct sharechain *chain = proof->port->chain;
     if (proof->serial != 0)
         return true;
-    proof->serial = sharechain_proof_begin(chain);
+    proof->serial = proof->is_partial ? 0 : sharechain_proof_begin(chain);
     if (proof->serial == 0)
         return false;
     struct reader reader = reader_init(proof->skeletons.data, proof->skeletons.size);
@@ -148,8 +169,11 @@ static void keep(struct chain_proof *proof, const uint8_t *bytes, size_t size)
     struct bytes_view skeleton = {bytes, size};
     if (proof->is_from_other || (proof->is_from_own && proof->port->pool->version >= 3))
         return; // all its coinbases will be checked
-    if (proof->walk.height - proof->from_height > SKELETONS_IN_MEMORY &&
-        proof_move_to_store(proof)) {
+    bool is_long = proof->walk.height - proof->from_height > SKELETONS_IN_MEMORY;
+    proof->is_partial = is_long && proof->is_trial;
+    if (proof->is_partial)
+        return;
+    if (is_long && proof_move_to_store(proof)) {
         sharechain_proof_put(proof->port->chain, proof->serial, proof->walk.height, &skeleton);
         return;
     }
@@ -229,6 +253,36 @@ static bool is_too_long(const struct chain_proof *proof)
     return pool->version >= 3 && proof->walk.height - proof->from_height >= most;
 }
 
+// A peer can ignore the locator and send links that this node has. Then the proof begins anew after
+// them. Otherwise one link on top would make the node fetch and store the whole chain again.
+static bool skip_known(struct chain_proof *proof)
+{
+    struct chain_port *port = proof->port;
+    const struct sharechain *other = sharechain_other(port->chain);
+    const struct hash256 id = proof->walk.id;
+    uint32_t height = proof->walk.height;
+    if (port->pool->version < 3 || proof->is_from_own ||
+        height < (uint64_t)proof->first_height + history_margin(port->pool))
+        return false;
+    proof->is_from_own =
+        height >= proof->own_lowest && sharechain_fork_height(port->chain, &id) == height;
+    if (!proof->is_from_own &&
+        (proof->is_from_other || other == NULL || height <= sharechain_root_height(other) ||
+         sharechain_link_verdict(other, &id, NULL) != VERDICT_VALID))
+        return false;
+    proof->is_from_other = !proof->is_from_own;
+    proof->is_partial = false;
+    proof->from = id;
+    proof->from_height = height;
+    sharechain_walk_from(proof->is_from_own ? port->chain : other, &id, &proof->walk);
+    trail_clear(&proof->trail);
+    trail_add(&proof->trail, &proof->walk);
+    buffer_reset(&proof->skeletons);
+    sharechain_proof_end(port->chain, proof->serial);
+    proof->serial = 0;
+    return true;
+}
+
 static enum chain_proof_result add_link(struct chain_proof *proof, const struct skeleton *skeleton,
                                         struct chain_proof_state *state)
 {
@@ -250,6 +304,8 @@ static enum chain_proof_result add_link(struct chain_proof *proof, const struct 
         return CHAIN_PROOF_BAD;
     if (proof->trail.count == 0)
         proof->from_height = proof->walk.height - 1;
+    if (proof->first_height == 0)
+        proof->first_height = proof->walk.height;
     trail_add(&proof->trail, &proof->walk);
     trim(proof);
     return CHAIN_PROOF_OK;
@@ -264,8 +320,9 @@ enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t
     if (skeleton_decode(proof->port->pool, skeleton, size, &decoded) &&
         stands_on_last(proof, &decoded))
         result = add_link(proof, &decoded, state);
-    if (result == CHAIN_PROOF_OK)
+    if (result == CHAIN_PROOF_OK && !skip_known(proof))
         keep(proof, skeleton, size);
+    state->is_partial = proof->is_partial;
     state->tip.id = proof->walk.id;
     state->tip.height = proof->walk.height;
     state->tip.work = proof->walk.work;
@@ -298,4 +355,47 @@ bool port_proof_work(const struct chain_proof *proof, uint32_t blocks, struct u2
     *work = u256_subtract(&proof->walk.work, &trail->links[0].work);
     *work = u256_add(work, &before);
     return is_covered;
+}
+
+bool proof_has_more_work(const struct chain_proof *proof)
+{
+    struct chain_tip own;
+    struct u256 work;
+    port_tip(proof->port, &own);
+    port_proof_work(proof, own.blocks, &work);
+    return chain_is_outdone(&own, &work, &own.work);
+}
+
+bool port_side_anchor(const struct chain_proof *proof, const struct bytes_view *share,
+                      struct hash256 *id)
+{
+    struct share decoded;
+    if (!share_decode(proof->port->pool, share->data, share->size, &decoded))
+        return false;
+    const struct trail_link *link =
+        trail_find(&proof->trail, (int64_t)decoded.info.link_height - 1);
+    *id = decoded.info.anchor;
+    return link != NULL && !hash_equal(&link->id, id);
+}
+
+bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now)
+{
+    struct chain_port *port = proof->port;
+    const struct trail_link *link = trail_find(&proof->trail, height);
+    // The clock is slow, and another start would stop at the same link.
+    if (link == NULL || link->time > wall_seconds(now.wall))
+        return false;
+    if (proof->is_beside) {
+        port->beside->is_contradicted =
+            port->beside->chain != NULL && sharechain_root_height(port->beside->chain) > 0;
+        return port->beside->is_contradicted;
+    }
+    if (!mono_is_due(port->whole_proof_at, now))
+        return false;
+    port->whole_proof_at = mono_after(now.mono, WHOLE_PROOF_MS);
+    port->wants_whole_proof = true;
+    log_event(port->env->log, LOG_WARN, "sharechain",
+              "a link of most peers does not become valid: starting from the base",
+              LOG_U64("height", height));
+    return true;
 }

@@ -40,11 +40,15 @@ struct chain_proof {
     struct trail trail; // begins with `from`, if that is known
     struct hash256 from;
     uint32_t from_height;
-    uint32_t served_from; // the peer serves all that links above this height need
-    bool is_from_own;     // the own chain can check what follows `from`
-    bool is_from_other;   // the other chain has `from`
-    bool is_beside;       // accepted for the other chain
-    bool is_complete;     // that chain has all its links, and waits for the daemon until:
+    uint32_t served_from;  // the peer serves all that links above this height need
+    bool is_from_own;      // the own chain can check what follows `from`
+    bool is_from_other;    // the other chain has `from`
+    uint32_t first_height; // of its first skeleton
+    uint32_t own_lowest;   // the own chain can check what follows a link from this height on
+    bool is_trial;         // it keeps no more skeletons than fit into memory
+    bool is_partial;       // and has dropped them
+    bool is_beside;        // accepted for the other chain
+    bool is_complete;      // that chain has all its links, and waits for the daemon until:
     struct mono_time daemon_until;
     uint32_t serial;         // of the skeletons in the store; 0: they are in `skeletons`
     struct buffer skeletons; // u16 size || bytes
@@ -66,18 +70,20 @@ struct chain_port {
     size_t held_count, held_bytes;
     struct port_hashes *hashes; // of both ports
     struct mono_time tidy_at;
-    struct chain_proof *proofs; // all open proofs
-    uint32_t locator_lowest;    // of the last locator: it has no own link below this height
-    uint32_t locator_served;    // and as served_from of a proof
-    bool wants_whole_proof;     // the next one must begin at link 1
-    uint64_t refetches;         // of the other chain, for any reason
-    unsigned failures;          // versions 1 and 2: starts that were too late
+    struct chain_proof *proofs;      // all open proofs
+    uint32_t locator_lowest;         // of the last locator: it has no own link below this height
+    uint32_t locator_served;         // and as served_from of a proof
+    bool wants_whole_proof;          // the next one must begin at the peer's oldest link
+    struct mono_time whole_proof_at; // no stuck fetch asks for that again before
+    bool expects_better;             // a trial has shown more work, so the next proofs are stored
+    uint64_t refetches;              // of the other chain, for any reason
+    unsigned failures;               // versions 1 and 2: starts that were too late
     // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.
     struct chain_port *beside;
     struct network_chain beside_table;
     struct mono_time other_until; // then an unfinished other chain is discarded
-    bool is_contradicted;      // of that port: a share is invalid, perhaps because of trusted data
-    struct hash256 daemon_tip; // zeros: not known
+    bool is_contradicted;         // of that port: what it has taken on trust is wrong
+    struct hash256 daemon_tip;    // zeros: not known
     struct aux_tip {
         struct hash256 id;
         uint32_t bits; // of the next block; 0: none
@@ -97,6 +103,7 @@ void port_tip(void *context, struct chain_tip *tip);
 // chain_port_held.c.
 // Holds a link, whose share and pow are set, until the clock is CHAIN_PORT_AHEAD_S before its time.
 void port_hold(struct chain_port *port, const struct share_arrival *arrival, struct now now);
+bool port_holds(const struct chain_port *port, const struct hash256 *id);
 void port_drop_held(struct chain_port *port);
 void port_drop_held_of(struct chain_port *port, uint32_t source);
 // Adds those whose time has come.
@@ -126,7 +133,12 @@ enum chain_proof_result port_proof_step(struct chain_proof *proof, const uint8_t
 void port_proof_free(struct chain_proof *proof);
 bool port_proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
 bool port_proof_work(const struct chain_proof *proof, uint32_t blocks, struct u256 *work);
+bool port_side_anchor(const struct chain_proof *proof, const struct bytes_view *share,
+                      struct hash256 *id);
+bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now);
 size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids);
+// Whether the proven chain is better than the own one.
+bool proof_has_more_work(const struct chain_proof *proof);
 // The height of the root for a new node; -1 if the proof does not reach it.
 int64_t proof_start(const struct chain_proof *proof);
 // False without a store.

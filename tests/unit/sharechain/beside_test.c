@@ -255,12 +255,12 @@ static void steal(const struct pool *pool, uint8_t *bytes, size_t size)
 
 struct liar {
     struct pair *pair;
-    uint32_t from, to;     // link heights
-    struct hash256 spared; // the only share at these heights that it leaves as it is
+    uint32_t from, to; // link heights
     size_t lies;
-    size_t sent[4][2]; // shares for each of the first other chains, by peer
+    size_t sent[4][2]; // shares up to those heights, for each of the first other chains, by peer
 };
 
+// Alters grains only: a link would differ from its skeleton.
 static void lie(void *context, uint8_t *bytes, size_t size)
 {
     struct liar *liar = context;
@@ -269,7 +269,7 @@ static void lie(void *context, uint8_t *bytes, size_t size)
     assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
     header_id(share.header, &id);
     if (share.info.link_height < liar->from || share.info.link_height > liar->to ||
-        hash_equal(&id, &liar->spared))
+        sharechain_link_verdict(liar->pair->a.chain, &id, NULL) == VERDICT_VALID)
         return;
     steal(&liar->pair->pool, bytes, size);
     liar->lies++;
@@ -341,19 +341,56 @@ static void restart_does_not_confirm_what_was_accepted_on_trust(void **state)
     pair_close(&pair);
 }
 
+// Alters the first link that needs its grains, which no coinbase could reveal in time.
+static void alter_body_root(void *context, uint8_t *bytes, size_t size)
+{
+    struct liar *liar = context;
+    struct share share;
+    struct hash256 id;
+    struct buffer out;
+    assert_true(share_decode(&liar->pair->pool, bytes, size, &share));
+    header_id(share.header, &id);
+    if (liar->lies > 0 || share.info.link_height != liar->from ||
+        sharechain_link_verdict(liar->pair->a.chain, &id, NULL) != VERDICT_VALID)
+        return;
+    share.info.body_root.bytes[0] ^= 1;
+    buffer_init_fixed(&out, bytes, size);
+    share_encode(&share, &out);
+    liar->lies++;
+}
+
+static void altered_link_differs_from_its_skeleton_and_comes_from_another_peer(void **state)
+{
+    struct pair pair;
+    struct liar liar;
+    pair_open(&pair, state, 16);
+    pair_grow_far(&pair, &pair.a);
+    lie_about_trusted_links(&pair, &liar);
+    pair.sync.meddle = alter_body_root;
+    pair.sync.second = &pair.a;
+    assert_true(port_sync_run(&pair.sync));
+    assert_int_equal(liar.lies, 1);
+    assert_int_equal(pair.sync.faults, 0);
+    assert_int_equal(pair.b.chain->home->generation_last, 1);
+    port_assert_equal(&pair.a, &pair.b);
+    pair_close(&pair);
+}
+
 // The first peer always lies. In the first attempt both do, because either may be asked.
 static void lie_as_one_of_two(void *context, uint8_t *bytes, size_t size)
 {
     struct liar *liar = context;
     const struct pair *pair = liar->pair;
     uint32_t attempt = pair->b.chain->home->generation_last;
+    struct share share;
     assert_in_range(attempt, 1, 3);
-    liar->sent[attempt][pair->sync.answering] += sharechain_other(pair->b.chain) != NULL;
+    assert_true(share_decode(&pair->pool, bytes, size, &share));
+    liar->sent[attempt][pair->sync.answering] += share.info.link_height <= liar->to;
     if (attempt == 1 || pair->sync.answering == 0)
         lie(liar, bytes, size);
 }
 
-static void after_a_contradiction_one_peer_after_the_other_sends_all(void **state)
+static void after_a_contradiction_one_peer_after_the_other_is_trusted(void **state)
 {
     struct pair pair;
     struct liar liar;
@@ -380,9 +417,7 @@ static void shares_after_the_trusted_ones_are_all_checked(void **state)
     pair_learn(&pair, &pair.a, &pair.b);
     uint32_t height = port_node_height(&pair.b);
     pair_grow(&pair, &pair.a, 3);
-    struct link_view next;
-    assert_true(sharechain_link_at(pair.a.chain, height + 1, &next));
-    struct liar liar = {.pair = &pair, .from = height + 1, .to = height + 1, .spared = next.id};
+    struct liar liar = {.pair = &pair, .from = height + 1, .to = height + 1};
     pair.sync.meddle = lie;
     pair.sync.context = &liar;
     assert_true(port_sync_run(&pair.sync));
@@ -534,8 +569,9 @@ int main(void)
         IN_VERSION(honest_peer_is_not_penalised_for_the_lies_of_another, 1),
         IN_VERSION(honest_peer_is_not_penalised_for_the_lies_of_another, 3),
         IN_VERSION(restart_does_not_confirm_what_was_accepted_on_trust, 3),
-        IN_VERSION(after_a_contradiction_one_peer_after_the_other_sends_all, 1),
-        IN_VERSION(after_a_contradiction_one_peer_after_the_other_sends_all, 3),
+        IN_VERSION(after_a_contradiction_one_peer_after_the_other_is_trusted, 1),
+        IN_VERSION(after_a_contradiction_one_peer_after_the_other_is_trusted, 3),
+        IN_VERSION(altered_link_differs_from_its_skeleton_and_comes_from_another_peer, 3),
         IN_VERSION(shares_after_the_trusted_ones_are_all_checked, 1),
         IN_VERSION(shares_after_the_trusted_ones_are_all_checked, 3),
         IN_VERSION(forged_coinbases_do_not_put_a_new_chain_in_doubt, 2),

@@ -9,6 +9,8 @@
 #include <cmocka.h>
 #include "tests/support/share_maker.h"
 
+#define PROVEN 1000 // sources from here on send a proven chain
+
 struct scene {
     struct pool pool;
     struct maker_random random;
@@ -53,44 +55,58 @@ static void add_altered(struct scene *scene, const struct hash256 *anchor, uint3
     share.info.anchor = *anchor;
     share_encode(&share, &out);
     struct share_arrival arrival = {
-        .bytes = bytes, .size = out.size, .source = source, .is_sync = true};
+        .bytes = bytes, .size = out.size, .source = source, .is_sync = source >= PROVEN};
     assert_int_equal(sharechain_add_share(scene->chain, &arrival), VERDICT_UNKNOWN);
 }
 
-static void every_missing_object_has_its_turn(void **state)
+static void add_invented(struct scene *scene, uint32_t source, uint8_t count)
+{
+    for (uint8_t i = 0; i < count; i++)
+        add_altered(scene, &(struct hash256){{i, (uint8_t)source, 1}}, source);
+}
+
+static void no_source_displaces_what_another_lacks(void **state)
 {
     (void)state;
     struct scene scene;
+    struct hash256 ids[16];
+    uint32_t sources[16];
+    size_t named[6] = {0};
     scene_open(&scene, 1);
-    static bool is_named[3000];
-    memset(is_named, 0, sizeof(is_named));
-    for (uint32_t i = 0; i < 3000; i++) {
-        struct hash256 anchor = {{0}};
-        memcpy(anchor.bytes, &i, sizeof(i));
-        anchor.bytes[31] = 1;
-        add_altered(&scene, &anchor, 100 + i % 3);
+    for (uint32_t source = 1; source <= 5; source++)
+        add_invented(&scene, source, source == 3 ? 1 : 20);
+    assert_int_equal(sharechain_lacking(scene.chain, MISSING_SHARE, ids, sources, 16), 16);
+    for (size_t i = 0; i < 16; i++) {
+        assert_int_equal(ids[i].bytes[1], sources[i]);
+        named[sources[i]]++;
     }
-    size_t named = 0;
-    for (size_t calls = 0; calls < 400 && named < 3000; calls++) {
-        struct hash256 ids[16];
-        uint32_t sources[16];
-        size_t count = sharechain_lacking(scene.chain, MISSING_SHARE, ids, sources, 16);
-        assert_int_equal(count, 16);
-        for (size_t i = 0; i < count; i++) {
-            uint32_t number;
-            memcpy(&number, ids[i].bytes, sizeof(number));
-            assert_int_equal(sources[i], 100 + number % 3);
-            named += is_named[number] ? 0 : 1;
-            is_named[number] = true;
-        }
+    for (uint32_t source = 1; source <= 5; source++) {
+        assert_true(named[source] >= 1);
+        sharechain_forget_source(scene.chain, source);
     }
-    assert_int_equal(named, 3000);
-    sharechain_forget_source(scene.chain, 100);
-    sharechain_forget_source(scene.chain, 101);
-    sharechain_forget_source(scene.chain, 102);
-    struct hash256 id;
-    uint32_t source;
-    assert_int_equal(sharechain_lacking(scene.chain, MISSING_SHARE, &id, &source, 1), 0);
+    assert_int_equal(sharechain_lacking(scene.chain, MISSING_SHARE, ids, sources, 1), 0);
+    scene_close(&scene);
+}
+
+static void proven_chain_has_a_list_of_its_own(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct hash256 ids[4];
+    uint32_t sources[4];
+    const struct hash256 anchor = {{7}};
+    scene_open(&scene, 4);
+    const struct link_lack wanted = {scene.made.id, PROVEN, MISSING_SHARE};
+    add_invented(&scene, 1, 20);
+    add_altered(&scene, &anchor, 1); // the same bytes came by gossip before
+    add_altered(&scene, &anchor, PROVEN);
+    add_invented(&scene, 2, 20);
+    assert_int_equal(sharechain_link_lacking(scene.chain, &wanted, ids, sources, 4), 1);
+    assert_memory_equal(&ids[0], &anchor, sizeof(anchor));
+    assert_int_equal(sources[0], PROVEN);
+    sharechain_forget_proven(scene.chain);
+    assert_int_equal(sharechain_link_lacking(scene.chain, &wanted, ids, sources, 4), 1);
+    assert_memory_equal(&ids[0], &scene.made.id, sizeof(anchor));
     scene_close(&scene);
 }
 
@@ -130,7 +146,8 @@ static void nothing_is_lacking_at_first(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(every_missing_object_has_its_turn),
+        cmocka_unit_test(no_source_displaces_what_another_lacks),
+        cmocka_unit_test(proven_chain_has_a_list_of_its_own),
         cmocka_unit_test(altered_copy_does_not_hide_what_is_missing),
         cmocka_unit_test(nothing_is_lacking_at_first),
     };

@@ -82,7 +82,7 @@ static void what_a_liar_proves_is_not_proven_again(void **state)
     world->nodes[1].answers_left = -1;
     assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
     assert_true(world_same_tip(world, 0, 3));
-    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_PROOF], 1);
+    assert_int_equal(world->nodes[0].faults[PEER_FAULT_FALSE_CLAIM], 1);
     assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
     world_free(world);
 }

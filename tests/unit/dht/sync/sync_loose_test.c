@@ -98,8 +98,11 @@ static void who_has_just_come_fetches_all_once_and_passes_nothing_on(void **stat
     assert_int_equal(node->passed_on, 0);
     assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 3);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 13); // 1500 / 128, rounded up, plus 1
-    world_run(world, 600000);
-    assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 3);
+    // One peer a minute is asked again, for what gossip has lost.
+    add_grains(&world->nodes[2], 6000, 1);
+    world_run(world, 630000);
+    assert_int_equal(REQUESTS(node, PEER_GET_LOOSE), 13);
+    assert_int_equal(node->toy.shares_judged, 1502);
     world_free(world);
 }
 
@@ -110,15 +113,15 @@ static void who_was_there_passes_on_the_grains_of_who_comes_slowly(void **state)
     struct world_node *node = &world->nodes[0];
     world_connect(world, 0, 2);
     world_run(world, 100000);
-    add_grains(&world->nodes[1], 0, 250);
+    add_grains(&world->nodes[1], 0, 150);
     world_connect(world, 0, 1);
     world_run(world, 900);
-    assert_int_equal(node->toy.shares_judged, 100);
+    assert_int_equal(node->toy.shares_judged, 64);
     world_run(world, 1000);
-    assert_int_equal(node->toy.shares_judged, 200);
+    assert_int_equal(node->toy.shares_judged, 128);
     world_run(world, 1000);
-    assert_int_equal(node->toy.shares_judged, 250);
-    assert_int_equal(node->passed_on, 250);
+    assert_int_equal(node->toy.shares_judged, 150);
+    assert_int_equal(node->passed_on, 150);
     world_free(world);
 }
 
@@ -149,7 +152,7 @@ static void who_does_not_answer_is_passed_over(void **state)
     world_connect(world, 0, 1);
     world_connect(world, 0, 2);
     world_run(world, 30000);
-    assert_int_equal(node->faults[PEER_FAULT_NO_ANSWER], 1);
+    assert_int_equal(node->faults_of[1], 0);
     assert_int_equal(count_loose(&node->toy), 5);
     world_free(world);
 }
@@ -183,7 +186,7 @@ static void who_announces_what_nobody_has_costs_a_few_requests(void **state)
     world_connect(world, 0, 2);
     world_run(world, 30000);
     assert_int_equal(count_loose(&node->toy), 5);
-    assert_true(node->requests_of[1] <= 2);
+    assert_true(node->requests_of[1] <= 3);
     world_free(world);
 }
 

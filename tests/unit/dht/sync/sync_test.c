@@ -139,8 +139,8 @@ static void nothing_is_fetched_before_it_is_proven(void **state)
     assert_int_equal(REQUESTS(node, PEER_GET_BODIES), 0);
     assert_int_equal(REQUESTS(node, PEER_GET_SHARES), 0);
     assert_int_equal(node->toy.shares_judged, 0);
-    assert_int_equal(node->last_fault, PEER_FAULT_NO_ANSWER);
-    // No claim was checked yet, so the node may not be synced.
+    assert_int_equal(node->faults_of[1], 0);
+    // The part that is proven shows that the node is behind.
     assert_int_equal(sync_phase(node->sync), SYNC_COMPARING);
     world_free(world);
 }

@@ -304,6 +304,7 @@ enum verdict toy_add_share(void *context, const struct share_arrival *arrival, s
         return same != NULL ? VERDICT_VALID : VERDICT_UNKNOWN;
     }
     share->source = arrival->source;
+    share->is_sync = arrival->is_sync;
     enum verdict verdict = judge(toy, share);
     if (verdict == VERDICT_INVALID) {
         free(share);
@@ -315,10 +316,11 @@ enum verdict toy_add_share(void *context, const struct share_arrival *arrival, s
     return verdict;
 }
 
-void toy_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size)
+void toy_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size, bool is_sync)
 {
     struct toy_chain *toy = context;
     (void)source;
+    (void)is_sync;
     keep_body(toy, bytes, size);
     settle(toy);
 }
@@ -374,13 +376,12 @@ bool toy_is_in(const struct hash256 *ids, size_t count, const struct hash256 *id
     return false;
 }
 
-void toy_forget_source(void *context, uint32_t source)
+// Source 0: all that sync has added.
+static void forget(struct toy_chain *toy, uint32_t source)
 {
-    struct toy_chain *toy = context;
-    toy->forgotten++;
     for (struct toy_share **at = &toy->waiting; *at != NULL;) {
         struct toy_share *share = *at;
-        if (share->source != source || share->is_valid) {
+        if ((source == 0 ? !share->is_sync : share->source != source) || share->is_valid) {
             at = &share->next;
             continue;
         }
@@ -389,14 +390,28 @@ void toy_forget_source(void *context, uint32_t source)
     }
 }
 
-size_t toy_lacking(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
-                   size_t count_max)
+void toy_forget_source(void *context, uint32_t source)
+{
+    forget(context, source);
+}
+
+void toy_forget_fetched(void *context)
+{
+    forget(context, 0);
+}
+
+// A link of zeros: for gossip.
+size_t toy_link_lacking(void *context, const struct link_lack *wanted, struct hash256 *ids,
+                        uint32_t *sources, size_t count_max)
 {
     const struct toy_chain *toy = context;
+    enum missing_kind kind = wanted->kind;
     size_t count = 0;
     for (const struct toy_share *at = toy->waiting; at != NULL && count < count_max;
          at = at->next) {
         struct lacking lack;
+        if (at->is_sync == hash_is_zero(&wanted->link) && !hash_equal(&at->id, &wanted->link))
+            continue;
         if (!find_lack(toy, at, &lack) || lack.kind != kind || toy_is_in(ids, count, &lack.id) ||
             (kind == MISSING_SHARE && is_waiting(toy, &lack.id)))
             continue;
@@ -404,4 +419,10 @@ size_t toy_lacking(void *context, enum missing_kind kind, struct hash256 *ids, u
         sources[count++] = at->source;
     }
     return count;
+}
+
+size_t toy_lacking(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
+                   size_t count_max)
+{
+    return toy_link_lacking(context, &(struct link_lack){.kind = kind}, ids, sources, count_max);
 }

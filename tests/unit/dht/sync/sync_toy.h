@@ -24,6 +24,7 @@ struct toy_share {
     uint32_t height;
     uint32_t work; // 0: a grain
     uint32_t source;
+    bool is_sync;
     bool is_valid;
     bool is_link;
     struct toy_share *anchor; // only for valid shares; NULL: the pool
@@ -61,7 +62,7 @@ struct toy_chain {
     size_t proofs;       // not freed yet
     size_t proofs_begun;
     size_t shares_judged; // calls of add_share
-    size_t forgotten;     // calls of forget_source
+    size_t stuck;         // calls of proof_stuck
 };
 
 void toy_init(struct toy_chain *toy, uint64_t seed);
@@ -112,10 +113,13 @@ void toy_link_became_valid(struct toy_chain *toy, struct toy_share *share);
 void toy_keep_share(struct toy_chain *toy, struct toy_share *share);
 bool toy_is_in(const struct hash256 *ids, size_t count, const struct hash256 *id);
 enum verdict toy_add_share(void *context, const struct share_arrival *arrival, struct now now);
-void toy_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size);
+void toy_add_body(void *context, uint32_t source, const uint8_t *bytes, size_t size, bool is_sync);
 enum verdict toy_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
                              struct now now);
 void toy_forget_source(void *context, uint32_t source);
+void toy_forget_fetched(void *context);
+size_t toy_link_lacking(void *context, const struct link_lack *wanted, struct hash256 *ids,
+                        uint32_t *sources, size_t count_max);
 size_t toy_lacking(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
                    size_t count_max);
 

@@ -241,10 +241,19 @@ static bool toy_proof_accept(void *context, const struct chain_proof *proof,
     return true;
 }
 
+static bool toy_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now)
+{
+    (void)height;
+    (void)now;
+    proof->toy->stuck++;
+    return false;
+}
+
 struct network_chain toy_table(struct toy_chain *toy)
 {
     return (struct network_chain){
         .context = toy,
+        .checked_links = 100000,
         .tip = toy_table_tip,
         .has_share = toy_has_share,
         .has_link = toy_has_link,
@@ -265,6 +274,9 @@ struct network_chain toy_table(struct toy_chain *toy)
         .proof_free = toy_proof_free,
         .proof_accept = toy_proof_accept,
         .proof_link = toy_proof_link,
+        .proof_stuck = toy_proof_stuck,
         .lacking = toy_lacking,
+        .link_lacking = toy_link_lacking,
+        .forget_fetched = toy_forget_fetched,
     };
 }

@@ -44,7 +44,7 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
 {
     struct port_node *node = owner_of(context);
     if (node->sync->links_left == 0)
-        return VERDICT_IGNORED; // the sync has been stopped
+        return VERDICT_UNKNOWN; // the sync has been stopped
     node->sync->links_left -= arrival->body != NULL;
     return node->table.add_share(context, arrival, now);
 }

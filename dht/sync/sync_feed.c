@@ -1,0 +1,183 @@
+// Adds batches to the share-chain, one after another by height, and each link after its grains. So
+// nearly all referenced objects are present. The exceptions, such as a grain that only a side link
+// credits, are requested as missing objects. The batch is kept until its links are valid, so that
+// nothing has to be fetched twice.
+#include <string.h>
+#include "dht/sync/sync_state.h"
+
+#define SHARES_STEP    256   // added at once, before the event loop continues
+#define HASHED_BATCHES 4     // the first ones are hashed ahead
+#define PENDING_MS     30000 // without progress, for a link that is held or lacks something
+
+enum feeding {
+    FED,
+    FEED_AGAIN,  // the disk did not respond in time
+    FEED_FAILED, // the batch was dropped or starts again
+};
+
+bool sync_feed_is_busy(const struct sync *sync)
+{
+    const struct fetching *fetching = &sync->fetching;
+    return fetching->count > 0 && fetching->batches[0]->stage == BATCH_IS_HERE &&
+           !fetching->batches[0]->is_fed;
+}
+
+static enum verdict add_share(struct sync *sync, const struct batch *batch,
+                              const struct item *share, const struct item *body, struct now now)
+{
+    struct share_arrival arrival = {
+        .source = share->peer,
+        .bytes = batch->bytes.data + share->offset,
+        .size = share->size,
+        .body = body == NULL ? NULL : batch->bytes.data + body->offset,
+        .body_size = body == NULL ? 0 : body->size,
+        .is_sync = true,
+    };
+    return sync->fetching.chain->add_share(sync->fetching.chain->context, &arrival, now);
+}
+
+static void add_body(struct sync *sync, const struct batch *batch, const struct item *body)
+{
+    const struct network_chain *chain = sync->fetching.chain;
+    if (body->size > 0)
+        chain->add_body(chain->context, body->peer, batch->bytes.data + body->offset, body->size,
+                        true);
+}
+
+// Adds a grain, or a link with its body. The two may come from different peers: if they do not
+// match, the share is added alone, and check_batch learns whether the body was false.
+static enum feeding feed(struct sync *sync, struct batch *batch, const struct item *share,
+                         const struct item *body, struct now now)
+{
+    uint64_t reads_refused = chain_reads_refused(sync->chain);
+    enum verdict verdict = add_share(sync, batch, share, body, now);
+    if (verdict == VERDICT_INVALID && body != NULL)
+        verdict = add_share(sync, batch, share, NULL, now);
+    if (verdict == VERDICT_VALID || verdict == VERDICT_UNKNOWN)
+        return FED;
+    if (chain_reads_refused(sync->chain) != reads_refused)
+        return FEED_AGAIN;
+    if (verdict == VERDICT_INVALID &&
+        sync_fetch_was_checked(sync, share->peer, batch->heights[batch->link]))
+        sync_blame(sync, share->peer, PEER_FAULT_BAD_ANSWER, now);
+    sync_fetch_batch_failed(sync, batch, share->peer, now);
+    return FEED_FAILED;
+}
+
+static enum feeding feed_next(struct sync *sync, struct batch *batch, struct now now)
+{
+    const struct item *body = &batch->bodies[batch->link];
+    const uint8_t *ids;
+    struct hash256 id = body->id;
+    bool is_grain = batch->grain < sync_batch_grains(batch, batch->link, &ids);
+    if (is_grain)
+        memcpy(id.bytes, ids + batch->grain * sizeof id, sizeof id);
+    const struct item *share = sync_batch_find_share(batch, &id);
+    enum feeding result =
+        share == NULL ? FED : feed(sync, batch, share, is_grain ? NULL : body, now);
+    if (result != FED)
+        return result;
+    batch->grain = is_grain ? batch->grain + 1 : 0;
+    batch->link += !is_grain;
+    return FED;
+}
+
+// The first link of the batch that is not valid yet; links_now if all are.
+static size_t first_pending(const struct sync *sync, const struct batch *batch)
+{
+    size_t i = 0;
+    while (i < batch->links_now &&
+           sync->fetching.chain->has_link(sync->fetching.chain->context, &batch->bodies[i].id))
+        i++;
+    return i;
+}
+
+// Lists what the link lacks, and returns whether that is its body.
+static bool lacks_body(struct sync *sync, const struct batch *batch, size_t link, struct now now)
+{
+    const struct hash256 *id = &batch->bodies[link].id;
+    const struct link_lack wanted = {.link = *id, .source = sync_batch_find_share(batch, id)->peer};
+    sync_lack_list_link(sync, wanted, now);
+    return sync_lack_has(sync, MISSING_BODY, id);
+}
+
+// The sender of a share that waits in vain may have altered what it refers to.
+static void give_up_link(struct sync *sync, struct batch *batch, size_t link,
+                         const struct lack *lack, struct now now)
+{
+    uint32_t number = sync_batch_find_share(batch, &batch->bodies[link].id)->peer;
+    const struct sync_peer *sender = lack != NULL ? sync_find_peer(sync, lack->source) : NULL;
+    if (sender != NULL && !peer_set_has(&batch->failed, sync_slot(sync, sender)))
+        number = sender->number;
+    sync_batch_suspect(batch, link);
+    sync_fetch_batch_failed(sync, batch, number, now);
+}
+
+static void check_batch(struct sync *sync, struct batch *batch, struct now now)
+{
+    size_t link = first_pending(sync, batch);
+    if (link == batch->links_now) {
+        sync_fetch_batch_done(sync, now);
+        return;
+    }
+    const struct item *body = &batch->bodies[link];
+    // A link with a time ahead of the clock is held, without its body if that is large. If the body
+    // is still missing after it was added again, it is not the one that the share commits to.
+    if (lacks_body(sync, batch, link, now)) {
+        add_body(sync, batch, body);
+        sync->fetching.wants_check = true;
+        if (!lacks_body(sync, batch, link, now))
+            return;
+        if (sync_fetch_was_checked(sync, body->peer, batch->heights[link]))
+            sync_blame(sync, body->peer, PEER_FAULT_BAD_ANSWER, now);
+        else
+            sync_batch_suspect(batch, link);
+        sync_fetch_batch_failed(sync, batch, body->peer, now);
+        return;
+    }
+    const struct lack *lack = sync_lack_hopeless(sync);
+    if (lack != NULL || now.mono.ms - sync->fetching.progress_at.ms >= PENDING_MS)
+        give_up_link(sync, batch, link, lack, now);
+}
+
+static void hash_ahead(struct sync *sync, struct batch *batch)
+{
+    if (batch->stage != BATCH_IS_HERE || batch->is_hashing)
+        return;
+    batch->is_hashing = true;
+    for (size_t i = 0; i < batch->items_count; i++) {
+        const struct item *item = &batch->items[i];
+        const struct bytes_view share = {batch->bytes.data + item->offset, item->size};
+        batch->hashes = sync_hash_ahead(sync, PEER_SHARES, &share, batch->hashes);
+    }
+}
+
+void sync_feed_step(struct sync *sync, struct now now)
+{
+    struct fetching *fetching = &sync->fetching;
+    fetching->wants_check = false;
+    if (!sync_fetch_lacks_links(sync, now) || fetching->count == 0)
+        return;
+    for (size_t i = 0; i < fetching->count && i < HASHED_BATCHES; i++)
+        hash_ahead(sync, fetching->batches[i]);
+    struct batch *batch = fetching->batches[0];
+    fetching->is_waiting = batch->stage == BATCH_IS_HERE && !sync_is_ready(sync, batch->hashes);
+    // The time that this node takes is not the peers'.
+    if (batch->stage == BATCH_IS_HERE && (fetching->is_waiting || !batch->is_fed)) {
+        sync->supply.since.ms += fetching->is_waiting ? READY_MS : 0;
+        fetching->progress_at = now.mono;
+    }
+    if (batch->stage != BATCH_IS_HERE || fetching->is_waiting)
+        return;
+    for (size_t i = 0; batch->link == 0 && batch->grain == 0 && i < batch->side_bodies_count; i++)
+        add_body(sync, batch, &batch->side_bodies[i]);
+    for (size_t i = 0; i < SHARES_STEP && batch->link < batch->links_now; i++) {
+        enum feeding result = feed_next(sync, batch, now);
+        fetching->is_waiting = result == FEED_AGAIN;
+        if (result != FED)
+            return;
+    }
+    batch->is_fed = batch->link == batch->links_now;
+    if (batch->is_fed)
+        check_batch(sync, batch, now);
+}

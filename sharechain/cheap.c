@@ -1,0 +1,201 @@
+// Cheap shares of peers (protocol section 9, Cheap shares).
+//
+// A share's target follows from its anchor. Late times on a side branch, easing, and anchors from
+// before a rise of the hashrate make valid shares thousands of times cheaper than the pool's
+// current ones. Honest nodes find such shares too, on the small side of a partition, and nothing in
+// a share tells the two apart. So a cheap share is kept only if work has paid for its bytes:
+//
+//   1. Each share earns bytes in proportion to its weight.
+//   2. What a share of a side branch does not use itself remains for the later ones of that branch.
+//      The target of a partition falls slowly, so its first shares pay for most of its first hour.
+//   3. A small budget, common to all peers, pays the rest while it lasts.
+//
+// A dropped share is fetched again if the best chain needs it. None of this affects a verdict.
+#include "node/coin/header.h"
+#include "sharechain/state.h"
+
+#define CHEAP_PART      0.5  // of the current work; a share with at least this much is always kept
+#define EARNED_BYTES    3072 // by the work of one current grain: about four times its size
+#define SHARE_OVERHEAD  100  // bytes of a record besides the share
+#define LINK_OVERHEAD   800  // bytes of a link besides its body: mostly the skeleton
+#define BUDGET_BYTES    524288 // at once
+#define BUDGET_PER_LINK 2048   // bytes that each new best link adds: 6 MB a day
+
+struct charge {
+    struct link *branch; // the first link of the share's side branch; NULL: it is on the best chain
+    double bytes;        // negative: the share earns more than it uses
+};
+
+void sharechain_drop_cheap_shares(struct sharechain *chain)
+{
+    chain->home->drops_cheap = true;
+}
+
+static double target_of(uint32_t bits)
+{
+    struct u256 target = link_target_of(bits);
+    return u256_to_double(&target);
+}
+
+static bool meets(const struct hash256 *pow, uint32_t bits)
+{
+    struct u256 target;
+    return target_expand(bits, &target) && target_is_met(pow, &target);
+}
+
+double work_part(const struct link *tip, uint32_t bits)
+{
+    double last = target_of(tip->bits);
+    double next = target_of(tip->child_bits);
+    return (last > next ? last : next) / target_of(bits);
+}
+
+static struct link *branch_of(const struct sharechain *chain, struct link *anchor)
+{
+    const struct link *fork = link_common_ancestor(anchor, chain->best);
+    return fork == anchor ? NULL : link_ancestor(anchor, fork->height + 1);
+}
+
+static double budget_left(const struct sharechain *chain)
+{
+    double links = (double)chain->best->height - chain->cheap_height;
+    double spent = chain->cheap_spent - (links > 0 ? links : 0) * BUDGET_PER_LINK;
+    return BUDGET_BYTES - (spent > 0 ? spent : 0);
+}
+
+static bool can_pay(const struct sharechain *chain, const struct charge *charge)
+{
+    double saved = charge->branch != NULL ? charge->branch->spare_bytes : 0;
+    return charge->bytes <= saved + budget_left(chain);
+}
+
+// Takes what there is: the caller keeps the share in any case.
+static void pay(struct sharechain *chain, const struct charge *charge)
+{
+    double rest = charge->bytes - (charge->branch != NULL ? charge->branch->spare_bytes : 0);
+    if (charge->branch != NULL)
+        charge->branch->spare_bytes = rest < 0 ? (float)-rest : 0;
+    if (rest <= 0)
+        return;
+    double left = budget_left(chain);
+    chain->cheap_spent = BUDGET_BYTES - (left > rest ? left - rest : 0);
+    chain->cheap_height = chain->best->height;
+}
+
+// The share need not be checked yet: its bits are taken from the anchor, and a grain_shift that is
+// too large only makes it invalid.
+static struct charge charge_of(const struct sharechain *chain, const struct copy *copy,
+                               struct link *anchor, double part)
+{
+    uint8_t shift = copy->share->info.grain_shift;
+    double grains = part * (double)(1u << (shift < 16 ? shift : 16));
+    return (struct charge){branch_of(chain, anchor),
+                           (double)copy->size + SHARE_OVERHEAD - grains * EARNED_BYTES};
+}
+
+bool candidate_would_be_best(const struct sharechain *chain, const struct candidate *candidate)
+{
+    const struct entry *entry = candidate->entry;
+    uint32_t bits = link_required_bits(chain, entry->anchor, entry->prev);
+    return link_would_be_best(chain, entry->anchor, bits, &entry->id);
+}
+
+// A link that extends the best chain has paid for the grains of its body, whatever they are.
+static bool is_needed(const struct sharechain *chain, const struct hash256 *id)
+{
+    const struct wait_list *list = map_find(chain->waits[WAIT_SHARE], id);
+    for (const struct wait *wait = list != NULL ? list->first : NULL; wait != NULL;
+         wait = wait->list_next) {
+        if (candidate_would_be_best(chain, (const struct candidate *)(const void *)wait->waiter))
+            return true;
+    }
+    return false;
+}
+
+static bool is_eased(const struct sharechain *chain, const struct link *anchor,
+                     const struct header_node *prev)
+{
+    return chain->pool->version >= 3 && is_detached(anchor, prev);
+}
+
+static bool is_paid(const struct sharechain *chain, const struct copy *copy, struct link *anchor,
+                    uint32_t bits)
+{
+    double part = work_part(chain->best, bits);
+    const struct charge charge = charge_of(chain, copy, anchor, part);
+    return part >= CHEAP_PART || can_pay(chain, &charge) || is_needed(chain, &copy->id);
+}
+
+// Links of nodes that wake a pool together have about the same work, and must be kept: the next
+// link decides between them.
+static bool rivals_best_link(const struct sharechain *chain, const struct link *anchor,
+                             uint32_t bits)
+{
+    return anchor->height < chain->best->height &&
+           target_of(bits) <= 2 * target_of(best_at(chain, anchor->height + 1)->bits);
+}
+
+static bool is_worth_keeping(const struct sharechain *chain, const struct copy *copy,
+                             struct link *anchor, const struct header_node *prev)
+{
+    struct header header;
+    uint32_t bits = copy->share->info.link_bits;
+    header_decode(copy->share->header, &header);
+    // A block of testnet4's minimum difficulty proves no work.
+    if (meets(&copy->pow, header.bits) &&
+        (chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4 ||
+         meets(&copy->pow, header_chain_plain_bits(chain->headers, prev))))
+        return true;
+    bool is_link = meets(&copy->pow, bits);
+    if (is_link && link_would_be_best(chain, anchor, bits, &copy->id))
+        return true;
+    // The weight of a detached share is never credited.
+    if (is_eased(chain, anchor, prev) && !(is_link && rivals_best_link(chain, anchor, bits)))
+        return false;
+    return is_paid(chain, copy, anchor, bits);
+}
+
+bool cheap_admit_share(struct sharechain *chain, const struct copy *copy, struct link *anchor,
+                       const struct header_node *prev)
+{
+    if (!chain->home->drops_cheap || copy->source == SHARECHAIN_OWN || copy->is_proven)
+        return true;
+    if (!is_worth_keeping(chain, copy, anchor, prev)) {
+        hash_set_add(&chain->cheap_ids, &copy->id);
+        return false;
+    }
+    double part = work_part(chain->best, copy->share->info.link_bits);
+    const struct charge charge = charge_of(chain, copy, anchor, part);
+    pay(chain, &charge);
+    return true;
+}
+
+bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidate, size_t body_size)
+{
+    const struct entry *entry = candidate->entry;
+    if (!chain->home->drops_cheap || chain->is_loading || candidate->is_wanted)
+        return true;
+    struct charge charge = {branch_of(chain, entry->anchor), (double)body_size + LINK_OVERHEAD};
+    uint32_t bits = link_required_bits(chain, entry->anchor, entry->prev);
+    if (work_part(chain->best, bits) >= CHEAP_PART || candidate_would_be_best(chain, candidate))
+        return true;
+    if (!can_pay(chain, &charge))
+        return false;
+    pay(chain, &charge);
+    return true;
+}
+
+enum share_outlook sharechain_share_outlook(struct sharechain *chain,
+                                            const struct share_arrival *arrival)
+{
+    struct header header;
+    const struct copy copy = {.id = *arrival->id, .share = arrival->share, .size = arrival->size};
+    header_decode(arrival->share->header, &header);
+    struct link *anchor = find_link(chain, &arrival->share->info.anchor);
+    const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
+    if (anchor == NULL || prev == NULL)
+        return SHARE_DOUBTFUL;
+    if (!is_eased(chain, anchor, prev) && is_paid(chain, &copy, anchor, anchor->child_bits))
+        return SHARE_DECIDABLE;
+    return hash_set_has(&chain->cheap_ids, arrival->id) ? SHARE_DROPPED : SHARE_DOUBTFUL;
+}

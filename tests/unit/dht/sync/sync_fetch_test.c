@@ -1,0 +1,348 @@
+// Fetching from peers that are late, lack data or alter it.
+#include "tests/unit/dht/sync/sync_hostile.h"
+
+// Connects the honest peers after node 1 has been detected.
+static void link_after_fault(struct world *world)
+{
+    world_connect(world, 0, 1);
+    for (unsigned i = 0; i < 1000 && world->nodes[0].faults_of[1] == 0; i++)
+        world_run(world, 10);
+    for (size_t i = 2; i < world->count; i++)
+        world_connect(world, 0, i);
+}
+
+static void fetch_goes_on_at_once_after_the_only_peer_has_paused(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    struct world_node *peer = &world->nodes[1];
+    peer->bytes_ms = 1000;
+    connect_all(world);
+    while (toy_tip(&node->toy).height < 20)
+        world_run(world, 10);
+    peer->busy_until_ms = world->ms + 13000;
+    assert_true(world_run_until(world, 0, SYNC_DONE, 16000));
+    assert_true(world_same_tip(world, 0, 1));
+    assert_int_equal(node->toy.proofs_begun, 1);
+    assert_int_equal(node->faults_of[1], 0);
+    world_free(world);
+}
+
+static void fetch_from_a_peer_that_stays_silent_is_given_up(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    connect_all(world);
+    while (toy_tip(&world->nodes[0].toy).height < 20)
+        world_run(world, 10);
+    world->nodes[1].answers_left = 0;
+    assert_true(world_run_until(world, 0, SYNC_COMPARING, 90000));
+    assert_int_equal(world->nodes[0].faults_of[1], 0);
+    assert_int_equal(world->nodes[0].toy.stuck, 0);
+    world_free(world);
+}
+
+static void peer_that_stalls_in_the_middle_is_replaced(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    // Enough answers to prove its chain and for the bodies of one batch.
+    world->nodes[1].answers_left = 4;
+    connect_all(world);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    world_run(world, 60000);
+    assert_int_equal(world->nodes[0].faults_of[1], 0); // a time-out proves nothing
+    assert_true(world->nodes[0].done_ms < WORLD_START_MS + 8000);
+    world_free(world);
+}
+
+static struct hash256 id_of_a_grain(const struct toy_chain *toy)
+{
+    struct hash256 id;
+    memcpy(id.bytes, toy_link_at(toy, 10)->body + 1, sizeof id.bytes);
+    return id;
+}
+
+static bool all_but_one_share(void *context, const struct hash256 *id, struct buffer *out)
+{
+    struct network_chain honest = toy_table(context);
+    struct hash256 kept_back = id_of_a_grain(context);
+    return !hash_equal(id, &kept_back) && honest.share_bytes(context, id, out);
+}
+
+static void grain_that_one_leaves_out_comes_from_another(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    world->nodes[1].served.share_bytes = all_but_one_share;
+    connect_all(world);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    world_free(world);
+}
+
+static bool altered_share(void *context, const struct hash256 *id, struct buffer *out)
+{
+    struct network_chain honest = toy_table(context);
+    struct hash256 altered = id_of_a_grain(context);
+    bool is_here = honest.share_bytes(context, id, out);
+    if (hash_equal(id, &altered))
+        out->data[out->size - 1] ^= 1;
+    return is_here;
+}
+
+static void altered_share_costs_its_sender_and_comes_from_another(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    world->nodes[1].served.share_bytes = altered_share;
+    link_after_fault(world);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 1);
+    world_free(world);
+}
+
+// A node that has started from a base could not check the coinbases of old shares.
+static void old_altered_share_of_a_pruned_peer_costs_nothing(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *carrier = &world->nodes[1];
+    struct world_node *node = &world->nodes[0];
+    node->served.checked_links = 40;
+    carrier->served.share_bytes = altered_share;
+    carrier->claim = toy_tip(&carrier->toy);
+    carrier->claim.oldest = 2;
+    toy_grow(&node->toy, &(struct toy_growth){.links = 5, .grains = 10, .work = 1000});
+    world_connect(world, 0, 1);
+    while (toy_tip(&node->toy).height < 9)
+        world_run(world, 10);
+    world_run(world, 1000);
+    world_connect(world, 0, 2);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 0);
+    assert_int_equal(node->toy.stuck, 0);
+    world_free(world);
+}
+
+static void link_that_fails_with_most_peers_asks_for_a_start_from_the_base(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    for (size_t i = 1; i < 4; i++)
+        world->nodes[i].served.share_bytes = altered_share;
+    connect_all(world);
+    world_run(world, 15000);
+    assert_true(world->nodes[0].toy.stuck > 0);
+    world_free(world);
+}
+
+static void altered_share_of_the_only_peer_is_never_taken(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    world->nodes[1].served.share_bytes = altered_share;
+    connect_all(world);
+    world_run(world, 100000);
+    assert_true(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER] >= 1);
+    assert_true(world->nodes[0].requests_of[1] < 150);
+    // The chain is incomplete: the node keeps what it has and goes on.
+    assert_int_equal(toy_tip(&world->nodes[0].toy).height, 9);
+    world_free(world);
+}
+
+static bool altered_body(void *context, const struct hash256 *id, struct buffer *out)
+{
+    struct network_chain honest = toy_table(context);
+    bool is_here = honest.body_bytes(context, id, out);
+    if (hash_equal(id, &toy_link_at(context, 10)->id))
+        out->data[out->size - 32] ^= 1; // of the last grain's id
+    return is_here;
+}
+
+static void altered_body_costs_its_sender_and_comes_from_another(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    for (size_t i = 1; i < 3; i++) {
+        world->nodes[i].served.body_bytes = altered_body;
+        world->nodes[i].latency_ms = 1;
+    }
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
+    assert_true(world_same_tip(world, 0, 3));
+    // The sender is identified once the right body has led to a link.
+    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
+    assert_int_equal(world->nodes[0].faults_of[1], 1);
+    assert_int_equal(world->nodes[0].faults_of[2], 1);
+    world_free(world);
+}
+
+static void body_that_names_a_share_of_nobody_ends_in_giving_up(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    world->nodes[1].served.body_bytes = altered_body;
+    world_connect(world, 0, 1);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    assert_true(world_run_until(world, 0, SYNC_COMPARING, 60000));
+    assert_true(toy_tip(&node->toy).height < 10);
+    assert_int_equal(node->toy.proofs, 0);
+    assert_true(node->requests_of[1] < 80);
+    // Later, with an honest peer.
+    world_connect(world, 0, 2);
+    world_run(world, 120000);
+    assert_true(world_same_tip(world, 0, 2));
+    assert_int_equal(node->faults_of[2], 0);
+    world_free(world);
+}
+
+static bool body_of_the_next_link(void *context, const struct hash256 *id, struct buffer *out)
+{
+    struct network_chain honest = toy_table(context);
+    const struct hash256 *served = id;
+    if (hash_equal(id, &toy_link_at(context, 10)->id))
+        served = &toy_link_at(context, 11)->id;
+    return honest.body_bytes(context, served, out);
+}
+
+static void true_body_in_the_wrong_place_is_a_fault(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    world->nodes[1].served.body_bytes = body_of_the_next_link;
+    link_after_fault(world);
+    expect_synced(world, PEER_FAULT_BAD_ANSWER, 1);
+    world_free(world);
+}
+
+static bool unasked_share(void *context, const struct hash256 *id, struct buffer *out)
+{
+    struct network_chain honest = toy_table(context);
+    (void)id;
+    return honest.share_bytes(context, &toy_link_at(context, 1)->id, out);
+}
+
+static void shares_that_were_not_asked_for_are_a_fault(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    world->nodes[1].served.share_bytes = unasked_share;
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
+    assert_true(world_same_tip(world, 0, 2));
+    assert_true(world->nodes[0].faults_of[1] >= 1);
+    assert_int_equal(world->nodes[0].faults_of[2], 0);
+    world_free(world);
+}
+
+static void answers_without_a_question_are_a_fault(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
+    struct peer_message message = {.type = PEER_SHARES, .request = 12345};
+    world_send(world, 1, 0, &message);
+    world_run(world, 1000);
+    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 1);
+    // An answer to a request that was sent to another peer is also unrequested.
+    message.request = 1;
+    world_send(world, 1, 0, &message);
+    world_run(world, 1000);
+    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 2);
+    world_free(world);
+}
+
+static bool no_body(void *context, const struct hash256 *id, struct buffer *out)
+{
+    (void)context;
+    (void)id;
+    (void)out;
+    return false;
+}
+
+static void proven_chain_that_nobody_shows_does_not_stop_the_pool(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    toy_copy(&world->nodes[1].toy, &world->nodes[0].toy);
+    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 100, .work = 1000, .salt = 4});
+    world->nodes[1].served.body_bytes = no_body;
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 10000));
+    assert_true(world_run_until(world, 0, SYNC_DONE, 30000));
+    assert_int_equal(toy_tip(&world->nodes[0].toy).height, 200);
+    world_run(world, 20000);
+    assert_int_equal(world->nodes[0].toy.proofs_begun, 1); // not tried again for a while
+    assert_int_equal(world->nodes[0].toy.proofs, 0);
+    world_free(world);
+}
+
+// Its skeletons are valid, but its link 40 credits shares that do not exist.
+static void chain_that_three_peers_show_to_be_invalid_is_not_followed(void **state)
+{
+    (void)state;
+    struct world *world = world_of(5);
+    for (size_t i = 1; i < 4; i++) {
+        world->nodes[i].served.share_bytes = altered_share;
+        world->nodes[i].served.body_bytes = toy_table(&world->nodes[i].toy).body_bytes;
+    }
+    struct world_node *honest = &world->nodes[4];
+    toy_clear(&honest->toy);
+    toy_init(&honest->toy, 77);
+    honest->served = toy_table(&honest->toy);
+    toy_grow(&honest->toy, &(struct toy_growth){.links = 150, .grains = 2, .work = 900, .salt = 8});
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 120000));
+    assert_true(world_same_tip(world, 0, 4));
+    assert_int_equal(world->nodes[0].faults[PEER_FAULT_BAD_ANSWER], 3);
+    assert_int_equal(world->nodes[0].faults_of[4], 0);
+    for (size_t i = 1; i < 4; i++)
+        assert_int_equal(world->nodes[0].faults_of[i], 1);
+    world_free(world);
+}
+
+static void altered_answers_to_lacks_are_a_fault(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    toy_copy(&world->nodes[1].toy, &node->toy);
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
+    world->nodes[1].served.share_bytes = unasked_share;
+    struct toy_spec spec = {
+        .anchor = {{9}}, .coin = node->toy.best_header->id, .height = 3, .nonce = 4};
+    uint8_t bytes[TOY_SHARE_SIZE];
+    toy_make(&spec, bytes);
+    struct share_arrival arrival = {.source = 2, .bytes = bytes, .size = sizeof bytes};
+    node->served.add_share(&node->toy, &arrival, world_now(world));
+    sync_poke(node->sync, world_now(world));
+    world_run(world, 500);
+    assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 1);
+    assert_int_equal(node->faults_of[1], 1);
+    world_free(world);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(fetch_goes_on_at_once_after_the_only_peer_has_paused),
+        cmocka_unit_test(fetch_from_a_peer_that_stays_silent_is_given_up),
+        cmocka_unit_test(peer_that_stalls_in_the_middle_is_replaced),
+        cmocka_unit_test(grain_that_one_leaves_out_comes_from_another),
+        cmocka_unit_test(altered_share_costs_its_sender_and_comes_from_another),
+        cmocka_unit_test(old_altered_share_of_a_pruned_peer_costs_nothing),
+        cmocka_unit_test(link_that_fails_with_most_peers_asks_for_a_start_from_the_base),
+        cmocka_unit_test(altered_share_of_the_only_peer_is_never_taken),
+        cmocka_unit_test(altered_body_costs_its_sender_and_comes_from_another),
+        cmocka_unit_test(body_that_names_a_share_of_nobody_ends_in_giving_up),
+        cmocka_unit_test(true_body_in_the_wrong_place_is_a_fault),
+        cmocka_unit_test(shares_that_were_not_asked_for_are_a_fault),
+        cmocka_unit_test(answers_without_a_question_are_a_fault),
+        cmocka_unit_test(proven_chain_that_nobody_shows_does_not_stop_the_pool),
+        cmocka_unit_test(chain_that_three_peers_show_to_be_invalid_is_not_followed),
+        cmocka_unit_test(altered_answers_to_lacks_are_a_fault),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
