@@ -139,7 +139,7 @@ void scenario_departure(const struct scenario_run *run)
 
 struct site_watch {
     uint64_t shares_max; // of one node in ten seconds
-    size_t peers_lost;
+    size_t peers_lost;   // meaningful only in a full mesh: larger networks rotate their peers
 };
 
 static size_t count_peers(const struct full_node *node)
