@@ -3,6 +3,8 @@
 
 // Together with the shares of a surge, this stays below 30 a second.
 #define BUDGET_PER_SECOND 24.0
+// The shares of some seconds can arrive at once, after a stall of the network or an upgrade.
+#define BURST_S 4.0
 // Each kept share raises work_min, and time lowers it. Both balance at four shares a second: enough
 // for a link in each second, and so few that links can credit the shares of 16 such nodes.
 #define SHARES_PER_DOUBLING 4.0
@@ -28,7 +30,7 @@ static bool take_from_budget(struct surge *surge, const struct pool *pool, struc
     double body = pool->body_grains_max;
     double per_second = fmax(BUDGET_PER_SECOND, body / pool->link_spacing);
     const struct token_limit limit = {
-        .count = per_second, .per_ms = 1000, .burst = fmax(body, per_second)};
+        .count = per_second, .per_ms = 1000, .burst = fmax(body, BURST_S * per_second)};
     return token_bucket_take(&surge->budget, &limit, 1, now);
 }
 

@@ -67,12 +67,19 @@ static void pool_with_fast_links_has_a_larger_budget(void **state)
     assert_int_equal(mine(&site, 480, 60), 480 * 60);
 }
 
+static void shares_of_four_seconds_may_arrive_at_once(void **state)
+{
+    (void)state;
+    struct site site = site_new(1, 64);
+    assert_int_equal(mine(&site, 4 * 64, 1), 4 * 64);
+}
+
 static void no_rate_brings_more_than_thirty_shares_a_second(void **state)
 {
     (void)state;
     for (unsigned rate = 25; rate < 100000; rate *= 2) {
         struct site site = site_new(30, 64);
-        assert_in_range(mine(&site, rate, 1), 25, 130);
+        assert_in_range(mine(&site, rate, 1), 25, 160);
         assert_in_range(mine(&site, rate, 20), 3 * 20, 30 * 20);
     }
 }
@@ -115,6 +122,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shares_within_the_budget_are_all_kept),
         cmocka_unit_test(pool_with_fast_links_has_a_larger_budget),
+        cmocka_unit_test(shares_of_four_seconds_may_arrive_at_once),
         cmocka_unit_test(no_rate_brings_more_than_thirty_shares_a_second),
         cmocka_unit_test(jobs_are_hard_and_brief_until_the_site_leaves),
         cmocka_unit_test(competing_link_brings_no_job_in_a_surge),
