@@ -4,6 +4,8 @@
 // The lists are short, so their order matters: no peer may fill them and hide what others need.
 #include "sharechain/state.h"
 
+#define YOUNG_LISTED 64 // of the newest candidates; older ones only if a share needs them
+
 struct search {
     struct sharechain *chain;
     enum missing_kind kind;
@@ -106,14 +108,16 @@ static void search_sources(struct search *search, size_t quota, size_t count_max
 static void search_young(struct search *search, bool wants_best, size_t limit)
 {
     const struct sharechain *chain = search->chain;
+    // A heavier branch with fewer links is left to a proof.
+    uint32_t depth_max = wants_best ? 2 : chain->pool->horizon;
     search->limit = limit;
     search->takes_dropped = wants_best;
-    for (size_t age = 0; age < chain->young_ring.count && !is_full(search); age++) {
+    size_t count = search->kind == MISSING_HEADER ? 0 : chain->young_ring.count;
+    for (size_t age = 0; age < count && age < YOUNG_LISTED && !is_full(search); age++) {
         size_t index = ring_from_newest(&chain->young_ring, age, YOUNG_CANDIDATES_MAX);
         const struct candidate *candidate = map_find(chain->candidates, &chain->young[index]);
         if (candidate != NULL &&
-            (uint64_t)candidate->entry->anchor->height + chain->pool->horizon >=
-                chain->best->height &&
+            (uint64_t)candidate->entry->anchor->height + depth_max >= chain->best->height &&
             (!wants_best || candidate_would_be_best(chain, candidate)))
             search_candidate(search, candidate, candidate->source);
     }

@@ -103,6 +103,12 @@ static void bodies_of_cheap_links_are_paid_too(void **state)
     struct pair pair;
     struct made_share links[100];
     struct mint *cheap = open_with_cheap_mint(&pair);
+    // A body that no link of `a` has.
+    struct made_share grain = share_of(&pair, cheap, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
+    assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
+    mint_release(cheap);
+    cheap = mint_of(&pair, &pair.b);
     for (size_t i = 0; i < 100; i++) {
         links[i] = share_of(&pair, cheap, MAKER_LINK);
         struct made_share alone = links[i];
