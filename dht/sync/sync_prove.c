@@ -81,6 +81,7 @@ void sync_prove_pause(struct sync *sync, struct now now)
         .from = proving->from,
         .links = proving->links,
         .first_height = proving->first_height,
+        .received = proving->received,
         .charged = proving->charged,
         .is_better = proving->is_better,
         .is_inherited = true,
@@ -117,15 +118,16 @@ static void wait_until_ready(struct proving *proving, struct now now)
     proving->waits_since = now.mono;
 }
 
-// Charges the skeletons of a proof until it shows a better chain, and gives them back then. Returns
-// false while the budget is overdrawn. A node without recent work has nothing to compare with.
-static bool charge_skeletons(struct sync *sync, struct now now)
+// Charges the skeletons and headers of a proof until it shows a better chain, and gives them back
+// then. Returns false while the budget is overdrawn. A node without recent work has nothing to
+// compare with.
+static bool charge_proof(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     struct futile *futile = &sync->futile[sync_find_peer(sync, proving->peer)->is_chosen];
     if (sync->chain->work_at == NULL || u256_is_zero(&sync->own.work) || sync->own.is_damaged)
         return true;
-    uint32_t due = proving->is_better ? 0 : proving->links + PROOF_COST;
+    uint32_t due = proving->is_better ? 0 : proving->received + PROOF_COST;
     token_bucket_fill(&futile->skeletons, &futile_allowed, now.mono);
     token_bucket_charge(&futile->skeletons, &futile_allowed, (double)due - proving->charged);
     proving->charged = due;
@@ -153,7 +155,7 @@ static void finish(struct sync *sync, struct now now)
     // Claims that we have overtaken in the meantime need no proof.
     bool is_overtaken = u256_compare(&own, &proving->claim.work) >= 0;
     sync_lead_proven(sync, now);
-    charge_skeletons(sync, now);
+    charge_proof(sync, now);
     if (proving->is_better && proving->state.is_partial) {
         sync_prove_clear(sync);
         return;
@@ -321,7 +323,7 @@ static void go_on(struct sync *sync, bool is_short, struct now now)
                     proving->links > LINKS_FREE + (uint64_t)LINKS_FACTOR * sync->own.height;
     if (is_flood || proving->short_answers > SHORT_ANSWERS_MAX)
         refute(sync, is_flood ? PEER_FAULT_BAD_PROOF : PEER_FAULT_FALSE_CLAIM, now);
-    else if (charge_skeletons(sync, now))
+    else if (charge_proof(sync, now))
         request_links(sync, now);
     else
         sync_prove_pause(sync, now);
@@ -389,6 +391,7 @@ static void settle_inheritance(struct sync *sync, const struct hash256 *from)
         sync->chain->proof_free(proving->proof);
         proving->proof = NULL;
         proving->links = 0;
+        proving->received = 0;
         proving->charged = 0;
         proving->is_better = false;
     }
@@ -406,6 +409,8 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
         return;
     }
     settle_inheritance(sync, &message->from);
+    proving->received += (uint32_t)count;
+    charge_proof(sync, now);
     if (proving->proof == NULL && !start_proof(sync, &message->from, now))
         return;
     const struct hash256 *from = proving->links > 0 ? &proving->state.tip.id : &proving->from;
@@ -476,6 +481,8 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
     struct proving *proving = &sync->proving;
     proving->request = 0;
     proving->answers++;
+    proving->received += (uint32_t)(message->items.size / CHAIN_HEADER_SIZE);
+    charge_proof(sync, now);
     if (message->items.size == 0 || is_ready_for(sync, message)) {
         add_headers(sync, &message->items, now);
         return;

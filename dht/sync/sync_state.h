@@ -101,7 +101,8 @@ struct proving {
     struct hash256 from;
     uint32_t links; // proven so far
     uint32_t first_height;
-    uint32_t charged;  // skeletons, to the budget for proofs that show no better chain
+    uint32_t received; // skeletons and headers
+    uint32_t charged;  // to the budget for proofs that show no better chain
     bool is_inherited; // from an earlier peer, and this one has not continued it yet
     bool is_better;    // than the own chain, so far
     bool is_far_ahead; // by more than SYNC_BEHIND_LINKS links of work
