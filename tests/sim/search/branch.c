@@ -8,8 +8,10 @@
 #include "tests/sim/search/search.h"
 
 #define SIDE_LINKS  120  // a branch can be credited for so many links beyond the horizon
-#define SPARE_LINKS 6    // left for the way into a body
+#define SPARE_LINKS 20   // for which a new share can still enter a body
 #define SAVING_S    1800 // the longest wait for the means of a burst
+// Grains can be credited only after their anchor, so its id has to be smaller than most of theirs.
+#define LINK_ID_BITS 3
 
 static void set_bits(const struct pool *pool, struct mint *mint, uint32_t bits)
 {
@@ -112,7 +114,7 @@ static bool extend(struct search_node *node, struct fault *fault)
     bool is_cheap = branch->links_count >= plan->late_links;
     date(node, branch);
     faulty_set_body(mint, NULL, 0);
-    if (!find(node->search, mint, MAKER_LINK, is_cheap ? plan->id_bits : 0, &made))
+    if (!find(node->search, mint, MAKER_LINK, is_cheap ? plan->id_bits + LINK_ID_BITS : 0, &made))
         return false;
     send(node, fault, plan->route == ROUTE_PUSH ? ROUTE_SERVE : plan->route, &made);
     made_share_clear(&made);

@@ -10,6 +10,7 @@
 #define PLAN_STREAM 0 // the simulation and its hosts have the following ones
 #define CONNECTED_S (PLAN_END_S - 3600)
 #define LAST_JOIN_S (PLAN_END_S - 1200)
+#define STREAM_S    2700
 #define TYPE(name)  (1u << (PEER_##name - PEER_HELLO))
 #define ALL_TYPES   (2 * TYPE(AUX_BLOCK) - 1)
 #define ANSWERS     (TYPE(LINKS) | TYPE(HEADERS) | TYPE(BODIES) | TYPE(SHARES) | TYPE(LOOSE))
@@ -194,7 +195,7 @@ static void draw_alteration(struct draw *draw, struct plan_fault *fault)
         alter->field = (int)between(draw, ALTER_REFERENCES, ALTER_FIELDS - 1);
 }
 
-// A burst, a flood, or a stream at about the rate at which links can credit.
+// A burst, a flood, or a stream above the rate at which links can credit.
 static void draw_pace(struct draw *draw, struct plan_fault *fault)
 {
     static const unsigned paces[] = {4, 2, 3, 3};
@@ -213,11 +214,11 @@ static void draw_pace(struct draw *draw, struct plan_fault *fault)
         fault->count = (unsigned)spread(draw, 200, 1500);
         return;
     default:
-        fault->rate = draw->full_rate * spread(draw, 1, 1.4) / peers;
-        fault->count = 12000;
+        fault->rate = draw->full_rate * spread(draw, 1.3, 2) / peers;
+        fault->count = (unsigned)(fault->rate * peers * STREAM_S);
         // Displaced grains are credited late if the stream ends before the run does.
         if (chance(draw, 90))
-            fault->start_s = PLAN_END_S - (int64_t)(fault->count / fault->rate / peers);
+            fault->start_s = PLAN_END_S - STREAM_S;
     }
 }
 
