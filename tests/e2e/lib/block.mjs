@@ -90,11 +90,15 @@ export function heightPush(height) {
 }
 
 // The parts of a coinbase by docs/protocol.md, section 3; throws for any other layout.
-export function readPoolCoinbase(coinbase, height) {
+export function readPoolCoinbase(coinbase, height, hasAux = false) {
     const { outputs, inputs } = coinbase;
     const last = outputs[outputs.length - 1];
-    const head = Buffer.concat([heightPush(height), Buffer.from('\x05shoal', 'latin1')]);
     const script = inputs[0].script;
+    const mark = Buffer.concat([heightPush(height), Buffer.from('\x05shoal', 'latin1')]);
+    // The hash of the auxiliary block is taken as it stands.
+    const auxHash = script.subarray(mark.length + 5, mark.length + 37).toString('hex');
+    const aux = hasAux ? `2cfabe6d6d${auxHash}0100000000000000` : '';
+    const head = Buffer.concat([mark, Buffer.from(aux, 'hex')]);
     // Version 2 can have the extranonce there, and zeros in the last output.
     const hasEarlyExtranonce = script.length === head.length + 13 && script[head.length] === 12 &&
         last.script.endsWith('0'.repeat(24));

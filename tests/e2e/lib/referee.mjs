@@ -129,7 +129,8 @@ const textOf = (outputs) => outputs.map(({ script, amount }) => `${script}:${amo
 // coinbase, outputs, payees, fees }; problem is '' if every output is as computed.
 export async function judgeBlock(daemon, asker, pool, links, found) {
     const block = readBlock(await daemon.rpc.blockAt(found.height));
-    const coinbase = readPoolCoinbase(block.coinbase, found.height);
+    const hasAux = (pool.aux_chain ?? 'none') !== 'none';
+    const coinbase = readPoolCoinbase(block.coinbase, found.height, hasAux);
     const reward = coinbase.payouts.reduce((sum, { amount }) => sum + amount, 0n);
     const facts = { height: found.height, prev: block.header.prev, reward, finder: found.script };
     const { share_info: { anchor } } = await asker.ask('share', { id: block.header.id });

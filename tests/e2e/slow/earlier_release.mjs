@@ -1,10 +1,26 @@
-// The program that SHOAL_RELEASED names and this build mine in one pool of version 2, and each
-// catches up from the other.
-import { checkEqual, script, skip } from '../lib/checks.mjs';
+// The program that SHOAL_RELEASED names and this build mine in one pool. In a pool of version 2,
+// each catches up from the other. In the built-in pool litecoin-regtest, the earlier release stands
+// between two nodes of this build, and Litecoin Core judges their blocks.
+import { addressOf } from '../lib/addresses.mjs';
+import { Asker } from '../lib/asker.mjs';
+import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from '../lib/checks.mjs';
+import { Litecoind } from '../lib/daemons.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
-import { firstDifference } from '../lib/referee.mjs';
+import { freePort } from '../lib/processes.mjs';
+import { firstDifference, judgeBlock, linksOf, problemsOfLinks } from '../lib/referee.mjs';
+import { Rig } from '../lib/rig.mjs';
+import { Node } from '../lib/shoal.mjs';
 
 const LINKS_AWAY = 8;
+const BLOCKS = 30;
+// As in docs/protocol.md, section 1.
+const BUILT_IN = {
+    path: 'litecoin-regtest', chain: 'litecoin-regtest', version: '3', link_spacing: '30',
+    id: '77e9a4557206fa900e2bc1e9d0df90f9f4160cdb1a020c1b0dd26639e1464988', half_life: '600',
+    easiest_bits: '207fffff', grains_per_link: '16', inclusion_fee_bp: '100', outputs: '48',
+    window_multiple: '8000', window_blocks: '1152', min_payout: '50000', anchor_height: '0',
+    genesis_time: '1796083200', aux_chain: 'dogecoin-regtest',
+};
 
 // Starts a node after its peer has found more links, and lets it mine.
 async function catchUp(scene, node, peer) {
@@ -19,15 +35,80 @@ async function catchUp(scene, node, peer) {
                firstDifference(own.links, other.links), '');
 }
 
+async function mineInVersion2(program) {
+    const scene = await Scene.begin('build', {}, { version: 2 });
+    const released = await scene.startPeer('released', { program });
+    await catchUp(scene, released, scene.node);
+    Object.assign(scene.node.flags, { found: 0, seed: (await released.ask('dht')).own.seed });
+    await catchUp(scene, scene.node, released);
+}
+
+// The second node is the earlier release, and the seed of the others.
+async function startThree(daemon, program) {
+    const ports = [await freePort(), await freePort(), await freePort()];
+    const nodes = await Promise.all(ports.map((port, i) =>
+        Node.make(`built-in-${i + 1}`, BUILT_IN, [daemon.url], {
+            ...daemon.flags, found: 0, rendezvous: 0, 'peer-listen': `127.0.0.1:${port}`,
+            seed: `127.0.0.1:${ports[i === 1 ? 0 : 1]}`, ...(i === 1 ? { program } : {}) })));
+    await nodes[1].start();
+    await Promise.all([nodes[0].start(), nodes[2].start()]);
+    await waitFor('each node to mine with two peers', 2 * WAIT_S, async () =>
+        (await Promise.all(nodes.map((node) => node.ask('status'))))
+            .every(({ network }) => network.peers === 2 && network.may_mint));
+    return nodes;
+}
+
+// Judges each block that the node has found.
+async function judgeFound(daemon, node, links) {
+    const asker = new Asker(node);
+    const judged = [];
+    await node.waitForFates();
+    for (const found of (await node.report('blocks')).blocks)
+        judged.push(await judgeBlock(daemon, asker, BUILT_IN, links, found));
+    asker.close();
+    return judged;
+}
+
+async function mineInBuiltInPool(program) {
+    const daemon = await Litecoind.make('litecoind');
+    const addressFor = (name) => addressOf(BUILT_IN.chain, 'p2wpkh', name).address;
+    await daemon.start();
+    await daemon.rpc.call('generatetoaddress', 1, addressFor('outside the pool'));
+    const nodes = await startThree(daemon, program);
+    // The link target gets harder while links come fast, so the rigs meet an eighth of the easiest.
+    const rigs = await Promise.all(nodes.map((node) => Rig.connect(
+        node, { ...BUILT_IN, easiest_bits: '200fffff' }, { user: addressFor(node.name) })));
+    for (let i = 0; i < BLOCKS; i++) {
+        const share = await rigs[i % rigs.length].block();
+        const best = await daemon.rpc.call('getbestblockhash');
+        await waitFor('all nodes to build on the block', WAIT_S, async () =>
+            (await Promise.all(nodes.map((node) => node.ask('status'))))
+                .every(({ tip, job }) => tip.id === share.id && job.prev === best));
+    }
+    const credits = await Promise.all(nodes.map((node) => node.report('credits')));
+    const links = linksOf(BUILT_IN, credits[0]);
+    checkEqual(`three nodes have the same ${BLOCKS} links, and they follow the protocol`,
+               [...credits.map((each) => firstDifference(credits[0].links, each.links)),
+                ...problemsOfLinks(BUILT_IN, links)].join(''), '');
+    const judged = [];
+    for (const node of nodes)
+        judged.push(...await judgeFound(daemon, node, links));
+    checkEqual('the daemon has all their blocks', judged.length, BLOCKS);
+    checkEqual('every coinbase is as computed from the credits',
+               judged.map(({ problem }) => problem).join(''), '');
+    check('coinbases pay the miners of all three', judged.some(({ outputs }) => outputs === 3));
+    const peers = await Promise.all(nodes.map((node) => node.ask('peers')));
+    checkEqual('no node is banned', peers.map(({ bans }) => bans.length).join(), '0,0,0');
+    checkEqual('no peer has points', peers.flatMap((each) => each.peers.map(({ score }) => score))
+        .join(), '0,0,0,0,0,0');
+}
+
 await script('earlier_release', async () => {
     const program = process.env.SHOAL_RELEASED;
     if (program === undefined) {
         skip('an earlier release', 'SHOAL_RELEASED is not set');
         return;
     }
-    const scene = await Scene.begin('build', {}, { version: 2 });
-    const released = await scene.startPeer('released', { program });
-    await catchUp(scene, released, scene.node);
-    Object.assign(scene.node.flags, { found: 0, seed: (await released.ask('dht')).own.seed });
-    await catchUp(scene, scene.node, released);
+    await part('version 2', () => mineInVersion2(program));
+    await part('the built-in pool', () => mineInBuiltInPool(program));
 });
