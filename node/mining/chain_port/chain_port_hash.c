@@ -28,6 +28,12 @@ void port_hashes_clear(struct port_hashes *hashes)
     map_free(hashes->by_id);
 }
 
+// The id fixes the coinbase, and with it the target that the link has met.
+bool port_has_checked(const struct chain_port *port, const struct hash256 *id)
+{
+    return port->chain != NULL && sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID;
+}
+
 uint64_t port_hash_ahead(void *context, const uint8_t *header)
 {
     struct port_hashes *hashes = ((struct chain_port *)context)->hashes;
@@ -35,7 +41,7 @@ uint64_t port_hash_ahead(void *context, const uint8_t *header)
     if (hashes->results == NULL || hashes->begun - hashes->done == CHAIN_PORT_HASHES_MAX)
         return hashes->begun;
     header_id(header, &id);
-    if (map_find(hashes->by_id, &id) != NULL)
+    if (map_find(hashes->by_id, &id) != NULL || port_has_checked(context, &id))
         return hashes->begun;
     struct hash_result *result = &hashes->results[hashes->begun % RESULTS_MAX];
     if (result->is_done)

@@ -298,8 +298,11 @@ static enum chain_proof_result add_link(struct chain_proof *proof, const struct 
                    ? CHAIN_PROOF_BAD
                    : CHAIN_PROOF_LACKS_HEADER;
     }
-    struct hash256 pow;
-    port_hash(port, skeleton->header, &pow);
+    struct hash256 id;
+    struct hash256 pow = header_pow_checked;
+    header_id(skeleton->header, &id);
+    if (!port_has_checked(port, &id))
+        port_hash(port, skeleton->header, &pow);
     if (is_too_long(proof) || !skeleton_walk_step(&proof->walk, skeleton, &pow))
         return CHAIN_PROOF_BAD;
     if (proof->trail.count == 0)

@@ -112,6 +112,8 @@ struct mono_time port_held_deadline(const struct chain_port *port);
 
 // chain_port_hash.c.
 void port_hashes_clear(struct port_hashes *hashes);
+// True for a link of the port's chain. Any peer can send its skeleton again, so it is not hashed.
+bool port_has_checked(const struct chain_port *port, const struct hash256 *id);
 uint64_t port_hash_ahead(void *context, const uint8_t *header);
 // The proof of work of a header, if it was computed ahead; else NULL.
 const struct hash256 *port_hash_find(const struct chain_port *port, const uint8_t *header);
