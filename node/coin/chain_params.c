@@ -99,8 +99,9 @@ static const struct chain_params chains[] = {
         .has_mweb = true,
         .daemon_name = "litecoind",
         .daemon_rpc_option = "server=1",
-        // Release 0.21.5.7 adds the MWEB rule that is active from block 3,172,640.
-        .daemon_version_min = 210507,
+        // Release 0.21.5.7 adds the MWEB rule that is active from block 3,172,640. Before 0.21.5.8,
+        // a copy with altered MWEB data can make the daemon refuse the true block.
+        .daemon_version_min = 210508,
         .rpc_port = 9332,
         .rpc_chain_names = {"main", "mainnet"},
     },

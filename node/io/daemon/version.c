@@ -35,8 +35,8 @@ void version_describe(const struct coin_daemon *daemon, char warning[DAEMON_ERRO
     write_version(daemon->version, own);
     write_version(params->daemon_version_min, least);
     snprintf(warning, DAEMON_ERROR_SIZE,
-             "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules, so "
-             "the network may reject its blocks; upgrade to %s or later",
+             "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules or "
+             "fixes, so blocks may be lost; upgrade to %s or later",
              params->daemon_name, daemon->client.shown, own, least);
 }
 

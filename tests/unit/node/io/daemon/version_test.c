@@ -69,8 +69,8 @@ static void only_releases_without_the_newest_rule_get_a_warning(void **state)
     } cases[] = {
         {debian, "has version 0.21.2.1, which is too old"},
         {ANSWER(210400), "has version 0.21.4, which"},
-        {ANSWER(210506), "upgrade to 0.21.5.7 or later"},
-        {ANSWER(210507), NULL},
+        {ANSWER(210507), "upgrade to 0.21.5.8 or later"},
+        {ANSWER(210508), NULL},
         {ANSWER(240001), NULL},
     };
     struct world world;
