@@ -26,13 +26,15 @@ static bool is_open(const struct stream *stream, struct now now)
     return stream->phase == STREAM_OPEN;
 }
 
-// 0 if this node knows the change, or if no release can have announced it.
+// 0 if this node knows the change, or if no release can have announced it. Nothing withdraws the
+// warning of a change that has passed, so only peers that this node has chosen vote for one.
 static uint32_t vote_of(const struct stream *stream, uint32_t blocks)
 {
     const struct network_config *config = &stream->network->config;
     uint32_t height = stream->switch_height;
-    bool is_ahead = height > blocks && height - blocks <= config->switch_ahead_max;
-    return is_ahead && height > config->switch_height ? height : 0;
+    bool is_credible = height > blocks ? height - blocks <= config->switch_ahead_max
+                                       : stream->kind == STREAM_OUTBOUND;
+    return is_credible && height > config->switch_height ? height : 0;
 }
 
 // The greatest height that VOTERS_MIN peers name, and more than half name or exceed: a newer
@@ -94,10 +96,12 @@ void network_count_switch(struct network *network, struct now now)
     votes->has_majority = has_majority;
     votes->height = height;
     bool has_lasted = has_majority && mono_is_due(mono_after(votes->since, MAJORITY_MS), now);
+    // A node that returns after the change cannot follow its peers, and soon bans them.
+    bool is_left_behind = height <= tip.blocks && !network_is_synced(network);
     // A warning for another height ends at once, so that the next one is a new problem, and is
     // notified. From the block of the change on, the remaining peers are old ones and know of none.
     if (height != 0 && height != votes->warned)
-        warn(network, has_lasted ? height : 0, now);
+        warn(network, has_lasted || is_left_behind ? height : 0, now);
     else if (height == 0 && has_lasted && votes->warned > tip.blocks)
         warn(network, 0, now);
     network->switch_at = MONO_NEVER;

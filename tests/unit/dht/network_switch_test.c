@@ -91,7 +91,7 @@ static void one_peer_cannot_lower_the_height_that_two_others_name(void **state)
     net_world_free(rig.world);
 }
 
-static void height_must_be_ahead_and_not_too_far(void **state)
+static void height_of_inbound_peers_must_be_ahead_and_not_too_far(void **state)
 {
     (void)state;
     struct rig rig;
@@ -124,13 +124,53 @@ static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **
     net_world_free(rig.world);
 }
 
+static enum verdict refuse_share(void *context, const struct share_arrival *arrival, struct now now)
+{
+    (void)context, (void)arrival, (void)now;
+    return VERDICT_INVALID;
+}
+
+// Reachable peers have passed a change at block 900, and the last node knows nothing of it.
+static uint32_t warned_on_return(size_t peers_count, bool can_follow)
+{
+    struct rig rig = {.world = net_world_new(72)};
+    rig.world->context = &rig;
+    for (size_t i = 0; i <= peers_count; i++) {
+        struct net_node *node = net_add(rig.world);
+        bool is_old = i == peers_count;
+        for (uint32_t nonce = 0; nonce < 100 && !is_old && !can_follow; nonce++)
+            plain_chain_mine(&node->chain, true, nonce);
+        if (is_old)
+            node->chain.table.add_share = refuse_share;
+        node->chain.tip.blocks = BLOCKS;
+        node->config.public_ipv4 = node->endpoint;
+        node->config.switch_height = is_old ? 0 : 900;
+        node->config.switch_ahead_max = AHEAD_MAX;
+        node->config.events.rules_change = on_rules_change;
+        node->is_closed_in = is_old;
+        net_start(node);
+        net_run(rig.world, 30000);
+    }
+    net_world_free(rig.world);
+    return rig.warned;
+}
+
+static void node_that_returns_after_the_change_is_warned_before_it_loses_its_peers(void **state)
+{
+    (void)state;
+    assert_int_equal(warned_on_return(3, false), 900);
+    assert_int_equal(warned_on_return(2, false), 0);
+    assert_int_equal(warned_on_return(3, true), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(warning_needs_three_voters_that_are_a_majority_for_an_hour),
         cmocka_unit_test(one_peer_cannot_lower_the_height_that_two_others_name),
-        cmocka_unit_test(height_must_be_ahead_and_not_too_far),
+        cmocka_unit_test(height_of_inbound_peers_must_be_ahead_and_not_too_far),
         cmocka_unit_test(peers_of_the_own_release_end_a_warning_only_before_its_block),
+        cmocka_unit_test(node_that_returns_after_the_change_is_warned_before_it_loses_its_peers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
