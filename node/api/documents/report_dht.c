@@ -13,35 +13,27 @@ struct dht_page {
 };
 
 static const struct column identity_columns[] = {
-    COLUMN("node_id", identity, id.hash, ID,
-           "Id of this node; zero until its identity is made. Absent for requests without a role."),
-    COLUMN("dht_key", identity, dht_key.bytes, HEX,
-           "Public key for datagrams. Absent for requests without a role."),
+    COLUMN("node_id", identity, id.hash, ID, "Id of this node; zero until its identity is made."),
+    COLUMN("dht_key", identity, dht_key.bytes, HEX, "Public key for datagrams."),
 };
 static const struct schema identity_schema = SCHEMA(identity, identity_columns);
 
 static const struct column own_columns[] = {
     INLINE_AT(dht_page, identity, identity_schema, .omit = IF_UNSET),
     COLUMN("seed", dht_page, seed, TEXT,
-           "HOST:PORT/KEY, for the `seed` of other nodes; null: no port for peers, or a request "
-           "without a role.",
+           "HOST:PORT/KEY, for the `seed` of other nodes; null: no port for peers.",
            .null = IF_ZERO, .omit = IF_UNSET),
     COLUMN("port", dht_page, network.view.listen_port, COUNT,
            "Port for peers, TCP and UDP; 0: none."),
     COLUMN("ipv4", dht_page, ipv4, TEXT,
-           "Public IPv4 address and port, as peers report it; null: unknown, or a request without "
-           "a role.",
-           .null = IF_ZERO),
+           "Public IPv4 address and port, as peers report it; null: unknown.", .null = IF_ZERO),
     COLUMN("ipv6", dht_page, ipv6, TEXT,
-           "Public IPv6 address and port, as peers report it; null: unknown, or a request without "
-           "a role.",
-           .null = IF_ZERO),
+           "Public IPv6 address and port, as peers report it; null: unknown.", .null = IF_ZERO),
     COLUMN("is_reachable", dht_page, network.stats.is_reachable, BOOL,
            "True once another node has connected to the public address.",
            .metric = METRIC("shoal_reachable", "1 if other nodes can connect to this node.")),
     COLUMN("router", dht_page, network.view.mapping, TEXT,
-           "Result of UPnP port mapping; null: not in use, or a request without a role.",
-           .null = IF_ZERO),
+           "Result of UPnP port mapping; null: not in use.", .null = IF_ZERO),
     COLUMN("is_entry_point", dht_page, is_entry_point, BOOL,
            "True if the node is advertised as a bootstrap node."),
 };
@@ -139,7 +131,9 @@ static const struct column dht_columns[] = {
            "Requests that wait for an answer."),
     COLUMN("records", dht_page, network.stats.dht.records, COUNT, "Records stored for other nodes.",
            .metric = METRIC("shoal_dht_records", "DHT records stored for other nodes.")),
-    GROUP("own", dht_page, own_schema, "This node as others see it."),
+    GROUP("own", dht_page, own_schema,
+          "This node as others see it. If `http-host` is set, requests without a role get neither "
+          "id and key, nor addresses and router."),
     GROUP("rendezvous", dht_page, rendezvous_schema,
           "The search for other nodes in the mainline DHT."),
     NESTED("requests", dht_page, network.stats.dht, requests_schema,
@@ -149,9 +143,16 @@ static const struct column dht_columns[] = {
 };
 static const struct schema dht_schema = SCHEMA(dht_page, dht_columns, .name = "Dht");
 
-// Visitors see the payout addresses of this node's miners, and a proxy may keep its IP address from
-// them. Id and key lead to that address through the DHT.
-static void add_private(const struct report_sources *sources, struct dht_page *page)
+// Visitors see the payout addresses of this node's miners. Those who reach it by a name may come
+// through a proxy that keeps its IP address from them. The configuration decides, because a visitor
+// can choose the headers of a request.
+static bool may_see_address(const struct report_sources *sources, const struct report_call *call)
+{
+    return report_is_private(call) || sources->config->http_host.count == 0;
+}
+
+// Id and key lead to the address through the DHT.
+static void add_address(const struct report_sources *sources, struct dht_page *page)
 {
     page->identity = page->network.view.identity;
     if (page->network.view.listen_port != 0)
@@ -166,8 +167,8 @@ static void put_dht(const struct report_sources *sources, struct report_call *ca
     struct dht_page page = {.seeds = sources->config->seed.count,
                             .is_entry_point = sources->config->peer_entry};
     report_network_read(sources, &page.network);
-    if (report_is_private(call))
-        add_private(sources, &page);
+    if (may_see_address(sources, call))
+        add_address(sources, &page);
     else
         page.network.view.mapping[0] = '\0';
     if (page.network.has_begun)

@@ -1,6 +1,7 @@
 // What links a payout address to a node or to its IP address (docs/start.md, What becomes public).
 #include <string.h>
 #include "tests/world/client.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
 
 static const char *tag_of(struct shoal *node, const char *id)
@@ -69,7 +70,7 @@ WORLD_TEST(extranonces_of_one_node_have_no_common_beginning)
 }
 
 // A node behind a proxy shows its miners to visitors. Its id and key lead to its record in the DHT.
-WORLD_TEST(visitors_get_neither_address_nor_identity_of_the_node)
+WORLD_TEST(visitors_of_a_node_with_a_host_name_get_neither_its_address_nor_its_identity)
 {
     struct cluster cluster = cluster_begin(world, 3);
     struct shoal *node = cluster.nodes[0];
@@ -79,14 +80,21 @@ WORLD_TEST(visitors_get_neither_address_nor_identity_of_the_node)
     assert_contains(text_at(dht, "own.ipv4"), host_ip(shoal_host(node)));
     const char *const secrets[] = {host_ip(shoal_host(node)), text_at(dht, "own.node_id"),
                                    text_at(dht, "own.dht_key")};
+    struct client *visitor = client_new(node, "visitor");
+    for (size_t j = 0; j < sizeof(secrets) / sizeof(secrets[0]); j++)
+        assert_contains(client_get(visitor, "dht").text, secrets[j]);
+
+    shoal_configure(node, "http-host = pool.example.org");
+    shoal_run(node, "reload");
+    world_advance(world, SECOND);
     static const char *const paths[] = {"dht",     "peers",    "status", "chain",
                                         "connect", "miners",   "shares", "links",
                                         "blocks",  "template", "workers"};
-    struct client *visitor = client_new(node, "visitor");
     for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++) {
         struct answer answer = client_get(visitor, paths[i]);
         assert_int_equal(answer.status, 200);
         for (size_t j = 0; j < sizeof(secrets) / sizeof(secrets[0]); j++)
             assert_null(strstr(answer.text, secrets[j]));
     }
+    assert_contains(json_as_text(world, shoal_ask(node, "dht")), secrets[0]);
 }
