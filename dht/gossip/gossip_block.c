@@ -153,12 +153,12 @@ bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
     enum chain_copy copy = chain->check_block(chain->context, id, &block);
     if (copy == CHAIN_COPY_WRONG) // unless our own disk does not respond
         return chain_reads_refused(chain) != reads_refused;
-    if (copy == CHAIN_COPY_ALTERED)
-        return true;
     struct gossip_block *entry = find_block(gossip, id, block.coin);
     if (entry == NULL)
         entry = add_block(gossip, id, block.coin);
-    entry->received[peer->slot]++;
+    entry->received[peer->slot]++; // also bounds the checks of megabytes that cost no points
+    if (copy == CHAIN_COPY_ALTERED)
+        return true;
     entry->is_final = copy == CHAIN_COPY_FINAL;
     if (!entry->is_final || entry->submitted_count == 0)
         take_copy(gossip, peer, entry, message, now);

@@ -145,6 +145,22 @@ static void copy_that_is_known_to_be_altered_is_dropped_without_points(void **st
     bench_free(bench);
 }
 
+static void only_three_altered_copies_of_a_peer_are_checked(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_with_unchecked_blocks();
+    uint8_t bytes[TOY_SIZE];
+    struct hash256 id;
+    toy_make(bytes, TOY_VALID, false, 1);
+    assert_true(peer_share_id(&(struct bytes_view){bytes, TOY_SIZE}, &id));
+    bench->chain.copy = CHAIN_COPY_ALTERED;
+    for (uint8_t variant = 1; variant <= 3; variant++)
+        give_copy(bench, 1, PEER_BLOCK, variant);
+    assert_false(gossip_awaits_block(bench->gossip, 1, &id, COIN_OWN));
+    assert_true(gossip_awaits_block(bench->gossip, 2, &id, COIN_OWN));
+    bench_free(bench);
+}
+
 // Its sender follows another tip of the auxiliary chain.
 static void auxiliary_block_on_an_unknown_tip_is_ignored(void **state)
 {
@@ -187,6 +203,7 @@ int main(void)
         cmocka_unit_test(altered_copies_of_one_peer_do_not_hide_the_true_one),
         cmocka_unit_test(altered_copies_of_many_peers_are_bounded),
         cmocka_unit_test(copy_that_is_known_to_be_altered_is_dropped_without_points),
+        cmocka_unit_test(only_three_altered_copies_of_a_peer_are_checked),
         cmocka_unit_test(auxiliary_block_on_an_unknown_tip_is_ignored),
         cmocka_unit_test(block_that_cannot_be_checked_is_no_fault_of_its_sender),
     };
