@@ -193,7 +193,8 @@ static void mine_header(const struct idle_node *node, const struct hash256 *merk
 }
 
 // A miner's share for the work in use; its id.
-static struct hash256 find_aux_block(struct idle_node *node, uint8_t salt)
+static struct hash256 find_link(struct idle_node *node, uint8_t salt, bool is_block,
+                                bool is_aux_block)
 {
     struct node_workbase work;
     struct share_info info;
@@ -206,12 +207,14 @@ static struct hash256 find_aux_block(struct idle_node *node, uint8_t salt)
                                   .commitment = &commitment,
                                   .prefix = &prefix,
                                   .extranonce = {salt},
-                                  .is_aux_block = true,
+                                  .is_block = is_block,
+                                  .is_aux_block = is_aux_block,
                                   .is_link = true,
                                   .is_grain = true};
     work_init(node, &work);
     jobs_share_info(&work, &payee_of_both, &commitment, &info);
     share_info_hash(&info, &commitment.share_info_hash);
+    mint_grain_target(node->mining.work.mint, 0, &commitment.grain_target);
     buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     mint_write_prefix(node->mining.work.mint, &payee_of_both, &bytes);
     coinbase_prefix_init(&prefix, bytes.data, bytes.size, false);
@@ -224,6 +227,33 @@ static struct hash256 find_aux_block(struct idle_node *node, uint8_t salt)
     buffer_clear(&bytes);
     header_id(found.header, &id);
     return id;
+}
+
+static struct hash256 find_aux_block(struct idle_node *node, uint8_t salt)
+{
+    return find_link(node, salt, false, true);
+}
+
+static bool is_kept(struct idle_node *node, uint8_t salt, bool is_block, bool is_aux_block)
+{
+    struct share share;
+    struct hash256 pow;
+    const struct hash256 id = find_link(node, salt, is_block, is_aux_block);
+    return sharechain_share_stored(node->sharechain, &id, &share, &pow);
+}
+
+static void surge_keeps_the_share_of_a_block_of_either_chain(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    bring_aux_template(fixture, 1, 0);
+    work_make(&node->mining.work);
+    node->mining.work.surge =
+        (struct surge){.work_min = 0x1p200, .at = net_loop_now(node->mining.core->loop).mono};
+    assert_false(is_kept(node, 1, false, false));
+    assert_true(is_kept(node, 2, false, true));
+    assert_false(is_kept(node, 3, false, true)); // a second proof of the same auxiliary block
+    assert_true(is_kept(node, 4, true, false));
 }
 
 static size_t submissions(struct idle_node *node)
@@ -446,6 +476,7 @@ int main(void)
         MERGED_TEST(daemon_without_an_auxiliary_chain_is_refused),
         MERGED_TEST(pool_mines_without_an_auxiliary_daemon),
         MERGED_TEST(found_block_goes_to_the_auxiliary_daemons),
+        MERGED_TEST(surge_keeps_the_share_of_a_block_of_either_chain),
         MERGED_TEST(second_proof_is_submitted_after_a_refusal),
         MERGED_TEST(auxiliary_blocks_survive_a_restart_in_their_own_list),
         MERGED_TEST(block_of_a_peer_needs_a_tip_that_the_daemon_knows),
