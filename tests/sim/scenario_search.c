@@ -6,11 +6,28 @@
 #include "node/base/memory.h"
 #include "tests/sim/search/search.h"
 
-#define SELECTION_SEEDS 3  // of the kept ones
-#define FURTHER_SEEDS   40 // in --all, from the seed of the run on
+#define SELECTION_SEEDS 4  // the first of the kept ones
+#define FURTHER_SEEDS   40 // in --all; the seed of the run chooses them
+
+struct seed {
+    uint64_t number;
+    const char *except; // faults that only cost time
+};
 
 // Seeds that have found a fault.
-static const uint64_t kept_seeds[] = {1, 2, 3};
+static const struct seed kept_seeds[] = {
+    {24, NULL},     // relaying a burst of valid shares made honest nodes ban each other
+    {7, "0"},       // cheap grains with small ids took the places of honest ones
+    {40, "0"},      // an altered body_root in the history made a newcomer ban honest peers
+    {32, NULL},     // shares without bodies kept a node from catching up
+    {143, NULL},    // cheap links filled the disk
+    {142, "0,1,2"}, // a grain on link 0 had an older header than a newcomer kept in memory
+    {14, "0,2,4"},  // a large pool woke after a pause, and honest nodes banned each other
+    {5, "0"},       // a long side branch split the pool
+    {1, "0"},       // a false `oldest` made a node fetch the whole chain again
+    {13, "0"},      // false claims of work made a node write the pool's own skeletons
+    {40, NULL},     // two tips stayed tied, as each credited cheap shares that others had dropped
+};
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)
 {
@@ -89,10 +106,10 @@ void scenario_search(const struct scenario_run *run)
     free(search);
 }
 
-static bool passes(const struct scenario_run *run, uint64_t seed)
+static bool passes(const struct scenario_run *run, struct seed seed)
 {
-    struct report report = {.scenario = "search", .seed = seed};
-    const struct scenario_run one = {.seed = seed, .report = &report};
+    struct report report = {.scenario = "search", .seed = seed.number};
+    const struct scenario_run one = {.seed = seed.number, .except = seed.except, .report = &report};
     clock_t start = clock();
     scenario_search(&one);
     report.cpu_seconds = (double)(clock() - start) / CLOCKS_PER_SEC;
@@ -101,6 +118,8 @@ static bool passes(const struct scenario_run *run, uint64_t seed)
     run->report->trace = (run->report->trace * 31) ^ report.trace;
     if (run->notes != NULL)
         report_print(&report, REPORT_LINE);
+    if (run->notes != NULL && report_failed(&report) > 0 && seed.except != NULL)
+        fprintf(run->notes, "  it ran with --except %s\n", seed.except);
     return report_failed(&report) == 0;
 }
 
@@ -111,6 +130,6 @@ void scenario_search_seeds(const struct scenario_run *run)
     for (size_t i = 0; i < kept; i++)
         failed += !passes(run, kept_seeds[i]);
     for (uint64_t i = 0; i < FURTHER_SEEDS && !run->is_small; i++)
-        failed += !passes(run, run->seed * 1000 + i);
+        failed += !passes(run, (struct seed){run->seed * 1000 + i, NULL});
     report_at_most(run->report, "seeds that fail", (double)failed, (struct unit){"", 0}, 0);
 }

@@ -234,7 +234,7 @@ bool alter_message(const struct alteration *alteration, struct wire_message *mes
     if (target == ALTER_LIST)
         alter_list(random, &decoded, &items, &ids);
     if (target == ALTER_TYPE)
-        decoded.type = PEER_HELLO + random_below(random, PEER_AUX_BLOCK - PEER_HELLO + 1);
+        decoded.type = PEER_HELLO + (unsigned)random_below(random, PEER_AUX_BLOCK - PEER_HELLO + 1);
     peer_message_encode(&decoded, out);
     if (target == ALTER_ENCODING)
         flip_bit(random, out->data, out->size);

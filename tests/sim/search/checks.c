@@ -120,7 +120,7 @@ void checks_watch_joins(struct search *search)
         struct search_node *node = &search->nodes[i];
         if (node->joining_ms < 0 || !search_is_up(node))
             continue;
-        if (is_apart(node))
+        if (search->now_ms < 1000 * node->cut_until_s)
             node->joining_ms = search->now_ms;
         int64_t ms = search->now_ms - node->joining_ms;
         node->join_most_ms = ms > node->join_most_ms ? ms : node->join_most_ms;

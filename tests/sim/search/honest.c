@@ -62,9 +62,10 @@ static void make_history(struct search *search)
     miner_set_hashrate(miner, hashrate);
     if (plan->is_pruned)
         full_net_skip(net, LATER_LINKS * link_ms - 1000 * plan->busy_s);
-    for (; plan->busy_s > 0 && hashrate < search->hashrate; hashrate *= 2) {
+    while (plan->busy_s > 0 && hashrate < search->hashrate) {
         miner_set_hashrate(miner, hashrate);
         full_net_skip(net, DOUBLING_MS);
+        hashrate *= 2;
     }
     miner_set_hashrate(miner, search->hashrate);
     full_net_skip(net, 1000 * plan->busy_s);
@@ -91,6 +92,9 @@ static void set_hosts_and_miners(struct search *search, int64_t second)
         bool is_mining = search_is_up(node) && !node->is_paused && search->pool_pauses == 0;
         double hashrate = is_mining ? node->plan->part * search->level * search->hashrate : 0;
         search_host(node)->partition = partition_of(node, second);
+        if (search_is_up(node) &&
+            search_host(node)->partition != partition_of(search->nodes, second))
+            node->cut_until_s = second + REUNION_S;
         if (hashrate != node->full->miner.hashrate)
             miner_set_hashrate(node->full, hashrate);
     }

@@ -50,6 +50,7 @@ struct search_node {
     int64_t join_most_ms;  // the longest time that this took
     int64_t apart_until_s; // it may be cut off from other honest nodes until then
     size_t apart_block;    // the number of the coin's blocks when that began
+    int64_t cut_until_s;   // the same, counting only times when it ran apart from node 0
     uint32_t banned;       // a bit for each honest node that it has banned
     double due, solo;      // hashes that should have gone to the pool, and those that did not
     struct costs costs;
