@@ -152,6 +152,10 @@ static enum peers_admission check_duplicate(struct peers *peers, struct connecte
                                             const struct peers_connection *new, enum peer_role role,
                                             uint32_t *evicted)
 {
+    // Otherwise a host could enter through a second address, and then move its connections.
+    if (old->role == PEER_ROLE_NONE && new->way == PEER_INBOUND &&
+        inbound_is_source_full(peers, &new->endpoint.address, old))
+        return PEERS_FULL;
     bool has_work = old->connection.has_work || new->has_work;
     struct peers_connection first = old->connection;
     if (old->role == PEER_ROLE_NONE)

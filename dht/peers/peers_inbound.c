@@ -130,7 +130,8 @@ static struct address_group host_of(const struct ip *address)
 }
 
 // A private address may stand for all peers: a proxy or a container's port forwarding hides theirs.
-static bool is_source_full(const struct peers *peers, const struct ip *address)
+bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
+                            const struct connected_peer *replaced)
 {
     size_t of_address = 0;
     size_t of_network = 0;
@@ -139,7 +140,7 @@ static bool is_source_full(const struct peers *peers, const struct ip *address)
     for (size_t i = 0; i < peers->connections_count; i++) {
         const struct peers_connection *other = &peers->connections[i].connection;
         const struct ip *from = &other->endpoint.address;
-        if (other->way != PEER_INBOUND)
+        if (other->way != PEER_INBOUND || &peers->connections[i] == replaced)
             continue;
         of_address += host_of(from).value == host_of(address).value;
         of_network += address_group_near(from).value == address_group_near(address).value;
@@ -166,7 +167,7 @@ enum peers_admission inbound_admit(const struct peers *peers,
 {
     size_t inbound = 0;
     size_t with_work = 0;
-    if (is_source_full(peers, &connection->endpoint.address))
+    if (inbound_is_source_full(peers, &connection->endpoint.address, NULL))
         return PEERS_FULL;
     for (size_t i = 0; i < peers->connections_count; i++) {
         if (peers->connections[i].role != PEER_ROLE_NONE)

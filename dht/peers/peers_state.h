@@ -228,6 +228,10 @@ struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_
 
 // peers_inbound.c.
 
+// Whether the address or its network has all the inbound connections that it may have, without
+// `replaced`, which may be NULL.
+bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
+                            const struct connected_peer *replaced);
 // Whether an inbound connection gets a slot, if necessary that of *evicted.
 enum peers_admission inbound_admit(const struct peers *peers,
                                    const struct peers_connection *connection,

@@ -285,9 +285,25 @@ static void address_in_a_crowded_pool_has_no_limit(void **state)
     pool_close(&pool);
 }
 
+static void peer_cannot_move_to_an_address_that_is_full(void **state)
+{
+    (void)state;
+    struct pool pool;
+    uint32_t evicted = 0;
+    pool_open(&pool, NULL);
+    for (unsigned n = 0; n < 6; n++)
+        assert_int_equal(call_us(&pool, n, host(99, 1, 1, 1), &evicted), PEERS_ADMITTED);
+    assert_int_equal(call_us(&pool, 0, host(99, 1, 1, 1), &evicted), PEERS_DUPLICATE_EVICTS);
+    assert_int_equal(call_us(&pool, 6, apart(6), &evicted), PEERS_ADMITTED);
+    assert_int_equal(call_us(&pool, 6, host(99, 1, 1, 1), &evicted), PEERS_FULL);
+    assert_int_equal(call_us(&pool, 6, apart(7), &evicted), PEERS_DUPLICATE_EVICTS);
+    pool_close(&pool);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(peer_cannot_move_to_an_address_that_is_full),
         cmocka_unit_test(places_for_work_are_lent_until_nodes_that_prove_it_come),
         cmocka_unit_test(proof_of_work_after_the_handshake_protects),
         cmocka_unit_test(those_without_work_never_displace_those_who_prove_it),
