@@ -29,7 +29,7 @@ const struct scenario scenarios[] = {
     {"catch-up-v1", "the same in version 1", 5, 0, scenario_catch_up_v1},
     {"genesis", "two nodes begin a pool 40 days after its genesis", 2, 2, scenario_genesis},
     {"departure", "a miner 1,000 or 10,000 times the pool leaves", 3, 3, scenario_departure},
-    {"surge", "5,000 devices of 200 TH/s join an idle pool, at one node or at most nodes", 8, 4,
+    {"surge", "5,000 devices join an idle pool, of Bitcoin or Litecoin, at one node or more", 8, 4,
      scenario_surge},
     {"pause", "no node mines for longer than a window", 3, 3, scenario_pause},
     {"private-chain", "a heavier private chain of 28 blocks appears", 3, 3, scenario_private_chain},

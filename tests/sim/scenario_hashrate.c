@@ -1,6 +1,7 @@
 // Pools whose hashrate begins late, rises or falls by orders of magnitude, or stops for longer than
 // a window.
 #include <math.h>
+#include <stdio.h>
 #include "node/coin/pow/target.h"
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
@@ -14,7 +15,7 @@
 #define PAUSE_BLOCKS  1100
 #define PAYS_OLD      6 // blocks
 #define NEW_SCRIPTS   1000
-#define SITE_HASHRATE (5000 * 200e12)
+#define SITE_DEVICES  5000
 
 static const struct unit ms = {"ms", 0};
 static const struct unit minutes = {"min", 1};
@@ -137,73 +138,81 @@ void scenario_departure(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-struct site_watch {
-    uint64_t shares_max; // of one node in ten seconds
-    size_t peers_lost;   // meaningful only in a full mesh: larger networks rotate their peers
+struct site_kind {
+    const char *pool;
+    double device_hashrate;
 };
 
-static size_t count_peers(const struct full_node *node)
-{
-    struct network_stats stats = full_node_stats(node);
-    return stats.inbound + stats.outbound;
-}
+static const struct site_kind bitcoin_site = {"bitcoin", 200e12};
+static const struct site_kind litecoin_site = {"litecoin", 16e9};
 
-static void watch_sites(struct full_net *net, int64_t duration_ms, struct site_watch *watch)
+// Returns the most shares of one node in ten seconds.
+static uint64_t watch_sites(struct full_net *net, int64_t duration_ms)
 {
     const struct full_node *site = net->nodes[1];
-    const struct full_node *other = net->nodes[0];
+    uint64_t most = 0;
     for (int64_t passed_ms = 0; passed_ms < duration_ms; passed_ms += 10000) {
         uint64_t found = site->miner.found;
-        size_t peers = count_peers(site) + count_peers(other);
         sim_run_ms(net->swarm.sim, 10000);
-        if (site->miner.found - found > watch->shares_max)
-            watch->shares_max = site->miner.found - found;
-        watch->peers_lost += count_peers(site) + count_peers(other) < peers;
+        if (site->miner.found - found > most)
+            most = site->miner.found - found;
     }
+    return most;
 }
 
 // The percentage of the work of the next ten minutes that the chain of node 0 credits.
-static double measure_credit(struct full_net *net, struct site_watch *watch)
+static double measure_credit(struct full_net *net)
 {
     double done = 0;
     double kept = 0;
     net->made_count = 0;
     for (size_t i = 0; i < net->count; i++)
         net->nodes[i]->miner.work_done = net->nodes[i]->miner.work_kept = 0;
-    watch_sites(net, 10 * MINUTE_MS, watch);
+    sim_run_ms(net->swarm.sim, 10 * MINUTE_MS);
     for (size_t i = 0; i < net->count; i++) {
         done += net->nodes[i]->miner.work_done;
         kept += net->nodes[i]->miner.work_kept;
     }
     size_t count = net->made_count;
-    watch_sites(net, 10 * MINUTE_MS, watch);
+    sim_run_ms(net->swarm.sim, 10 * MINUTE_MS);
     net->made_count = count;
     return chain_credited(net, 0, 0) * kept / done;
 }
 
-// Node 0 has no site, so it has all shares from its peers.
-static struct full_net *start_sites(const struct scenario_run *run, size_t sites)
+static uint64_t count_lost(const struct full_net *net)
 {
-    struct full_net *net = full_net_new(run, NULL);
+    uint64_t count = 0;
+    for (size_t i = 0; i < net->count; i++)
+        count += net->nodes[i]->swarm_node->lost;
+    return count;
+}
+
+// Node 0 has no site, so it has all shares from its peers.
+static struct full_net *start_sites(const struct scenario_run *run, const struct site_kind *kind,
+                                    size_t sites)
+{
+    struct full_net *net = full_net_new(run, &(struct full_options){.built_in = kind->pool});
     full_net_fill(net, run->nodes);
     sim_run_ms(net->swarm.sim, MINUTE_MS);
     for (size_t i = 1; i <= sites; i++)
-        miner_set_hashrate(net->nodes[i], SITE_HASHRATE / (double)sites);
+        miner_set_hashrate(net->nodes[i], SITE_DEVICES * kind->device_hashrate / (double)sites);
     return net;
 }
 
-static void report_sites(const struct scenario_run *run, size_t sites)
+static void report_sites(const struct scenario_run *run, const struct site_kind *kind, size_t sites)
 {
     struct report *report = run->report;
-    struct full_net *net = start_sites(run, sites);
-    struct site_watch watch = {0};
-    report_value(report, "nodes with a site", (double)sites, each);
-    watch_sites(net, 14 * MINUTE_MS, &watch);
+    struct full_net *net = start_sites(run, kind, sites);
+    uint64_t lost = count_lost(net);
+    char what[REPORT_WHAT_SIZE];
+    snprintf(what, sizeof what, "%s: nodes with a site", kind->pool);
+    report_value(report, what, (double)sites, each);
+    report_at_most(report, "shares of one node in ten seconds",
+                   (double)watch_sites(net, 14 * MINUTE_MS), each, 300);
     report_at_least(report, "work from the fifteenth minute on that is credited",
-                    measure_credit(net, &watch), percent, 99);
-    report_at_most(report, "shares of one node in ten seconds", (double)watch.shares_max, each,
-                   300);
-    report_at_most(report, "times that a node lost a peer", (double)watch.peers_lost, each, 0);
+                    measure_credit(net), percent, 99);
+    report_at_most(report, "times that a node lost a peer", (double)(count_lost(net) - lost), each,
+                   0);
     report_at_most(report, "one chain after",
                    chain_converge_ms(net, net->nodes[0], net->count, MINUTE_MS), ms, 5000);
     report_banned(net, report);
@@ -213,20 +222,20 @@ static void report_sites(const struct scenario_run *run, size_t sites)
 // The site leaves long before the target has caught up. A miner that fits the target stays.
 static void report_short_visit(const struct scenario_run *run)
 {
-    struct full_net *net = start_sites(run, 1);
-    struct site_watch watch = {0};
+    struct full_net *net = start_sites(run, &bitcoin_site, 1);
     sim_run_ms(net->swarm.sim, MINUTE_MS);
     miner_set_hashrate(net->nodes[1], 10 * FULL_HASHRATE);
     sim_run_ms(net->swarm.sim, 30000);
     report_at_least(run->report, "work that is credited from 30 s after a site has left",
-                    measure_credit(net, &watch), percent, 99);
+                    measure_credit(net), percent, 99);
     full_net_free(net, run);
 }
 
 void scenario_surge(const struct scenario_run *run)
 {
-    report_sites(run, 1);
-    report_sites(run, run->nodes - 1);
+    report_sites(run, &bitcoin_site, 1);
+    report_sites(run, &bitcoin_site, run->nodes - 1);
+    report_sites(run, &litecoin_site, run->nodes / 2);
     report_short_visit(run);
 }
 

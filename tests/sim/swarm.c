@@ -126,10 +126,11 @@ static void note_closed(void *context, uint32_t peer, const char *reason, struct
 {
     struct swarm_node *node = context;
     (void)peer;
-    (void)reason;
     (void)now;
     node->peers--;
-    node->closed++;
+    node->lost += strcmp(reason, peer_bye_text(PEER_BYE_DUPLICATE)) != 0 &&
+                  strcmp(reason, peer_bye_text(PEER_BYE_NOT_NEEDED)) != 0 &&
+                  strcmp(reason, "peer prefers other nodes") != 0;
 }
 
 static bool has_banned_honest(const struct swarm_node *node, struct now now)

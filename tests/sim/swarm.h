@@ -23,9 +23,9 @@ struct swarm_node {
     struct network *network;           // NULL: down
     struct buffer saved;               // last saved state
     int64_t started_us;
-    int64_t met_us; // first connected peer; -1: none yet
-    size_t peers;   // connected peers
-    uint64_t closed;
+    int64_t met_us;         // first connected peer; -1: none yet
+    size_t peers;           // connected peers
+    uint64_t lost;          // connections that ended, except by rotation or as duplicates
     uint64_t banned;        // peers banned by this node
     uint64_t banned_honest; // bans after which an honest node was among the banned
     int64_t block_us;       // arrival of a whole block; 0: never
