@@ -16,7 +16,6 @@ struct search {
     // The copies that count as present while they wait. NULL: all that waited recently.
     struct map *present;
     bool takes_present; // this pass lists those, and nothing else
-    bool takes_dropped; // cheap shares that were dropped are listed too
 };
 
 static bool is_full(const struct search *search)
@@ -40,13 +39,14 @@ static void add_once(struct search *search, struct wait_list *list, const struct
     add(search, id, source);
 }
 
-static bool is_share_listed(const struct search *search, const struct hash256 *id)
+// A share that was dropped as cheap is listed only for a proven chain, or if it would be kept now.
+static bool is_share_listed(const struct search *search, const struct hash256 *id, bool is_needed)
 {
     const struct sharechain *chain = search->chain;
     bool is_present = search->present != NULL ? map_find(search->present, id) != NULL
                                               : hash_set_has(&chain->waiting_ids, id);
     return is_present == search->takes_present && map_find(chain->entries, id) == NULL &&
-           (search->takes_dropped || !hash_set_has(&chain->cheap_ids, id));
+           (is_needed || search->present != NULL || !hash_set_has(&chain->cheap_ids, id));
 }
 
 // A candidate waits either for its body or for grains.
@@ -60,8 +60,9 @@ static void search_candidate(struct search *search, const struct candidate *cand
         add_once(search, wait->list, &candidate->entry->id, source);
     if (wait->list->kind != WAIT_SHARE || search->kind != MISSING_SHARE)
         return;
+    bool is_needed = candidate_would_be_best(search->chain, candidate);
     for (; wait != NULL && !is_full(search); wait = wait->waiter_next) {
-        if (is_share_listed(search, &wait->list->key))
+        if (is_share_listed(search, &wait->list->key, is_needed))
             add_once(search, wait->list, &wait->list->key, source);
     }
 }
@@ -77,7 +78,7 @@ static void search_copy(struct search *search, const struct waiting_copy *waitin
             add_once(search, list, &list->key, source);
         if (list->kind != WAIT_LINK || search->kind == MISSING_HEADER)
             continue;
-        if (search->kind == MISSING_SHARE && is_share_listed(search, &list->key))
+        if (search->kind == MISSING_SHARE && is_share_listed(search, &list->key, false))
             add_once(search, list, &list->key, source);
         else
             search_candidate(search, map_find(search->chain->candidates, &list->key), source);
@@ -111,7 +112,6 @@ static void search_young(struct search *search, bool wants_best, size_t limit)
     // A heavier branch with fewer links is left to a proof.
     uint32_t depth_max = wants_best ? 2 : chain->pool->horizon;
     search->limit = limit;
-    search->takes_dropped = wants_best;
     size_t count = search->kind == MISSING_HEADER ? 0 : chain->young_ring.count;
     for (size_t age = 0; age < count && age < YOUNG_LISTED && !is_full(search); age++) {
         size_t index = ring_from_newest(&chain->young_ring, age, YOUNG_CANDIDATES_MAX);
@@ -121,7 +121,6 @@ static void search_young(struct search *search, bool wants_best, size_t limit)
             (!wants_best || candidate_would_be_best(chain, candidate)))
             search_candidate(search, candidate, candidate->source);
     }
-    search->takes_dropped = false;
 }
 
 size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, struct hash256 *ids,
@@ -170,11 +169,11 @@ size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack 
                             .ids = ids,
                             .sources = sources,
                             .limit = count_max,
-                            .present = proven_copies(chain),
-                            .takes_dropped = true};
+                            .present = proven_copies(chain)};
     chain->searches_count++;
     // Its copy has waited, and has then turned out to be invalid.
-    if (wanted->kind == MISSING_SHARE && count_max > 0 && is_share_listed(&search, &wanted->link))
+    if (wanted->kind == MISSING_SHARE && count_max > 0 &&
+        is_share_listed(&search, &wanted->link, true))
         add(&search, &wanted->link, wanted->source);
     search_candidate(&search, map_find(chain->candidates, &wanted->link), wanted->source);
     for (const struct source *source = chain->sources; source != NULL; source = source->next) {
