@@ -55,10 +55,11 @@ static bool begin(struct search_node *node, const struct branch_plan *plan, stru
     return true;
 }
 
-static void date(const struct search_node *node, struct branch *branch)
+static void date(const struct search_node *node, const struct branch_plan *plan,
+                 struct branch *branch)
 {
     int64_t now = wall_seconds(sim_now(search_host(node)).wall);
-    int64_t time = branch->last_time + 4 * (int64_t)node->full->pool->half_life;
+    int64_t time = (int64_t)branch->last_time + plan->late_s;
     time = time < now ? time : now;
     branch->mint->info.time = time > branch->last_time ? (uint32_t)time : branch->last_time + 1;
 }
@@ -112,7 +113,7 @@ static bool extend(struct search_node *node, struct fault *fault)
     struct mint *mint = branch->mint;
     struct made_share made;
     bool is_cheap = branch->links_count >= plan->late_links;
-    date(node, branch);
+    date(node, plan, branch);
     faulty_set_body(mint, NULL, 0);
     if (!find(node->search, mint, MAKER_LINK, is_cheap ? plan->id_bits + LINK_ID_BITS : 0, &made))
         return false;
@@ -165,7 +166,7 @@ bool branch_yield(struct search_node *node, struct fault *fault)
     enum maker_want want = plan->yield == YIELD_GRAINS ? MAKER_GRAIN : MAKER_LINK;
     if (!prepare(node, fault) || saves_for_burst(node->search, fault, want))
         return false;
-    date(node, branch);
+    date(node, plan, branch);
     if (plan->yield == YIELD_BODILESS)
         branch->mint->info.body_root = random_hash(&fault->random);
     if (!find(node->search, branch->mint, want, plan->id_bits, &made))

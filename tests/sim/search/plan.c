@@ -11,6 +11,7 @@
 #define CONNECTED_S (PLAN_END_S - 3600)
 #define LAST_JOIN_S (PLAN_END_S - 1200)
 #define STREAM_S    2700
+#define LATEST_S    2400 // four half-lives: a later link makes the next target no easier
 #define TYPE(name)  (1u << (PEER_##name - PEER_HELLO))
 #define ALL_TYPES   (2 * TYPE(AUX_BLOCK) - 1)
 #define ANSWERS     (TYPE(LINKS) | TYPE(HEADERS) | TYPE(BODIES) | TYPE(SHARES) | TYPE(LOOSE))
@@ -244,6 +245,7 @@ static void draw_branch(struct draw *draw, struct plan_fault *fault)
     struct branch_plan *branch = &fault->branch;
     branch->depth = (uint32_t)(chance(draw, 80) ? between(draw, 195, 232) : between(draw, 20, 300));
     branch->late_links = weighted(draw, late_links, COUNT(late_links));
+    branch->late_s = LATEST_S;
     branch->yield = weighted(draw, yields, COUNT(yields));
     branch->route = weighted(draw, routes, COUNT(routes));
     branch->is_credited = chance(draw, 50) || branch->route == ROUTE_SECRET;
@@ -318,6 +320,27 @@ static void add_fault(struct draw *draw, enum fault_kind kind, const struct plan
     draw_details(draw, fault);
 }
 
+// Faulty peers save all their work, and spend it at once on a branch that is only a little cheaper,
+// so that honest nodes keep and relay all of it.
+static void add_hoard(struct draw *draw)
+{
+    struct plan *plan = draw->plan;
+    add_fault(draw, FAULT_WITHHOLD, NULL);
+    struct plan_fault *fault = &plan->faults[plan->faults_count - 1];
+    plan->faulty_part = 0.25;
+    plan->faulty_mining = 0;
+    fault->kind = FAULT_BRANCH;
+    fault->victim = PLAN_ANY;
+    fault->peers = ((1u << draw->faulty_count) - 1) << draw->members_count;
+    fault->start_s = between(draw, CONNECTED_S, CONNECTED_S + 1200);
+    fault->end_s = PLAN_END_S;
+    fault->rate = spread(draw, PLAN_BURST_RATE, 1000);
+    fault->count = (unsigned)between(draw, 2500, 5000);
+    fault->branch = (struct branch_plan){.late_links = 1, .route = ROUTE_PUSH};
+    fault->branch.depth = (uint32_t)between(draw, 50, 150);
+    fault->branch.late_s = (uint32_t)between(draw, 900, 1400);
+}
+
 static void draw_faults(struct draw *draw)
 {
     static const unsigned usual[] = {
@@ -340,6 +363,8 @@ static void draw_faults(struct draw *draw)
         for (int64_t left = between(draw, 0, event->kind == PLAN_JOIN ? 3 : 1); left > 0; left--)
             add_fault(draw, weighted(draw, at_join, COUNT(at_join)), event);
     }
+    if (chance(draw, 12))
+        add_hoard(draw);
 }
 
 void plan_draw(struct plan *plan, uint64_t seed)

@@ -103,6 +103,7 @@ enum branch_route {
 struct branch_plan {
     uint32_t depth;      // of the fork, in links
     uint32_t late_links; // that make the branch cheap; 0: the shares are detached instead
+    uint32_t late_s;     // the time between them
     enum branch_yield yield;
     enum branch_route route;
     unsigned id_bits; // shares are discarded unless their id begins with so many zero bits

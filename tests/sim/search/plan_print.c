@@ -75,9 +75,9 @@ static void print_branch(const struct branch_plan *branch, FILE *out)
                                          [ROUTE_SERVE] = "pushed and served",
                                          [ROUTE_GOSSIP] = "relayed",
                                          [ROUTE_SECRET] = "only served"};
-    fprintf(out, "; %u deep, %u late links, %s%s, %s, ids with %u zero bits%s", branch->depth,
-            branch->late_links, branch->late_links == 0 ? "detached " : "", yields[branch->yield],
-            routes[branch->route], branch->id_bits,
+    fprintf(out, "; %u deep, %u links %u s late, %s%s, %s, ids with %u zero bits%s", branch->depth,
+            branch->late_links, branch->late_s, branch->late_links == 0 ? "detached " : "",
+            yields[branch->yield], routes[branch->route], branch->id_bits,
             branch->is_credited ? ", credited by own links" : "");
 }
 
