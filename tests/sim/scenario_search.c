@@ -16,16 +16,18 @@ struct seed {
 
 // Seeds that have found a fault.
 static const struct seed kept_seeds[] = {
-    {24, NULL},     // relaying a burst of valid shares made honest nodes ban each other
+    {54, NULL},     // relaying a burst of valid shares made honest nodes ban each other
     {7, "0"},       // cheap grains with small ids took the places of honest ones
     {40, "0"},      // an altered body_root in the history made a newcomer ban honest peers
     {32, NULL},     // shares without bodies kept a node from catching up
+    {24, NULL},     // a burst of cheap shares made honest nodes ban each other
     {143, NULL},    // cheap links filled the disk
     {142, "0,1,2"}, // a grain on link 0 had an older header than a newcomer kept in memory
     {14, "0,2,4"},  // a large pool woke after a pause, and honest nodes banned each other
     {5, "0"},       // a long side branch split the pool
     {1, "0"},       // a false `oldest` made a node fetch the whole chain again
     {13, "0"},      // false claims of work made a node write the pool's own skeletons
+    {205, NULL},    // the own chain, sent as a proof, was hashed again
     {40, NULL},     // two tips stayed tied, as each credited cheap shares that others had dropped
 };
 
