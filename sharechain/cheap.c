@@ -193,7 +193,8 @@ enum share_outlook sharechain_share_outlook(struct sharechain *chain,
     header_decode(arrival->share->header, &header);
     struct link *anchor = find_link(chain, &arrival->share->info.anchor);
     const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
-    if (anchor == NULL || prev == NULL)
+    // With a false height, the anchor may be so old that the coinbase cannot be checked.
+    if (anchor == NULL || prev == NULL || arrival->share->info.link_height != anchor->height + 1)
         return SHARE_DOUBTFUL;
     if (!is_eased(chain, anchor, prev) && is_paid(chain, &copy, anchor, anchor->child_bits))
         return SHARE_DECIDABLE;

@@ -294,7 +294,7 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
 
 // A candidate stays for weeks if a link credits it, and its body can name thousands of grains that
 // do not exist. So only the newest candidates wait for grains; an older one waits for its body
-// again, which is requested if a share needs it.
+// again, which is requested if a share needs it. The store returns each body only once.
 static void candidate_keep_young(struct sharechain *chain, struct candidate *candidate)
 {
     if (candidate->is_young)
@@ -304,8 +304,7 @@ static void candidate_keep_young(struct sharechain *chain, struct candidate *can
     struct candidate *old = is_full ? map_find(chain->candidates, id) : NULL;
     if (old != NULL)
         old->is_young = false;
-    if (old != NULL && old != candidate && old->source != SHARECHAIN_OWN &&
-        !old->waiter.is_queued) {
+    if (old != NULL && old != candidate && !chain->is_loading && !old->waiter.is_queued) {
         waiting_cancel(chain, &old->waiter);
         waiting_add(chain, &old->waiter, WAIT_BODY, &old->body_root);
     }

@@ -2,6 +2,7 @@
 // cannot take. `a` is the honest node; `b` mines on an old anchor or on a side branch.
 #include <stdlib.h>
 #include "node/coin/header.h"
+#include "node/mining/chain_port/chain_port_state.h"
 #include "sharechain/state.h"
 #include "tests/unit/sharechain/history_fixture.h"
 
@@ -259,6 +260,7 @@ static void only_the_newest_candidates_wait_for_their_grains(void **state)
     (void)state;
     struct pair pair;
     struct hash256 ids[64] = {{{0}}};
+    struct made_share *links = calloc(3 * YOUNG_CANDIDATES_MAX, sizeof(*links));
     open_pool(&pair);
     for (uint32_t i = 0; i < 3 * YOUNG_CANDIDATES_MAX; i++) {
         struct mint *mint = mint_of(&pair, &pair.a);
@@ -271,12 +273,18 @@ static void only_the_newest_candidates_wait_for_their_grains(void **state)
         mint->body = body.data;
         mint->body_size = body.size;
         body_root(body.data, body.size, &mint->info.body_root);
-        struct made_share made = share_of(&pair, mint, MAKER_LINK);
-        assert_int_equal(pair_relay(&pair, &pair.a, &made), VERDICT_VALID);
-        made_share_clear(&made);
+        links[i] = share_of(&pair, mint, MAKER_LINK);
+        assert_int_equal(pair_relay(&pair, &pair.a, &links[i]), VERDICT_VALID);
         mint_release(mint);
     }
     assert_int_equal(map_count(pair.a.chain->waits[WAIT_SHARE]), 64 * YOUNG_CANDIDATES_MAX);
+    port_node_restart(&pair.a);
+    for (uint32_t i = 0; i < 3 * YOUNG_CANDIDATES_MAX; i++) {
+        assert_int_equal(pair_relay(&pair, &pair.a, &links[i]), VERDICT_VALID);
+        made_share_clear(&links[i]);
+    }
+    assert_int_equal(map_count(pair.a.chain->waits[WAIT_SHARE]), 64 * YOUNG_CANDIDATES_MAX);
+    free(links);
     pair_close(&pair);
 }
 
@@ -299,6 +307,57 @@ static void dropped_share_is_known_without_its_hash(void **state)
     pair_close(&pair);
 }
 
+static void dropped_share_is_not_hashed_again(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct mint *cheap = open_with_cheap_mint(&pair);
+    struct made_share made = share_of(&pair, cheap, MAKER_GRAIN);
+    flood(&pair, cheap, MAKER_GRAIN, FLOOD);
+    assert_int_equal(pair_relay(&pair, &pair.a, &made), VERDICT_IGNORED);
+    // From here on, the port takes the hash for a slow one.
+    struct chain_params slow = *pair.pool.chain;
+    slow.pow = POW_SCRYPT;
+    struct pool pool = pair.pool;
+    pool.chain = &slow;
+    pair.a.port->pool = &pool;
+    for (size_t i = 0; i < 10; i++)
+        assert_int_equal(pair_relay(&pair, &pair.a, &made), VERDICT_IGNORED);
+    assert_true(pair.a.port->waiting_hashes.spent == 0);
+    made = share_of(&pair, cheap, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.a, &made), VERDICT_IGNORED);
+    assert_true(pair.a.port->waiting_hashes.spent > 0);
+    mint_release(cheap);
+    pair_close(&pair);
+}
+
+// Its coinbase cannot be checked, so it waits without a penalty, whatever its hash is.
+static void share_on_an_anchor_beyond_the_history_is_doubtful(void **state)
+{
+    struct pair pair;
+    struct share share;
+    struct header header;
+    struct buffer out;
+    struct link_view old;
+    pair_open(&pair, state, 3);
+    pair_grow_far(&pair, &pair.a);
+    assert_true(sharechain_link_at(pair.a.chain, sharechain_root_height(pair.a.chain) + 20, &old));
+    struct made_share made = pair_make(&pair, &pair.a, MAKER_GRAIN);
+    made_share_clear(&made);
+    assert_true(share_decode(&pair.pool, made.bytes, made.size, &share));
+    share.info.anchor = old.id;
+    header_decode(share.header, &header);
+    header.prev = find_link(pair.a.chain, &old.id)->tip->id;
+    header_encode(&header, share.header);
+    header_id(share.header, &made.id);
+    buffer_init_fixed(&out, made.bytes, made.size);
+    share_encode(&share, &out);
+    const struct share_arrival arrival = {.size = made.size, .share = &share, .id = &made.id};
+    assert_int_equal(sharechain_share_outlook(pair.a.chain, &arrival), SHARE_DOUBTFUL);
+    assert_int_equal(pair_relay(&pair, &pair.a, &made), VERDICT_UNKNOWN);
+    pair_close(&pair);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -310,6 +369,8 @@ int main(void)
         cmocka_unit_test(missing_bodies_do_not_keep_a_new_node_from_a_lost_link),
         cmocka_unit_test(only_the_newest_candidates_wait_for_their_grains),
         cmocka_unit_test(dropped_share_is_known_without_its_hash),
+        cmocka_unit_test(dropped_share_is_not_hashed_again),
+        IN_VERSION(share_on_an_anchor_beyond_the_history_is_doubtful, 3),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -104,10 +104,56 @@ static void grain_that_came_late_is_credited_by_each_link_of_a_race(void **state
     node_close(&late);
 }
 
+// Twenty siblings credit it at each of three heights, and arrive in mixed order.
+static void links_that_credit_a_grain_are_listed_by_height(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct node nodes[3], all;
+    struct made_share first[2], made;
+    maker_pool(&pool, 10, 4);
+    node_open(&all, &pool, 9);
+    find_race(&all, first);
+    for (size_t n = 0; n < 3; n++) {
+        node_open(&nodes[n], &pool, n + 1);
+        maker_add(nodes[n].chain, &first[0], SHARECHAIN_OWN);
+        for (size_t i = 0; i < (n + 1) % 3; i++) {
+            find_link_of(&nodes[n], 10 * n + i + 10, &made);
+            assert_int_equal(maker_add(all.chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+            made_share_clear(&made);
+        }
+        maker_add(nodes[n].chain, &first[1], SHARECHAIN_OWN);
+    }
+    for (size_t i = 0; i < 60; i++) {
+        struct maker_spec spec = spec_of(&nodes[i % 3], 100 + i);
+        assert_true(maker_share(nodes[i % 3].chain, &spec, &made));
+        maker_add(all.chain, &made, SHARECHAIN_OWN);
+        assert_int_equal(sharechain_link_verdict(all.chain, &made.id, NULL), VERDICT_VALID);
+        made_share_clear(&made);
+    }
+    const struct entry *grain = map_find(all.chain->entries, &first[1].id);
+    size_t count = 0;
+    for (const struct inclusion *at = grain->inclusions; at != NULL; at = at->next)
+        assert_int_equal(at->link->height, 2 + count++ / 20);
+    assert_int_equal(count, 60);
+    struct maker_spec spec = spec_of(&all, 7);
+    struct mint *mint = maker_mint(all.chain, &spec);
+    struct body body;
+    assert_true(body_decode(mint->body, mint->body_size, pool.body_grains_max, &body));
+    assert_false(body_contains(&body, &first[1].id));
+    mint_release(mint);
+    for (size_t i = 0; i < 2; i++)
+        made_share_clear(&first[i]);
+    for (size_t n = 0; n < 3; n++)
+        node_close(&nodes[n]);
+    node_close(&all);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(grain_that_came_late_is_credited_by_each_link_of_a_race),
+        cmocka_unit_test(links_that_credit_a_grain_are_listed_by_height),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
