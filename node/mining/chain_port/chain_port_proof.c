@@ -52,6 +52,10 @@ static size_t other_ids(const struct chain_port *port, uint32_t lowest, struct h
 size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids)
 {
     struct chain_port *port = context;
+    if (sharechain_link_verdict(port->chain, &port->stuck_link, NULL) == VERDICT_VALID) {
+        port->wants_whole_proof = false;
+        port->stuck_link = (struct hash256){{0}};
+    }
     uint32_t served = served_from(port, oldest);
     uint32_t lowest = own_lowest(port);
     if (port->pool->version >= 3 && served > lowest)
@@ -397,6 +401,7 @@ bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now
         return false;
     port->whole_proof_at = mono_after(now.mono, WHOLE_PROOF_MS);
     port->wants_whole_proof = true;
+    port->stuck_link = link->id;
     log_event(port->env->log, LOG_WARN, "sharechain",
               "a link of most peers does not become valid: starting from the base",
               LOG_U64("height", height));

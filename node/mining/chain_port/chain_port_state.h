@@ -74,6 +74,7 @@ struct chain_port {
     uint32_t locator_lowest;         // of the last locator: it has no own link below this height
     uint32_t locator_served;         // and as served_from of a proof
     bool wants_whole_proof;          // the next one must begin at the peer's oldest link
+    struct hash256 stuck_link;       // unless this link becomes valid; zeros: there is none
     struct mono_time whole_proof_at; // no stuck fetch asks for that again before
     bool expects_better;             // a trial has shown more work, so the next proofs are stored
     uint64_t refetches;              // of the other chain, for any reason

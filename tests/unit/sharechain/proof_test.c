@@ -183,6 +183,36 @@ static void grain_on_a_header_below_every_link_is_fetched(void **state)
     pair_close(&pair);
 }
 
+static void start_from_the_base_is_called_off_when_gossip_brings_the_link(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct hash256 ids[CHAIN_LOCATOR_MAX];
+    struct chain_proof_state proven;
+    struct buffer skeleton;
+    open_pool(&pair, 20);
+    pair_learn(&pair, &pair.a, &pair.b);
+    const struct network_chain *table = &pair.b.table;
+    const struct hash256 own = tip_of(&pair.b);
+    uint32_t height = port_node_height(&pair.b) + 1;
+    pair.clock_s += 30;
+    struct made_share link = pair_make(&pair, &pair.a, MAKER_LINK);
+    assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
+    buffer_init(&skeleton, 2 + SKELETON_SIZE_MAX);
+    assert_int_equal(sharechain_skeletons_from(pair.a.chain, height, 1, &skeleton), 1);
+    struct chain_proof *proof = table->proof_new(table->context, &own);
+    assert_int_equal(table->proof_step(proof, skeleton.data + 2, skeleton.size - 2, &proven),
+                     CHAIN_PROOF_OK);
+    assert_true(table->proof_stuck(proof, height, port_now(pair.clock_s)));
+    table->proof_free(proof);
+    assert_int_equal(table->link_locator(table->context, 1, ids), 1);
+    assert_int_equal(pair_relay(&pair, &pair.b, &link), VERDICT_VALID);
+    assert_true(table->link_locator(table->context, 1, ids) > 1);
+    buffer_clear(&skeleton);
+    made_share_clear(&link);
+    pair_close(&pair);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -191,6 +221,7 @@ int main(void)
         cmocka_unit_test(long_heavier_chain_is_proven_again_and_replaces_the_own_one),
         cmocka_unit_test(returning_node_starts_from_the_base_if_its_peers_carry_an_altered_share),
         cmocka_unit_test(grain_on_a_header_below_every_link_is_fetched),
+        cmocka_unit_test(start_from_the_base_is_called_off_when_gossip_brings_the_link),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
