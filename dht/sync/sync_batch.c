@@ -93,6 +93,15 @@ struct item *sync_batch_find_share(const struct batch *batch, const struct hash2
     return bsearch(&key, batch->items, batch->items_count, sizeof key, compare_items);
 }
 
+bool sync_batch_has_share_of(const struct batch *batch, uint32_t peer)
+{
+    for (size_t i = 0; i < batch->items_count; i++) {
+        if (batch->items[i].peer == peer)
+            return true;
+    }
+    return false;
+}
+
 static bool keep(struct batch *batch, struct item *item, struct bytes_view bytes, uint32_t peer)
 {
     if (!buffer_reserve(&batch->bytes, bytes.size))
@@ -242,11 +251,6 @@ void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fet
         batch->stage = BATCH_IS_HERE;
 }
 
-static void hash_body(const struct batch *batch, const struct item *body, struct hash256 *hash)
-{
-    sha256_once(batch->bytes.data + body->offset, body->size, hash);
-}
-
 void sync_batch_suspect(struct batch *batch, size_t link)
 {
     const struct item *body = &batch->bodies[link];
@@ -255,19 +259,20 @@ void sync_batch_suspect(struct batch *batch, size_t link)
     struct suspect *suspect = &batch->suspects[batch->suspects_count++];
     suspect->peer = body->peer;
     suspect->link = body->id;
-    hash_body(batch, body, &suspect->hash);
+    sha256_once(batch->bytes.data + body->offset, body->size, &suspect->hash);
 }
 
-bool sync_batch_is_guilty(const struct batch *batch, const struct suspect *suspect)
+// The batch's own copy proves nothing: the link may have got its body in another way.
+bool sync_suspect_is_guilty(const struct suspect *suspect, const struct network_chain *chain)
 {
-    for (size_t i = 0; i < batch->links_now; i++) {
-        struct hash256 hash;
-        if (!hash_equal(&batch->bodies[i].id, &suspect->link))
-            continue;
-        hash_body(batch, &batch->bodies[i], &hash);
-        return !hash_equal(&hash, &suspect->hash);
-    }
-    return false;
+    struct buffer body;
+    struct hash256 hash = suspect->hash;
+    buffer_init(&body, CHAIN_BODY_MAX);
+    if (chain->has_link(chain->context, &suspect->link) &&
+        chain->body_bytes(chain->context, &suspect->link, &body))
+        sha256_once(body.data, body.size, &hash);
+    buffer_clear(&body);
+    return !hash_equal(&hash, &suspect->hash);
 }
 
 bool sync_batch_find_missing(const struct batch *batch, size_t *link)

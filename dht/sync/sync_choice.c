@@ -4,6 +4,7 @@
 #include "dht/sync/sync_state.h"
 
 #define SUPPLY_GRACE_MS 10000 // before a supplier can be too slow
+#define OUTVOTED_MS     30000 // a fetch has this long, so that false claims only slow it down
 
 // Whether the peer may serve the links of these heights, by its HELLO.
 static bool serves(const struct sync_peer *peer, uint32_t first, uint32_t last)
@@ -147,6 +148,37 @@ bool sync_choice_is_witnessed(struct sync *sync, const struct batch *batch, stru
             has_say(&sync->peers[i], batch) && peer_set_has(&batch->witnesses, (unsigned)i);
     }
     return 2 * witnesses > count;
+}
+
+static bool prefers_another_chain(const struct sync *sync, const struct sync_peer *peer,
+                                  struct now now)
+{
+    const struct fetching *fetching = &sync->fetching;
+    uint32_t height = fetching->batches[0]->heights[0];
+    struct u256 work = fetching->tip.work;
+    if (!sync_claim_is_candidate(sync, peer, now) ||
+        (serves(peer, height, height) &&
+         !peer_set_has(&fetching->strangers, sync_slot(sync, peer))))
+        return false;
+    if (sync->chain->proof_work != NULL)
+        sync->chain->proof_work(fetching->proof, peer->claim.blocks, &work);
+    return u256_compare(&peer->claim.work, &work) > 0;
+}
+
+// No claim is proven during a fetch. A peer could otherwise keep a new node busy with a long chain
+// of cheap links, which it delivers slowly.
+bool sync_choice_is_outvoted(const struct sync *sync, struct now now)
+{
+    size_t count = 0;
+    size_t against = 0;
+    if (sync->fetching.count == 0 || now.mono.ms - sync->progress.started.ms < OUTVOTED_MS)
+        return false;
+    for (size_t i = 0; i < sync->slots_used; i++) {
+        const struct sync_peer *peer = &sync->peers[i];
+        count += peer->is_chosen;
+        against += peer->is_chosen && prefers_another_chain(sync, peer, now);
+    }
+    return 2 * against > count;
 }
 
 // The single supplier.

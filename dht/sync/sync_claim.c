@@ -35,7 +35,7 @@ static struct mono_time claim_time(const struct sync *sync, const struct sync_pe
     return time.ms < peer->retry_at.ms ? peer->retry_at : time;
 }
 
-static bool is_candidate(const struct sync *sync, const struct sync_peer *peer, struct now now)
+bool sync_claim_is_candidate(const struct sync *sync, const struct sync_peer *peer, struct now now)
 {
     return peer->claims_more && mono_is_due(claim_time(sync, peer), now) &&
            peer->number != sync->proving.peer && !is_refused(sync, &peer->claim.id, now);
@@ -54,7 +54,7 @@ static bool is_before(const struct sync_peer *a, const struct sync_peer *b, stru
 bool sync_claim_has_candidate(const struct sync *sync, uint32_t except, struct now now)
 {
     for (size_t i = 0; i < sync->slots_used; i++) {
-        if (sync->peers[i].number != except && is_candidate(sync, &sync->peers[i], now))
+        if (sync->peers[i].number != except && sync_claim_is_candidate(sync, &sync->peers[i], now))
             return true;
     }
     return false;
@@ -65,7 +65,7 @@ const struct sync_peer *sync_claim_best(const struct sync *sync, struct now now)
     const struct sync_peer *best = NULL;
     for (size_t i = 0; i < sync->slots_used; i++) {
         const struct sync_peer *peer = &sync->peers[i];
-        if (is_candidate(sync, peer, now) && sync_request_can(peer, now) &&
+        if (sync_claim_is_candidate(sync, peer, now) && sync_request_can(peer, now) &&
             (best == NULL || is_before(peer, best, now)))
             best = peer;
     }

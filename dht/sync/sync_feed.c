@@ -7,7 +7,7 @@
 
 #define SHARES_STEP    256   // added at once, before the event loop continues
 #define HASHED_BATCHES 4     // the first ones are hashed ahead
-#define PENDING_MS     30000 // without progress, for a link that is held or lacks something
+#define PENDING_MS     30000 // for a link that is held or lacks something
 
 enum feeding {
     FED,
@@ -20,6 +20,14 @@ bool sync_feed_is_busy(const struct sync *sync)
     const struct fetching *fetching = &sync->fetching;
     return fetching->count > 0 && fetching->batches[0]->stage == BATCH_IS_HERE &&
            !fetching->batches[0]->is_fed;
+}
+
+// A node that has started from a base serves old shares whose coinbases it could not check.
+bool sync_feed_was_checked(struct sync *sync, uint32_t number, uint32_t height)
+{
+    const struct sync_peer *peer = sync_find_peer(sync, number);
+    return peer != NULL && (peer->claim.oldest == 1 ||
+                            (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
 }
 
 static enum verdict add_share(struct sync *sync, const struct batch *batch,
@@ -58,7 +66,7 @@ static enum feeding feed(struct sync *sync, struct batch *batch, const struct it
     if (chain_reads_refused(sync->chain) != reads_refused)
         return FEED_AGAIN;
     if (verdict == VERDICT_INVALID &&
-        sync_fetch_was_checked(sync, share->peer, batch->heights[batch->link]))
+        sync_feed_was_checked(sync, share->peer, batch->heights[batch->link]))
         sync_blame(sync, share->peer, PEER_FAULT_BAD_ANSWER, now);
     sync_fetch_batch_failed(sync, batch, share->peer, now);
     return FEED_FAILED;
@@ -113,31 +121,55 @@ static void give_up_link(struct sync *sync, struct batch *batch, size_t link,
     sync_fetch_batch_failed(sync, batch, number, now);
 }
 
+static void judge_suspects(struct sync *sync, struct batch *batch, struct now now)
+{
+    for (size_t i = 0; i < batch->suspects_count; i++) {
+        struct sync_peer *peer = sync_find_peer(sync, batch->suspects[i].peer);
+        if (peer == NULL || !sync_suspect_is_guilty(&batch->suspects[i], sync->fetching.chain))
+            continue;
+        sync_choice_shun(peer, SHUNNED_FAILED, now);
+        sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
+    }
+    batch->suspects_count = 0;
+}
+
+// Objects that arrive do not prolong the wait: a peer can invent each one with a further one to
+// wait for. It may also be just slow, so it is no witness, and the next attempt has more time.
+static void check_time(struct sync *sync, struct batch *batch, size_t link, struct now now)
+{
+    const struct lack *lack = sync_lack_worst(sync);
+    if (link != batch->pending)
+        batch->pending_since = now.mono;
+    batch->pending = link;
+    bool is_overdue =
+        now.mono.ms - batch->pending_since.ms >= (int64_t)PENDING_MS * (1 + batch->failures);
+    if (is_overdue && lack != NULL && lack->refusals == 0)
+        sync_fetch_batch_late(sync, batch, lack->source, now);
+    else if (is_overdue || (lack != NULL && sync_lack_is_hopeless(sync, lack)))
+        give_up_link(sync, batch, link, lack, now);
+}
+
 static void check_batch(struct sync *sync, struct batch *batch, struct now now)
 {
     size_t link = first_pending(sync, batch);
     if (link == batch->links_now) {
+        judge_suspects(sync, batch, now);
         sync_fetch_batch_done(sync, now);
         return;
     }
-    const struct item *body = &batch->bodies[link];
-    // A link with a time ahead of the clock is held, without its body if that is large. If the body
-    // is still missing after it was added again, it is not the one that the share commits to.
-    if (lacks_body(sync, batch, link, now)) {
-        add_body(sync, batch, body);
-        sync->fetching.wants_check = true;
-        if (!lacks_body(sync, batch, link, now))
-            return;
-        if (sync_fetch_was_checked(sync, body->peer, batch->heights[link]))
-            sync_blame(sync, body->peer, PEER_FAULT_BAD_ANSWER, now);
-        else
-            sync_batch_suspect(batch, link);
-        sync_fetch_batch_failed(sync, batch, body->peer, now);
+    if (!lacks_body(sync, batch, link, now)) {
+        check_time(sync, batch, link, now);
         return;
     }
-    const struct lack *lack = sync_lack_hopeless(sync);
-    if (lack != NULL || now.mono.ms - sync->fetching.progress_at.ms >= PENDING_MS)
-        give_up_link(sync, batch, link, lack, now);
+    // A link with a time ahead of the clock is held, without its body if that is large. If the body
+    // is still missing after it was added again, it or the share is false.
+    const struct item *body = &batch->bodies[link];
+    add_body(sync, batch, body);
+    sync->fetching.wants_check = true;
+    if (!lacks_body(sync, batch, link, now))
+        return;
+    sync_batch_suspect(batch, link);
+    sync_fetch_batch_failed(sync, batch, body->peer, now);
 }
 
 static void hash_ahead(struct sync *sync, struct batch *batch)
@@ -165,7 +197,7 @@ void sync_feed_step(struct sync *sync, struct now now)
     // The time that this node takes is not the peers'.
     if (batch->stage == BATCH_IS_HERE && (fetching->is_waiting || !batch->is_fed)) {
         sync->supply.since.ms += fetching->is_waiting ? READY_MS : 0;
-        fetching->progress_at = now.mono;
+        batch->pending_since = now.mono;
     }
     if (batch->stage != BATCH_IS_HERE || fetching->is_waiting)
         return;

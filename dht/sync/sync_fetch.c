@@ -5,6 +5,7 @@
 //   a peer lacks something    the next one is asked. After the last, the body that names a missing
 //                             share is suspect, and is fetched from another peer
 //   a link stays invalid      the batch starts again without the peer, which becomes a witness
+//   most peers lack the chain if they claim a heavier one, the fetch makes way for their proof
 //   no peer is left to ask    after some rounds, the tip is given up for a while
 //
 // If most peers are witnesses when the tip is given up, the fault is in what this node has, and the
@@ -22,7 +23,6 @@
 #define REFUSED_INVALID    600000
 #define REFUSED_MISSING    60000
 #define REFUSED_STALLED    5000
-#define SHUNNED_FAILED     600000
 #define SHUNNED_OVERTAKEN  60000
 #define BODY_SIZE_GUESSED  4096
 #define SHARE_SIZE_GUESSED 400
@@ -181,6 +181,19 @@ static void start_again(struct sync *sync, struct batch *batch, struct now now)
         give_up_at(sync, batch, REFUSED_INVALID, now);
 }
 
+// The peer may have altered the later batches too, and each of them would cost as much time.
+void sync_fetch_batch_late(struct sync *sync, struct batch *batch, uint32_t number, struct now now)
+{
+    struct sync_peer *peer = sync_find_peer(sync, number);
+    if (peer != NULL)
+        sync_choice_shun(peer, SHUNNED_FAILED, now);
+    for (size_t i = 1; i < sync->fetching.count; i++) {
+        if (sync_batch_has_share_of(sync->fetching.batches[i], number))
+            restart(sync, sync->fetching.batches[i]);
+    }
+    start_again(sync, batch, now);
+}
+
 void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t number,
                              struct now now)
 {
@@ -188,9 +201,8 @@ void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t nu
     if (peer != NULL) {
         peer_set_add(&batch->failed, sync_slot(sync, peer));
         peer_set_add(&batch->witnesses, sync_slot(sync, peer));
-        sync_choice_shun(peer, SHUNNED_FAILED, now);
     }
-    start_again(sync, batch, now);
+    sync_fetch_batch_late(sync, batch, number, now);
 }
 
 static void suspect_body(struct sync *sync, struct batch *batch, size_t link, struct now now)
@@ -202,26 +214,10 @@ static void suspect_body(struct sync *sync, struct batch *batch, size_t link, st
     start_again(sync, batch, now);
 }
 
-// A node that has started from a base serves old shares whose coinbases it could not check.
-bool sync_fetch_was_checked(struct sync *sync, uint32_t number, uint32_t height)
-{
-    const struct sync_peer *peer = sync_find_peer(sync, number);
-    return peer != NULL && (peer->claim.oldest == 1 ||
-                            (uint64_t)height + sync->chain->checked_links >= peer->claim.height);
-}
-
 void sync_fetch_batch_done(struct sync *sync, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
     struct batch *batch = fetching->batches[0];
-    for (size_t i = 0; i < batch->suspects_count; i++) {
-        struct sync_peer *peer = sync_find_peer(sync, batch->suspects[i].peer);
-        if (peer == NULL || !sync_batch_is_guilty(batch, &batch->suspects[i]))
-            continue;
-        sync_choice_shun(peer, SHUNNED_FAILED, now);
-        sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
-    }
-    batch->suspects_count = 0;
     batch->witnesses = (struct peer_set){{0}};
     sync_supply_batch_done(sync, batch);
     look_at_trust(fetching);
@@ -285,17 +281,12 @@ static bool wants_request(const struct sync *sync, const struct batch *batch, st
     return batch->requests == 0 || is_late;
 }
 
-static enum purpose purpose_of(const struct batch *batch)
-{
-    return batch->stage == BATCH_WANTS_SHARES ? FOR_BATCH_SHARES : FOR_BATCH_BODIES;
-}
-
 static void request_batch(struct sync *sync, struct batch *batch, struct sync_peer *peer,
                           struct now now)
 {
     bool wants_bodies = batch->stage == BATCH_WANTS_BODIES;
     struct request_spec spec = {
-        .purpose = purpose_of(batch),
+        .purpose = batch->stage == BATCH_WANTS_SHARES ? FOR_BATCH_SHARES : FOR_BATCH_BODIES,
         .ids = sync->ids,
         .ids_count = sync_batch_missing(batch, sync->ids),
         .batch = batch->serial,
@@ -472,6 +463,8 @@ void sync_fetch_step(struct sync *sync, struct now now)
         give_up(sync, REFUSED_MISSING, now); // the chain is complete, but is not followed
     else if (is_stalled(sync, now))
         give_up_at(sync, fetching->batches[0], REFUSED_STALLED, now);
+    else if (sync_choice_is_outvoted(sync, now))
+        give_up(sync, REFUSED_STALLED, now);
     else if (fetching->count > 0 && fetching->side_bytes_left <= 0 &&
              sync->batch_lacks.batch == fetching->batches[0]->serial && !fetching->wants_check)
         give_up(sync, REFUSED_MISSING, now);
@@ -567,6 +560,8 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
     }
     if (added > 0)
         sync->fetching.progress_at = now.mono;
+    if (added == 0 && batch->stage == BATCH_WANTS_BODIES)
+        peer_set_add(&sync->fetching.strangers, slot);
     // Objects that did not fit into the answer are requested again. Objects that the peer does not
     // have are requested from others.
     if (added == 0 || (added < request->ids_count && !peer_answer_is_full(message)))
@@ -578,6 +573,7 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
 void sync_fetch_forget_peer(struct sync *sync, const struct sync_peer *peer)
 {
     unsigned slot = sync_slot(sync, peer);
+    peer_set_remove(&sync->fetching.strangers, slot);
     for (size_t i = 0; i < sync->fetching.count; i++) {
         struct batch *batch = sync->fetching.batches[i];
         batch->requests -= peer_set_has(&batch->requested, slot);

@@ -116,21 +116,23 @@ void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now 
     }
 }
 
-static unsigned attempts_max(const struct sync *sync)
+const struct lack *sync_lack_worst(const struct sync *sync)
 {
-    return sync->peers_count < ATTEMPTS_MAX ? (unsigned)sync->peers_count : ATTEMPTS_MAX;
-}
-
-const struct lack *sync_lack_hopeless(const struct sync *sync)
-{
+    const struct lack *worst = NULL;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++) {
         const struct lack_list *list = &sync->batch_lacks.lists[kind];
         for (size_t i = 0; i < list->count; i++) {
-            if (list->lacks[i].is_listed && list->lacks[i].refusals >= attempts_max(sync))
-                return &list->lacks[i];
+            const struct lack *lack = &list->lacks[i];
+            if (lack->is_listed && (worst == NULL || lack->refusals > worst->refusals))
+                worst = lack;
         }
     }
-    return NULL;
+    return worst;
+}
+
+bool sync_lack_is_hopeless(const struct sync *sync, const struct lack *lack)
+{
+    return lack->refusals >= ATTEMPTS_MAX || lack->refusals >= sync->peers_count;
 }
 
 // The peers in the order in which they are asked after the source: outbound ones first. Peers with
@@ -337,8 +339,6 @@ static bool add_shares(struct sync *sync, const struct lack_answer *answer,
         enum verdict verdict = chain->add_share(chain->context, &arrival, now);
         if (verdict == VERDICT_INVALID)
             return !answer->was_checked;
-        if (answer->is_sync && verdict != VERDICT_IGNORED)
-            sync->fetching.progress_at = now.mono;
         sync->stats.shares_fetched++;
     }
     return true;
@@ -377,7 +377,7 @@ static void deliver(struct sync *sync, struct lack_answer *answer, enum missing_
 {
     uint32_t number = answer->peer->number;
     uint32_t height = answer->is_sync ? sync->fetching.batches[0]->heights[0] : sync->own.height;
-    answer->was_checked = sync_fetch_was_checked(sync, number, height);
+    answer->was_checked = sync_feed_was_checked(sync, number, height);
     if (kind == MISSING_HEADER) {
         add_headers(sync, number, message, now);
         return;

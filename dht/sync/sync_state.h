@@ -30,6 +30,7 @@
 #define BATCH_SHARES_MAX  4096              // fetched by several requests, one after another
 #define BATCH_BYTES_MAX   (9u << 20)        // one link with the maximum of grains, and more bodies
 #define FULL_MS           250               // delay before retrying a full queue
+#define SHUNNED_FAILED    600000            // a peer whose data could not be used
 #define READY_MS          4                 // between two looks at hashes and disk
 
 enum purpose {
@@ -102,6 +103,7 @@ struct proving {
     uint32_t links; // proven so far
     uint32_t first_height;
     uint32_t received; // skeletons and headers
+    uint32_t known;    // links up to the last one that this node has
     uint32_t charged;  // to the budget for proofs that show no better chain
     bool is_inherited; // from an earlier peer, and this one has not continued it yet
     bool is_better;    // than the own chain, so far
@@ -186,6 +188,8 @@ struct batch {
     size_t link;  // the next one to add to the share-chain
     size_t grain; // its next grain
     bool is_fed;
+    size_t pending; // then, the first link that is not valid yet
+    struct mono_time pending_since;
 };
 
 struct fetching {
@@ -201,6 +205,7 @@ struct fetching {
     struct mono_time progress_at; // when requested data last arrived
     int64_t side_bytes_left;      // for objects that no body of the proven chain names
     uint32_t peer;                // the peer that proved it
+    struct peer_set strangers;    // peers that had none of the bodies of a batch
     uint32_t next_height;         // first height without a batch
     uint32_t fetched_height;
     bool is_far_ahead;                  // only such a chain prolongs a stop of minting
@@ -367,7 +372,9 @@ bool sync_is_ready(const struct sync *sync, uint64_t hashes);
 //
 // The peer to ask for a proof now; NULL if there is none.
 const struct sync_peer *sync_claim_best(const struct sync *sync, struct now now);
-// Whether a peer other than this one claims more work, and its claim is due.
+// Whether the peer claims more work, and its claim is due.
+bool sync_claim_is_candidate(const struct sync *sync, const struct sync_peer *peer, struct now now);
+// Whether a peer other than this one is a candidate.
 bool sync_claim_has_candidate(const struct sync *sync, uint32_t except, struct now now);
 struct mono_time sync_claim_deadline(const struct sync *sync);
 void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until);
@@ -405,12 +412,13 @@ void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching
 void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fetching);
 // NULL if the batch does not need this share.
 struct item *sync_batch_find_share(const struct batch *batch, const struct hash256 *id);
+bool sync_batch_has_share_of(const struct batch *batch, uint32_t peer);
 // Returns the number of ids in the body of a link.
 size_t sync_batch_grains(const struct batch *batch, size_t link, const uint8_t **ids);
 // Remembers the body of a link as suspect.
 void sync_batch_suspect(struct batch *batch, size_t link);
-// Whether a suspect body differs from that of the link, which is valid now.
-bool sync_batch_is_guilty(const struct batch *batch, const struct suspect *suspect);
+// Whether the link is valid now, with another body.
+bool sync_suspect_is_guilty(const struct suspect *suspect, const struct network_chain *chain);
 // The first link whose body refers to a missing share; false if there is none.
 bool sync_batch_find_missing(const struct batch *batch, size_t *link);
 // Drops all received data and removes links that have become valid.
@@ -432,8 +440,8 @@ void sync_fetch_clear(struct sync *sync);
 // batch may be gone afterwards.
 void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t number,
                              struct now now);
-// Whether an invalid share at this height of the proven chain is the fault of its sender.
-bool sync_fetch_was_checked(struct sync *sync, uint32_t number, uint32_t height);
+// The same, but the peer may be only slow: it is no witness, and is still asked after the others.
+void sync_fetch_batch_late(struct sync *sync, struct batch *batch, uint32_t number, struct now now);
 // The first batch is complete.
 void sync_fetch_batch_done(struct sync *sync, struct now now);
 struct mono_time sync_fetch_deadline(const struct sync *sync, struct now now);
@@ -449,6 +457,8 @@ bool sync_choice_has_free_peer(struct sync *sync, struct now now);
 bool sync_choice_has_prospect(const struct sync *sync, const struct batch *batch, uint32_t except);
 // Whether most peers that should have the batch are among its witnesses.
 bool sync_choice_is_witnessed(struct sync *sync, const struct batch *batch, struct now now);
+// Whether most outbound peers lack the chain being fetched, and wait to prove a heavier one.
+bool sync_choice_is_outvoted(const struct sync *sync, struct now now);
 void sync_choice_shun(struct sync_peer *peer, int64_t ms, struct now now);
 // Whether one peer supplies the batches at the moment.
 bool sync_supply_is_single(const struct sync *sync);
@@ -462,6 +472,8 @@ void sync_supply_end(struct sync *sync, bool is_contradicted);
 void sync_feed_step(struct sync *sync, struct now now);
 // A batch is being added, so much of what the chain lacks is about to arrive.
 bool sync_feed_is_busy(const struct sync *sync);
+// Whether an invalid share at this height of the proven chain is the fault of its sender.
+bool sync_feed_was_checked(struct sync *sync, uint32_t number, uint32_t height);
 
 // sync_lack.c: missing objects.
 void sync_lack_step(struct sync *sync, struct now now);
@@ -473,9 +485,9 @@ void sync_lack_forget_peer(struct sync *sync, uint32_t peer, struct now now);
 void sync_lack_list_link(struct sync *sync, struct link_lack wanted, struct now now);
 // Whether the first batch lacked the object at the last query.
 bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct hash256 *id);
-// An object that the first batch lacks and that no peer has delivered; NULL if there is still hope
-// for all of them.
-const struct lack *sync_lack_hopeless(const struct sync *sync);
+// Of the objects that the first batch lacks, the one with most refusals; NULL if it lacks none.
+const struct lack *sync_lack_worst(const struct sync *sync);
+bool sync_lack_is_hopeless(const struct sync *sync, const struct lack *lack);
 struct mono_time sync_lack_deadline(const struct sync *sync, struct now now);
 
 // sync_loose.c: uncredited shares that gossip has not brought.

@@ -324,6 +324,85 @@ static void altered_answers_to_lacks_are_a_fault(void **state)
     world_free(world);
 }
 
+// Gossip has brought the true body, so the link becomes valid while the batch holds a false one.
+static void suspect_body_is_compared_with_that_of_the_valid_link(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    struct world_node *honest = &world->nodes[1];
+    const struct toy_share *link = toy_link_at(&honest->toy, 10);
+    toy_add_body(&node->toy, 3, link->body, link->body_size, false);
+    honest->served.share_bytes = all_but_one_share;
+    world->nodes[2].served.share_bytes = all_but_one_share;
+    world->nodes[2].served.body_bytes = body_of_the_next_link;
+    connect_all(world);
+    while (toy_tip(&node->toy).height < 9)
+        world_run(world, 1);
+    honest->served = toy_table(&honest->toy);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 60000));
+    assert_true(world_same_tip(world, 0, 1));
+    assert_int_equal(node->faults_of[1], 0);
+    world_free(world);
+}
+
+static void true_body_that_does_not_fit_a_stored_share_costs_nothing(void **state)
+{
+    (void)state;
+    struct world *world = world_of(3);
+    struct world_node *node = &world->nodes[0];
+    const struct toy_share *link = toy_link_at(&world->nodes[1].toy, 10);
+    struct toy_spec spec = {link->anchor_id, link->coin_id, link->height, link->work, 0, NULL, 0};
+    uint8_t bytes[TOY_SHARE_SIZE];
+    memcpy(&spec.nonce, link->bytes + 73, sizeof spec.nonce);
+    struct hash256 id = toy_make(&spec, bytes); // with another body root
+    assert_true(hash_equal(&id, &link->id));
+    const struct share_arrival altered = {.source = 9, .bytes = bytes, .size = sizeof bytes};
+    toy_add_share(&node->toy, &altered, world_now(world));
+    connect_all(world);
+    world_run(world, 15000);
+    assert_true(node->toy.stuck > 0);
+    assert_int_equal(node->faults[PEER_FAULT_BAD_ANSWER], 0);
+    world_free(world);
+}
+
+// Returns the height of node 0 after a minute. Node 1 has proven a chain of its own, and answers
+// just often enough.
+static uint32_t height_after_a_slow_chain(struct world *world, uint32_t link_work)
+{
+    struct world_node *slow = &world->nodes[1];
+    toy_clear(&slow->toy);
+    toy_init(&slow->toy, 55);
+    toy_grow(&slow->toy, &(struct toy_growth){.links = 10000, .work = link_work, .salt = 9});
+    world_connect(world, 0, 1);
+    assert_true(world_run_until(world, 0, SYNC_FETCHING, 20000));
+    slow->latency_ms = 4000;
+    for (size_t i = 2; i < world->count; i++)
+        world_connect(world, 0, i);
+    for (size_t i = 1; i < world->count; i++)
+        sync_peer_is_chosen(world->nodes[0].sync, (uint32_t)i + 1);
+    world_run(world, 60000);
+    return toy_tip(&world->nodes[0].toy).height;
+}
+
+static void slow_light_chain_does_not_keep_a_node_from_that_of_most_peers(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    assert_int_equal(height_after_a_slow_chain(world, 1), 200);
+    assert_true(world_same_tip(world, 0, 3));
+    world_free(world);
+}
+
+static void slow_heavy_chain_is_fetched_although_most_peers_lack_it(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    assert_in_range(height_after_a_slow_chain(world, 100000), 1, 9999);
+    assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
+    world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -343,6 +422,10 @@ int main(void)
         cmocka_unit_test(proven_chain_that_nobody_shows_does_not_stop_the_pool),
         cmocka_unit_test(chain_that_three_peers_show_to_be_invalid_is_not_followed),
         cmocka_unit_test(altered_answers_to_lacks_are_a_fault),
+        cmocka_unit_test(suspect_body_is_compared_with_that_of_the_valid_link),
+        cmocka_unit_test(true_body_that_does_not_fit_a_stored_share_costs_nothing),
+        cmocka_unit_test(slow_light_chain_does_not_keep_a_node_from_that_of_most_peers),
+        cmocka_unit_test(slow_heavy_chain_is_fetched_although_most_peers_lack_it),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -72,6 +72,7 @@ struct port_sync {
     uint32_t source;          // the peer number of `from` at `to`; 0: 1
     int64_t clock_s;          // time of the beginning
     uint32_t links_max;       // stops after this many links; 0: all
+    int64_t answer_ms[2];     // the time that an answer of each peer takes
     // Called for each share that a peer sends; may change it. NULL: none.
     void (*meddle)(void *context, uint8_t *share, size_t size);
     void *context;

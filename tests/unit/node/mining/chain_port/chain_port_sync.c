@@ -154,6 +154,8 @@ static void answer(struct port_sync *sync, const struct request *request)
                                     request->bytes->size, &message));
     sync->answering = request->peer - sync->source;
     const struct port_node *peer = sync->answering == 0 ? sync->from : sync->second;
+    state->now.mono.ms += sync->answer_ms[sync->answering];
+    state->now.wall.ms += sync->answer_ms[sync->answering];
     assert_true(serve_answer(&peer->table, &message, &bucket, &type, &out));
     assert_true(peer_message_decode((uint8_t)type, out.data, out.size, &message));
     if (type == PEER_SHARES && sync->meddle != NULL)
