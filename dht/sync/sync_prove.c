@@ -82,6 +82,7 @@ void sync_prove_pause(struct sync *sync, struct now now)
         .links = proving->links,
         .first_height = proving->first_height,
         .received = proving->received,
+        .known = proving->known,
         .charged = proving->charged,
         .is_better = proving->is_better,
         .is_inherited = true,
@@ -119,15 +120,15 @@ static void wait_until_ready(struct proving *proving, struct now now)
 }
 
 // Charges the skeletons and headers of a proof until it shows a better chain, and gives them back
-// then. Returns false while the budget is overdrawn. A node without recent work has nothing to
-// compare with.
+// then, except those of links that this node has. Returns false while the budget is overdrawn. A
+// node without recent work has nothing to compare with.
 static bool charge_proof(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     struct futile *futile = &sync->futile[sync_find_peer(sync, proving->peer)->is_chosen];
     if (sync->chain->work_at == NULL || u256_is_zero(&sync->own.work) || sync->own.is_damaged)
         return true;
-    uint32_t due = proving->is_better ? 0 : proving->received + PROOF_COST;
+    uint32_t due = proving->is_better ? proving->known : proving->received + PROOF_COST;
     token_bucket_fill(&futile->skeletons, &futile_allowed, now.mono);
     token_bucket_charge(&futile->skeletons, &futile_allowed, (double)due - proving->charged);
     proving->charged = due;
@@ -295,6 +296,9 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
             if (proving->links == 0)
                 proving->first_height = proving->state.tip.height;
             proving->links++;
+            if (sync->chain->work_at != NULL &&
+                sync->chain->has_link(sync->chain->context, &proving->state.tip.id))
+                proving->known = proving->links;
             break;
         case CHAIN_PROOF_BAD:
             return REFUTED;
@@ -392,6 +396,7 @@ static void settle_inheritance(struct sync *sync, const struct hash256 *from)
         proving->proof = NULL;
         proving->links = 0;
         proving->received = 0;
+        proving->known = 0;
         proving->charged = 0;
         proving->is_better = false;
     }

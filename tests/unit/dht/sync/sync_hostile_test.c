@@ -241,6 +241,68 @@ static void peer_whose_chain_moves_while_it_is_followed_is_not_at_fault(void **s
     world_free(world);
 }
 
+static void same_work_at(void *context, const struct chain_tip *tip, uint32_t blocks,
+                         struct u256 *work)
+{
+    (void)context;
+    (void)blocks;
+    *work = tip->work;
+}
+
+// Only a request that continues the proof begins with a link below the newest ones.
+static size_t links_from_the_first(void *context, const struct locator *locator, size_t count_max,
+                                   struct hash256 *from, struct buffer *out)
+{
+    const struct toy_share *first = toy_find_share(context, &locator->ids[0]);
+    const struct locator used = {locator->ids, first->height + 1 < toy_tip(context).height};
+    return toy_table(context).links_after(context, &used, count_max, from, out);
+}
+
+static bool no_body(void *context, const struct hash256 *id, struct buffer *out)
+{
+    (void)context;
+    (void)id;
+    (void)out;
+    return false;
+}
+
+// A peer connects twelve times and sends the node's own 20,000 links, and this many new ones that
+// it withholds. The budget suffices for five times, and for two more in a quarter of an hour.
+static void expect_few_replays(uint32_t new_links)
+{
+    struct world *world = world_new(2);
+    struct world_node *node = &world->nodes[0];
+    struct world_node *liar = &world->nodes[1];
+    node->served.work_at = same_work_at;
+    world_add_sync(world, 0);
+    toy_grow(&liar->toy, &(struct toy_growth){.links = 20000, .work = 1});
+    toy_copy(&liar->toy, &node->toy);
+    toy_grow(&liar->toy, &(struct toy_growth){.links = new_links, .work = 1, .salt = 3});
+    liar->served.links_after = links_from_the_first;
+    liar->served.body_bytes = no_body;
+    claim(world, 1, 20001);
+    for (unsigned i = 0; i < 12; i++) {
+        world_connect(world, 0, 1);
+        world_run(world, 8000);
+        world_disconnect(world, 0, 1);
+        world_run(world, 62000);
+    }
+    assert_in_range(REQUESTS(node, PEER_GET_LINKS), 5 * 40, 8 * 40);
+    world_free(world);
+}
+
+static void replayed_skeletons_come_from_a_budget(void **state)
+{
+    (void)state;
+    expect_few_replays(0);
+}
+
+static void one_new_link_does_not_pay_for_replayed_skeletons(void **state)
+{
+    (void)state;
+    expect_few_replays(1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -256,6 +318,8 @@ int main(void)
         cmocka_unit_test(headers_that_break_the_rules_are_a_fault),
         cmocka_unit_test(skeletons_on_headers_that_nobody_shows_are_a_fault),
         cmocka_unit_test(peer_whose_chain_moves_while_it_is_followed_is_not_at_fault),
+        cmocka_unit_test(replayed_skeletons_come_from_a_budget),
+        cmocka_unit_test(one_new_link_does_not_pay_for_replayed_skeletons),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
