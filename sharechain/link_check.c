@@ -192,10 +192,14 @@ static void inclusion_add(struct sharechain *chain, const struct hash256 *id,
         place = &(*place)->next;
     inclusion->next = *place;
     *place = inclusion;
-    if (grain != NULL)
-        grain->inclusions = first;
-    else
+    if (grain == NULL) {
         map_set(chain->trust.early, id, first);
+        return;
+    }
+    grain->inclusions = first;
+    uint32_t distance = inclusion->link->height - grain->anchor->height;
+    if (distance > grain->credited_within)
+        grain->credited_within = distance < UINT8_MAX ? (uint8_t)distance : UINT8_MAX;
 }
 
 static struct link *link_new(struct sharechain *chain, struct entry *entry, uint32_t time,
@@ -383,6 +387,9 @@ static void add_credited_on(struct sharechain *chain, const struct link *anchor,
     if (is_expired_on(chain, anchor))
         return;
     for (struct entry *entry = anchor->anchored; entry != NULL; entry = entry->anchored_next) {
+        // In a surge, the best link changes several times a second, and the lists are long.
+        if (entry->credited_within < UINT8_MAX && anchor->height + entry->credited_within <= height)
+            continue;
         const struct inclusion *at = entry->inclusions;
         while (at != NULL && at->link->height <= height)
             at = at->next;

@@ -340,6 +340,7 @@ static struct entry *entry_new(struct sharechain *chain, const struct copy *copy
         chain->fallen_header = prev->height;
     if (chain->trust.early != NULL)
         entry->inclusions = map_remove(chain->trust.early, &entry->id);
+    entry->credited_within = entry->inclusions != NULL ? UINT8_MAX : 0;
     map_set(chain->entries, &entry->id, entry);
     block_shares_add(chain, copy);
     return entry;

@@ -92,6 +92,7 @@ struct entry {
     bool is_candidate : 1;    // it waits to become a link
     bool misses_link : 1;     // its work does not reach the link target
     bool is_invalid_link : 1; // its body breaks a rule
+    uint8_t credited_within;  // links above its anchor: no higher one credits it; UINT8_MAX: any
     uint32_t loose_index;     // index in the list of loose grains, or LOOSE_NONE
 };
 #define COINBASE_VALUE_MAX (UINT64_C(1) << 53)
