@@ -154,19 +154,27 @@ static void report_end_state(struct strangers *all, struct report *report)
     struct full_net *net = all->net;
     size_t mining = 0;
     size_t searching = 0;
+    size_t reachable = 0;
+    for (size_t i = 0; i < net->count; i++)
+        reachable += net->nodes[i]->swarm_node->host->nat == NAT_NONE;
+    // Few reachable nodes are all connected with each other. Some then have only inbound peers,
+    // which end no search.
+    bool is_mesh = reachable <= 2 * PEERS_OUTBOUND + 1;
     for (size_t i = 0; i < net->count; i++) {
         struct rendezvous_view view;
         network_rendezvous(net->nodes[i]->swarm_node->network, &view);
         mining += full_node_is_synced(net->nodes[i]);
-        // An early node that is reachable may have inbound peers only, which end no search.
-        searching += view.is_searching && net->nodes[i]->swarm_node->host->nat != NAT_NONE;
+        searching +=
+            view.is_searching && !(is_mesh && net->nodes[i]->swarm_node->host->nat == NAT_NONE);
     }
     report_at_least(report, "nodes that mine in the pool", (double)mining, each,
                     (double)net->count);
     report_at_least(report, "nodes on one chain", (double)chain_count_agreeing(net, net->nodes[0]),
                     each, (double)net->count);
     report_at_least(report, "its links", sharechain_tip_height(net->nodes[0]->chain), each, 1);
-    report_at_most(report, "nodes behind routers that still search", (double)searching, each, 0);
+    report_at_most(report,
+                   is_mesh ? "nodes behind routers that still search" : "nodes that still search",
+                   (double)searching, each, 0);
     report_at_least(report, "changes of the keys", (double)all->keys_changed, each, 1);
     report_at_most(report, "datagrams to addresses that are not public",
                    (double)net->swarm.private_datagrams, each, 0);
