@@ -169,9 +169,9 @@ struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
     return make(world, name, &options);
 }
 
-struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name)
+struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, const char *chain)
 {
-    struct daemon_options options = options_for("devchain");
+    struct daemon_options options = options_for(chain);
     options.bits = HARD_BITS;
     return make(world, name, &options);
 }

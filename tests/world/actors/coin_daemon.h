@@ -24,8 +24,8 @@ struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const
 // A daemon of "devchain" on which every second hash is a block, so that whole periods are cheap.
 struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
                                           enum bip54_state state);
-// A daemon of "devchain" whose blocks are out of reach, also for coin_daemon_mine.
-struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name);
+// A daemon whose blocks are out of reach, also for coin_daemon_mine.
+struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, const char *chain);
 // A daemon whose block 0 is the anchor of this built-in pool of a test chain. Every second hash is
 // a block, and so is every link.
 struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *name,

@@ -18,16 +18,17 @@ struct site {
     struct scene scene;
     struct shoal *peer;
     struct rig *rigs[DEVICES];
+    uint64_t step_hashes;
     struct hash256 grains[GRAINS_MAX]; // the first ones since grains_count was cleared
     size_t grains_count;
 };
 
-static void start_site(struct world *world, struct site *site)
+static void start_site(struct world *world, struct site *site, const char *chain)
 {
     struct pool_error error;
     struct scene *scene = &site->scene;
-    *site = (struct site){.scene = {.world = world}};
-    scene->daemon = coin_daemon_new_hard(world, "daemon");
+    *site = (struct site){.scene = {.world = world}, .step_hashes = STEP_HASHES};
+    scene->daemon = coin_daemon_new_hard(world, "daemon", chain);
     scene->pool = coin_daemon_pool(scene->daemon);
     scene->pool.easiest_bits = 0x207fffff;
     assert_true(pool_finish(&scene->pool, &error));
@@ -64,7 +65,7 @@ static void mine(struct site *site, int64_t duration_ms)
     struct scan_hits hits;
     for (int64_t passed_ms = 0; passed_ms < duration_ms; passed_ms += STEP_MS) {
         for (size_t i = 0; i < DEVICES; i++)
-            tasks[i] = rig_take(site->rigs[i], STEP_HASHES);
+            tasks[i] = rig_take(site->rigs[i], site->step_hashes);
         world_advance(site->scene.world, STEP_MS - 4 * WORLD_DELAY);
         for (size_t i = 0; i < DEVICES; i++) {
             rig_hash(site->rigs[i], &tasks[i], &hits);
@@ -101,7 +102,7 @@ static void assert_credited(const struct site *site, size_t count, int64_t from)
 WORLD_TEST(a_large_site_in_an_idle_pool_has_full_credit_from_the_fifteenth_minute_on)
 {
     struct site site;
-    start_site(world, &site);
+    start_site(world, &site, "devchain");
     struct shoal *node = site.scene.node;
     mine(&site, 10 * SECOND);
     assert_in_range(integer_at(shoal_ask(node, "status"), "stratum.grains"), 20, 30 * 10);
@@ -125,6 +126,23 @@ WORLD_TEST(a_large_site_in_an_idle_pool_has_full_credit_from_the_fifteenth_minut
     assert_credited(&site, count, from);
     count_accepted(&site);
     assert_int_equal(node_peers(node), 1);
+    assert_int_equal(shoal_logged(node, "peer disconnected"), 0);
+}
+
+// Shares of scrypt are hashed on the worker threads, and reach the limit in batches.
+WORLD_TEST(a_surge_of_scrypt_devices_is_answered_and_reaches_the_peer_in_part)
+{
+    struct site site;
+    start_site(world, &site, "devchain-scrypt");
+    struct shoal *node = site.scene.node;
+    site.step_hashes = 4;
+    mine(&site, 3 * SECOND);
+    world_advance(world, SECOND);
+    assert_int_equal(shoal_logged(node, WARNING), 1);
+    assert_true(count_accepted(&site) > 400);
+    assert_in_range(integer_at(shoal_ask(node, "status"), "stratum.grains"), 128, 250);
+    assert_true(node_height(node) >= 3);
+    assert_int_equal(node_height(site.peer), node_height(node));
     assert_int_equal(shoal_logged(node, "peer disconnected"), 0);
 }
 
