@@ -171,6 +171,15 @@ static void dropped_grain_is_taken_when_the_next_best_link_credits_it(void **sta
     assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
     assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
+    // What another share waits for comes after it.
+    struct made_share orphan = share_of(&pair, cheap, MAKER_GRAIN);
+    struct share share;
+    struct buffer out;
+    assert_true(share_decode(&pair.pool, orphan.bytes, orphan.size, &share));
+    share.info.anchor.bytes[0] ^= 1;
+    buffer_init_fixed(&out, orphan.bytes, orphan.size);
+    share_encode(&share, &out);
+    assert_int_equal(pair_relay(&pair, &pair.a, &orphan), VERDICT_UNKNOWN);
     assert_int_equal(sharechain_lacking(pair.a.chain, MISSING_SHARE, &id, &source, 1), 1);
     assert_memory_equal(&id, &grain.id, sizeof(id));
     assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);

@@ -148,7 +148,7 @@ static void spoil_and_slow_down(void *context, uint8_t *bytes, size_t size)
     struct buffer out;
     assert_true(share_decode(&pair->pool, bytes, size, &share));
     if (pair->b.chain->home->generation_last > 1) {
-        pair->sync.answer_ms[0] = 600;
+        pair->sync.answer_ms[0] = 400;
         supplied->shares[pair->sync.answering] += share.info.link_height < supplied->height + 400;
         return;
     }
@@ -174,6 +174,8 @@ static void slow_single_supplier_is_replaced(void **state)
     port_node_close(&scout);
     pair.sync.meddle = spoil_and_slow_down;
     pair.sync.context = &supplied;
+    pair.sync.answer_ms[0] = 5;
+    pair.sync.answer_ms[1] = 5;
     pair.sync.second = &pair.a;
     assert_true(port_sync_run(&pair.sync));
     port_assert_equal(&pair.a, &pair.b);

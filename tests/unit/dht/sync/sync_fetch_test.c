@@ -398,8 +398,23 @@ static void slow_heavy_chain_is_fetched_although_most_peers_lack_it(void **state
 {
     (void)state;
     struct world *world = world_of(4);
-    assert_in_range(height_after_a_slow_chain(world, 100000), 1, 9999);
+    assert_in_range(height_after_a_slow_chain(world, 30), 1, 9999);
     assert_int_equal(world->nodes[0].toy.proofs_begun, 1);
+    world_free(world);
+}
+
+// The honest peers are late, so only the faulty one has shown a failure.
+static void one_witness_of_three_causes_no_start_from_the_base(void **state)
+{
+    (void)state;
+    struct world *world = world_of(4);
+    world->nodes[1].served.share_bytes = altered_share;
+    world->nodes[2].answers_left = 0;
+    world->nodes[3].answers_left = 0;
+    connect_all(world);
+    world_run(world, 200000);
+    assert_true(world->nodes[0].faults_of[1] > 0);
+    assert_int_equal(world->nodes[0].toy.stuck, 0);
     world_free(world);
 }
 
@@ -426,6 +441,7 @@ int main(void)
         cmocka_unit_test(true_body_that_does_not_fit_a_stored_share_costs_nothing),
         cmocka_unit_test(slow_light_chain_does_not_keep_a_node_from_that_of_most_peers),
         cmocka_unit_test(slow_heavy_chain_is_fetched_although_most_peers_lack_it),
+        cmocka_unit_test(one_witness_of_three_causes_no_start_from_the_base),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

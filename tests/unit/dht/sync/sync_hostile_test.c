@@ -53,7 +53,9 @@ static void false_claim_counts_again_unless_it_is_retracted(void **state)
     connect_all(world);
     world_run(world, 5000);
     world_tell(world, 2);
-    world_run(world, 15000);
+    world_run(world, 14000);
+    world_tell(world, 2); // the claims are looked at with the next message
+    world_run(world, 1000);
     assert_int_equal(node->faults_of[1], 2);
     assert_int_equal(node->faults_of[2], 1);
     assert_int_equal(node->toy.proofs_begun, 2);
@@ -287,7 +289,15 @@ static void expect_few_replays(uint32_t new_links)
         world_disconnect(world, 0, 1);
         world_run(world, 62000);
     }
-    assert_in_range(REQUESTS(node, PEER_GET_LINKS), 5 * 40, 8 * 40);
+    unsigned requests = REQUESTS(node, PEER_GET_LINKS);
+    assert_in_range(requests, 5 * 40, 8 * 40);
+    // A new connection does not get a first answer for free either.
+    for (unsigned i = 0; i < 100; i++) {
+        world_connect(world, 0, 1);
+        world_run(world, 3500);
+        world_disconnect(world, 0, 1);
+    }
+    assert_in_range(REQUESTS(node, PEER_GET_LINKS) - requests, 1, 60);
     world_free(world);
 }
 
@@ -301,6 +311,29 @@ static void one_new_link_does_not_pay_for_replayed_skeletons(void **state)
 {
     (void)state;
     expect_few_replays(1);
+}
+
+static void invented_shares_cause_two_requests_a_second(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    struct world_node *node = &world->nodes[0];
+    toy_copy(&world->nodes[1].toy, &node->toy);
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 10000));
+    for (uint32_t i = 0; i < 300; i++) {
+        struct toy_spec spec = {.anchor = {{(uint8_t)i, (uint8_t)(i >> 8), 9}},
+                                .coin = node->toy.best_header->id};
+        uint8_t bytes[TOY_SHARE_SIZE];
+        toy_make(&spec, bytes);
+        const struct share_arrival arrival = {.source = 2, .bytes = bytes, .size = sizeof bytes};
+        toy_forget_source(&node->toy, 2);
+        toy_add_share(&node->toy, &arrival, world_now(world));
+        sync_poke(node->sync, world_now(world));
+        world_run(world, 100);
+    }
+    assert_in_range(REQUESTS(node, PEER_GET_SHARES), 60, 40 + 60);
+    world_free(world);
 }
 
 int main(void)
@@ -320,6 +353,7 @@ int main(void)
         cmocka_unit_test(peer_whose_chain_moves_while_it_is_followed_is_not_at_fault),
         cmocka_unit_test(replayed_skeletons_come_from_a_budget),
         cmocka_unit_test(one_new_link_does_not_pay_for_replayed_skeletons),
+        cmocka_unit_test(invented_shares_cause_two_requests_a_second),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
