@@ -232,7 +232,7 @@ static bool is_any_due(const struct lack_set *set, struct now now)
 static void request_set(struct sync *sync, struct lack_set *set, struct now now)
 {
     struct order order;
-    struct sync_peer *peers[LACKS_MAX];
+    struct sync_peer *peers[LACKS_MAX] = {NULL};
     if (!is_any_due(set, now))
         return;
     order_make(sync, &order, now);
