@@ -202,6 +202,8 @@ bool sharechain_link_shares(const struct sharechain *chain, const struct hash256
                             sharechain_credited_visitor *visit, void *context);
 // The credits of links on the best chain are known above this height; 0 if all are.
 uint32_t sharechain_whole_from(const struct sharechain *chain);
+// The last link of the proof by which the other chain's root was chosen; 0 for the own chain.
+uint32_t sharechain_trusted_to(const struct sharechain *chain);
 
 struct window_view {
     struct hash256 epoch; // E: the newest link of the window

@@ -20,6 +20,11 @@ uint32_t sharechain_whole_from(const struct sharechain *chain)
     return chain->trust.whole_from;
 }
 
+uint32_t sharechain_trusted_to(const struct sharechain *chain)
+{
+    return chain->trust.trusted_to;
+}
+
 bool trusts_body(const struct sharechain *chain, const struct link *anchor)
 {
     return anchor->height < chain->trust.whole_from;

@@ -189,6 +189,9 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     const struct sharechain *other = port->beside->chain;
     uint32_t depth = sharechain_other_depth(port->chain);
     if (sharechain_checkable_from(other) > sharechain_tip_height(other)) {
+        // Any peer can end its proof early. That does not show that the root is too high.
+        if (proof->walk.height < sharechain_trusted_to(other))
+            return CHAIN_FETCH_REFUSED;
         port->failures += port->failures < CHAIN_PORT_FAILURES_MAX;
         return fail(port, "its links credit less than their work suggests", now);
     }

@@ -213,6 +213,35 @@ static void start_from_the_base_is_called_off_when_gossip_brings_the_link(void *
     pair_close(&pair);
 }
 
+static size_t no_links(void *context, const struct locator *locator, size_t count_max,
+                       struct hash256 *from, struct buffer *out)
+{
+    (void)context;
+    (void)count_max;
+    (void)out;
+    *from = locator->ids[0];
+    return 0;
+}
+
+static void proof_without_a_new_link_does_not_discard_a_partly_fetched_chain(void **state)
+{
+    struct pair pair;
+    pair_open(&pair, state, 7);
+    pair_grow_far(&pair, &pair.a);
+    struct port_node faulty = pair.a;
+    faulty.table.links_after = no_links;
+    struct port_sync empty = {.from = &faulty, .to = &pair.b, .clock_s = pair.clock_s};
+    pair.sync.links_max = 60;
+    for (int i = 0; i < 20 && port_node_height(&pair.b) == 0; i++) {
+        assert_true(port_sync_run(&pair.sync));
+        port_sync_run(&empty);
+    }
+    port_sync_run(&pair.sync);
+    assert_true(port_node_height(&pair.b) > 0);
+    assert_int_equal(pair.b.chain->home->generation_last, 1);
+    pair_close(&pair);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -222,6 +251,8 @@ int main(void)
         cmocka_unit_test(returning_node_starts_from_the_base_if_its_peers_carry_an_altered_share),
         cmocka_unit_test(grain_on_a_header_below_every_link_is_fetched),
         cmocka_unit_test(start_from_the_base_is_called_off_when_gossip_brings_the_link),
+        IN_VERSION(proof_without_a_new_link_does_not_discard_a_partly_fetched_chain, 2),
+        IN_VERSION(proof_without_a_new_link_does_not_discard_a_partly_fetched_chain, 3),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
