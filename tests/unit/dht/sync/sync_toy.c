@@ -410,7 +410,10 @@ size_t toy_link_lacking(void *context, const struct link_lack *wanted, struct ha
     for (const struct toy_share *at = toy->waiting; at != NULL && count < count_max;
          at = at->next) {
         struct lacking lack;
-        if (at->is_sync == hash_is_zero(&wanted->link) && !hash_equal(&at->id, &wanted->link))
+        // As in the share-chain, a valid share counts for a batch only if another one needs it.
+        bool is_asked_for =
+            hash_is_zero(&wanted->link) ? !at->is_sync : at->is_sync && !at->is_valid;
+        if (!is_asked_for && !hash_equal(&at->id, &wanted->link))
             continue;
         if (!find_lack(toy, at, &lack) || lack.kind != kind || toy_is_in(ids, count, &lack.id) ||
             (kind == MISSING_SHARE && is_waiting(toy, &lack.id)))
