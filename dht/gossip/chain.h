@@ -86,6 +86,8 @@ struct chain_plan {
     const struct network_chain *chain;
     uint32_t height;         // the first link to fetch
     uint32_t bodies_only_to; // links up to this height need no grains
+    // Of a refusal: the proof is too short or out of date, which says nothing against its tip.
+    bool needs_other_proof;
 };
 
 enum chain_fetch {

@@ -128,3 +128,17 @@ void sync_claim_judge(struct sync *sync, struct now now)
         sync_blame(sync, peer->number, PEER_FAULT_FALSE_CLAIM, now);
     }
 }
+
+// The peer kept mining: its links now show more than its HELLO did.
+void sync_claim_raise(struct sync *sync)
+{
+    const struct chain_tip *tip = &sync->proving.state.tip;
+    struct sync_peer *peer = sync_find_peer(sync, sync->proving.peer);
+    struct u256 work;
+    sync_proven_work(sync, peer->claim.blocks, &work);
+    if (u256_compare(&peer->claim.work, &work) >= 0)
+        return;
+    peer->claim.id = tip->id;
+    peer->claim.height = tip->height;
+    peer->claim.work = work;
+}

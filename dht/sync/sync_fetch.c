@@ -30,20 +30,6 @@
 // of the proven chain pays for this much of them.
 #define SIDE_BYTES_LINK 32768
 
-// The peer kept mining: its links now show more than its HELLO did.
-static void raise_claim(struct sync *sync)
-{
-    const struct chain_tip *tip = &sync->proving.state.tip;
-    struct sync_peer *peer = sync_find_peer(sync, sync->proving.peer);
-    struct u256 work;
-    sync_proven_work(sync, peer->claim.blocks, &work);
-    if (u256_compare(&peer->claim.work, &work) >= 0)
-        return;
-    peer->claim.id = tip->id;
-    peer->claim.height = tip->height;
-    peer->claim.work = work;
-}
-
 static void look_at_trust(struct fetching *fetching)
 {
     const struct network_chain *chain = fetching->chain;
@@ -57,11 +43,14 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
     const struct chain_tip *tip = &proving->state.tip;
     struct chain_plan plan = {.height = tip->height - proving->links + 1};
     uint64_t reads_refused = chain_reads_refused(sync->chain);
-    raise_claim(sync);
+    sync_claim_raise(sync);
     if (!sync->chain->proof_accept(sync->chain->context, proving->proof, &plan, now)) {
         if (chain_reads_refused(sync->chain) != reads_refused)
             return false;
-        sync_claim_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
+        if (plan.needs_other_proof)
+            sync_find_peer(sync, proving->peer)->doubts++;
+        else
+            sync_claim_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
         return true;
     }
     uint32_t links = tip->height >= plan.height ? tip->height + 1 - plan.height : 0;

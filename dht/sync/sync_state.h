@@ -382,6 +382,8 @@ void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct m
 void sync_claim_delay(struct sync *sync, uint32_t number, struct now now);
 // The peer has not shown this work. Call it before sync_claim_delay.
 void sync_claim_is_false(struct sync_peer *peer, const struct u256 *work);
+// Sets the prover's claim to what its proof shows, if that is more.
+void sync_claim_raise(struct sync *sync);
 void sync_claim_judge(struct sync *sync, struct now now);
 
 // sync_prove.c: proves the best claim.

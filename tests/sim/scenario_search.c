@@ -28,6 +28,7 @@ static const struct seed kept_seeds[] = {
     {1, "0"},       // a false `oldest` made a node fetch the whole chain again
     {13, "0"},      // false claims of work made a node write the pool's own skeletons
     {205, NULL},    // the own chain, sent as a proof, was hashed again
+    {102, NULL},    // a proof that was too short barred the true tip for a minute
     {40, NULL},     // two tips stayed tied, as each credited cheap shares that others had dropped
 };
 

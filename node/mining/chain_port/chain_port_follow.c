@@ -145,6 +145,7 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
         proof = proof->next;
     const struct sharechain *other = sharechain_other(port->chain);
     struct hash256 id;
+    *plan = (struct chain_plan){.needs_other_proof = true};
     if (!proof_has_more_work(proof))
         return false;
     if (proof->is_from_other) {

@@ -102,6 +102,31 @@ static void long_heavier_chain_is_proven_again_and_replaces_the_own_one(void **s
     pair_close(&pair);
 }
 
+static size_t last_links_only(void *context, const struct locator *locator, size_t count_max,
+                              struct hash256 *from, struct buffer *out)
+{
+    const struct chain_port *port = context;
+    struct link_view link;
+    (void)locator;
+    assert_true(sharechain_link_at(port->chain, sharechain_tip_height(port->chain) - 5, &link));
+    *from = link.id;
+    return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out);
+}
+
+static void proof_that_is_too_short_does_not_bar_its_tip(void **state)
+{
+    (void)state;
+    struct pair pair;
+    open_pool(&pair, 6);
+    pair_grow(&pair, &pair.a, 30);
+    struct port_node honest = pair.a;
+    pair.a.table.links_after = last_links_only;
+    pair.sync.second = &honest;
+    assert_true(port_sync_run(&pair.sync));
+    port_assert_equal(&pair.a, &pair.b);
+    pair_close(&pair);
+}
+
 struct carrier {
     struct pair *pair;
     uint32_t height;
@@ -248,6 +273,7 @@ int main(void)
         cmocka_unit_test(lighter_chain_is_not_written_to_the_store),
         cmocka_unit_test(one_link_on_top_of_the_own_chain_is_fetched_alone),
         cmocka_unit_test(long_heavier_chain_is_proven_again_and_replaces_the_own_one),
+        cmocka_unit_test(proof_that_is_too_short_does_not_bar_its_tip),
         cmocka_unit_test(returning_node_starts_from_the_base_if_its_peers_carry_an_altered_share),
         cmocka_unit_test(grain_on_a_header_below_every_link_is_fetched),
         cmocka_unit_test(start_from_the_base_is_called_off_when_gossip_brings_the_link),
