@@ -23,7 +23,7 @@ struct gossip *gossip_new(const struct env *env, const struct gossip_config *con
     gossip->deadline = MONO_NEVER;
     gossip->announced = map_new(env);
     gossip->seen = gossip_seen_new(env, config->seen_max == 0 ? SEEN_MAX : config->seen_max);
-    gossip->ignored = gossip_seen_new(env, IGNORED_MAX);
+    gossip->ignored = gossip_seen_new_like(gossip->seen, IGNORED_MAX);
     return gossip;
 }
 

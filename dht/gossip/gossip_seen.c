@@ -30,10 +30,9 @@ static uint32_t slots_for(uint32_t capacity)
     return count;
 }
 
-struct gossip_seen *gossip_seen_new(const struct env *env, size_t entries_max)
+static struct gossip_seen *new_without_key(size_t entries_max)
 {
     struct gossip_seen *seen = memory_new(1, sizeof *seen);
-    env_random_bytes(env, seen->hash_key, sizeof seen->hash_key);
     seen->entries_max = entries_max < ENTRIES_FIRST ? ENTRIES_FIRST
                         : entries_max > ENTRIES_MAX ? ENTRIES_MAX
                                                     : (uint32_t)entries_max;
@@ -41,6 +40,20 @@ struct gossip_seen *gossip_seen_new(const struct env *env, size_t entries_max)
     seen->slots_count = slots_for(ENTRIES_FIRST);
     seen->entries = memory_new(seen->capacity, sizeof *seen->entries);
     seen->slots = memory_new(seen->slots_count, sizeof *seen->slots);
+    return seen;
+}
+
+struct gossip_seen *gossip_seen_new(const struct env *env, size_t entries_max)
+{
+    struct gossip_seen *seen = new_without_key(entries_max);
+    env_random_bytes(env, seen->hash_key, sizeof seen->hash_key);
+    return seen;
+}
+
+struct gossip_seen *gossip_seen_new_like(const struct gossip_seen *other, size_t entries_max)
+{
+    struct gossip_seen *seen = new_without_key(entries_max);
+    memcpy(seen->hash_key, other->hash_key, sizeof seen->hash_key);
     return seen;
 }
 

@@ -32,6 +32,8 @@ static inline void seen_entry_has(struct seen_entry *entry, unsigned slot)
 
 // Keeps at least 16 entries, whatever entries_max is.
 struct gossip_seen *gossip_seen_new(const struct env *env, size_t entries_max);
+// The same with the key of another table.
+struct gossip_seen *gossip_seen_new_like(const struct gossip_seen *other, size_t entries_max);
 void gossip_seen_free(struct gossip_seen *seen);
 // NULL if not found. Valid until the next gossip_seen_add.
 struct seen_entry *gossip_seen_find(const struct gossip_seen *seen, const struct hash256 *id);
