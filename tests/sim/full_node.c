@@ -6,6 +6,7 @@
 #include "sharechain/pool_built_in.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
+#include "tests/sim/work_model.h"
 
 #define STARTS_MS     200
 #define DAEMON_US     2000000 // all daemons have a new block within this time
@@ -122,6 +123,7 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
 {
     struct full_net *net = or_abort(calloc(1, sizeof *net));
     struct sim *sim = scenario_sim(run);
+    sim->count_proofs = work_model_checked;
     struct full_options set = options == NULL ? (struct full_options){0} : *options;
     if (set.block_spacing_s == 0)
         set.block_spacing_s =

@@ -6,7 +6,6 @@
 #include "node/base/log.h"
 #include "tests/sim/mix.h"
 #include "tests/sim/sim_state.h"
-#include "tests/sim/work_model.h"
 
 #define UPLINK_BITS  20000000
 #define WIDE_COUNT   20480 // number of /16 networks: 20.0 to 99.255
@@ -323,6 +322,11 @@ static void fetch_next(struct sim *sim)
         host->engine->fetch(host->context);
 }
 
+static uint64_t proofs_checked(const struct sim *sim)
+{
+    return sim->count_proofs == NULL ? 0 : sim->count_proofs();
+}
+
 void sim_run_until(struct sim *sim, int64_t at_us)
 {
     const struct event *next;
@@ -330,10 +334,10 @@ void sim_run_until(struct sim *sim, int64_t at_us)
         struct event event = events_pop(&sim->events);
         fetch_next(sim);
         sim->now_us = event.at_us;
-        uint64_t checked = work_model_checked();
+        uint64_t checked = proofs_checked(sim);
         run_event(sim, &event);
-        if (event.kind != EVENT_TIMER && work_model_checked() != checked)
-            sim->hosts[event.host]->proofs_checked += work_model_checked() - checked;
+        if (event.kind != EVENT_TIMER && proofs_checked(sim) != checked)
+            sim->hosts[event.host]->proofs_checked += proofs_checked(sim) - checked;
     }
     if (at_us > sim->now_us)
         sim->now_us = at_us;

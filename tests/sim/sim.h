@@ -116,8 +116,9 @@ struct sim {
     uint32_t *by_address; // hash table of host indexes + 1
     size_t by_address_size;
     struct log *log;
-    uint64_t trace;   // hash of all deliveries so far
-    uint64_t handled; // events that had an effect
+    uint64_t (*count_proofs)(void); // proof-of-work hashes of all hosts so far; NULL: not counted
+    uint64_t trace;                 // hash of all deliveries so far
+    uint64_t handled;               // events that had an effect
     uint64_t delivered;
     uint64_t dropped_queue; // dropped because the queue of the up-link was full
     uint64_t dropped_loss;
