@@ -188,8 +188,11 @@ void sync_feed_step(struct sync *sync, struct now now)
 {
     struct fetching *fetching = &sync->fetching;
     fetching->wants_check = false;
-    if (!sync_fetch_lacks_links(sync, now) || fetching->count == 0)
+    if (!sync_fetch_lacks_links(sync, now) || fetching->count == 0) {
+        fetching->is_waiting =
+            fetching->count > 0; // the chain is complete, and waits for the daemon
         return;
+    }
     for (size_t i = 0; i < fetching->count && i < HASHED_BATCHES; i++)
         hash_ahead(sync, fetching->batches[i]);
     struct batch *batch = fetching->batches[0];
