@@ -189,8 +189,8 @@ void sync_feed_step(struct sync *sync, struct now now)
     struct fetching *fetching = &sync->fetching;
     fetching->wants_check = false;
     if (!sync_fetch_lacks_links(sync, now) || fetching->count == 0) {
-        fetching->is_waiting =
-            fetching->count > 0; // the chain is complete, and waits for the daemon
+        // If batches are left, the chain is complete without them and waits for the daemon.
+        fetching->is_waiting = fetching->count > 0;
         return;
     }
     for (size_t i = 0; i < fetching->count && i < HASHED_BATCHES; i++)

@@ -143,9 +143,9 @@ static const struct column dht_columns[] = {
 };
 static const struct schema dht_schema = SCHEMA(dht_page, dht_columns, .name = "Dht");
 
-// Visitors see the payout addresses of this node's miners. Those who reach it by a name may come
-// through a proxy that keeps its IP address from them. The configuration decides, because a visitor
-// can choose the headers of a request.
+// Visitors see the payout addresses of this node's miners. Visitors that reach it by a name may
+// come through a proxy that keeps its IP address from them. The configuration decides, because a
+// visitor can choose the headers of a request.
 static bool may_see_address(const struct report_sources *sources, const struct report_call *call)
 {
     return report_is_private(call) || sources->config->http_host.count == 0;
