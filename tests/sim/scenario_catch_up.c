@@ -7,7 +7,6 @@
 #define WEEKS_BLOCKS   3024 // three weeks of Bitcoin
 #define FINE_LINKS     400  // the newest links have all their grains
 #define MISSED_LINKS   40
-#define GOSSIPED_LINKS 5
 #define GRAINS_MAX     8 // a link, before those; 120 would take 8 GB for each node
 #define SYNC_MS        (15 * MINUTE_MS)
 #define LATE_MS        15000 // longer than the time limit of a request
@@ -240,10 +239,7 @@ static void catch_up(const struct scenario_run *run, struct full_options options
                    each, 0);
     report_at_most(report, "nodes that reported to be synced while behind", (double)outcome.liars,
                    each, 0);
-    // A share that gossip brings during a short fetch makes the node request the links before it,
-    // one after the other. The few that come sooner this way than with the fetch are announced.
-    report_at_most(report, "fetched shares that were announced", outcome.announced, each,
-                   GOSSIPED_LINKS);
+    report_at_most(report, "fetched shares that were announced", outcome.announced, each, 0);
     report_at_most(report, "honest nodes banned by honest ones",
                    (double)full_net_honest_banned(net), each, 0);
     full_net_free(net, run);

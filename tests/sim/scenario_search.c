@@ -2,7 +2,6 @@
 // search/search.h lists the parts.
 #include <stdarg.h>
 #include <stdlib.h>
-#include <string.h>
 #include <time.h>
 #include "node/base/memory.h"
 #include "tests/sim/search/search.h"
@@ -32,10 +31,6 @@ static const struct seed kept_seeds[] = {
     {102, NULL},    // a proof that was too short barred the true tip for a minute
     {40, NULL},     // two tips stayed tied, as each credited cheap shares that others had dropped
 };
-
-// In this seed a faulty miner keeps every share while the target is far too easy. That costs more
-// disk than the check allows, and is a known limit of the protocol (docs/protocol.md, section 10).
-#define SEED_OF_EASED_TARGET 14
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)
 {
@@ -114,22 +109,12 @@ void scenario_search(const struct scenario_run *run)
     free(search);
 }
 
-static void remove_limit(struct report *report, const char *what)
-{
-    for (size_t i = 0; i < report->rows_count; i++) {
-        if (strcmp(report->rows[i].what, what) == 0)
-            report->rows[i].kind = BAR_NONE;
-    }
-}
-
 static bool passes(const struct scenario_run *run, struct seed seed)
 {
     struct report report = {.scenario = "search", .seed = seed.number};
     const struct scenario_run one = {.seed = seed.number, .except = seed.except, .report = &report};
     clock_t start = clock();
     scenario_search(&one);
-    if (seed.number == SEED_OF_EASED_TARGET)
-        remove_limit(&report, COSTS_DISK_ROW);
     report.cpu_seconds = (double)(clock() - start) / CLOCKS_PER_SEC;
     run->report->events += report.events;
     run->report->virtual_seconds += report.virtual_seconds;

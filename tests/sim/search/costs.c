@@ -127,8 +127,9 @@ void costs_report(struct search *search)
                                   (double)costs->buffered_most);
         minute_us = fmax(minute_us, costs->minute_most_us);
     }
-    report_at_most(report, COSTS_DISK_ROW, disk / 1e6 * 86400 / (PLAN_END_S - PLAN_CALM_S),
-                   (struct unit){"MB", 1}, DISK_MB_MAX);
+    report_at_most(report, "added writes to the disk, a day",
+                   disk / 1e6 * 86400 / (PLAN_END_S - PLAN_CALM_S), (struct unit){"MB", 1},
+                   DISK_MB_MAX);
     report_at_most(report, "added memory", memory / 1e6, (struct unit){"MB", 1}, MEMORY_MB_MAX);
     report_at_most(report, "processor time in the busiest minute", minute_us / 60e6,
                    (struct unit){"cores", 3}, CORE_MAX);

@@ -197,6 +197,5 @@ void costs_each_second(struct search *search);
 void costs_stop(struct search_node *node);
 // Stops all honest nodes, and reports.
 void costs_report(struct search *search);
-#define COSTS_DISK_ROW "added writes to the disk, a day"
 
 #endif
