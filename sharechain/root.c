@@ -210,7 +210,7 @@ struct sharechain *root_load_other(struct sharechain *own)
     read_bytes(&reader, common.bytes, sizeof(common.bytes));
     uint32_t common_height = read_u32(&reader);
     struct wall_time used = {(int64_t)read_u64(&reader)};
-    // A stop just after a replacement leaves the record of what is now the own chain.
+    // If the node stopped just after a replacement, this record describes the own chain.
     if (!restore_root(other, &reader) || chain_generation(other) == chain_generation(own) ||
         !has_its_skeletons(other, &root)) {
         sharechain_free_one(other);

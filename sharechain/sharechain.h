@@ -87,7 +87,7 @@ void sharechain_forget_proven(struct sharechain *chain);
 // Drops everything that waits on behalf of a disconnected source.
 void sharechain_forget_source(struct sharechain *chain, uint32_t number);
 
-// What is known of a peer's share before its proof of work is computed.
+// The expected result for a peer's share, before its proof of work is computed.
 enum share_outlook {
     SHARE_DECIDABLE, // it will be kept, or is invalid
     SHARE_DOUBTFUL,  // it may have to wait, or be dropped as cheap

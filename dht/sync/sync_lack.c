@@ -277,7 +277,7 @@ struct mono_time sync_lack_deadline(const struct sync *sync, struct now now)
     return earliest;
 }
 
-// The peer's request has ended. What is still missing is requested from the next one.
+// The peer's request has ended. The next peer is asked for the missing objects.
 static void end_attempts(struct lack_set *set, enum missing_kind kind, uint32_t peer,
                          bool is_refusal, struct now now)
 {

@@ -40,7 +40,7 @@ struct swarm_peer {
     struct hash256 id;
 };
 
-// What is known of a seed. Of several seeds or addresses, the last of these values counts.
+// State of a seed. With several seeds or addresses, the highest value applies.
 enum seed_state {
     SEED_OWN, // it has the key of this node
     SEED_UNRESOLVED,

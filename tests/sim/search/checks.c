@@ -1,7 +1,7 @@
 // What honest nodes are promised: no bans among them, one chain, a quick start, and fair pay.
 //
 // Pay is compared with the weights of the shares that were really found, so the luck of a miner
-// does not enter. What is left to chance is which of its shares are lost.
+// does not matter. Chance only decides which of its shares are lost.
 #include <math.h>
 #include <stdlib.h>
 #include "node/base/memory.h"

@@ -21,7 +21,7 @@
 #define BRANCH_LINKS_MAX     256
 #define BRANCH_GRAINS_MAX    512
 
-// A store that counts what is written to it.
+// A store that counts the bytes and records written to it.
 struct counted_store {
     struct store_kind kind;     // first
     struct counted_store *self; // the store holds a pointer to const
