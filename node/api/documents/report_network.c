@@ -181,7 +181,7 @@ struct chain_page {
     size_t links_aside;
     struct chain_port_stats port;
     bool may_mint;
-    char problem[1000];
+    char problem[80 + SWARM_ADVICE_SIZE]; // text and advice
     struct sync_row sync;
     struct report_network network;
 };

@@ -100,7 +100,8 @@ static void find_upstream(const struct report_sources *sources, const struct pro
 static void find_network(const struct report_sources *sources, const char *clock_hint,
                          const struct problem_list *list)
 {
-    char progress[REPORT_PROGRESS_SIZE] = "", advice[REPORT_PROGRESS_SIZE + 920 + CLOCK_TEXT_SIZE];
+    char progress[REPORT_PROGRESS_SIZE] = "";
+    char advice[REPORT_PROGRESS_SIZE + SWARM_ADVICE_SIZE + CLOCK_TEXT_SIZE];
     struct swarm_problem network = swarm_problem(sources->swarm);
     struct swarm_view view;
     struct network_stats stats;

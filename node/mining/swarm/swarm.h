@@ -66,6 +66,8 @@ void swarm_turn_ended(struct swarm *swarm, struct now now);
 // Sends new shares to the peers. swarm_turn_ended does so, too.
 void swarm_flush(struct swarm *swarm);
 
+#define SWARM_ADVICE_SIZE 920 // fits the longest advice
+
 // A problem with the network. The texts are valid as long as the swarm.
 struct swarm_problem {
     const char *text;   // no capital letter, no full stop; NULL: no problem

@@ -136,7 +136,7 @@ struct swarm {
     const struct header_node *best;
     struct hash256 topic_block;
     uint64_t blocks_arrived;
-    char other_pool_advice[400], no_peer_advice[700], silent_advice[920];
+    char other_pool_advice[400], no_peer_advice[700], silent_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
 };
 
