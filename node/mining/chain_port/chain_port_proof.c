@@ -91,7 +91,7 @@ static bool start_walk(struct chain_port *port, struct chain_proof *proof)
 
 // A peer can send old skeletons again and again at no cost. A node with recent work of its own
 // therefore stores a long proof only after one has shown more.
-static bool needs_trial(struct chain_port *port)
+static bool must_fit_memory(struct chain_port *port)
 {
     struct chain_tip own;
     port_tip(port, &own);
@@ -107,7 +107,7 @@ struct chain_proof *port_proof_new(void *context, const struct hash256 *from)
     proof->from = *from;
     proof->served_from = port->locator_served;
     proof->own_lowest = own_lowest(port);
-    proof->is_trial = needs_trial(port);
+    proof->is_memory_only = must_fit_memory(port);
     if (!start_walk(port, proof)) {
         free(proof);
         return NULL;
@@ -174,7 +174,7 @@ static void keep(struct chain_proof *proof, const uint8_t *bytes, size_t size)
     if (proof->is_from_other || (proof->is_from_own && proof->port->pool->version >= 3))
         return; // all its coinbases will be checked
     bool is_long = proof->walk.height - proof->from_height > SKELETONS_IN_MEMORY;
-    proof->is_partial = is_long && proof->is_trial;
+    proof->is_partial = is_long && proof->is_memory_only;
     if (proof->is_partial)
         return;
     if (is_long && proof_move_to_store(proof)) {

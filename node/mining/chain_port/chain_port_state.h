@@ -45,7 +45,7 @@ struct chain_proof {
     bool is_from_other;    // the other chain has `from`
     uint32_t first_height; // of its first skeleton
     uint32_t own_lowest;   // the own chain can check what follows a link from this height on
-    bool is_trial;         // it keeps no more skeletons than fit into memory
+    bool is_memory_only;   // it keeps no more skeletons than fit into memory
     bool is_partial;       // and has dropped them
     bool is_beside;        // accepted for the other chain
     bool is_complete;      // that chain has all its links, and waits for the daemon until:
@@ -76,7 +76,7 @@ struct chain_port {
     bool wants_whole_proof;          // the next one must begin at the peer's oldest link
     struct hash256 stuck_link;       // unless this link becomes valid; zeros: there is none
     struct mono_time whole_proof_at; // no stuck fetch asks for that again before
-    bool expects_better;             // a trial has shown more work, so the next proofs are stored
+    bool expects_better;             // a partial proof had more work, so the next ones are stored
     uint64_t refetches;              // of the other chain, for any reason
     unsigned failures;               // versions 1 and 2: starts that were too late
     // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.

@@ -121,8 +121,7 @@ static struct swarm_problem find_no_peer(const struct swarm *swarm,
     bool was_member = swarm->has_had_peers || tip.height > 0; // the pool file is correct
     if (!was_member && stats->dht.other_pools > 0)
         return find_other_pool(swarm);
-    struct swarm_problem problem =
-        swarm_seeds_problem(swarm, was_member ? STANDING_LOST : STANDING_NEW);
+    struct swarm_problem problem = swarm_seeds_problem(swarm, was_member ? STAGE_LOST : STAGE_NEW);
     if (problem.text == NULL)
         problem = swarm_rendezvous_problem(swarm, true);
     if (problem.text != NULL)
@@ -144,7 +143,7 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
     bool is_first = swarm_is_first(swarm);
     if (!swarm->is_alone && !is_first)
         return (struct swarm_problem){.text = NULL};
-    struct swarm_problem problem = swarm_seeds_problem(swarm, STANDING_MINING);
+    struct swarm_problem problem = swarm_seeds_problem(swarm, STAGE_MINING);
     if (problem.text == NULL)
         problem = swarm_rendezvous_problem(swarm, false);
     if (problem.text != NULL || is_first)

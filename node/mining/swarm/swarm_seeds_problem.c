@@ -72,12 +72,12 @@ static const struct cause *find_cause(const struct swarm *swarm, enum seed_state
     return NULL;
 }
 
-struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_standing standing)
+struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_stage stage)
 {
     const struct swarm_seed *seed;
     enum seed_state state = swarm_seeds_state(swarm, &seed);
     const struct cause *cause = find_cause(swarm, state);
-    bool is_mining = standing == STANDING_MINING;
+    bool is_mining = stage == STAGE_MINING;
     if (cause == NULL)
         return (struct swarm_problem){.text = NULL};
     struct swarm_problem problem = {.text = cause->text,
@@ -85,7 +85,7 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
                                     .stops_work = !is_mining};
     if (state == SEED_SILENT && swarm->seeds_count > 1)
         problem.text = all_silent;
-    if (state == SEED_SILENT && standing == STANDING_NEW)
+    if (state == SEED_SILENT && stage == STAGE_NEW)
         problem.advice = swarm->silent_advice;
     return problem;
 }

@@ -160,12 +160,16 @@ enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_
 bool swarm_is_hidden(const struct swarm *swarm);
 
 // swarm_seeds_problem.c.
-// Of a node without peers: it has never had one, it has, or it is also synced.
-enum swarm_standing { STANDING_NEW, STANDING_LOST, STANDING_MINING };
+// The stage of a node without peers.
+enum swarm_stage {
+    STAGE_NEW,    // it has never had a peer
+    STAGE_LOST,   // it has had peers, but is not synced
+    STAGE_MINING, // it is synced
+};
 // Needs the advice of swarm_problem_init.
 void swarm_seeds_problem_init(struct swarm *swarm);
 // Why the seeds bring no peer; no text if they tell nothing.
-struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_standing standing);
+struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_stage stage);
 
 // swarm_rendezvous.c.
 // Needs the ports and the public addresses.
