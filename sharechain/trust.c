@@ -49,8 +49,7 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
         return VERDICT_VALID;
     uint64_t reads_refused = sharechain_reads_refused(chain);
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (!sharechain_proof_get(chain, old_serial(chain, info->link_height), info->link_height,
-                              &buffer))
+    if (!old_skeleton(chain, info->link_height, &buffer))
         return sharechain_reads_refused(chain) == reads_refused ? VERDICT_VALID : VERDICT_IGNORED;
     if (!skeleton_decode(chain->pool, bytes, buffer.size, &skeleton) ||
         memcmp(skeleton.header, copy->share->header, HEADER_SIZE) != 0)
