@@ -268,16 +268,14 @@ static void follow_other(struct sharechain *chain)
     struct chain_home *home = chain->home;
     uint32_t generation_last = home->generation_last;
     struct sharechain *saved = root_load_other(chain);
-    if (saved != NULL && chain_generation(saved) > generation_last) {
-        sharechain_other_discard(chain);
-        home->other = saved;
-        root_save_other(chain);
+    if (saved != NULL && chain_generation(saved) <= generation_last) {
+        sharechain_free_one(saved);
         return;
     }
-    if (saved == NULL)
-        sharechain_other_discard(chain);
-    else
-        sharechain_free_one(saved);
+    sharechain_other_discard(chain);
+    home->other = saved;
+    if (saved != NULL)
+        root_save_other(chain);
 }
 
 bool sharechain_load_newer(struct sharechain *chain)

@@ -245,9 +245,11 @@ static void port_add_body(void *context, uint32_t source, const uint8_t *bytes, 
                           bool is_sync)
 {
     struct chain_port *port = context;
-    if (size <= CHAIN_BODY_MAX && is_sync)
+    if (size > CHAIN_BODY_MAX)
+        return;
+    if (is_sync)
         sharechain_add_proven_body(port->chain, bytes, size, source);
-    else if (size <= CHAIN_BODY_MAX)
+    else
         sharechain_add_body(port->chain, bytes, size, source);
 }
 

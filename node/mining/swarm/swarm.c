@@ -64,8 +64,9 @@ static void log_connection(struct swarm *swarm, uint32_t number, const char *eve
                            const char *reason)
 {
     const struct swarm_peer *peer = find_peer(swarm, number);
-    if (peer == NULL || peer->is_inbound ? may_log(swarm, &swarm->inbound_lines, "inbound peers")
-                                         : may_log(swarm, &swarm->outbound_lines, "outbound peers"))
+    bool is_inbound = peer == NULL || peer->is_inbound;
+    struct log_budget *budget = is_inbound ? &swarm->inbound_lines : &swarm->outbound_lines;
+    if (may_log(swarm, budget, is_inbound ? "inbound peers" : "outbound peers"))
         log_peer(swarm, number, event, reason);
 }
 
