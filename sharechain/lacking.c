@@ -171,7 +171,7 @@ size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack 
                             .limit = count_max,
                             .present = proven_copies(chain)};
     chain->searches_count++;
-    // Its copy has waited, and has then turned out to be invalid.
+    // The link's own share is missing if its copy turned out to be invalid after it had waited.
     if (wanted->kind == MISSING_SHARE && count_max > 0 &&
         is_share_listed(&search, &wanted->link, true))
         add(&search, &wanted->link, wanted->source);

@@ -298,7 +298,7 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
 
 // A candidate stays for weeks if a link credits it, and its body can name thousands of grains that
 // do not exist. So only the newest candidates wait for grains; an older one waits for its body
-// again, which is requested if a share needs it. The store returns each body only once.
+// again, which is requested if a share needs it. A load is exempt: it reads each body only once.
 static void candidate_keep_young(struct sharechain *chain, struct candidate *candidate)
 {
     if (candidate->is_young)

@@ -69,8 +69,8 @@ enum verdict sharechain_add_hashed_header(struct sharechain *chain,
 // verdict. Of more than a few scrypt headers, it hashes only the last.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
-// True if a share waits for this header that belongs to a proven chain, or that misses the grain
-// target of the best link by at most `slack` binary digits.
+// True if a share with work waits for this header: one of a proven chain, or one that misses the
+// grain target of the best link by at most `slack` binary digits.
 bool sharechain_has_work_on(const struct sharechain *chain, const struct hash256 *header,
                             unsigned slack);
 
@@ -82,7 +82,7 @@ void sharechain_add_body(struct sharechain *chain, const uint8_t *bytes, size_t 
 // The same for a body that a proven chain needs.
 void sharechain_add_proven_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
                                 uint32_t source);
-// Drops what waits of a proven chain, from all sources.
+// Drops the waiting objects of a proven chain, from all sources.
 void sharechain_forget_proven(struct sharechain *chain);
 // Drops everything that waits on behalf of a disconnected source.
 void sharechain_forget_source(struct sharechain *chain, uint32_t number);
@@ -427,7 +427,7 @@ struct u256 sharechain_window_wanted(const struct sharechain *chain, const struc
 size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, struct hash256 *ids,
                           uint32_t *sources, size_t count_max);
 
-// The same for a link of a proven chain and for all that waits of that chain.
+// The same for a link of a proven chain and for all waiting objects of that chain.
 size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack *wanted,
                                struct hash256 *ids, uint32_t *sources, size_t count_max);
 

@@ -28,7 +28,7 @@ enum missing_kind {
     MISSING_KINDS,
 };
 
-// The question what keeps a link from becoming valid.
+// A query for the missing objects of one kind that keep a link from becoming valid.
 struct link_lack {
     struct hash256 link;
     uint32_t source; // of its share

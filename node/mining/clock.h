@@ -46,7 +46,7 @@ struct clock_evidence {
     int64_t block_time;  // of the block that the work builds on; 0: unknown
     int64_t pool_time;   // start of the pool
     int64_t ahead_of_peers_s;
-    int64_t ahead_of_few_s; // also if the peers are too few to be believed
+    int64_t ahead_of_few_s; // the same, also from only one or two peers
     bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
     bool is_solo;           // its miners get solo work meanwhile
 };

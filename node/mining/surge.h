@@ -7,7 +7,7 @@
 // other work earns nothing. The surge ends when the pool's target has caught up, or the site has
 // left. Only own shares count, so peers cannot start one.
 //
-// Pure arithmetic. own_shares.c, jobs.c and work.c call it, and so do the simulator's miners.
+// Pure arithmetic. own_shares.c, jobs.c, work.c, mining.c and the simulator's miners call it.
 #ifndef SHOAL_NODE_MINING_SURGE_H
 #define SHOAL_NODE_MINING_SURGE_H
 
@@ -27,7 +27,7 @@ struct surge_share {
     double hash;
 };
 
-// Counts the share. False if the node must neither store nor relay it. Do not ask for a block.
+// Counts a share that is no block. False if the node must neither store nor relay it.
 bool surge_keeps(struct surge *surge, const struct pool *pool, struct surge_share share,
                  struct mono_time now);
 // True while shares of this mint can be dropped.

@@ -188,7 +188,8 @@ void report_each_problem(const struct report_sources *sources, report_problem_se
                     &(struct report_problem){
                         "drained", "warning", drained,
                         "Run \"shoal undrain\" or restart the node to serve miners again.", true});
-    if (!find_twin(sources, &list)) // its peers come and go, which would be news each time
+    // A twin loses its peers repeatedly, and each loss would cause a notification.
+    if (!find_twin(sources, &list))
         find_network(sources, clock.hint, &list);
     find_upstream(sources, &list);
     find_solo(sources, &list);

@@ -4,11 +4,11 @@
 
 #define SAVED_LINKS_MIN 64    // saving fewer links than this is not worth a start at the base
 #define DAEMON_WAIT_MS  30000 // for the daemon to get the tip of a complete chain
-// An unfinished other chain waits this long for the next proof. The clock measures it, so that
-// restarts do not prolong it. Whatever the clock says, a running node has an hour to find a peer.
+// An unfinished other chain waits this long for the next proof. The wall clock measures it, so that
+// restarts do not prolong it.
 #define OTHER_KEPT_MS  INT64_C(86400000)
-#define OTHER_WAITS_MS 3600000
-#define OTHER_LOST_MS  600000 // a complete one that the own chain has overtaken
+#define OTHER_WAITS_MS 3600000 // but at least this long in a running node, to find a peer
+#define OTHER_LOST_MS  600000  // a complete one that the own chain has overtaken
 
 // The last link of the proven chain that this chain has. The proof begins at one of its links,
 // possibly on a stale branch, and may share more of them.

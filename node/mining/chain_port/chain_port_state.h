@@ -74,15 +74,15 @@ struct chain_port {
     uint32_t locator_lowest;         // of the last locator: it has no own link below this height
     uint32_t locator_served;         // and as served_from of a proof
     bool wants_whole_proof;          // the next one must begin at the peer's oldest link
-    struct hash256 stuck_link;       // unless this link becomes valid; zeros: there is none
-    struct mono_time whole_proof_at; // no stuck fetch asks for that again before
+    struct hash256 stuck_link;       // that ends if this link becomes valid; zeros: none
+    struct mono_time whole_proof_at; // earliest time at which a stuck fetch may set that again
     bool expects_better;             // a partial proof had more work, so the next ones are stored
     uint64_t refetches;              // of the other chain, for any reason
     unsigned failures;               // versions 1 and 2: starts that were too late
     // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.
     struct chain_port *beside;
     struct network_chain beside_table;
-    struct mono_time other_until; // then an unfinished other chain is discarded
+    struct mono_time other_until; // then the other chain is discarded, if it is abandoned
     bool is_contradicted;         // of that port: what it has taken on trust is wrong
     struct hash256 daemon_tip;    // zeros: not known
     struct aux_tip {

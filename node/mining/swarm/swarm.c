@@ -8,7 +8,7 @@
 #include "node/mining/swarm/swarm_state.h"
 
 #define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
-#define SWITCH_AHEAD_S   (2 * 365 * 86400) // no release announces a change of rules earlier
+#define SWITCH_AHEAD_S   (2 * 365 * 86400) // longest notice of a change of rules
 
 static const char saved_key[] = "network";
 

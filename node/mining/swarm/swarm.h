@@ -129,7 +129,7 @@ struct swarm_view {
     bool is_alone;          // for NETWORK_ALONE_MS
     bool is_first;          // the only node of a new pool
     int64_t clock_ahead_ms; // compared with most other nodes; negative: behind; 0: correct
-    int64_t clock_hint_ms;  // the same, also if only one or two nodes say so
+    int64_t clock_hint_ms;  // the same, also from only one or two nodes
     uint16_t listen_port;   // 0: no listener
     struct net_udp_stats datagrams;
     char mapping[200];       // state of the port mapping; "" if upnp = 0

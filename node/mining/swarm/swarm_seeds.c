@@ -1,5 +1,5 @@
-// Seeds of the configuration. Their host names are resolved in the background, again and again, as
-// their addresses may change. While the node has no peer, their answers tell why.
+// Seeds of the configuration. Their host names are resolved periodically in the background, as
+// their addresses may change. While the node has no peer, the states of the seeds show the cause.
 #include <stdio.h>
 #include <string.h>
 #include "node/base/hex.h"

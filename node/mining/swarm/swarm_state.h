@@ -154,7 +154,7 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
 bool swarm_seeds_init(struct swarm *swarm, char error[NODE_ERROR_SIZE]);
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
-// The state that counts, and in *seed one seed in it. SEED_UNKNOWN without seeds.
+// The highest state of all seeds, and in *seed a seed that has it. SEED_UNKNOWN without seeds.
 enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed);
 // Whether the node must not knock (docs/p2p.md, Knocks).
 bool swarm_is_hidden(const struct swarm *swarm);
@@ -168,7 +168,7 @@ enum swarm_stage {
 };
 // Needs the advice of swarm_problem_init.
 void swarm_seeds_problem_init(struct swarm *swarm);
-// Why the seeds bring no peer; no text if they tell nothing.
+// Why the seeds bring no peer; no text if their states show no cause.
 struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_stage stage);
 
 // swarm_rendezvous.c.
@@ -192,7 +192,7 @@ bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);
 
-// swarm_rules.c: most peers know a change of rules at this coin height; 0: no longer.
+// swarm_rules.c: most peers announce a change of rules at this coin height; 0: no longer.
 void swarm_rules_change(struct swarm *swarm, uint32_t height);
 
 // swarm_chain.c.

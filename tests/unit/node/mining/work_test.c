@@ -158,7 +158,7 @@ static void daemon_that_stays_behind_the_other_nodes_is_told(void **state)
     assert_int_equal(node->mining.work.short_chain_since.ms, MONO_NEVER.ms);
 }
 
-static void headers_below_the_usual_difficulty_are_no_longer_chain(void **state)
+static void headers_below_the_usual_difficulty_raise_no_warning(void **state)
 {
     struct node_fixture *fixture = *state;
     struct idle_node *node = &fixture->node;
@@ -428,8 +428,8 @@ int main(void)
                                         node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(daemon_that_stays_behind_the_other_nodes_is_told, set_up,
                                         node_fixture_tear_down),
-        cmocka_unit_test_setup_teardown(headers_below_the_usual_difficulty_are_no_longer_chain,
-                                        set_up, node_fixture_tear_down),
+        cmocka_unit_test_setup_teardown(headers_below_the_usual_difficulty_raise_no_warning, set_up,
+                                        node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(header_that_does_not_come_is_asked_for_once_a_second,
                                         set_up, node_fixture_tear_down),
         cmocka_unit_test_setup_teardown(link_that_is_a_block_brings_no_new_work, set_up,
