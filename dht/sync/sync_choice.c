@@ -3,11 +3,9 @@
 #include <limits.h>
 #include "dht/sync/sync_state.h"
 
-#define SUPPLY_GRACE_MS 10000 // before a supplier can be too slow
-#define OUTVOTED_MS     30000 // a fetch has this long, so that false claims only slow it down
+#define OUTVOTED_MS 30000 // a fetch has this long, so that false claims only slow it down
 
-// Whether the peer may serve the links of these heights, by its HELLO.
-static bool serves(const struct sync_peer *peer, uint32_t first, uint32_t last)
+bool sync_choice_serves(const struct sync_peer *peer, uint32_t first, uint32_t last)
 {
     return peer->number != 0 && peer->has_claim && peer->claim.height >= last &&
            peer->claim.oldest <= first;
@@ -17,7 +15,7 @@ static bool may_have(const struct sync *sync, const struct sync_peer *peer,
                      const struct batch *batch)
 {
     unsigned slot = sync_slot(sync, peer);
-    return serves(peer, batch->heights[0], batch->heights[batch->links_count - 1]) &&
+    return sync_choice_serves(peer, batch->heights[0], batch->heights[batch->links_count - 1]) &&
            !peer_set_has(&batch->tried, slot) && !peer_set_has(&batch->failed, slot) &&
            !(batch->stage == BATCH_WANTS_BODIES && peer_set_has(&batch->doubted, slot));
 }
@@ -28,7 +26,7 @@ void sync_choice_shun(struct sync_peer *peer, int64_t ms, struct now now)
         peer->shunned_until = mono_after(now.mono, ms);
 }
 
-static bool is_avoided(const struct sync_peer *peer, struct now now)
+bool sync_choice_is_avoided(const struct sync_peer *peer, struct now now)
 {
     return sync_request_is_silent(peer, now) || !mono_is_due(peer->shunned_until, now);
 }
@@ -42,7 +40,7 @@ static unsigned class_of(const struct sync *sync, const struct sync_peer *peer,
         return 4;
     if (sync_supply_is_single(sync) && peer->number == sync->supply.peer)
         return 0;
-    if (is_avoided(peer, now))
+    if (sync_choice_is_avoided(peer, now))
         return 3;
     return sync->fetching.has_failed && !peer->is_chosen ? 2 : 1;
 }
@@ -157,7 +155,7 @@ static bool prefers_another_chain(const struct sync *sync, const struct sync_pee
     uint32_t height = fetching->batches[0]->heights[0];
     struct u256 work = fetching->tip.work;
     if (!sync_claim_is_candidate(sync, peer, now) ||
-        (serves(peer, height, height) &&
+        (sync_choice_serves(peer, height, height) &&
          !peer_set_has(&fetching->strangers, sync_slot(sync, peer))))
         return false;
     if (sync->chain->proof_work != NULL)
@@ -179,90 +177,4 @@ bool sync_choice_is_outvoted(const struct sync *sync, struct now now)
         against += peer->is_chosen && prefers_another_chain(sync, peer, now);
     }
     return 2 * against > count;
-}
-
-// The single supplier.
-//
-// Any peer can alter a share that is taken on trust, and the coinbase that reveals it does not tell
-// which share it was. So after a contradiction one peer supplies that part, and a peer that has
-// supplied a contradicted part is chosen last.
-
-bool sync_supply_is_single(const struct sync *sync)
-{
-    return sync->supply.is_single && !sync->fetching.is_confirmed;
-}
-
-static bool is_better_supplier(const struct sync_peer *peer, const struct sync_peer *best,
-                               struct now now)
-{
-    if (best == NULL || is_avoided(peer, now) != is_avoided(best, now))
-        return best == NULL || !is_avoided(peer, now);
-    if (sync_peer_rank(peer) != sync_peer_rank(best))
-        return sync_peer_rank(peer) < sync_peer_rank(best);
-    return peer->number < best->number; // the older connection
-}
-
-void sync_supply_step(struct sync *sync, struct now now)
-{
-    struct supply *supply = &sync->supply;
-    const struct fetching *fetching = &sync->fetching;
-    if (!sync_supply_is_single(sync))
-        return;
-    uint32_t height =
-        fetching->count > 0 ? fetching->batches[0]->heights[0] : fetching->next_height;
-    struct sync_peer *peer = sync_find_peer(sync, supply->peer);
-    bool is_slow = peer != NULL && supply->link_ms > 0 &&
-                   (double)(now.mono.ms - supply->since.ms) >
-                       SUPPLY_GRACE_MS + supply->link_ms * supply->links;
-    if (is_slow) {
-        peer->doubts++;
-        supply->link_ms *= 2; // all peers may be as slow
-    } else if (peer != NULL && serves(peer, height, height) && !is_avoided(peer, now)) {
-        return;
-    }
-    struct sync_peer *best = NULL;
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        peer = &sync->peers[i];
-        if (serves(peer, height, height) && is_better_supplier(peer, best, now))
-            best = peer;
-    }
-    supply->peer = best == NULL ? 0 : best->number;
-    supply->since = now.mono;
-    supply->links = 0;
-}
-
-void sync_supply_batch_done(struct sync *sync, const struct batch *batch)
-{
-    uint32_t last = 0;
-    sync->supply.links += (uint32_t)batch->links_now;
-    for (size_t i = 0; !sync->fetching.is_confirmed && i < batch->items_count; i++) {
-        struct sync_peer *peer =
-            batch->items[i].peer == last ? NULL : sync_find_peer(sync, batch->items[i].peer);
-        last = batch->items[i].peer;
-        if (peer != NULL)
-            peer->is_supplier = true;
-    }
-}
-
-void sync_supply_end(struct sync *sync, bool is_contradicted)
-{
-    const struct progress *progress = &sync->progress;
-    struct supply *supply = &sync->supply;
-    size_t suppliers = 0;
-    for (size_t i = 0; i < sync->slots_used; i++) {
-        struct sync_peer *peer = &sync->peers[i];
-        suppliers += peer->is_supplier;
-        peer->doubts += is_contradicted && supply->is_single && peer->is_supplier;
-        peer->is_supplier = false;
-        // The peers that failed at the contradiction were right.
-        if (is_contradicted)
-            peer->shunned_until = (struct mono_time){INT64_MIN};
-    }
-    if (!is_contradicted)
-        *supply = (struct supply){.is_single = false};
-    // Twice as long as the suppliers have taken on average.
-    if (is_contradicted && !supply->is_single && progress->done > 0)
-        supply->link_ms = 2.0 * (double)suppliers *
-                          (double)(progress->updated.ms - progress->started.ms) / progress->done;
-    supply->is_single = is_contradicted;
 }

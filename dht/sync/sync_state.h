@@ -5,10 +5,12 @@
 //   sync_prove.c    fetches the skeletons of one claim
 //   sync_fetch.c    divides a proven chain into batches, and handles their failures
 //   sync_choice.c   chooses the peer for a batch
+//   sync_supply.c   chooses the single supplier after a contradiction
 //   sync_batch.c    the data of one batch
 //   sync_feed.c     adds the first batch to the share-chain
 //   sync_lack.c     requests what waiting objects refer to
 //   sync_loose.c    fetches shares that no link has credited yet
+//   sync_request.c  sends requests, and times them out
 //
 // Only proof costs a peer points. A peer that is late, lacks something, or sends a share that does
 // not fit what this node took on trust, is merely asked after the others.
@@ -462,6 +464,13 @@ bool sync_choice_is_witnessed(struct sync *sync, const struct batch *batch, stru
 // Whether most outbound peers lack the chain being fetched, and wait to prove a heavier one.
 bool sync_choice_is_outvoted(const struct sync *sync, struct now now);
 void sync_choice_shun(struct sync_peer *peer, int64_t ms, struct now now);
+// Whether the peer is asked after the others, because it is silent or shunned.
+bool sync_choice_is_avoided(const struct sync_peer *peer, struct now now);
+// Whether the peer may serve the links of these heights, by its HELLO.
+bool sync_choice_serves(const struct sync_peer *peer, uint32_t first, uint32_t last);
+
+// sync_supply.c.
+//
 // Whether one peer supplies the batches at the moment.
 bool sync_supply_is_single(const struct sync *sync);
 // Replaces a supplier that is gone, late or slow.
