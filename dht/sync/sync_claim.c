@@ -105,7 +105,7 @@ void sync_claim_delay(struct sync *sync, uint32_t number, struct now now)
     peer->retry_at = mono_after(now.mono, peer->retry_ms);
 }
 
-void sync_claim_is_false(struct sync_peer *peer, const struct u256 *work)
+void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work)
 {
     peer->false_work = *work;
     if (peer->retry_ms < RETRACT_MS / 2) // the next delay doubles it

@@ -127,7 +127,7 @@ static void judge_suspects(struct sync *sync, struct batch *batch, struct now no
         struct sync_peer *peer = sync_find_peer(sync, batch->suspects[i].peer);
         if (peer == NULL || !sync_suspect_is_guilty(&batch->suspects[i], sync->fetching.chain))
             continue;
-        sync_choice_shun(peer, SHUNNED_FAILED, now);
+        sync_choice_shun(peer, SHUNNED_FAILED_MS, now);
         sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
     }
     batch->suspects_count = 0;

@@ -14,23 +14,23 @@
 
 #include <string.h>
 
-#define HEDGE_MS           2000 // for the first batch, which all others wait for
-#define HEDGES_MAX         3    // requests for it at a time
-#define ROUND_MS           5000 // no peer is left to ask: next round after this time
-#define ROUNDS_MAX         3    // this many rounds
-#define TIME_OUTS_MAX      3    // of peers that were late before
-#define STALLED_MS         5000 // without data; then another claim is checked, if there is one
-#define REFUSED_INVALID    600000
-#define REFUSED_MISSING    60000
-#define REFUSED_STALLED    5000
-#define SHUNNED_OVERTAKEN  60000
-#define BODY_SIZE_GUESSED  4096
-#define SHARE_SIZE_GUESSED 400
+#define HEDGE_MS             2000 // for the first batch, which all others wait for
+#define HEDGES_MAX           3    // requests for it at a time
+#define ROUND_MS             5000 // no peer is left to ask: next round after this time
+#define ROUNDS_MAX           3    // this many rounds
+#define TIME_OUTS_MAX        3    // of peers that were late before
+#define STALLED_MS           5000 // without data; then another claim is checked, if there is one
+#define REFUSED_INVALID_MS   600000
+#define REFUSED_MISSING_MS   60000
+#define REFUSED_STALLED_MS   5000
+#define SHUNNED_OVERTAKEN_MS 60000
+#define BODY_SIZE_GUESSED    4096
+#define SHARE_SIZE_GUESSED   400
 // A grain can need a side link, whose body needs further grains, and so on without end. Each link
 // of the proven chain pays for this much of them.
 #define SIDE_BYTES_LINK 32768
 
-static void look_at_trust(struct fetching *fetching)
+static void update_confirmed(struct fetching *fetching)
 {
     const struct network_chain *chain = fetching->chain;
     fetching->is_confirmed = fetching->is_confirmed || chain->is_confirmed == NULL ||
@@ -50,7 +50,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
         if (plan.needs_other_proof)
             sync_find_peer(sync, proving->peer)->doubts++;
         else
-            sync_claim_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING));
+            sync_claim_refuse_tip(sync, &tip->id, mono_after(now.mono, REFUSED_MISSING_MS));
         return true;
     }
     uint32_t links = tip->height >= plan.height ? tip->height + 1 - plan.height : 0;
@@ -69,7 +69,7 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
         .body_size = BODY_SIZE_GUESSED,
     };
     proving->proof = NULL;
-    look_at_trust(&sync->fetching);
+    update_confirmed(&sync->fetching);
     sync_progress_set(sync, 0, links, now);
     return true;
 }
@@ -167,7 +167,7 @@ static void start_again(struct sync *sync, struct batch *batch, struct now now)
     sync->fetching.progress_at = now.mono;
     restart(sync, batch);
     if (++batch->failures >= FAILURES_MAX)
-        give_up_at(sync, batch, REFUSED_INVALID, now);
+        give_up_at(sync, batch, REFUSED_INVALID_MS, now);
 }
 
 // The peer may have altered the later batches too, and each of them would cost as much time.
@@ -175,7 +175,7 @@ void sync_fetch_batch_late(struct sync *sync, struct batch *batch, uint32_t numb
 {
     struct sync_peer *peer = sync_find_peer(sync, number);
     if (peer != NULL)
-        sync_choice_shun(peer, SHUNNED_FAILED, now);
+        sync_choice_shun(peer, SHUNNED_FAILED_MS, now);
     for (size_t i = 1; i < sync->fetching.count; i++) {
         if (sync_batch_has_share_of(sync->fetching.batches[i], number))
             restart(sync, sync->fetching.batches[i]);
@@ -209,7 +209,7 @@ void sync_fetch_batch_done(struct sync *sync, struct now now)
     struct batch *batch = fetching->batches[0];
     batch->witnesses = (struct peer_set){{0}};
     sync_supply_batch_done(sync, batch);
-    look_at_trust(fetching);
+    update_confirmed(fetching);
     fetching->progress_at = now.mono;
     fetching->fetched_height = batch->heights[batch->links_now - 1];
     if (fetching->is_far_ahead)
@@ -299,7 +299,7 @@ static void end_round(struct sync *sync, struct batch *batch, struct now now)
     if (++batch->rounds > 1 && starts_from_base(sync, batch, now))
         return;
     if (batch->rounds > ROUNDS_MAX)
-        give_up(sync, REFUSED_MISSING, now);
+        give_up(sync, REFUSED_MISSING_MS, now);
 }
 
 // The fetch may have ended afterwards.
@@ -399,7 +399,7 @@ bool sync_fetch_lacks_links(struct sync *sync, struct now now)
         sync->chain->tip(sync->chain->context, &sync->own); // the chain may have been replaced
         break;
     case CHAIN_FETCH_REFUSED:
-        give_up(sync, REFUSED_MISSING, now);
+        give_up(sync, REFUSED_MISSING_MS, now);
         break;
     case CHAIN_FETCH_CONTRADICTED:
         // A chain that is invalid itself must not be fetched again and again without a pause.
@@ -449,14 +449,14 @@ void sync_fetch_step(struct sync *sync, struct now now)
     if (fetching->proof == NULL)
         return;
     if (fetching->count == 0 && fetching->next_height > fetching->tip.height)
-        give_up(sync, REFUSED_MISSING, now); // the chain is complete, but is not followed
+        give_up(sync, REFUSED_MISSING_MS, now); // the chain is complete, but is not followed
     else if (is_stalled(sync, now))
-        give_up_at(sync, fetching->batches[0], REFUSED_STALLED, now);
+        give_up_at(sync, fetching->batches[0], REFUSED_STALLED_MS, now);
     else if (sync_choice_is_outvoted(sync, now))
-        give_up(sync, REFUSED_STALLED, now);
+        give_up(sync, REFUSED_STALLED_MS, now);
     else if (fetching->count > 0 && fetching->side_bytes_left <= 0 &&
              sync->batch_lacks.batch == fetching->batches[0]->serial && !fetching->wants_check)
-        give_up(sync, REFUSED_MISSING, now);
+        give_up(sync, REFUSED_MISSING_MS, now);
 }
 
 static struct batch *find_batch(const struct sync *sync, uint64_t serial)
@@ -497,7 +497,7 @@ static void time_out(struct sync *sync, struct batch *batch, unsigned slot, stru
     batch->time_outs += peer_set_has(&batch->late, slot);
     peer_set_add(&batch->late, slot);
     if (batch->time_outs >= TIME_OUTS_MAX)
-        give_up_at(sync, batch, REFUSED_STALLED, now);
+        give_up_at(sync, batch, REFUSED_STALLED_MS, now);
 }
 
 // The batch has all that this stage needs. Peers that were asked earlier and have not answered yet
@@ -508,7 +508,7 @@ static void end_stage(struct sync *sync, struct batch *batch, const struct sync_
     bool has_overtaken = request->sent.ms == batch->requested_at.ms;
     for (size_t i = 0; has_overtaken && i < sync->slots_used; i++) {
         if (peer_set_has(&batch->requested, (unsigned)i))
-            sync_choice_shun(&sync->peers[i], SHUNNED_OVERTAKEN, now);
+            sync_choice_shun(&sync->peers[i], SHUNNED_OVERTAKEN_MS, now);
     }
     forget_requests(sync, batch);
     batch->tried = (struct peer_set){{0}};
@@ -544,7 +544,7 @@ void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
     }
     if (!receive_batch(sync, batch, message, peer->number, &added)) {
         peer_set_add(&batch->failed, slot);
-        sync_choice_shun(peer, SHUNNED_FAILED, now);
+        sync_choice_shun(peer, SHUNNED_FAILED_MS, now);
         sync_blame(sync, peer->number, PEER_FAULT_BAD_ANSWER, now);
     }
     if (added > 0)

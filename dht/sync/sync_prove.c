@@ -95,7 +95,7 @@ static void refute(struct sync *sync, enum peer_fault fault, struct now now)
     struct sync_peer *peer = sync_find_peer(sync, number);
     peer->is_checked = true;
     if (fault == PEER_FAULT_FALSE_CLAIM)
-        sync_claim_is_false(peer, &sync->proving.claim.work);
+        sync_claim_mark_false(peer, &sync->proving.claim.work);
     give_up(sync, now);
     sync_blame(sync, number, fault, now);
 }

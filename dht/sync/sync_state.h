@@ -32,7 +32,7 @@
 #define BATCH_SHARES_MAX  4096              // fetched by several requests, one after another
 #define BATCH_BYTES_MAX   (9u << 20)        // one link with the maximum of grains, and more bodies
 #define FULL_MS           250               // delay before retrying a full queue
-#define SHUNNED_FAILED    600000            // a peer whose data could not be used
+#define SHUNNED_FAILED_MS 600000            // a peer whose data could not be used
 #define READY_MS          4                 // between two looks at hashes and disk
 
 enum purpose {
@@ -383,7 +383,7 @@ void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct m
 // The peer's next claim waits, twice as long as the last one.
 void sync_claim_delay(struct sync *sync, uint32_t number, struct now now);
 // The peer has not shown this work. Call it before sync_claim_delay.
-void sync_claim_is_false(struct sync_peer *peer, const struct u256 *work);
+void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work);
 // Sets the prover's claim to what its proof shows, if that is more.
 void sync_claim_raise(struct sync *sync);
 void sync_claim_judge(struct sync *sync, struct now now);
