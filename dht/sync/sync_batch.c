@@ -304,8 +304,6 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain)
     }
     forget_bytes(batch);
     batch->links_count = kept;
-    for (size_t i = 0; i < kept; i++)
-        batch->bodies[i].size = 0;
     batch->links_now = 0;
     batch->stage = BATCH_WANTS_BODIES;
     batch->link = 0;
