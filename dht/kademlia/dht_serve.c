@@ -29,7 +29,7 @@ static uint32_t count_one(struct request_rate *rate, struct now now)
 static bool rate_allows(struct dht *dht, const struct ip *address, bool is_unknown, struct now now)
 {
     struct rates *rates = &dht->rates;
-    struct address_group host = address_group(address, 32, 56);
+    struct address_group host = address_group_host(address);
     uint8_t hash[crypto_shorthash_BYTES];
     if (is_unknown)
         return count_one(&rates->unknown, now) <= STRANGERS_SECOND;

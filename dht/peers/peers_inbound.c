@@ -124,11 +124,6 @@ static struct connected_peer *choose_evicted(const struct peers *peers)
     return find_loser(&candidates);
 }
 
-static struct address_group host_of(const struct ip *address)
-{
-    return address_group(address, 32, 56);
-}
-
 // A private address may stand for all peers: a proxy or a container's port forwarding hides theirs.
 bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
                             const struct connected_peer *replaced)
@@ -142,7 +137,7 @@ bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
         const struct ip *from = &other->endpoint.address;
         if (other->way != PEER_INBOUND || &peers->connections[i] == replaced)
             continue;
-        of_address += host_of(from).value == host_of(address).value;
+        of_address += address_group_host(from).value == address_group_host(address).value;
         of_network += address_group_near(from).value == address_group_near(address).value;
     }
     return of_address >= PER_ADDRESS_MAX || of_network >= PER_NETWORK_MAX;

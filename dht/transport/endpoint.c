@@ -17,6 +17,11 @@ struct address_group address_group(const struct ip *address, unsigned bits_ipv4,
     return (struct address_group){(uint64_t)address->family << 56 | prefix};
 }
 
+struct address_group address_group_host(const struct ip *address)
+{
+    return address_group(address, 32, 56);
+}
+
 struct address_group address_group_near(const struct ip *address)
 {
     return address_group(address, 24, 48);
@@ -31,7 +36,7 @@ struct address_group address_group_voter(const struct endpoint *endpoint, bool i
 {
     if (!is_crowded)
         return address_group_wide(&endpoint->address);
-    uint64_t address = address_group(&endpoint->address, 32, 56).value;
+    uint64_t address = address_group_host(&endpoint->address).value;
     return (struct address_group){address * 65537 + endpoint->port};
 }
 

@@ -30,6 +30,8 @@ struct address_group address_group(const struct ip *address, unsigned bits_ipv4,
 // provider announces (/16, /32).
 struct address_group address_group_near(const struct ip *address);
 struct address_group address_group_wide(const struct ip *address);
+// The addresses of one customer (/32, /56).
+struct address_group address_group_host(const struct ip *address);
 // The group that a vote counts for: the wide one, as an attacker has many addresses but few
 // networks. In a crowded pool, whose nodes may share an address, each endpoint has a vote.
 struct address_group address_group_voter(const struct endpoint *endpoint, bool is_crowded);

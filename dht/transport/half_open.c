@@ -111,7 +111,7 @@ enum half_open_verdict half_open_enter(struct half_open *table, const struct ip 
     if (neighbourhood != NULL && neighbourhood->count >= HALF_OPEN_GROUP_MAX)
         return HALF_OPEN_GROUP_FULL;
 
-    struct address_group group = address_group(address, 32, 56);
+    struct address_group group = address_group_host(address);
     struct handshake_rate *rate = find_rate(table, group, now);
     struct handshake_rate next = {.group = group};
     if (rate->group.value == group.value)
