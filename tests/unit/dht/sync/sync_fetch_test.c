@@ -253,14 +253,6 @@ static void answers_without_a_question_are_a_fault(void **state)
     world_free(world);
 }
 
-static bool no_body(void *context, const struct hash256 *id, struct buffer *out)
-{
-    (void)context;
-    (void)id;
-    (void)out;
-    return false;
-}
-
 static void proven_chain_that_nobody_shows_does_not_stop_the_pool(void **state)
 {
     (void)state;
@@ -278,15 +270,13 @@ static void proven_chain_that_nobody_shows_does_not_stop_the_pool(void **state)
     world_free(world);
 }
 
-// Its skeletons are valid, but its link 40 credits shares that do not exist.
+// Its skeletons are valid, but all its peers serve an invalid grain of link 10.
 static void chain_that_three_peers_show_to_be_invalid_is_not_followed(void **state)
 {
     (void)state;
     struct world *world = world_of(5);
-    for (size_t i = 1; i < 4; i++) {
+    for (size_t i = 1; i < 4; i++)
         world->nodes[i].served.share_bytes = altered_share;
-        world->nodes[i].served.body_bytes = toy_table(&world->nodes[i].toy).body_bytes;
-    }
     struct world_node *honest = &world->nodes[4];
     toy_clear(&honest->toy);
     toy_init(&honest->toy, 77);

@@ -260,14 +260,6 @@ static size_t links_from_the_first(void *context, const struct locator *locator,
     return toy_table(context).links_after(context, &used, count_max, from, out);
 }
 
-static bool no_body(void *context, const struct hash256 *id, struct buffer *out)
-{
-    (void)context;
-    (void)id;
-    (void)out;
-    return false;
-}
-
 // A peer connects twelve times and sends the node's own 20,000 links, and this many new ones that
 // it withholds. The budget suffices for five times, and for two more in a quarter of an hour.
 static void expect_few_replays(uint32_t new_links)
