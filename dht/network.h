@@ -191,7 +191,7 @@ bool network_has_twin(const struct network *network, struct now now);
 // negative if behind. 0 if the difference is below NETWORK_CLOCK_MS or too few peers report it.
 // Without peers, the difference comes from records that were refused because of it.
 int64_t network_clock_ahead_ms(const struct network *network, struct now now);
-// The same for any number of peers. Their word may explain a problem, but must not cause one.
+// The same for any number of peers. Use it only to explain a problem, never to raise one.
 int64_t network_clock_hint_ms(const struct network *network, struct now now);
 
 // The wall clock was set, manually or by NTP. A node that could not join because of it retries at

@@ -1,6 +1,6 @@
 // Requests of peers: their queues, and the answers.
 //
-// Limits the upload rate of answers, so that new shares do not wait behind them (docs/p2p.md, Room
+// All answers share one upload rate, so that new shares do not wait behind them (docs/p2p.md, Room
 // on the up-link).
 //
 // A connection sends urgent messages first, but sent data can queue once more in the home router,

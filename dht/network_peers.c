@@ -18,7 +18,7 @@ static const struct {
     [PEER_FAULT_BAD_PROOF] = {100, "sent an invalid proof of work"},
     [PEER_FAULT_BAD_HEADERS] = {100, "sent invalid block headers"},
     [PEER_FAULT_BAD_ANSWER] = {50, "sent an unrequested answer"},
-    // One is no ban: the peer may have changed its chain since its HELLO.
+    // Less than a ban: the peer may have changed its chain since its HELLO.
     [PEER_FAULT_FALSE_CLAIM] = {60, "did not prove the work it claimed"},
 };
 

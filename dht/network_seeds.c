@@ -1,4 +1,4 @@
-// What the answers of seeds tell: where to dial them, and why they bring no peer.
+// Answers of seeds: the address to dial, and the state that the status reports for a seed.
 #include "dht/network_state.h"
 
 #define ANSWER_MS 50000 // three rounds of queries, as datagrams get lost

@@ -3,7 +3,8 @@
 // Files: streams (network_streams.c), admission and faults of peers (network_peers.c), messages
 // (network_messages.c), answers (network_answers.c), DHT (network_dht.c), own address and clock
 // (network_address.c), connections through routers (network_punch.c), mainline DHT
-// (network_rendezvous.c), seeds (network_seeds.c), copies of this node (network_twin.c).
+// (network_rendezvous.c), seeds (network_seeds.c), twins (network_twin.c), changes of rules
+// (network_switch.c).
 //
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
@@ -36,7 +37,7 @@
 #define ANSWERS_MAX     (16u << 20)  // bytes of outgoing answers to all peers
 #define UPLOAD_GUESSED  (512 << 10)  // initial rate of answers, in bytes per second
 #define VOTES_MAX       16           // per address family
-#define VOTERS_MIN      3            // networks whose word counts for more than a hint
+#define VOTERS_MIN      3            // networks that must agree; fewer are only a hint
 #define PUNCHES_MAX     16   // nodes to be dialled from the listening port, including waiting ones
 #define PUNCH_LISTEN_MS 1000 // the node with the larger key waits for handshake message 1
 #define DISCOVERIES_MAX 8    // parallel searches
@@ -161,7 +162,7 @@ struct address_check {
     struct mono_time again_at; // when to ask the next node
 };
 
-// What the peers say about a change of rules, see network_switch.c.
+// Votes of peers on a change of rules, see network_switch.c.
 struct switch_votes {
     bool has_majority;
     uint32_t height;        // that the majority names; 0: no change that this node lacks

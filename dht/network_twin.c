@@ -1,8 +1,9 @@
 // Twins: two nodes with one identity, as after a disk was cloned (docs/p2p.md, Connections).
 //
-// Peers keep one connection for each identity, so twins displace each other. A peer cannot tell
-// that from a restart. It only passes the record of the newer connection to the older one. The
-// receiver can: a record with its own signature that is newer than all it has signed proves a twin.
+// Peers keep one connection for each identity, so twins displace each other. A peer cannot
+// distinguish that from a restart, so it only passes the record of the newer connection to the
+// older one. A record that has the receiver's signature, and is newer than all that the receiver
+// has signed, proves a twin.
 #include <string.h>
 #include "dht/network_state.h"
 #include "node/base/log.h"
@@ -10,7 +11,7 @@
 // Also bounds the signature checks that a peer can cause with forged notices.
 static const struct token_limit notices_allowed = {.count = 1, .per_ms = 600000, .burst = 1};
 
-// A notice has its own limit, because the greeting may have used up that of other PEERS messages.
+// A notice bypasses the pace, because the greeting may have used up its limit for PEERS messages.
 static void send_notice(struct stream *stream, const struct node_record *record)
 {
     uint8_t bytes[RECORD_SIZE_MAX], item[2 + RECORD_SIZE_MAX];

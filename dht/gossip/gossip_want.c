@@ -253,7 +253,7 @@ void gossip_want_ignored(struct gossip *gossip, const struct gossip_peer *peer,
     if (announced->requested != peer->slot && announced->requested != GOSSIP_SLOT_NONE)
         return;
     announced->requested = GOSSIP_SLOT_NONE;
-    // An id that nothing is expected of must not take the place of its peer's other announcements.
+    // Remove an id that no peer is left to send, so that its peer has room for other announcements.
     if (announced->copies == 0 && peer_set_is_empty(&announced->to_request))
         remove_announced(gossip, announced);
     else if (announced->request_at.ms == MONO_NEVER.ms)

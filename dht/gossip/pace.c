@@ -8,10 +8,10 @@ static const struct token_limit allowed = {.count = 195, .per_ms = 1000, .burst 
 #define RESERVE_URGENT 140
 #define RESERVE_LINKS  140
 
-// It accepts 30 blocks of several frames, and one more in two seconds. The longest stall is 90
-// seconds, after which an unanswered ping ends the connection.
+// A receiver accepts 30 blocks of several frames, and one more in two seconds. The longest stall is
+// 90 seconds, after which an unanswered ping ends the connection.
 static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 6000, .burst = 15};
-// It accepts two PEERS, and one more a minute.
+// A receiver accepts two PEERS, and one more a minute.
 static const struct token_limit records_allowed = {.count = 1, .per_ms = 90000, .burst = 2};
 
 static unsigned reserve_of(const struct pace_message *message)

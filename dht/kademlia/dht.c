@@ -8,8 +8,8 @@
 #include "node/base/memory.h"
 
 #define OWN_RECORD_MS    1800000 // age at which our record is signed again
-#define OWN_FRESH_MS     2000
-#define FULL_BUCKETS_MAX 32 // enough for the largest network to be estimated
+#define OWN_FRESH_MS     2000    // dht_refresh_own keeps a younger record
+#define FULL_BUCKETS_MAX 32      // enough for the largest network to be estimated
 
 static void make_parts(struct dht *dht)
 {

@@ -1,8 +1,8 @@
-// What refused records say about our clock. A node whose clock is wrong by hours gets no peer that
-// could tell it. Nodes sign a new record every half hour, so if that of a member is not valid at
-// this time, one of the two clocks is wrong.
+// Estimates the error of our clock from refused records. A node whose clock is wrong by hours gets
+// no peer, and so no time from a HELLO. Nodes sign a new record every half hour, so if that of a
+// member is not valid at this time, one of the two clocks is wrong.
 //
-// The operator has chosen the seeds, so the word of one is enough. Other nodes are strangers.
+// One seed is enough, as the operator has chosen it. Other nodes must agree in several networks.
 #include <stdlib.h>
 #include "dht/kademlia/dht_state.h"
 

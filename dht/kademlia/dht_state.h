@@ -193,7 +193,7 @@ void dht_receive_retry(struct dht *dht, const struct endpoint *from,
 void dht_queries_tick(struct dht *dht, struct now now);
 struct mono_time dht_queries_deadline(struct dht *dht);
 
-// Keeps what a verified record in the answer to this query says about our clock (dht_clock.c).
+// Stores the clock difference of a verified record in the answer to this query (dht_clock.c).
 void dht_clock_note(struct dht *dht, const struct query *query, enum record_verdict verdict,
                     const struct node_record *record, struct now now);
 // Verifies the record in the answer to a query. Notes a wrong clock that a seed or saved node

@@ -217,7 +217,7 @@ size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *
         if (found->entries[i].choice == ENTRY_OPEN)
             count = consider(found, &found->entries[i], own, results, count);
     }
-    count = 0;
+    count = 0; // write the chosen ones again, in sorted order
     for (size_t i = 0; i < found->count; i++) {
         if (found->entries[i].choice == ENTRY_CHOSEN)
             results[count++] = found->entries[i].result;

@@ -170,7 +170,7 @@ enum peers_admission inbound_admit(const struct peers *peers,
         inbound++;
         with_work += peers->connections[i].connection.has_work;
     }
-    // Few nodes prove work, so others use their reserved slots until they come.
+    // Few nodes prove work, so other peers may use the reserved slots until they are needed.
     if (inbound < peers->config.inbound_max)
         return PEERS_ADMITTED;
     *evicted = choose_evicted(peers);

@@ -229,7 +229,7 @@ void sync_batch_list_shares(struct batch *batch, const struct fetching *fetching
     batch->stage = BATCH_WANTS_SHARES;
 }
 
-// Without them, the first batch would wait a round trip for each side link, and all others with it.
+// Requesting these bodies later would delay all batches by a round trip for each side link.
 void sync_batch_list_side_bodies(struct batch *batch, const struct fetching *fetching)
 {
     const struct network_chain *chain = fetching->chain;

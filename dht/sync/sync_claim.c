@@ -112,8 +112,8 @@ void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work)
         peer->retry_ms = RETRACT_MS / 2;
 }
 
-// An honest peer may have changed to a lighter chain since its HELLO, so one false claim is no ban.
-// But then it retracts the claim, and a peer that keeps it is at fault a second time.
+// One false claim stays below a ban, as an honest peer may have changed to a lighter chain since
+// its HELLO. Such a peer retracts the claim. A peer that keeps it is penalised again.
 void sync_claim_judge(struct sync *sync, struct now now)
 {
     for (size_t i = 0; i < sync->slots_used; i++) {

@@ -197,7 +197,7 @@ void sync_feed_step(struct sync *sync, struct now now)
         hash_ahead(sync, fetching->batches[i]);
     struct batch *batch = fetching->batches[0];
     fetching->is_waiting = batch->stage == BATCH_IS_HERE && !sync_is_ready(sync, batch->hashes);
-    // The time that this node takes is not the peers'.
+    // This node's own delays do not count against the peers.
     if (batch->stage == BATCH_IS_HERE && (fetching->is_waiting || !batch->is_fed)) {
         sync->supply.since.ms += fetching->is_waiting ? READY_MS : 0;
         batch->pending_since = now.mono;

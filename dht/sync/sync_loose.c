@@ -4,7 +4,7 @@
 // credited without a link of its own. One peer a minute is asked again, for what gossip has lost.
 //
 // Nodes ask instead of announcing all these ids to each new peer: a syncing node accepts no
-// announcements, and thousands at once would count as a flood.
+// announcements, and thousands at once would exceed its rate limit.
 //
 // The shares of a partition build on links of that partition, and few shares may wait. So they are
 // fetched in the peer's order, and the bodies before them.

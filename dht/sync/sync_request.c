@@ -40,7 +40,8 @@ size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum
     return count;
 }
 
-// Requests that timed out may still fill the peer's queue, and one more would count as a flood.
+// Requests that timed out may still fill the peer's queue. At one more, the peer drops the oldest,
+// and earlier releases give points.
 bool sync_request_can(const struct sync_peer *peer, struct now now)
 {
     return peer->number != 0 && mono_is_due(peer->full_until, now) &&

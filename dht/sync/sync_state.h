@@ -386,6 +386,7 @@ void sync_claim_delay(struct sync *sync, uint32_t number, struct now now);
 void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work);
 // Sets the prover's claim to what its proof shows, if that is more.
 void sync_claim_raise(struct sync *sync);
+// Penalises the peers that have not retracted a false claim in time.
 void sync_claim_judge(struct sync *sync, struct now now);
 
 // sync_prove.c: proves the best claim.
