@@ -89,7 +89,8 @@ struct mono_time sync_claim_deadline(const struct sync *sync)
 {
     struct mono_time earliest = MONO_NEVER;
     for (size_t i = 0; i < sync->slots_used; i++) {
-        if (sync->peers[i].claims_more)
+        // A peer without room has an open request, whose answer or time-out wakes the engine.
+        if (sync->peers[i].claims_more && sync_request_has_room(&sync->peers[i]))
             earliest = mono_min(earliest, claim_deadline(sync, &sync->peers[i]));
     }
     return earliest;

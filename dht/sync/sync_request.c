@@ -42,10 +42,14 @@ size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum
 
 // Requests that timed out may still fill the peer's queue. At one more, the peer drops the oldest,
 // and earlier releases give points.
+bool sync_request_has_room(const struct sync_peer *peer)
+{
+    return peer->requests_count == 0 || peer->requests_count + peer->owed < REQUESTS_PEER_MAX;
+}
+
 bool sync_request_can(const struct sync_peer *peer, struct now now)
 {
-    return peer->number != 0 && mono_is_due(peer->full_until, now) &&
-           (peer->requests_count == 0 || peer->requests_count + peer->owed < REQUESTS_PEER_MAX);
+    return peer->number != 0 && mono_is_due(peer->full_until, now) && sync_request_has_room(peer);
 }
 
 bool sync_request_is_silent(const struct sync_peer *peer, struct now now)

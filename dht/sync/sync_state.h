@@ -354,6 +354,7 @@ void sync_progress_stats(const struct sync *sync, struct sync_stats *stats);
 bool sync_request_send(struct sync *sync, struct sync_peer *peer, const struct request_spec *spec,
                        struct now now);
 size_t sync_request_count(const struct sync_peer *peer, enum purpose first, enum purpose last);
+bool sync_request_has_room(const struct sync_peer *peer);
 bool sync_request_can(const struct sync_peer *peer, struct now now);
 // Whether it recently left a request without any answer.
 bool sync_request_is_silent(const struct sync_peer *peer, struct now now);

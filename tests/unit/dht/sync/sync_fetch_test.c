@@ -1,4 +1,5 @@
 // Fetching from peers that are late, lack data or alter it.
+#include "dht/sync/sync_state.h"
 #include "tests/unit/dht/sync/sync_hostile.h"
 
 // Connects the honest peers after node 1 has been detected.
@@ -40,6 +41,24 @@ static void fetch_from_a_peer_that_stays_silent_is_given_up(void **state)
     assert_true(world_run_until(world, 0, SYNC_COMPARING, 90000));
     assert_int_equal(world->nodes[0].faults_of[1], 0);
     assert_int_equal(world->nodes[0].toy.stuck, 0);
+    world_free(world);
+}
+
+// Requests that timed out leave no room beside an open one, so the claim cannot be checked yet.
+static void claim_of_a_peer_without_room_sets_no_deadline(void **state)
+{
+    (void)state;
+    struct world *world = world_of(2);
+    connect_all(world);
+    assert_true(world_run_until(world, 0, SYNC_DONE, 120000));
+    struct sync *sync = world->nodes[0].sync;
+    struct sync_peer *peer = sync_find_peer(sync, 2);
+    peer->claims_more = true;
+    peer->owed = REQUESTS_PEER_MAX;
+    peer->requests_count = 1;
+    assert_true(sync_claim_deadline(sync).ms == MONO_NEVER.ms);
+    peer->requests_count = 0;
+    assert_true(sync_claim_deadline(sync).ms < MONO_NEVER.ms);
     world_free(world);
 }
 
@@ -413,6 +432,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(fetch_goes_on_at_once_after_the_only_peer_has_paused),
         cmocka_unit_test(fetch_from_a_peer_that_stays_silent_is_given_up),
+        cmocka_unit_test(claim_of_a_peer_without_room_sets_no_deadline),
         cmocka_unit_test(peer_that_stalls_in_the_middle_is_replaced),
         cmocka_unit_test(grain_that_one_leaves_out_comes_from_another),
         cmocka_unit_test(altered_share_costs_its_sender_and_comes_from_another),
