@@ -5,12 +5,6 @@
 #include "node/coin/pow/target.h"
 #include "sharechain/state.h"
 
-static bool meets(const struct hash256 *pow, uint32_t bits)
-{
-    struct u256 target;
-    return target_expand(bits, &target) && target_is_met(pow, &target);
-}
-
 // Pruning removes the oldest shares, which are at the beginning.
 static void drop_pruned(struct sharechain *chain)
 {
@@ -32,8 +26,9 @@ void block_shares_add(struct sharechain *chain, const struct copy *copy)
     struct header header;
     header_decode(share->header, &header);
     struct block_share_id item = {.id = copy->id};
-    item.is_block[COIN_OWN] = meets(&copy->pow, header.bits);
-    item.is_block[COIN_AUX] = share->has_aux_work && meets(&copy->pow, share->aux_work.bits);
+    item.is_block[COIN_OWN] = target_bits_are_met(&copy->pow, header.bits);
+    item.is_block[COIN_AUX] =
+        share->has_aux_work && target_bits_are_met(&copy->pow, share->aux_work.bits);
     if (!item.is_block[COIN_OWN] && !item.is_block[COIN_AUX])
         return;
     if (list->count == list->capacity)

@@ -22,11 +22,10 @@ enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes
 static bool has_own_work(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE])
 {
     struct header header;
-    struct u256 target;
     struct hash256 pow;
     header_decode(bytes, &header);
     pow_hash(chain->pow_memory, bytes, &pow);
-    return target_expand(header.bits, &target) && target_is_met(&pow, &target);
+    return target_bits_are_met(&pow, header.bits);
 }
 
 // Scrypt for a year of Litecoin takes a minute, and the daemon has checked it. The last header

@@ -42,10 +42,8 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
     uint8_t bytes[SKELETON_SIZE_MAX];
     struct buffer buffer;
     struct skeleton skeleton;
-    struct u256 target;
     struct hash256 hash, proven;
-    if (chain->is_loading || !target_expand(info->link_bits, &target) ||
-        !target_is_met(&copy->pow, &target))
+    if (chain->is_loading || !target_bits_are_met(&copy->pow, info->link_bits))
         return VERDICT_VALID;
     uint64_t reads_refused = sharechain_reads_refused(chain);
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));

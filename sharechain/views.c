@@ -396,7 +396,6 @@ static bool read_share(const struct sharechain *chain, const struct hash256 *id,
     const struct entry *entry = map_find(chain->entries, id);
     struct share share;
     struct header header;
-    struct u256 target;
     memset(credited, 0, sizeof(*credited));
     if (entry == NULL || !sharechain_share_stored(chain, id, &share, &credited->pow))
         return false;
@@ -409,8 +408,7 @@ static bool read_share(const struct sharechain *chain, const struct hash256 *id,
     memcpy(credited->node_tag, share.info.node_tag, sizeof(credited->node_tag));
     credited->link_height = share.info.link_height;
     entry_weight(chain, entry, &credited->weight);
-    credited->is_block =
-        target_expand(header.bits, &target) && target_is_met(&credited->pow, &target);
+    credited->is_block = target_bits_are_met(&credited->pow, header.bits);
     return true;
 }
 

@@ -319,9 +319,9 @@ static void put_share(const struct report_sources *sources, struct report_call *
         find_counted_in(sources, COIN_AUX, &page);
     page.team = team_of(page.share.info.node_tag);
 
-    struct u256 reached = target_of_hash(&page.pow), target;
+    struct u256 reached = target_of_hash(&page.pow);
     header_decode(page.share.header, &page.header);
-    page.is_block = target_expand(page.header.bits, &target) && target_is_met(&page.pow, &target);
+    page.is_block = target_bits_are_met(&page.pow, page.header.bits);
     page.difficulty = target_to_difficulty(&reached, pow_algorithm(sources->pool->chain->pow));
 
     uint8_t bytes[SHARE_SIZE_MAX];

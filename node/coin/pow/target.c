@@ -71,6 +71,12 @@ bool target_is_met(const struct hash256 *hash, const struct u256 *target)
     return u256_compare(&value, target) <= 0;
 }
 
+bool target_bits_are_met(const struct hash256 *hash, uint32_t bits)
+{
+    struct u256 target;
+    return target_expand(bits, &target) && target_is_met(hash, &target);
+}
+
 struct u256 target_of_hash(const struct hash256 *hash)
 {
     return u256_from_bytes_le(hash->bytes);

@@ -18,6 +18,8 @@ bool target_bits_are_canonical(uint32_t bits);
 struct u256 target_work(const struct u256 *target);
 // True if the hash, as a 256-bit little-endian integer, is at most the target.
 bool target_is_met(const struct hash256 *hash, const struct u256 *target);
+// The same for a target in compact form. False if the bits do not expand.
+bool target_bits_are_met(const struct hash256 *hash, uint32_t bits);
 struct u256 target_of_hash(const struct hash256 *hash);
 // Converts between Stratum difficulty and target. Difficulty 1 is 00000000FFFF0000... times the
 // algorithm's scale.

@@ -223,8 +223,7 @@ static enum clock_test test_clock(struct chain_port *port, struct share_arrival 
         return CLOCK_FINE;
     port_hash(port, arrival->share->header, pow);
     arrival->pow = pow;
-    struct u256 target;
-    if (!target_expand(info->link_bits, &target) || !target_is_met(pow, &target))
+    if (!target_bits_are_met(pow, info->link_bits))
         return CLOCK_FINE;
     return ahead <= CHAIN_PORT_HOLD_S ? CLOCK_HOLD : CLOCK_TOO_FAR;
 }

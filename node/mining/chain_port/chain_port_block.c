@@ -127,12 +127,6 @@ struct block_share {
     struct hash256 pow;
 };
 
-static bool has_work(const struct block_share *found, uint32_t bits)
-{
-    struct u256 target;
-    return target_expand(bits, &target) && target_is_met(&found->pow, &target);
-}
-
 // A valid share has the bits that the coin requires and builds on a known block. Reject old blocks,
 // whose headers could be sent again to reuse their proof of work. The daemon's height counts, as
 // a peer can supply cheap headers above it on a test chain.
@@ -143,7 +137,7 @@ static bool awaits_own_block(const struct chain_port *port, const struct block_s
     const struct header_chain *headers = sharechain_headers(port->chain);
     const struct header_node *parent = header_chain_find(headers, &header.prev);
     return parent != NULL && parent->height + 1 >= sharechain_blocks(port->chain) &&
-           has_work(found, header.bits);
+           target_bits_are_met(&found->pow, header.bits);
 }
 
 static enum chain_copy check_own_block(const struct chain_port *port,
@@ -154,7 +148,7 @@ static enum chain_copy check_own_block(const struct chain_port *port,
     struct block_parts parts;
     header_decode(found->share.header, &header);
     if (block->size < HEADER_SIZE || memcmp(block->data, found->share.header, HEADER_SIZE) != 0 ||
-        !has_work(found, header.bits))
+        !target_bits_are_met(&found->pow, header.bits))
         return CHAIN_COPY_WRONG;
     enum chain_copy copy = CHAIN_COPY_WRONG;
     if (parts_read(block->data, block->size, &parts))
@@ -176,7 +170,7 @@ static bool awaits_aux_block(const struct chain_port *port, const struct block_s
     for (size_t i = 0; i < CHAIN_PORT_AUX_TIPS && found->share.has_aux_work; i++) {
         const struct aux_tip *tip = &port->aux_tips[i];
         if (tip->bits != 0 && tip->bits == aux->bits && hash_equal(&tip->id, &aux->prev))
-            return has_work(found, aux->bits);
+            return target_bits_are_met(&found->pow, aux->bits);
     }
     return false;
 }

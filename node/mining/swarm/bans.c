@@ -21,7 +21,7 @@ static struct ban_key make_key(enum bans_kind kind, const struct ip *address)
     struct buffer buffer;
     buffer_init_fixed(&buffer, key.bytes, sizeof(key.bytes));
     write_bytes(&buffer, names[kind], strlen(names[kind]));
-    write_u64(&buffer, address_group(address, 32, 56).value);
+    write_u64(&buffer, address_group_host(address).value);
     if (address->family == IP_V6)
         write_u8(&buffer, address->bytes[7]);
     key.size = buffer.size;
