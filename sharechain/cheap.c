@@ -10,6 +10,9 @@
 //      The target of a partition falls slowly, so its first shares pay for most of its first hour.
 //   3. A small budget, common to all peers, pays the rest while it lasts.
 //
+// In a surge the current target itself is far too easy, and a faulty miner need not slow down as
+// honest nodes do. All shares together then earn only as much for each best link as its work would.
+//
 // A dropped share is fetched again if the best chain needs it. None of this affects a verdict.
 #include "node/coin/header.h"
 #include "sharechain/state.h"
@@ -20,6 +23,8 @@
 #define LINK_OVERHEAD   800  // bytes of a link besides its body: mostly the skeleton
 #define BUDGET_BYTES    524288 // at once
 #define BUDGET_PER_LINK 2048   // bytes that each new best link adds: 6 MB a day
+#define SURGE_LINKS     8 // that came SURGE_SPEED times too fast; by chance once in 100,000 links
+#define SURGE_SPEED     8
 
 struct charge {
     struct link *branch; // the first link of the share's side branch; NULL: it is on the best chain
@@ -37,17 +42,37 @@ static double target_of(uint32_t bits)
     return u256_to_double(&target);
 }
 
-static bool meets(const struct hash256 *pow, uint32_t bits)
-{
-    struct u256 target;
-    return target_expand(bits, &target) && target_is_met(pow, &target);
-}
-
 double work_part(const struct link *tip, uint32_t bits)
 {
     double last = target_of(tip->bits);
     double next = target_of(tip->child_bits);
     return (last > next ? last : next) / target_of(bits);
+}
+
+static bool is_in_surge(const struct sharechain *chain)
+{
+    const struct link *best = chain->best;
+    return best->height > chain->root->height + SURGE_LINKS &&
+           best->time - best_at(chain, best->height - SURGE_LINKS)->time <=
+               SURGE_LINKS * chain->pool->link_spacing / SURGE_SPEED;
+}
+
+static double kept_at_best(const struct sharechain *chain)
+{
+    return chain->cheap.kept_height == chain->best->height ? chain->cheap.kept : 0;
+}
+
+static void count_kept(struct sharechain *chain, size_t bytes)
+{
+    chain->cheap.kept = kept_at_best(chain) + (double)bytes;
+    chain->cheap.kept_height = chain->best->height;
+}
+
+// The part of the current work that a share with these bits counts for.
+static double paying_part(const struct sharechain *chain, uint32_t bits)
+{
+    bool is_used_up = kept_at_best(chain) >= (double)chain->pool->grains_per_link * EARNED_BYTES;
+    return is_used_up && is_in_surge(chain) ? 0 : work_part(chain->best, bits);
 }
 
 static struct link *branch_of(const struct sharechain *chain, struct link *anchor)
@@ -58,8 +83,8 @@ static struct link *branch_of(const struct sharechain *chain, struct link *ancho
 
 static double budget_left(const struct sharechain *chain)
 {
-    double links = (double)chain->best->height - chain->cheap_height;
-    double spent = chain->cheap_spent - (links > 0 ? links : 0) * BUDGET_PER_LINK;
+    double links = (double)chain->best->height - chain->cheap.spent_height;
+    double spent = chain->cheap.spent - (links > 0 ? links : 0) * BUDGET_PER_LINK;
     return BUDGET_BYTES - (spent > 0 ? spent : 0);
 }
 
@@ -78,8 +103,8 @@ static void pay(struct sharechain *chain, const struct charge *charge)
     if (rest <= 0)
         return;
     double left = budget_left(chain);
-    chain->cheap_spent = BUDGET_BYTES - (left > rest ? left - rest : 0);
-    chain->cheap_height = chain->best->height;
+    chain->cheap.spent = BUDGET_BYTES - (left > rest ? left - rest : 0);
+    chain->cheap.spent_height = chain->best->height;
 }
 
 // The share need not be checked yet: its bits are taken from the anchor, and a grain_shift that is
@@ -121,7 +146,7 @@ static bool is_eased(const struct sharechain *chain, const struct link *anchor,
 static bool is_paid(const struct sharechain *chain, const struct copy *copy, struct link *anchor,
                     uint32_t bits)
 {
-    double part = work_part(chain->best, bits);
+    double part = paying_part(chain, bits);
     const struct charge charge = charge_of(chain, copy, anchor, part);
     return part >= CHEAP_PART || can_pay(chain, &charge) || is_needed(chain, &copy->id);
 }
@@ -142,11 +167,11 @@ static bool is_worth_keeping(const struct sharechain *chain, const struct copy *
     uint32_t bits = copy->share->info.link_bits;
     header_decode(copy->share->header, &header);
     // A block of testnet4's minimum difficulty proves no work.
-    if (meets(&copy->pow, header.bits) &&
+    if (target_bits_are_met(&copy->pow, header.bits) &&
         (chain->pool->chain->bits_rule != BITS_RETARGET_TESTNET4 ||
-         meets(&copy->pow, header_chain_plain_bits(chain->headers, prev))))
+         target_bits_are_met(&copy->pow, header_chain_plain_bits(chain->headers, prev))))
         return true;
-    bool is_link = meets(&copy->pow, bits);
+    bool is_link = target_bits_are_met(&copy->pow, bits);
     if (is_link && link_would_be_best(chain, anchor, bits, &copy->id))
         return true;
     // The weight of a detached share is never credited.
@@ -161,12 +186,13 @@ bool cheap_admit_share(struct sharechain *chain, const struct copy *copy, struct
     if (!chain->home->drops_cheap || copy->source == SHARECHAIN_OWN || copy->is_proven)
         return true;
     if (!is_worth_keeping(chain, copy, anchor, prev)) {
-        hash_set_add(&chain->cheap_ids, &copy->id);
+        hash_set_add(&chain->cheap.dropped, &copy->id);
         return false;
     }
-    double part = work_part(chain->best, copy->share->info.link_bits);
+    double part = paying_part(chain, copy->share->info.link_bits);
     const struct charge charge = charge_of(chain, copy, anchor, part);
     pay(chain, &charge);
+    count_kept(chain, copy->size + SHARE_OVERHEAD);
     return true;
 }
 
@@ -177,11 +203,12 @@ bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidat
         return true;
     struct charge charge = {branch_of(chain, entry->anchor), (double)body_size + LINK_OVERHEAD};
     uint32_t bits = link_required_bits(chain, entry->anchor, entry->prev);
-    if (work_part(chain->best, bits) >= CHEAP_PART || candidate_would_be_best(chain, candidate))
-        return true;
-    if (!can_pay(chain, &charge))
-        return false;
-    pay(chain, &charge);
+    if (paying_part(chain, bits) < CHEAP_PART && !candidate_would_be_best(chain, candidate)) {
+        if (!can_pay(chain, &charge))
+            return false;
+        pay(chain, &charge);
+    }
+    count_kept(chain, body_size + LINK_OVERHEAD);
     return true;
 }
 
@@ -198,5 +225,5 @@ enum share_outlook sharechain_share_outlook(struct sharechain *chain,
         return SHARE_DOUBTFUL;
     if (!is_eased(chain, anchor, prev) && is_paid(chain, &copy, anchor, anchor->child_bits))
         return SHARE_DECIDABLE;
-    return hash_set_has(&chain->cheap_ids, arrival->id) ? SHARE_DROPPED : SHARE_DOUBTFUL;
+    return hash_set_has(&chain->cheap.dropped, arrival->id) ? SHARE_DROPPED : SHARE_DOUBTFUL;
 }

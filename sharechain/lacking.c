@@ -46,7 +46,7 @@ static bool is_share_listed(const struct search *search, const struct hash256 *i
     bool is_present = search->present != NULL ? map_find(search->present, id) != NULL
                                               : hash_set_has(&chain->waiting_ids, id);
     return is_present == search->takes_present && map_find(chain->entries, id) == NULL &&
-           (is_needed || search->present != NULL || !hash_set_has(&chain->cheap_ids, id));
+           (is_needed || search->present != NULL || !hash_set_has(&chain->cheap.dropped, id));
 }
 
 // A candidate waits either for its body or for grains.

@@ -60,7 +60,7 @@ static void chain_init(struct sharechain *chain)
     hash_set_init(&chain->waiting_ids, env, WAITING_IDS_REMEMBERED);
     hash_set_init(&chain->refused_ids, env, LIMIT_VERDICTS_REMEMBERED);
     hash_set_init(&chain->bad_ids, env, LIMIT_VERDICTS_REMEMBERED);
-    hash_set_init(&chain->cheap_ids, env, CHEAP_IDS_REMEMBERED);
+    hash_set_init(&chain->cheap.dropped, env, CHEAP_IDS_REMEMBERED);
     genesis_init(chain);
 }
 
@@ -124,7 +124,7 @@ void sharechain_free_one(struct sharechain *chain)
     hash_set_clear(&chain->refused_ids);
     hash_set_clear(&chain->bad_ids);
     hash_set_clear(&chain->waiting_ids);
-    hash_set_clear(&chain->cheap_ids);
+    hash_set_clear(&chain->cheap.dropped);
     for (size_t i = 0; i < chain->links_count; i++) {
         free(chain->links[i]->credits);
         free(chain->links[i]);
@@ -321,8 +321,12 @@ static void add_body(struct sharechain *chain, const uint8_t *bytes, size_t size
     const struct wait_list *list = map_find(chain->waits[WAIT_BODY], root);
     bool is_wanted = payer.source == SHARECHAIN_OWN || payer.is_proven;
     for (struct wait *wait = list != NULL && is_wanted ? list->first : NULL; wait != NULL;
-         wait = wait->list_next)
-        ((struct candidate *)(void *)wait->waiter)->is_wanted = true;
+         wait = wait->list_next) {
+        struct candidate *candidate = (struct candidate *)(void *)wait->waiter;
+        candidate->is_wanted = true;
+        // Gossip may have brought the share alone, before sync fetched its chain.
+        candidate->is_fetched = candidate->is_fetched || payer.is_proven;
+    }
     waiting_wake(chain, WAIT_BODY, root, false);
 }
 

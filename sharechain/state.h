@@ -27,6 +27,7 @@
 #include "node/base/ring.h"
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/target.h"
+#include "sharechain/cheap.h"
 #include "sharechain/sharechain.h"
 #include "sharechain/trail.h"
 
@@ -300,11 +301,9 @@ struct sharechain {
     struct hash_set refused;     // hashes of copies that were invalid
     struct hash_set refused_ids; // their ids
     struct hash_set bad_ids;     // ids that are invalid in their unaltered form
-    struct hash_set waiting_ids; // ids of copies that waited recently: a hint for waiting.c
-    struct hash_set cheap_ids;   // shares that were dropped: see sharechain_drop_cheap_shares
-    double cheap_spent;          // bytes of the common budget for cheap shares, at:
-    uint32_t cheap_height;       // a height of the best link
-    uint64_t searches_count;     // for missing objects
+    struct hash_set waiting_ids; // ids of copies that waited recently: a hint for lacking.c
+    struct cheap_state cheap;
+    uint64_t searches_count; // for missing objects
     // The candidates that last had to wait. Others are requested only if a share needs them.
     struct hash256 young[YOUNG_CANDIDATES_MAX];
     struct ring young_ring;
@@ -392,17 +391,6 @@ bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uin
                         const struct hash256 *id);
 // Counts a change to another branch or chain.
 void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced);
-
-// cheap.c
-// The work of a link with these bits, as a part of the current work on this tip.
-double work_part(const struct link *tip, uint32_t bits);
-bool candidate_would_be_best(const struct sharechain *chain, const struct candidate *candidate);
-// Whether to keep a valid share, or to make a candidate with a valid body a link. If so, its bytes
-// are charged.
-bool cheap_admit_share(struct sharechain *chain, const struct copy *copy, struct link *anchor,
-                       const struct header_node *prev);
-bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidate,
-                      size_t body_size);
 
 // waiting.c
 void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind kind,

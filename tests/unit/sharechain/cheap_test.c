@@ -52,7 +52,8 @@ static struct mint *open_with_cheap_mint(struct pair *pair)
 {
     open_pool(pair);
     struct mint *cheap = mint_of(pair, &pair->b);
-    grow(pair, &pair->a, 124, 1);
+    grow(pair, &pair->a, 123, 1);
+    grow(pair, &pair->a, 1, 30); // ends the surge
     return cheap;
 }
 
@@ -94,6 +95,55 @@ static void cheap_grains_come_from_a_budget_that_links_refill(void **state)
     assert_in_range(flood(&pair, cheap, MAKER_GRAIN, 500), 10, 100);
     mint_release(current);
     mint_release(cheap);
+    pair_close(&pair);
+}
+
+// Links of one second show that the target is far too easy. A faulty miner does not slow down.
+static void current_shares_of_a_surge_are_limited_for_each_link(void **state)
+{
+    (void)state;
+    struct pair pair;
+    open_pool(&pair);
+    struct mint *mint = mint_of(&pair, &pair.a);
+    assert_in_range(flood(&pair, mint, MAKER_GRAIN, FLOOD), 500, FLOOD / 2);
+    assert_int_equal(flood(&pair, mint, MAKER_GRAIN, 100), 0);
+    grow(&pair, &pair.a, 1, 1);
+    assert_in_range(flood(&pair, mint, MAKER_GRAIN, 500), 2 * pair.pool.grains_per_link, 100);
+    // The next best link is kept, whatever the flood has used.
+    pair_learn(&pair, &pair.a, &pair.b);
+    struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
+    assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
+    assert_tip(&pair.a, &link.id);
+    grow(&pair, &pair.a, 1, 30);
+    assert_int_equal(flood(&pair, mint, MAKER_GRAIN, 500), 500);
+    made_share_clear(&link);
+    mint_release(mint);
+    pair_close(&pair);
+}
+
+static void count_announced(void *context, const struct new_share *share)
+{
+    *(size_t *)context += !share->is_fetched;
+}
+
+static void link_whose_body_comes_with_a_proven_chain_is_not_announced(void **state)
+{
+    (void)state;
+    struct pair pair;
+    size_t announced = 0;
+    open_pool(&pair);
+    struct made_share grain = pair_make(&pair, &pair.b, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
+    assert_int_equal(pair_relay(&pair, &pair.b, &grain), VERDICT_VALID);
+    struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK), bare = link;
+    bare.body = NULL;
+    assert_int_equal(pair_relay(&pair, &pair.a, &bare), VERDICT_VALID);
+    pair.a.chain->events = (struct sharechain_events){&announced, count_announced, NULL};
+    sharechain_add_proven_body(pair.a.chain, link.body, link.body_size, 1);
+    assert_tip(&pair.a, &link.id);
+    assert_int_equal(announced, 0);
+    made_share_clear(&grain);
+    made_share_clear(&link);
     pair_close(&pair);
 }
 
@@ -371,6 +421,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cheap_grains_come_from_a_budget_that_links_refill),
+        cmocka_unit_test(current_shares_of_a_surge_are_limited_for_each_link),
+        cmocka_unit_test(link_whose_body_comes_with_a_proven_chain_is_not_announced),
         cmocka_unit_test(bodies_of_cheap_links_are_paid_too),
         cmocka_unit_test(cheap_grains_do_not_take_the_places_of_current_ones),
         cmocka_unit_test(dropped_grain_is_taken_when_the_next_best_link_credits_it),
