@@ -17,7 +17,7 @@
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "sharechain/pool_built_in.h"
-#include "sharechain/store_copy.h"
+#include "sharechain/store/copy.h"
 
 #define STOP_WAIT_MS 1500
 // A signal sent to a process group may arrive twice, once directly and once forwarded by the group

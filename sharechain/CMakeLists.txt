@@ -1,5 +1,5 @@
-# The share-chain: consensus and its store. No I/O except in store_lmdb*.c.
-include(store.cmake)
+# The share-chain: consensus and its store. No I/O except in store/lmdb*.c.
+add_subdirectory(store)
 
 shoal_library(shoal_sharechain
   SOURCES header_chain.c link_check.c links.c mint.c payout.c persist.c pool.c pool_built_in.c

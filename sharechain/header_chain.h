@@ -18,7 +18,7 @@
 #include "node/coin/header.h"
 #include "node/coin/share_types.h"
 #include "sharechain/pool.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 #define HEADER_CHAIN_WAITING_MAX  4096
 #define HEADER_CHAIN_INVALID_MAX  8192

@@ -286,7 +286,7 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
     struct entry *entry = candidate->entry;
     struct link *link = link_new(chain, entry, candidate->time, body);
     entry->link = link;
-    record_put(chain, STORE_BODIES, entry, bytes->bytes, bytes->size);
+    persist_put(chain, STORE_BODIES, entry, bytes->bytes, bytes->size);
     if (!chain->is_loading)
         persist_skeleton(chain, entry);
     link->is_own = candidate->source == SHARECHAIN_OWN && !chain->is_loading;

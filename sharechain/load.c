@@ -140,13 +140,13 @@ static void body_complete(struct sharechain *chain, const struct entry *entry)
     struct share share;
     buffer_init_fixed(&none, bytes, 0);
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (record_get(chain, STORE_BODIES, entry, &none) ||
+    if (persist_get(chain, STORE_BODIES, entry, &none) ||
         !sharechain_share_bytes(chain, &entry->id, &buffer) ||
         !share_decode(chain->pool, bytes, buffer.size, &share))
         return;
     const struct body_entry *body = map_find(chain->bodies, &share.info.body_root);
     if (body != NULL)
-        record_put(chain, STORE_BODIES, entry, body->bytes, body->size);
+        persist_put(chain, STORE_BODIES, entry, body->bytes, body->size);
 }
 
 // Writes skeletons and bodies that a crash kept from the disk. They cannot be recovered later: the
@@ -214,7 +214,7 @@ static bool walk_table(struct chain_load *load, enum store_table table, uint64_t
                        store_visitor *visitor)
 {
     uint8_t key[RECORD_KEY_SIZE];
-    record_key(first, key);
+    persist_key(first, key);
     load->is_at_end = false;
     return store_each(load->chain->store, table, key, sizeof(key), visitor, load) ||
            load->is_at_end;

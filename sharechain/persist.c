@@ -6,29 +6,29 @@
 #include "node/base/limits.h"
 #include "sharechain/state.h"
 
-void record_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])
+void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])
 {
     for (size_t i = 0; i < RECORD_KEY_SIZE; i++)
         key[i] = (uint8_t)(record >> (56 - 8 * i));
 }
 
-void record_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
-                const void *bytes, size_t size)
+void persist_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
+                 const void *bytes, size_t size)
 {
     if (chain->store == NULL || chain->is_loading)
         return;
     uint8_t key[RECORD_KEY_SIZE];
-    record_key(entry->record, key);
+    persist_key(entry->record, key);
     chain->sequence = store_put(chain->store, table, key, sizeof(key), bytes, size);
 }
 
-bool record_get(const struct sharechain *chain, enum store_table table, const struct entry *entry,
-                struct buffer *out)
+bool persist_get(const struct sharechain *chain, enum store_table table, const struct entry *entry,
+                 struct buffer *out)
 {
     if (chain->store == NULL || entry == NULL || entry->record == 0)
         return false;
     uint8_t key[RECORD_KEY_SIZE];
-    record_key(entry->record, key);
+    persist_key(entry->record, key);
     return store_get(chain->store, table, key, sizeof(key), out);
 }
 
@@ -40,15 +40,15 @@ void persist_share(struct sharechain *chain, const struct copy *copy, struct ent
     uint8_t value[STORED_SHARE_SIZE_MAX];
     memcpy(value, copy->pow.bytes, 32);
     memcpy(value + 32, copy->bytes, copy->size);
-    record_put(chain, STORE_SHARES, entry, value, 32 + copy->size);
+    persist_put(chain, STORE_SHARES, entry, value, 32 + copy->size);
 }
 
 // Removes the share last. After a crash in between, the next start finds the share and removes the
 // rest. Record numbers are reused, so nothing of an old record may remain without its share.
-void record_drop(struct sharechain *chain, uint64_t record, bool is_link)
+void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link)
 {
     uint8_t key[RECORD_KEY_SIZE];
-    record_key(record, key);
+    persist_key(record, key);
     if (is_link) {
         store_remove(chain->store, STORE_BODIES, key, RECORD_KEY_SIZE);
         store_remove(chain->store, STORE_SKELETONS, key, RECORD_KEY_SIZE);
@@ -60,7 +60,7 @@ void record_drop(struct sharechain *chain, uint64_t record, bool is_link)
 void persist_drop(struct sharechain *chain, const struct entry *entry)
 {
     if (chain->store != NULL && entry->record != 0)
-        record_drop(chain, entry->record, !entry->misses_link);
+        persist_drop_record(chain, entry->record, !entry->misses_link);
 }
 
 bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
@@ -69,7 +69,8 @@ bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256
     uint8_t value[STORED_SHARE_SIZE_MAX];
     struct buffer buffer;
     buffer_init_fixed(&buffer, value, sizeof(value));
-    if (!record_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) || buffer.size < 32)
+    if (!persist_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) ||
+        buffer.size < 32)
         return false;
     write_bytes(out, value + 32, buffer.size - 32);
     return !out->failed;
@@ -81,7 +82,8 @@ bool sharechain_share_stored(const struct sharechain *chain, const struct hash25
     uint8_t value[STORED_SHARE_SIZE_MAX];
     struct buffer buffer;
     buffer_init_fixed(&buffer, value, sizeof(value));
-    if (!record_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) || buffer.size < 32)
+    if (!persist_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) ||
+        buffer.size < 32)
         return false;
     memcpy(pow->bytes, value, 32);
     return share_decode(chain->pool, value + 32, buffer.size - 32, share);
@@ -91,7 +93,7 @@ bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 
                            struct buffer *out)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    return entry != NULL && entry->link != NULL && record_get(chain, STORE_BODIES, entry, out);
+    return entry != NULL && entry->link != NULL && persist_get(chain, STORE_BODIES, entry, out);
 }
 
 uint64_t sharechain_sequence(const struct sharechain *chain)
@@ -131,16 +133,16 @@ void persist_skeleton(struct sharechain *chain, const struct entry *entry)
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
     skeleton_encode(&skeleton, &buffer);
-    record_put(chain, STORE_SKELETONS, entry, bytes, buffer.size);
+    persist_put(chain, STORE_SKELETONS, entry, bytes, buffer.size);
 }
 
 bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out)
 {
     // A coinbase that was accepted on trust cannot be rebuilt. Its skeleton came with the proof.
-    if (record_get(chain, STORE_SKELETONS, entry, out) || old_skeleton_of(chain, entry->link, out))
+    if (persist_get(chain, STORE_SKELETONS, entry, out) || old_skeleton_of(chain, entry->link, out))
         return true;
     persist_skeleton(chain, entry);
-    return record_get(chain, STORE_SKELETONS, entry, out);
+    return persist_get(chain, STORE_SKELETONS, entry, out);
 }
 
 static void note_loss(struct sharechain *chain, uint64_t reads_refused, const char *record)
@@ -174,9 +176,9 @@ void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id)
     buffer_init_fixed(&none, &byte, 0);
     if (entry == NULL || entry->record == 0)
         return;
-    if (!record_get(chain, STORE_SHARES, entry, &none))
+    if (!persist_get(chain, STORE_SHARES, entry, &none))
         note_loss(chain, reads_refused, "share");
-    else if (entry->link != NULL && !record_get(chain, STORE_BODIES, entry, &none))
+    else if (entry->link != NULL && !persist_get(chain, STORE_BODIES, entry, &none))
         note_loss(chain, reads_refused, "body");
 }
 

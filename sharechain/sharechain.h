@@ -23,7 +23,7 @@
 #include "sharechain/pool.h"
 #include "sharechain/share.h"
 #include "sharechain/skeleton.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 #include "sharechain/trail.h"
 
 struct sharechain;

@@ -503,15 +503,15 @@ bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct bu
 // || share, and the body and skeleton of a link. record_get appends it and returns false if there
 // is none; entry may be NULL.
 #define STORED_SHARE_SIZE_MAX (32 + SHARE_SIZE_MAX)
-void record_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
-                const void *bytes, size_t size);
-bool record_get(const struct sharechain *chain, enum store_table table, const struct entry *entry,
-                struct buffer *out);
+void persist_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
+                 const void *bytes, size_t size);
+bool persist_get(const struct sharechain *chain, enum store_table table, const struct entry *entry,
+                 struct buffer *out);
 // Removes them.
 void persist_drop(struct sharechain *chain, const struct entry *entry);
 #define RECORD_KEY_SIZE 8
-void record_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE]);
-void record_drop(struct sharechain *chain, uint64_t record, bool is_link);
+void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE]);
+void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link);
 // As skeleton_get, for a link of the best chain or an old one. Marks the chain as damaged if the
 // store has lost it.
 bool skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out);

@@ -3,7 +3,7 @@
 #define SHOAL_SHARECHAIN_STORED_POOL_H
 
 #include "node/base/hash.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 // False if no share-chain was loaded from this store yet.
 bool stored_pool_read(struct store *store, struct hash256 *id);

@@ -46,7 +46,7 @@ static void lost_remove(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     for (size_t i = 0; i < REMOVED_AT_ONCE && home->lost_count > 0; i++)
-        record_drop(chain, home->lost_records[--home->lost_count], true);
+        persist_drop_record(chain, home->lost_records[--home->lost_count], true);
     if (home->lost_count > 0)
         return;
     free(home->lost_records);

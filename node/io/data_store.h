@@ -1,12 +1,12 @@
 // The store in the data directory of a node: opens it with messages for the operator, and logs what
-// happens to its disk. sharechain/store.h has its records.
+// happens to its disk. sharechain/store/store.h has its records.
 #ifndef SHOAL_NODE_IO_DATA_STORE_H
 #define SHOAL_NODE_IO_DATA_STORE_H
 
 #include "node/base/hash.h"
 #include "node/base/limits.h"
 #include "node/io/net/loop.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 struct data_store {
     struct log *log; // borrowed

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_MINING_STOPWATCH_H
 
 #include "node/base/metrics.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 #define STOPWATCH_ANSWERS_MAX 64 // per session, between two writes to its socket
 #define STOPWATCH_RELAYS_MAX  32 // own shares being relayed; bits of the words `owed`

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 #include "tests/bench/grown_pool.h"
 #include "tests/bench/life_nodes.h"
 #include "tests/bench/supervise.h"

@@ -14,8 +14,8 @@
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include "sharechain/store.h"
-#include "tests/unit/sharechain/store_folder.h"
+#include "sharechain/store/store.h"
+#include "tests/unit/sharechain/store/folder.h"
 
 #define VALUE_SIZE     700u
 #define STATUS_SKIPPED 77

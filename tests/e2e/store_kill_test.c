@@ -13,8 +13,8 @@
 #include <sys/random.h>
 #include <sys/wait.h>
 #include <time.h>
-#include "sharechain/store.h"
-#include "tests/unit/sharechain/store_folder.h"
+#include "sharechain/store/store.h"
+#include "tests/unit/sharechain/store/folder.h"
 
 #define ROUNDS         120
 #define SECONDS_MAX    20

@@ -55,7 +55,7 @@ RULES = [
         accepted=[
             {"node/a.c": "// sprintf(a)\nputs(\"atoi(b)\"); row->time(c); d.open(e); run_time(f);"},
             {"node/io/net/a.c": "clock_gettime(CLOCK_MONOTONIC, &t); connect(a);"},
-            {"sharechain/store_lmdb_file.c": "int a = open(b, c);"},
+            {"sharechain/store/lmdb_file.c": "int a = open(b, c);"},
         ],
     )
 ]

@@ -47,7 +47,7 @@ LIBRARIES = {
     "openssl/": ["node/io/http/", "node/api/accounts/totp", "node/coin/pow/sha256_openssl"],
     "microhttpd.h": ["node/io/http/http_"],
     "gnutls/": ["node/io/http/http_accept", "node/io/net/tls"],
-    "lmdb.h": ["sharechain/store_lmdb"],
+    "lmdb.h": ["sharechain/store/lmdb"],
     "msgpack": ["dht/"],
     "secp256k1": ["node/coin/"],
     "sodium.h": ["node/", "dht/", "stratum/v2_", "testnet/"],
@@ -58,7 +58,7 @@ PURE_SYSTEM = set(
     "limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h stdio.h "
     "stdlib.h string.h strings.h sys/auxv.h time.h".split()
 )
-IMPURE = re.compile(r"^(sharechain/store_lmdb\w*\.[ch]|node/base/(ip\.c|thread\.[ch]))$")
+IMPURE = re.compile(r"^(sharechain/store/lmdb\w*\.[ch]|node/base/(ip\.c|thread\.[ch]))$")
 # Private headers of a folder; tests may include them.
 PRIVATE = re.compile(r"^(internal|(\w+_)?state)\.h$")
 
@@ -182,7 +182,7 @@ RULES = [
             own("node/api/documents/report.c", "node/mining/work.h"),
             own("tests/unit/node/io/net/tcp_test.c", "node/io/net/uv_state.h"),
             system("node/io/net/uv_state.h", "uv.h"),
-            system("sharechain/store_lmdb_writer.c", "pthread.h"),
+            system("sharechain/store/lmdb_writer.c", "pthread.h"),
             system("tests/bench/pow_bench.c", "openssl/sha.h"),
             system("node/base/log.c", "string.h"),
         ],

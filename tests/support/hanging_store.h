@@ -3,7 +3,7 @@
 #define SHOAL_TESTS_SUPPORT_HANGING_STORE_H
 
 #include <string.h>
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 struct hanging_store {
     struct store_kind kind;

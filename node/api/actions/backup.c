@@ -8,7 +8,7 @@
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
 #include "node/mining/upgrade/upgrade.h"
-#include "sharechain/store_copy.h"
+#include "sharechain/store/copy.h"
 
 #define ENTRIES_BYTES (5u << 18) // most parts have less
 

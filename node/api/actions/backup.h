@@ -4,7 +4,7 @@
 //
 // The answer to {"command":"backup/begin"} has the members schema, config and pool. This answer,
 // and that to each {"command":"backup/next"}, also has `entries`, a part of the store in base64
-// (store_copy.h), and `is_last`. Only one client at a time makes a backup.
+// (copy.h), and `is_last`. Only one client at a time makes a backup.
 #ifndef SHOAL_NODE_API_ACTIONS_BACKUP_H
 #define SHOAL_NODE_API_ACTIONS_BACKUP_H
 

@@ -1,13 +1,13 @@
 // A backup as a tar file (POSIX ustar), made piece by piece while it is downloaded. It unpacks to a
 // folder for `shoal restore`. Tar needs the size of each file in advance, so the store is there as
-// the parts of its copy (store_copy.h), one in each file; the restore joins them.
+// the parts of its copy (copy.h), one in each file; the restore joins them.
 #ifndef SHOAL_NODE_API_ACTIONS_BACKUP_ARCHIVE_H
 #define SHOAL_NODE_API_ACTIONS_BACKUP_ARCHIVE_H
 
 #include "node/base/time.h"
 #include "node/config/config.h"
 #include "sharechain/pool.h"
-#include "sharechain/store_copy.h"
+#include "sharechain/store/copy.h"
 
 #define BACKUP_ARCHIVE_FOLDER    "shoal-backup"
 #define BACKUP_ARCHIVE_PIECE_MAX (32u << 20) // most pieces have one or two megabytes

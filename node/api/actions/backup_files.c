@@ -13,7 +13,7 @@
 #include "node/mining/authority_file.h"
 #include "node/mining/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 struct backup_file *backup_files_add(struct backup_files *files, const char *name)
 {

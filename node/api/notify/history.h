@@ -4,7 +4,7 @@
 #define SHOAL_NODE_API_NOTIFY_HISTORY_H
 
 #include "node/api/notify/message.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 // At a limit, the oldest entry is dropped.
 #define HISTORY_NODE_MAX      1000

@@ -20,7 +20,7 @@
 #include "node/io/net/loop.h"
 #include "node/api/notify/event.h"
 #include "node/api/notify/source.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 struct notify;
 

@@ -9,7 +9,7 @@
 #define SHOAL_NODE_API_NOTIFY_OUTBOX_H
 
 #include "node/api/notify/message.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 // Messages for one receiver. At the limit, the oldest one of the last rank is dropped.
 #define OUTBOX_QUEUE_MAX   256

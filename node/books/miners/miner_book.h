@@ -12,7 +12,7 @@
 #include "node/base/limits.h"
 #include "node/base/team.h"
 #include "node/books/miners/worker_pace.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 #include "stratum/rate.h"
 #include "stratum/stratum.h"
 

@@ -10,7 +10,7 @@
 #include "node/base/time.h"
 #include "node/coin/script.h"
 #include "node/base/limits.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 #include "stratum/stratum.h"
 
 #define WORK_DAYS_KEPT     1100

@@ -5,7 +5,7 @@
 #define SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 
 #include "node/base/coin.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 #define GAPS_MAX 32 // of a coin; beyond that, the two closest become one
 

@@ -9,7 +9,7 @@
 #define SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
 
 #include "node/books/payments/ledger_block.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
 // Saved ones are not written again: they keep their time. False if the disk does not respond in

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "node/base/json.h"
 #include "node/config/config.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 #define TOKENS_MAX (BACKUP_SMALL_MAX / 8)
 // Of a document without files. One with more members has lost the name "files" by damage.

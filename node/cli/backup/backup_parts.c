@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/cli/backup/backup_check.h"
-#include "sharechain/store_copy.h"
+#include "sharechain/store/copy.h"
 
 #define WORK_FOLDER "restore.new"
 #define WAIT_MS     60000 // a slow disk may need seconds for a commit, a broken one never ends it

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "sharechain/store_lmdb_folder.h"
+#include "sharechain/store/lmdb_folder.h"
 
 // The journal has a line for each file: one of these characters, then the name.
 #define EXISTED '='

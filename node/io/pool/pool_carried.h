@@ -5,7 +5,7 @@
 #define SHOAL_NODE_IO_POOL_POOL_CARRIED_H
 
 #include "node/io/private_file.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 bool pool_carried_save(struct store *store, const char *data, const char *const *carried,
                        char error[PRIVATE_FILE_ERROR_SIZE]);

@@ -1,7 +1,7 @@
 #include "node/mining/swarm/bans.h"
 #include <string.h>
 #include "node/base/codec.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 
 #define VALUE_SIZE (8 + 1 + 16)
 

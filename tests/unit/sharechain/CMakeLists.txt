@@ -1,4 +1,4 @@
-include(store.cmake)
+add_subdirectory(store)
 shoal_test(sharechain_test SOURCES sharechain_test.c LINKS share_maker)
 foreach(name coin_headers link_check links mint own_share versions)
   shoal_test(sharechain_${name}_test SOURCES ${name}_test.c LINKS share_maker)

@@ -3,8 +3,8 @@
 #define SHOAL_TESTS_UNIT_SHARECHAIN_KILLED_STORE_H
 
 #include <stddef.h>
-#include "sharechain/store.h"
-#include "tests/unit/sharechain/store_folder.h"
+#include "sharechain/store/store.h"
+#include "tests/unit/sharechain/store/folder.h"
 
 #define KILLED_LOST_MAX 20000
 

@@ -28,14 +28,14 @@ static void remove_record(struct port_node *node, enum store_table table, const 
 static void lose_of_share(struct port_node *node, enum store_table table, const struct entry *entry)
 {
     uint8_t key[RECORD_KEY_SIZE];
-    record_key(entry->record, key);
+    persist_key(entry->record, key);
     remove_record(node, table, key, sizeof(key));
 }
 
 static void lose_old_skeleton(struct port_node *node, uint32_t height)
 {
     uint8_t key[RECORD_KEY_SIZE];
-    record_key((uint64_t)old_serial(node->chain, height) << 32 | height, key);
+    persist_key((uint64_t)old_serial(node->chain, height) << 32 | height, key);
     remove_record(node, STORE_OLD_LINKS, key, sizeof(key));
 }
 

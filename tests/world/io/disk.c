@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 #include "tests/world/io/internal.h"
 
 // As in the real store

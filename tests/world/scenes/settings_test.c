@@ -6,7 +6,7 @@
 #include <unistd.h>
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/pool_built_in.h"
-#include "sharechain/store.h"
+#include "sharechain/store/store.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"

@@ -11,9 +11,9 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/config/config_table.h"
-#include "sharechain/store_copy.h"
+#include "sharechain/store/copy.h"
 #include "tests/unit/node/node_fixture.h"
-#include "tests/unit/sharechain/store_folder.h"
+#include "tests/unit/sharechain/store/folder.h"
 
 #define RECORDS      4000u // several parts
 #define RECORD_SIZE  1000u

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <cmocka.h>
-#include "tests/unit/sharechain/store_folder.h"
+#include "tests/unit/sharechain/store/folder.h"
 
 enum fault {
     FAULT_ONCE,    // one call fails

@@ -1,0 +1,38 @@
+// Copies a store while it stays in use, for backups (node/api/actions/backup.c).
+//
+// A copy is read in parts. Each has the next entries of the tables, then puts and removals that
+// were committed meanwhile. Applied in order to an empty store, they give the state of the last
+// commit before the last part. Reads are short, so commits and miners do not wait for them, and no
+// snapshot has to outlive a commit: without its lock file, LMDB reuses the pages of a snapshot from
+// the next commit but one on.
+#ifndef SHOAL_SHARECHAIN_STORE_COPY_H
+#define SHOAL_SHARECHAIN_STORE_COPY_H
+
+#include "sharechain/store/store.h"
+
+struct store_copy;
+
+enum store_copy_part {
+    STORE_COPY_MORE,   // parts follow
+    STORE_COPY_LAST,   // the copy is complete
+    STORE_COPY_SLOW,   // too much was committed between two parts
+    STORE_COPY_FAILED, // the disk cannot be read
+};
+
+// The copy includes all puts so far, unless the store is held or its disk does not accept them.
+// Returns NULL if another copy is in progress or the store is in memory. If the store is closed
+// before the copy ends, no more parts can be read.
+struct store_copy *store_copy_begin(struct store *store);
+// Appends the next part, usually one or two megabytes. Any thread may call this, one at a time.
+enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out);
+void store_copy_end(struct store_copy *copy); // accepts NULL
+
+// Puts and removes the entries of a part. Returns false if it is damaged.
+bool store_copy_apply(struct store *store, const void *part, size_t size);
+
+// Reads all pages and records of a data file that no program writes, such as that of a backup.
+// False if one is damaged or cannot be read. Records of schema 1 have no checksum that would show
+// damage.
+bool store_lmdb_is_intact(int file);
+
+#endif

@@ -1,0 +1,422 @@
+#include "sharechain/store/store.h"
+
+#include <assert.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include "node/base/memory.h"
+#include "sharechain/store/sorted_map.h"
+#include "sharechain/store/lmdb_env.h"
+#include "sharechain/store/lmdb_reader.h"
+#include "sharechain/store/lmdb_writer.h"
+
+#define MAP_SIZE_FIRST  (64u << 20)
+#define DELAY_MS        30000 // 2,880 commits a day, with two flushes each
+#define RETRY_MS        1000
+#define CLOSE_SETTLE_MS 5000
+#define CLOSE_THREAD_MS 30000 // for a slow disk
+#define CLOSE_HANG_MS   500   // for one that does not respond
+// Entries retired per call once they are on disk: more than one call adds, so that the list
+// shrinks, and few enough that no call is slow after a long disk stall.
+#define PRUNED_PER_CALL 16
+// The latest puts stay in memory after they are on disk. Miners and new blocks need no others, so
+// they never wait for a read. Single large ones do not stay.
+#define RECENT_BYTES     (4u << 20)
+#define RECENT_BYTES_ONE (64u << 10)
+#define ENTRY_OVERHEAD   128 // memory of an entry besides key and value
+
+struct store_lmdb {
+    struct store base; // must be first: callers use struct store *
+    struct lmdb_file *file;
+    struct lmdb_writer *writer;
+    struct lmdb_reader *reader;
+    // The newest put of each key that may not be on disk yet, and recent ones. Reads look here
+    // before the file. It never lacks a put that is not on disk. The writer owns the entries until
+    // it returns them. Used by the event loop's thread only, so no lock.
+    struct sorted_map *puts[STORE_TABLES_COUNT];
+    struct store_entry *recent_first, *recent_last; // on disk, oldest first
+    uint64_t recent_bytes;
+    unsigned walks; // store_each calls in progress
+    bool has_read;  // since the reader was last found idle
+};
+
+static struct store_lmdb *lmdb_of(struct store *store)
+{
+    return (struct store_lmdb *)store;
+}
+
+static const struct store_lmdb *const_lmdb_of(const struct store *store)
+{
+    return (const struct store_lmdb *)store;
+}
+
+static bool is_newest(const struct store_lmdb *lmdb, const struct store_entry *entry)
+{
+    return sorted_map_find(lmdb->puts[entry->table], entry->bytes, entry->key_size) == entry;
+}
+
+// From now on the entry is read from the file.
+static void leave_to_file(struct store_lmdb *lmdb, struct store_entry *entry)
+{
+    if (is_newest(lmdb, entry)) {
+        sorted_map_remove(lmdb->puts[entry->table], entry->bytes, entry->key_size);
+        lmdb_reader_forget(lmdb->reader, entry->table, entry->bytes, entry->key_size);
+    }
+    free(entry);
+}
+
+static struct store_entry *take_oldest_recent(struct store_lmdb *lmdb)
+{
+    struct store_entry *entry = lmdb->recent_first;
+    assert(entry != NULL);
+    lmdb->recent_first = entry->next;
+    lmdb->recent_bytes -= store_entry_size(entry) + ENTRY_OVERHEAD;
+    return entry;
+}
+
+// Takes an entry that is on disk.
+static void retire(struct store_lmdb *lmdb, struct store_entry *entry)
+{
+    if (store_entry_size(entry) > RECENT_BYTES_ONE || !is_newest(lmdb, entry)) {
+        leave_to_file(lmdb, entry);
+        return;
+    }
+    entry->next = NULL;
+    *(lmdb->recent_first == NULL ? &lmdb->recent_first : &lmdb->recent_last->next) = entry;
+    lmdb->recent_last = entry;
+    lmdb->recent_bytes += store_entry_size(entry) + ENTRY_OVERHEAD;
+    while (lmdb->recent_bytes > RECENT_BYTES)
+        leave_to_file(lmdb, take_oldest_recent(lmdb));
+}
+
+// A read in progress may have begun before the latest commits, so their entries stay until its end.
+static void prune(struct store_lmdb *lmdb)
+{
+    if (lmdb->walks > 0 || (lmdb->has_read && lmdb_reader_is_busy(lmdb->reader)))
+        return;
+    lmdb->has_read = false;
+    for (unsigned i = 0; i < PRUNED_PER_CALL; i++) {
+        struct store_entry *entry = lmdb_writer_take_done(lmdb->writer);
+        if (entry == NULL)
+            return;
+        retire(lmdb, entry);
+    }
+}
+
+static uint64_t lmdb_add(struct store *store, struct store_entry *entry)
+{
+    struct store_lmdb *lmdb = lmdb_of(store);
+    assert(lmdb->walks == 0);
+    prune(lmdb);
+    sorted_map_set(lmdb->puts[entry->table], entry->bytes, entry->key_size, entry);
+    return lmdb_writer_add(lmdb->writer, entry);
+}
+
+static void pass_on_damage(struct store_lmdb *lmdb)
+{
+    if (lmdb_file_has_new_damage(lmdb->file))
+        lmdb_writer_tend(lmdb->writer);
+}
+
+// Looks at the puts first: a put that has already left them was on disk before, so the file has it.
+static bool lmdb_get(struct store *store, enum store_table table, const void *key, size_t key_size,
+                     struct buffer *out)
+{
+    struct store_lmdb *lmdb = lmdb_of(store);
+    prune(lmdb);
+    const struct store_entry *entry = sorted_map_find(lmdb->puts[table], key, key_size);
+    if (entry == NULL) {
+        lmdb->has_read = true;
+        bool is_found = lmdb_reader_get(lmdb->reader, table, key, key_size, out);
+        pass_on_damage(lmdb);
+        return is_found;
+    }
+    if (entry->is_removal)
+        return false;
+    write_bytes(out, store_entry_value(entry), entry->value_size);
+    return true;
+}
+
+struct merge {
+    const struct store_range *range;
+    const struct sorted_node *put; // NULL: no more puts
+    struct lmdb_reader *reader;
+    struct lmdb_range *read; // of the file; NULL: it could not be read
+    struct reader entries;   // those not visited yet
+    struct lmdb_item item;   // the next one
+    bool has_item;
+};
+
+static void read_from(struct merge *merge, const void *from, size_t from_size)
+{
+    struct lmdb_range *before = merge->read; // may contain `from`
+    merge->read = lmdb_reader_walk(merge->reader, merge->range->table, from, from_size);
+    lmdb_range_free(before);
+    merge->has_item = false;
+    if (merge->read == NULL)
+        return;
+    merge->entries = reader_init(merge->read->entries.data, merge->read->entries.size);
+    merge->has_item = lmdb_range_next(&merge->entries, &merge->item);
+}
+
+static void next_item(struct merge *merge)
+{
+    uint8_t following[STORE_KEY_SIZE_MAX + 1] = {0}; // the lowest key above the last one
+    size_t size = merge->item.key_size;
+    memcpy(following, merge->item.key, size);
+    merge->has_item = lmdb_range_next(&merge->entries, &merge->item);
+    if (!merge->has_item && merge->read->has_more)
+        read_from(merge, following, size + 1);
+}
+
+// Compares the next keys of puts and file. Negative: the put is first; positive: the file's entry;
+// 0: same key.
+static int compare_sides(const struct merge *merge)
+{
+    if (merge->put == NULL)
+        return 1;
+    if (!merge->has_item)
+        return -1;
+    const struct store_entry *entry = sorted_node_item(merge->put);
+    return sorted_map_compare(entry->bytes, entry->key_size, merge->item.key, merge->item.key_size);
+}
+
+// Visits the next key. A put hides the file's older value of the same key. Returns false if the
+// visitor stops the walk.
+static bool merge_step(struct merge *merge)
+{
+    const struct store_range *range = merge->range;
+    const struct lmdb_item *item = &merge->item;
+    int order = compare_sides(merge);
+    bool goes_on = true;
+    if (order > 0) {
+        goes_on = range->visitor(range->context, item->key, item->key_size, item->value,
+                                 item->value_size);
+    } else {
+        const struct store_entry *entry = sorted_node_item(merge->put);
+        if (!entry->is_removal)
+            goes_on = range->visitor(range->context, entry->bytes, entry->key_size,
+                                     store_entry_value(entry), entry->value_size);
+        merge->put = sorted_node_next(merge->put);
+    }
+    if (order >= 0)
+        next_item(merge);
+    return goes_on;
+}
+
+static bool lmdb_each(struct store *store, const struct store_range *range)
+{
+    struct store_lmdb *lmdb = lmdb_of(store);
+    struct merge merge = {.range = range, .reader = lmdb->reader};
+    lmdb->walks++;
+    lmdb->has_read = true;
+    // Puts first, as in lmdb_get.
+    merge.put = sorted_map_seek(lmdb->puts[range->table], range->from, range->from_size);
+    read_from(&merge, range->from, range->from_size);
+    bool goes_on = true;
+    while (goes_on && merge.read != NULL && (merge.put != NULL || merge.has_item))
+        goes_on = merge_step(&merge);
+    bool is_whole = goes_on && merge.read != NULL;
+    lmdb_range_free(merge.read);
+    lmdb->walks--;
+    pass_on_damage(lmdb);
+    return is_whole;
+}
+
+static void lmdb_limit_reads(struct store *store)
+{
+    lmdb_reader_limit(lmdb_of(store)->reader);
+}
+
+static uint64_t lmdb_reads_refused(const struct store *store)
+{
+    return lmdb_reader_refused(const_lmdb_of(store)->reader);
+}
+
+static uint64_t lmdb_durable(const struct store *store)
+{
+    return lmdb_writer_durable(const_lmdb_of(store)->writer);
+}
+
+static enum store_health lmdb_health(const struct store *store)
+{
+    int trouble = lmdb_writer_trouble(const_lmdb_of(store)->writer);
+    if (trouble == 0)
+        return STORE_HEALTHY;
+    return lmdb_env_is_full(trouble) ? STORE_DISK_FULL : STORE_DISK_ERROR;
+}
+
+static void lmdb_describe_health(const struct store *store, char *out, size_t capacity)
+{
+    const struct store_lmdb *lmdb = const_lmdb_of(store);
+    int trouble = lmdb_writer_trouble(lmdb->writer);
+    unsigned long long bytes = lmdb_writer_pending_bytes(lmdb->writer);
+    unsigned long long rescue_bytes = lmdb_file_rescue_bytes(lmdb->file);
+    const char *folder = lmdb_file_folder(lmdb->file);
+    if (trouble == 0)
+        snprintf(out, capacity, "%s", "");
+    else if (rescue_bytes > 0 && lmdb_env_is_full(trouble))
+        snprintf(
+            out, capacity,
+            "the store in %s is damaged, and its repair needs %llu MB of free space: free some "
+            "space; %llu bytes wait in memory",
+            folder, (rescue_bytes >> 20) + 1, bytes);
+    else if (rescue_bytes > 0 && trouble == ETIMEDOUT)
+        snprintf(out, capacity,
+                 "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
+                 folder, bytes);
+    else if (lmdb_env_is_damage(trouble))
+        snprintf(out, capacity,
+                 "the store in %s is damaged beyond repair: stop the node, move that directory "
+                 "away and start again",
+                 folder);
+    else if (lmdb_env_is_full(trouble))
+        snprintf(out, capacity,
+                 "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
+                 "written then",
+                 folder, lmdb_env_error_text(trouble), bytes);
+    else if (trouble == ETIMEDOUT)
+        snprintf(
+            out, capacity,
+            "the disk of %s does not respond: check the disk or network mount; %llu bytes wait "
+            "in memory",
+            folder, bytes);
+    else
+        snprintf(out, capacity,
+                 "cannot write to %s (%s): check the disk and the directory's permissions; %llu "
+                 "bytes wait in memory and are retried every second",
+                 folder, lmdb_env_error_text(trouble), bytes);
+}
+
+static uint64_t lmdb_pending_bytes(const struct store *store)
+{
+    return lmdb_writer_pending_bytes(const_lmdb_of(store)->writer);
+}
+
+static bool lmdb_is_nearly_full(const struct store *store)
+{
+    return lmdb_file_is_nearly_full(const_lmdb_of(store)->file);
+}
+
+static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
+{
+    return lmdb_writer_next_commit(lmdb_of(store)->writer, commit);
+}
+
+static bool lmdb_next_notice(struct store *store, struct store_notice *notice)
+{
+    return lmdb_file_next_notice(lmdb_of(store)->file, notice);
+}
+
+static uint64_t lmdb_flush(struct store *store)
+{
+    return lmdb_writer_flush(lmdb_of(store)->writer);
+}
+
+static bool lmdb_settle(struct store *store, unsigned timeout_ms)
+{
+    struct store_lmdb *lmdb = lmdb_of(store);
+    assert(lmdb->walks == 0); // the writer may be waiting for the walk to end
+    return lmdb_writer_settle(lmdb->writer, timeout_ms);
+}
+
+// Leaves everything as it is if the disk does not respond: the threads still use it.
+static void free_lmdb(struct store_lmdb *lmdb)
+{
+    bool hangs = lmdb->writer != NULL && lmdb_writer_trouble(lmdb->writer) == ETIMEDOUT;
+    unsigned wait_ms = hangs ? CLOSE_HANG_MS : CLOSE_THREAD_MS;
+    bool has_read = lmdb_reader_stop(lmdb->reader, wait_ms);
+    if (!lmdb_writer_stop(lmdb->writer, wait_ms) || !has_read)
+        return;
+    while (lmdb->recent_first != NULL)
+        free(take_oldest_recent(lmdb));
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
+        sorted_map_free(lmdb->puts[i]);
+    lmdb_file_close(lmdb->file);
+    free(lmdb);
+}
+
+static bool lmdb_close(struct store *store, char *reason, size_t capacity)
+{
+    bool is_settled = lmdb_settle(store, CLOSE_SETTLE_MS);
+    lmdb_describe_health(store, reason, capacity);
+    free_lmdb(lmdb_of(store));
+    return is_settled;
+}
+
+static struct store_copy *lmdb_copy(struct store *store)
+{
+    bool can_commit = !store->is_held && store_health(store) != STORE_DISK_FULL;
+    return store_copy_of_file(lmdb_of(store)->file, can_commit ? lmdb_flush(store) : 0);
+}
+
+static bool lmdb_hold(struct store *store, bool is_held)
+{
+    return lmdb_writer_hold(lmdb_of(store)->writer, is_held);
+}
+
+static bool lmdb_reread(struct store *store)
+{
+    return lmdb_file_reread(lmdb_of(store)->file);
+}
+
+int store_lmdb_lock(const struct store *store)
+{
+    return lmdb_file_lock(const_lmdb_of(store)->file);
+}
+
+static const struct store_kind lmdb_kind = {
+    .add = lmdb_add,
+    .get = lmdb_get,
+    .each = lmdb_each,
+    .limit_reads = lmdb_limit_reads,
+    .reads_refused = lmdb_reads_refused,
+    .durable = lmdb_durable,
+    .health = lmdb_health,
+    .describe_health = lmdb_describe_health,
+    .pending_bytes = lmdb_pending_bytes,
+    .is_nearly_full = lmdb_is_nearly_full,
+    .next_commit = lmdb_next_commit,
+    .next_notice = lmdb_next_notice,
+    .flush = lmdb_flush,
+    .settle = lmdb_settle,
+    .close = lmdb_close,
+    .copy = lmdb_copy,
+    .hold = lmdb_hold,
+    .reread = lmdb_reread,
+};
+
+struct store *store_lmdb_open(const struct store_lmdb_options *options, char *error,
+                              size_t error_capacity)
+{
+    const struct lmdb_file_options file_options = {
+        .path = options->path,
+        .map_size_first = options->map_size_first > 0 ? options->map_size_first : MAP_SIZE_FIRST,
+        .lock = options->lock,
+    };
+    struct lmdb_file *file = lmdb_file_open(&file_options, error, error_capacity);
+    if (file == NULL)
+        return NULL;
+    struct store_lmdb *lmdb = memory_new(1, sizeof *lmdb);
+    lmdb->base.kind = &lmdb_kind;
+    lmdb->file = file;
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
+        lmdb->puts[i] = sorted_map_new();
+    lmdb->writer = lmdb_writer_start(&(struct lmdb_writer_options){
+        .file = file,
+        .delay_ms = options->delay_ms > 0 ? options->delay_ms : DELAY_MS,
+        .retry_ms = options->retry_ms > 0 ? options->retry_ms : RETRY_MS,
+        .wake = options->wake,
+        .context = options->context,
+    });
+    lmdb->reader = lmdb_reader_start(file);
+    if (lmdb->writer != NULL && options->lock != 0)
+        (void)store_hold(&lmdb->base, true);
+    if (lmdb->writer != NULL && lmdb->reader != NULL)
+        return &lmdb->base;
+    snprintf(error, error_capacity,
+             "cannot start the threads of %s: the system's limit on processes or memory is reached",
+             options->path);
+    free_lmdb(lmdb);
+    return NULL;
+}

@@ -1,0 +1,228 @@
+#include "sharechain/store/lmdb_env.h"
+
+#include <errno.h>
+#include <lmdb.h>
+#include <stdio.h>
+#include <string.h>
+#include "sharechain/store/lmdb_snapshot.h"
+
+// A put reported as durable must survive a power failure. Each commit therefore uses LMDB's slow
+// and safe method: write the new pages, fdatasync, write the root page through a descriptor opened
+// with O_DSYNC.
+//
+// - MDB_NOSYNC, MDB_NOMETASYNC and MDB_MAPASYNC are not used: they can lose the last commits or the
+//   whole file.
+// - MDB_WRITEMAP is not used: on a full disk, a store into a hole of the map raises SIGBUS instead
+//   of returning an error, and a stray pointer could overwrite the file.
+// - MDB_NOLOCK: lmdb_file.c keeps readers and writer apart, and the store's own lock excludes
+//   other programs. LMDB's lock file would be a map with changed pages, and a process cannot end
+//   before the disk has accepted them.
+// - MDB_NOSUBDIR: the directory also contains the lock and new store files.
+#define ENV_FLAGS (MDB_NOLOCK | MDB_NOSUBDIR)
+
+#define MAP_SIZE_NEW (1u << 20)
+// Touched pages of the mapped file count towards the resident size of this process, although the
+// system can reclaim them at any time. Monitoring by resident size would see the whole file. The
+// map is therefore renewed after this many bytes.
+#define TOUCHED_MAX     (16u << 20)
+#define TOUCHED_COMMIT  (256u << 10) // besides the entries: the system maps neighbouring pages
+#define TOUCHED_REMOVAL 1024u
+
+static MDB_val borrow(const void *data, size_t size)
+{
+    // LMDB uses one type for input and output, so it has no const.
+    union {
+        const void *in;
+        void *out;
+    } pointer = {.in = data};
+    return (MDB_val){.mv_size = size, .mv_data = pointer.out};
+}
+
+static int write_schema(MDB_txn *txn, MDB_dbi meta)
+{
+    uint8_t bytes[4];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    write_u32(&out, STORE_SCHEMA);
+    MDB_val key = borrow(STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY));
+    MDB_val value = borrow(bytes, sizeof bytes);
+    return mdb_put(txn, meta, &key, &value, 0);
+}
+
+static int write_record(const struct lmdb_env *env, MDB_txn *txn, enum store_table table,
+                        const struct lmdb_item *item)
+{
+    MDB_val key = borrow(item->key, item->key_size);
+    MDB_val value = {.mv_size = item->value_size + LMDB_CHECKSUM_SIZE};
+    // Most new keys are the highest of their table. MDB_APPEND then fills pages completely and
+    // skips the search. If a key is not the highest, it returns MDB_KEYEXIST and changes nothing.
+    int result = mdb_put(txn, env->tables[table], &key, &value, MDB_RESERVE | MDB_APPEND);
+    if (result == MDB_KEYEXIST)
+        result = mdb_put(txn, env->tables[table], &key, &value,
+                         MDB_RESERVE | (env->keeps_values ? MDB_NOOVERWRITE : 0));
+    if (result != 0)
+        return result == MDB_KEYEXIST ? 0 : result;
+    struct buffer out;
+    buffer_init_fixed(&out, value.mv_data, value.mv_size);
+    write_bytes(&out, item->value, item->value_size);
+    write_u64(&out, lmdb_record_checksum(table, item));
+    return 0;
+}
+
+static int write_entry(const struct lmdb_env *env, MDB_txn *txn, const struct store_entry *entry)
+{
+    const struct lmdb_item item = lmdb_item_of(entry);
+    if (!entry->is_removal)
+        return write_record(env, txn, entry->table, &item);
+    MDB_val key = borrow(item.key, item.key_size);
+    int result = mdb_del(txn, env->tables[entry->table], &key, NULL);
+    return result == MDB_NOTFOUND ? 0 : result;
+}
+
+// Commits if result is 0, else aborts.
+static int finish(MDB_txn *txn, int result)
+{
+    if (result == 0)
+        return mdb_txn_commit(txn);
+    mdb_txn_abort(txn);
+    return result;
+}
+
+static int open_tables(struct lmdb_env *env, bool is_new)
+{
+    const struct lmdb_item seal = {(const uint8_t *)LMDB_SEAL_KEY, strlen(LMDB_SEAL_KEY), NULL, 0};
+    MDB_txn *txn;
+    int result = mdb_txn_begin(env->env, NULL, is_new ? 0 : MDB_RDONLY, &txn);
+    if (result != 0)
+        return result;
+    for (enum store_table i = 0; i < STORE_TABLES_COUNT && result == 0; i++)
+        result = mdb_dbi_open(txn, lmdb_table_name(i), is_new ? MDB_CREATE : 0, &env->tables[i]);
+    if (result == 0 && is_new)
+        result = write_record(env, txn, STORE_META, &seal);
+    if (result == 0 && is_new)
+        result = write_schema(txn, env->tables[STORE_META]);
+    return finish(txn, result);
+}
+
+static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, bool is_new)
+{
+    MDB_envinfo info = {0};
+    *out = (struct lmdb_env){.env = NULL};
+    int result = mdb_env_create(&out->env);
+    if (result == 0)
+        result = mdb_env_set_maxdbs(out->env, STORE_TABLES_COUNT);
+    if (result == 0)
+        result = mdb_env_set_mapsize(out->env, (size_t)map_size);
+    if (result == 0)
+        result = mdb_env_open(out->env, path, ENV_FLAGS, 0600);
+    if (result == 0)
+        result = open_tables(out, is_new);
+    if (result == 0)
+        result = mdb_env_info(out->env, &info);
+    out->map_size = info.me_mapsize; // LMDB raises it to what the file needs
+    if (result != 0)
+        lmdb_env_close(out);
+    return result;
+}
+
+int lmdb_env_create(struct lmdb_env *out, const char *path)
+{
+    return open_file(out, path, MAP_SIZE_NEW, true);
+}
+
+int lmdb_env_open(struct lmdb_env *out, const char *path, uint64_t map_size)
+{
+    return open_file(out, path, map_size, false);
+}
+
+static int write_entries(struct lmdb_env *env, const struct store_entry *first,
+                         const struct store_entry *last)
+{
+    MDB_txn *txn;
+    int result = mdb_txn_begin(env->env, NULL, 0, &txn);
+    if (result != 0)
+        return result;
+    if (env->has_old_schema)
+        result = write_schema(txn, env->tables[STORE_META]);
+    env->touched += TOUCHED_COMMIT;
+    // Do not read last->next: the event loop may be setting it.
+    for (const struct store_entry *entry = first; result == 0; entry = entry->next) {
+        result = write_entry(env, txn, entry);
+        env->touched += entry->is_removal ? TOUCHED_REMOVAL : store_entry_size(entry);
+        if (entry == last)
+            break;
+    }
+    return finish(txn, result);
+}
+
+// A failure leaves no map.
+static int map_anew(struct lmdb_env *env, uint64_t map_size)
+{
+    env->touched = 0;
+    env->map_size = map_size;
+    return mdb_env_set_mapsize(env->env, (size_t)map_size);
+}
+
+int lmdb_env_write(struct lmdb_env *env, const struct store_entry *first,
+                   const struct store_entry *last)
+{
+    int result = env->touched >= TOUCHED_MAX ? map_anew(env, env->map_size) : 0;
+    while (result == 0) {
+        result = write_entries(env, first, last);
+        if (result != MDB_MAP_FULL)
+            break;
+        result = env->map_size > SIZE_MAX / 2 ? ENOMEM : map_anew(env, env->map_size * 2);
+    }
+    if (result != 0) // if writing the meta page failed, LMDB refuses all further transactions
+        lmdb_env_close(env);
+    return result;
+}
+
+uint64_t lmdb_env_count(const struct lmdb_env *env, enum store_table table)
+{
+    MDB_txn *txn;
+    MDB_stat stat = {0};
+    if (mdb_txn_begin(env->env, NULL, MDB_RDONLY, &txn) == 0)
+        (void)finish(txn, mdb_stat(txn, env->tables[table], &stat));
+    return stat.ms_entries;
+}
+
+void lmdb_env_close(struct lmdb_env *env)
+{
+    if (env->env != NULL)
+        mdb_env_close(env->env);
+    env->env = NULL;
+}
+
+bool lmdb_env_is_full(int result)
+{
+    return result == ENOSPC || result == EDQUOT || result == EFBIG;
+}
+
+const char *lmdb_env_error_text(int result)
+{
+    return mdb_strerror(result);
+}
+
+bool lmdb_env_is_damage(int result)
+{
+    return result == MDB_INVALID || result == MDB_CORRUPTED || result == MDB_PAGE_NOTFOUND ||
+           result == MDB_NOTFOUND || result == MDB_INCOMPATIBLE;
+}
+
+void lmdb_env_describe_failure(int result, const char *path, char *error, size_t error_capacity)
+{
+    const char *reason = lmdb_env_error_text(result);
+    if (lmdb_env_is_full(result))
+        snprintf(error, error_capacity,
+                 "cannot create or open %s, the disk is full (%s): free some space", path, reason);
+    else if (lmdb_env_is_damage(result))
+        snprintf(error, error_capacity,
+                 "%s is damaged or not a shoal store (%s): move it away; the node then fetches "
+                 "shares and headers from its peers",
+                 path, reason);
+    else
+        snprintf(error, error_capacity,
+                 "cannot create or open %s (%s): check the disk and the directory's permissions",
+                 path, reason);
+}

@@ -1,0 +1,357 @@
+#include "sharechain/store/lmdb_file.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+#include "node/base/memory.h"
+#include "sharechain/store/sorted_map.h"
+#include "sharechain/store/lmdb_disk.h"
+#include "sharechain/store/lmdb_snapshot.h"
+
+#define CLOSE_WAIT_S  2
+#define COMMIT_WAIT_S 2
+
+// Without a last key, a range ends after about this many bytes.
+#define RANGE_BYTES (256u << 10)
+
+struct lmdb_file {
+    struct lmdb_disk disk; // used by the writer only
+    // Set by the reader, taken by the writer.
+    atomic_bool has_found_broken, has_found_damaged_record;
+    _Atomic uint64_t rescue_bytes;
+    atomic_bool is_nearly_full;
+    pthread_mutex_t news_mutex; // protects the next two; never held while the disk works
+    unsigned news;
+    struct store_notice notices[STORE_NOTICE_KINDS];
+    // Held by the reader while it reads, and by the writer after each commit. Protects the rest.
+    pthread_mutex_t mutex;
+    // The last commit, as the reader sees it. LMDB reuses the pages that a commit replaced from the
+    // next but one on, so the writer renews the snapshot in between.
+    struct lmdb_snapshot snapshot;
+    uint64_t committed; // sequence number of the last put in the snapshot
+    pthread_cond_t has_committed;
+    struct buffer log;
+    bool has_log;
+    bool has_lost; // the log exceeded its size
+    bool is_closed;
+};
+
+static void log_entries(struct lmdb_file *file, const struct store_entry *first,
+                        const struct store_entry *last)
+{
+    for (const struct store_entry *entry = first; file->has_log && !file->has_lost;
+         entry = entry->next) {
+        const struct lmdb_item item = lmdb_item_of(entry);
+        lmdb_file_write_entry(entry->table, entry->is_removal, &item, &file->log);
+        file->has_lost = file->log.failed;
+        if (file->has_lost)
+            buffer_clear(&file->log);
+        if (entry == last)
+            break;
+    }
+}
+
+static void pass_notices(struct lmdb_file *file)
+{
+    pthread_mutex_lock(&file->news_mutex);
+    for (unsigned kind = 0; kind < STORE_NOTICE_KINDS; kind++) {
+        if ((file->disk.news >> kind & 1) != 0)
+            file->notices[kind] = file->disk.notices[kind];
+    }
+    file->news |= file->disk.news;
+    file->disk.news = 0;
+    pthread_mutex_unlock(&file->news_mutex);
+}
+
+// Follows each step of the writer, with the entries that it has committed, or NULL. The log grows
+// together with the snapshot, so that it has all that later reads find.
+static void show_to_reader(struct lmdb_file *file, const struct store_entry *first,
+                           const struct store_entry *last)
+{
+    const struct lmdb_disk *disk = &file->disk;
+    pthread_mutex_lock(&file->mutex);
+    int fd = file->snapshot.pages.fd;
+    bool is_replaced = fd >= 0 && fd != disk->snapshot.pages.fd;
+    file->snapshot = disk->snapshot;
+    if (is_replaced) // that was damage of the old file
+        file->has_found_broken = false;
+    if (first != NULL) {
+        log_entries(file, first, last);
+        file->committed = last->sequence;
+        pthread_cond_broadcast(&file->has_committed);
+    }
+    pthread_mutex_unlock(&file->mutex);
+    if (!disk->is_broken)
+        file->rescue_bytes = 0;
+    else if (disk->snapshot.error == 0)
+        file->rescue_bytes = lmdb_snapshot_used_bytes(&disk->snapshot) + 1;
+    pass_notices(file);
+    if (is_replaced) // can take seconds, because it frees the space of the old file
+        close(fd);
+}
+
+// A file that another process still writes cannot be replaced. Its damaged records wait for the
+// takeover. Those that a full disk does not let go wait too: reads leave them out.
+static bool repair(struct lmdb_file *file, bool is_shared, char *error, size_t error_capacity)
+{
+    struct lmdb_disk *disk = &file->disk;
+    const char *path = disk->folder.data_path;
+    int result = 0;
+    show_to_reader(file, NULL, NULL);
+    while (!is_shared && result == 0 && (disk->is_broken || disk->has_damaged_records)) {
+        result = lmdb_disk_tend(disk);
+        show_to_reader(file, NULL, NULL);
+    }
+    if (!disk->is_broken)
+        return true;
+    if (is_shared)
+        snprintf(error, error_capacity, "%s is damaged: restart the node, which repairs it", path);
+    else if (lmdb_env_is_full(result))
+        snprintf(error, error_capacity,
+                 "%s is damaged, and its repair needs %" PRIu64 " MB of free space: free some "
+                 "space and start again",
+                 path, (lmdb_file_rescue_bytes(file) >> 20) + 1);
+    else
+        lmdb_env_describe_failure(result, path, error, error_capacity);
+    return false;
+}
+
+struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *error,
+                                 size_t error_capacity)
+{
+    struct lmdb_file *file = memory_new(1, sizeof *file);
+    pthread_mutex_init(&file->mutex, NULL);
+    pthread_mutex_init(&file->news_mutex, NULL);
+    pthread_cond_init(&file->has_committed, NULL);
+    file->snapshot.pages.fd = -1;
+    file->disk.map_size_first = options->map_size_first;
+    if (lmdb_disk_open(&file->disk, options->path, options->lock, error, error_capacity) &&
+        repair(file, options->lock != 0, error, error_capacity))
+        return file;
+    lmdb_file_close(file);
+    return NULL;
+}
+
+static void free_file(struct lmdb_file *file)
+{
+    pthread_cond_destroy(&file->has_committed);
+    pthread_mutex_destroy(&file->news_mutex);
+    pthread_mutex_destroy(&file->mutex);
+    free(file);
+}
+
+void lmdb_file_close(struct lmdb_file *file)
+{
+    struct timespec until;
+    if (file == NULL)
+        return;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec += CLOSE_WAIT_S;
+    if (pthread_mutex_timedlock(&file->mutex, &until) != 0)
+        return; // a copy waits for a disk that does not respond
+    lmdb_disk_close(&file->disk);
+    file->snapshot.error = EBADF;
+    file->is_closed = true;
+    bool has_log = file->has_log;
+    pthread_mutex_unlock(&file->mutex);
+    if (!has_log) // else lmdb_file_end_log frees it
+        free_file(file);
+}
+
+const char *lmdb_file_folder(const struct lmdb_file *file)
+{
+    return file->disk.folder.path;
+}
+
+int lmdb_file_lock(const struct lmdb_file *file)
+{
+    return file->disk.folder.lock_fd;
+}
+
+bool lmdb_file_reread(struct lmdb_file *file)
+{
+    int result = lmdb_disk_reread(&file->disk);
+    show_to_reader(file, NULL, NULL);
+    return result == 0;
+}
+
+// A sweep in progress may have passed a damaged record already, so that report waits for its end.
+static void take_damage(struct lmdb_file *file)
+{
+    struct lmdb_disk *disk = &file->disk;
+    if (atomic_exchange(&file->has_found_broken, false)) {
+        disk->is_broken = true;
+        show_to_reader(file, NULL, NULL);
+    }
+    if (!disk->has_pass && atomic_exchange(&file->has_found_damaged_record, false))
+        disk->has_damaged_records = true;
+}
+
+int lmdb_file_commit(struct lmdb_file *file, const struct store_entry *first,
+                     const struct store_entry *last)
+{
+    take_damage(file);
+    int result = lmdb_disk_commit(&file->disk, first, last);
+    file->is_nearly_full = lmdb_env_is_full(result) || lmdb_disk_is_nearly_full(&file->disk);
+    show_to_reader(file, result == 0 ? first : NULL, last);
+    return result;
+}
+
+bool lmdb_file_has_chore(struct lmdb_file *file)
+{
+    take_damage(file);
+    return lmdb_disk_has_chore(&file->disk);
+}
+
+void lmdb_file_tend(struct lmdb_file *file)
+{
+    (void)lmdb_disk_tend(&file->disk); // the next commit reports a failing disk
+    show_to_reader(file, NULL, NULL);
+}
+
+bool lmdb_file_has_new_damage(struct lmdb_file *file)
+{
+    return file->has_found_broken || file->has_found_damaged_record;
+}
+
+uint64_t lmdb_file_rescue_bytes(struct lmdb_file *file)
+{
+    return file->rescue_bytes;
+}
+
+bool lmdb_file_is_nearly_full(struct lmdb_file *file)
+{
+    return file->is_nearly_full;
+}
+
+bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice)
+{
+    unsigned kind = 0;
+    pthread_mutex_lock(&file->news_mutex);
+    while (kind < STORE_NOTICE_KINDS && (file->news >> kind & 1) == 0)
+        kind++;
+    if (kind < STORE_NOTICE_KINDS)
+        *notice = file->notices[kind];
+    file->news &= ~(1u << kind);
+    pthread_mutex_unlock(&file->news_mutex);
+    return kind < STORE_NOTICE_KINDS;
+}
+
+static void write_item(const struct lmdb_item *item, struct buffer *out)
+{
+    write_u8(out, (uint8_t)item->key_size);
+    write_u64(out, item->value_size);
+    write_bytes(out, item->key, item->key_size);
+    write_bytes(out, item->value, item->value_size);
+}
+
+struct range_read {
+    struct lmdb_file *file;
+    struct lmdb_range *range;
+};
+
+static bool read_record(void *context, struct lmdb_item *item)
+{
+    const struct range_read *read = context;
+    struct lmdb_range *range = read->range;
+    int order = range->last_size == 0
+                    ? -1
+                    : sorted_map_compare(item->key, item->key_size, range->last, range->last_size);
+    size_t bytes_max = range->bytes_max > 0 ? range->bytes_max : RANGE_BYTES;
+    range->has_more = range->last_size == 0 && range->entries.size >= bytes_max;
+    if (order > 0 || range->has_more)
+        return false;
+    enum lmdb_record record = lmdb_record_open(range->table, read->file->snapshot.is_sealed, item);
+    if (record == LMDB_RECORD_DAMAGED)
+        read->file->has_found_damaged_record = true;
+    else if (record != LMDB_RECORD_SEAL)
+        write_item(item, &range->entries);
+    return order < 0;
+}
+
+bool lmdb_file_read(struct lmdb_file *file, struct lmdb_range *range)
+{
+    struct range_read read = {file, range};
+    const struct lmdb_walk walk = {.tree = range->table,
+                                   .from = {range->first, range->first_size},
+                                   .visitor = read_record,
+                                   .context = &read};
+    pthread_mutex_lock(&file->mutex);
+    int result = lmdb_tree_walk(&file->snapshot, &walk);
+    if (result == LMDB_DAMAGED)
+        file->has_found_broken = true;
+    pthread_mutex_unlock(&file->mutex);
+    return result == 0 && !range->entries.failed;
+}
+
+bool lmdb_range_next(struct reader *entries, struct lmdb_item *item)
+{
+    if (entries->left == 0)
+        return false;
+    item->key_size = read_u8(entries);
+    item->value_size = (size_t)read_u64(entries);
+    item->key = read_view(entries, item->key_size);
+    item->value = read_view(entries, item->value_size);
+    return true;
+}
+
+void lmdb_file_write_entry(enum store_table table, bool is_removal, const struct lmdb_item *item,
+                           struct buffer *out)
+{
+    write_u8(out, (uint8_t)table);
+    write_u8(out, is_removal ? 1 : 0);
+    write_item(item, out);
+}
+
+bool lmdb_file_begin_log(struct lmdb_file *file, size_t size_max)
+{
+    pthread_mutex_lock(&file->mutex);
+    bool is_free = !file->has_log;
+    if (is_free)
+        buffer_init(&file->log, size_max);
+    file->has_log = true;
+    pthread_mutex_unlock(&file->mutex);
+    return is_free;
+}
+
+bool lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
+{
+    struct timespec until;
+    clock_gettime(CLOCK_REALTIME, &until);
+    until.tv_sec += COMMIT_WAIT_S;
+    pthread_mutex_lock(&file->mutex);
+    while (file->committed < sequence &&
+           pthread_cond_timedwait(&file->has_committed, &file->mutex, &until) != ETIMEDOUT)
+        continue;
+    bool is_committed = file->committed >= sequence;
+    buffer_clear(&file->log);
+    file->has_lost = false;
+    pthread_mutex_unlock(&file->mutex);
+    return is_committed;
+}
+
+bool lmdb_file_take_log(struct lmdb_file *file, struct buffer *out)
+{
+    pthread_mutex_lock(&file->mutex);
+    bool is_whole = !file->has_lost;
+    write_bytes(out, file->log.data, file->log.size);
+    buffer_clear(&file->log);
+    pthread_mutex_unlock(&file->mutex);
+    return is_whole;
+}
+
+void lmdb_file_end_log(struct lmdb_file *file)
+{
+    pthread_mutex_lock(&file->mutex);
+    buffer_clear(&file->log);
+    file->has_log = file->has_lost = false;
+    bool is_closed = file->is_closed;
+    pthread_mutex_unlock(&file->mutex);
+    if (is_closed)
+        free_file(file);
+}

@@ -1,0 +1,348 @@
+// Migration and compaction of the LMDB store: between commits, with a crash at any sync, and on a
+// small disk. This file replaces the C library functions that sync and report free space.
+#include "sharechain/store/store.h"
+
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <setjmp.h>
+#include <cmocka.h>
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/statvfs.h>
+#include <sys/wait.h>
+#include "sharechain/store/lmdb_file.h"
+#include "tests/unit/sharechain/store/sample.h"
+
+#define OLD_END    5000  // records of 3 MB: several steps
+#define LARGE_END  60000 // records of 40 MB
+#define LARGE_KEPT 55000 // the records below it are removed
+#define CRASHED    42
+
+struct disk {
+    atomic_long syncs_until_crash; // 0: never
+    atomic_bool is_small;
+    atomic_bool is_full;
+};
+
+static struct disk *disk(void)
+{
+    static struct disk shared;
+    return &shared;
+}
+
+// The parameters' names in the system header are reserved.
+// NOLINTBEGIN(readability-inconsistent-declaration-parameter-name)
+int fdatasync(int fd)
+{
+    (void)fd;
+    if (disk()->syncs_until_crash > 0 && --disk()->syncs_until_crash == 0)
+        _exit(CRASHED);
+    errno = ENOSPC;
+    return disk()->is_full ? -1 : 0;
+}
+
+int fsync(int fd)
+{
+    return fdatasync(fd);
+}
+
+int fstatvfs(int fd, struct statvfs *system)
+{
+    (void)fd;
+    *system = (struct statvfs){
+        .f_frsize = 4096, .f_blocks = 1 << 20, .f_bavail = disk()->is_small ? 100 : 1 << 20};
+    return 0;
+}
+// NOLINTEND(readability-inconsistent-declaration-parameter-name)
+
+static int set_up(void **state)
+{
+    disk()->is_small = disk()->is_full = false;
+    return sample_set_up(state);
+}
+
+static uint64_t size_of(const struct sample *sample, const char *name)
+{
+    char path[300];
+    struct stat file;
+    bool exists = stat(store_folder_file(&sample->folder, name, path), &file) == 0;
+    return exists ? (uint64_t)file.st_size : 0;
+}
+
+static uint32_t schema_of(struct store *store)
+{
+    uint8_t bytes[4];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    assert_true(store_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
+    struct reader reader = reader_init(bytes, out.size);
+    return read_u32(&reader);
+}
+
+// The store must have exactly these records, and no damage.
+static void check_closed(struct sample *sample, uint32_t first, uint32_t end)
+{
+    struct store_notice notice;
+    sample_open(sample);
+    assert_false(store_next_notice(sample->store, &notice));
+    assert_int_equal(sample_count(sample->store, first, end), end - first);
+    assert_int_equal(sample_count(sample->store, 0, first), 0);
+    assert_int_equal(size_of(sample, "store.new"), 0);
+    sample_close(sample);
+}
+
+// Without threads, the test decides when the steps happen.
+static struct lmdb_file *open_file(const struct sample *sample)
+{
+    char error[400];
+    const struct lmdb_file_options options = {sample->folder.path, 1 << 20, 0};
+    return lmdb_file_open(&options, error, sizeof error);
+}
+
+static int commit_one(struct lmdb_file *file, enum store_table table, uint8_t key, bool is_removal)
+{
+    struct store_entry *entry = store_entry_new(table, &key, 1, NULL, 0);
+    entry->is_removal = is_removal;
+    int result = lmdb_file_commit(file, entry, entry);
+    free(entry);
+    return result;
+}
+
+static void commit_notes_that_the_disk_is_nearly_full(void **state)
+{
+    struct lmdb_file *file = open_file(*state);
+    for (uint8_t i = 0; i < 3; i++) {
+        disk()->is_small = i == 1;
+        assert_int_equal(commit_one(file, STORE_META, i, false), 0);
+        assert_int_equal(lmdb_file_is_nearly_full(file), i == 1);
+    }
+    lmdb_file_close(file);
+}
+
+// Does all chores in a process that ends at its nth sync. Returns false if there were fewer.
+static bool crashes_at(const struct sample *sample, long nth)
+{
+    int status = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        disk()->syncs_until_crash = nth;
+        struct lmdb_file *file = open_file(sample);
+        if (file == NULL || commit_one(file, STORE_META, 1, true) != 0)
+            _exit(1);
+        while (lmdb_file_has_chore(file))
+            lmdb_file_tend(file);
+        _exit(0);
+    }
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_true(WIFEXITED(status) && (WEXITSTATUS(status) == 0 || WEXITSTATUS(status) == CRASHED));
+    return WEXITSTATUS(status) == CRASHED;
+}
+
+static void store_of_schema_1_that_is_only_read_stays_as_it_is(void **state)
+{
+    struct sample *sample = *state;
+    sample_write_old(sample, 0, OLD_END, 1);
+    struct buffer before = sample_read_file(sample);
+    check_closed(sample, 0, OLD_END);
+    struct buffer after = sample_read_file(sample);
+    assert_int_equal(after.size, before.size);
+    assert_true(memcmp(after.data, before.data, before.size) == 0);
+    buffer_clear(&before);
+    buffer_clear(&after);
+}
+
+static void schema_0_is_refused(void **state)
+{
+    struct sample *sample = *state;
+    sample_write_old(sample, 0, 10, 0);
+    assert_false(sample_try_to_open(sample, 0));
+    assert_non_null(strstr(sample->error, "format that this version does not support"));
+}
+
+static void migration_needs_no_second_file_and_adds_all_checksums(void **state)
+{
+    struct sample *sample = *state;
+    disk()->is_small = true;
+    sample_write_old(sample, 0, 4 * OLD_END, 1);
+    uint64_t before = size_of(sample, "store.mdb");
+    sample_open(sample);
+    sample_remove(sample->store, 0, 100);
+    store_flush(sample->store);
+    assert_int_equal(sample_count(sample->store, 0, 4 * OLD_END), 4 * OLD_END - 100);
+    assert_in_range(sample_await_notice(sample, STORE_MIGRATED).file_bytes, 1, before * 3 / 2);
+    sample_close(sample);
+    check_closed(sample, 100, 4 * OLD_END);
+    struct buffer file = sample_read_file(sample);
+    for (size_t i = 0; i < 2; i++) { // a free page may have the record too
+        size_t offset = sample_find(&file, 202);
+        file.data[offset] ^= 1;
+        sample_write_file(sample, file.data, file.size);
+        sample_open(sample);
+        bool has_record = sample_has(sample->store, 202);
+        assert_int_equal(schema_of(sample->store), STORE_SCHEMA);
+        sample_close(sample);
+        if (!has_record)
+            break;
+        assert_int_equal(i, 0);
+    }
+    buffer_clear(&file);
+}
+
+static void migration_survives_a_crash_at_every_sync(void **state)
+{
+    struct sample *sample = *state;
+    long nth = 1;
+    for (bool has_crashed = true; has_crashed; nth++) {
+        unlink(sample->path);
+        sample_write_old(sample, 0, OLD_END, 1);
+        has_crashed = crashes_at(sample, nth);
+        check_closed(sample, 0, OLD_END);
+        assert_false(crashes_at(sample, 0));
+        check_closed(sample, 0, OLD_END);
+    }
+    assert_true(nth > 5);
+}
+
+static void first_commit_raises_the_schema_for_older_programs(void **state)
+{
+    struct sample *sample = *state;
+    sample_write_old(sample, 0, OLD_END, 1);
+    struct lmdb_file *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
+    lmdb_file_close(file);
+    sample_open(sample);
+    assert_int_equal(schema_of(sample->store), STORE_SCHEMA);
+}
+
+static void make_mostly_free(struct sample *sample)
+{
+    disk()->is_small = true;
+    sample_open(sample);
+    sample_put(sample->store, 0, LARGE_END);
+    sample_remove(sample->store, 0, LARGE_KEPT);
+    sample_close(sample);
+    disk()->is_small = false;
+}
+
+static void running_store_is_compacted_once_the_disk_has_room(void **state)
+{
+    struct sample *sample = *state;
+    make_mostly_free(sample);
+    uint64_t before = size_of(sample, "store.mdb");
+    disk()->is_small = true;
+    struct lmdb_file *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+    assert_false(lmdb_file_has_chore(file));
+    lmdb_file_close(file);
+    disk()->is_small = false;
+    sample_open(sample);
+    sample_put(sample->store, LARGE_END, LARGE_END + 1);
+    store_flush(sample->store);
+    assert_in_range(sample_await_notice(sample, STORE_COMPACTED).file_bytes, 1, before / 8);
+    assert_in_range(size_of(sample, "store.mdb"), 1, before / 8);
+    assert_int_equal(sample_count(sample->store, 0, LARGE_END), LARGE_END - LARGE_KEPT);
+    sample_put(sample->store, LARGE_END, LARGE_END + 100);
+    sample_close(sample);
+    check_closed(sample, LARGE_KEPT, LARGE_END + 100);
+}
+
+static void commits_between_the_steps_of_a_compaction_are_kept(void **state)
+{
+    struct sample *sample = *state;
+    struct store_notice notice;
+    struct buffer out;
+    uint8_t steps = 0;
+    make_mostly_free(sample);
+    struct lmdb_file *file = open_file(sample);
+    while (!lmdb_file_next_notice(file, &notice)) {
+        steps++;
+        for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
+            assert_int_equal(commit_one(file, table, 0, steps % 2 == 0), 0); // the lowest key
+            assert_int_equal(commit_one(file, table, steps, false), 0);
+        }
+        assert_true(lmdb_file_has_chore(file));
+        lmdb_file_tend(file);
+    }
+    assert_true(steps >= 3);
+    assert_false(lmdb_file_has_chore(file));
+    lmdb_file_close(file);
+    check_closed(sample, LARGE_KEPT, LARGE_END);
+    sample_open(sample);
+    buffer_init(&out, 0);
+    for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
+        for (uint8_t key = 0; key <= steps; key++)
+            assert_int_equal(store_get(sample->store, table, &key, 1, &out),
+                             key > 0 || steps % 2 == 1);
+    }
+}
+
+static void compaction_gives_way_when_the_disk_fills_up(void **state)
+{
+    struct sample *sample = *state;
+    make_mostly_free(sample);
+    struct lmdb_file *file = open_file(sample);
+    assert_int_equal(commit_one(file, STORE_META, 1, true), 0);
+    lmdb_file_tend(file);
+    assert_true(size_of(sample, "store.new") > 0);
+    disk()->is_full = true;
+    assert_int_equal(commit_one(file, STORE_META, 1, false), ENOSPC);
+    assert_int_equal(size_of(sample, "store.new"), 0);
+    disk()->is_full = false;
+    assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
+    assert_false(lmdb_file_has_chore(file));
+    lmdb_file_close(file);
+    check_closed(sample, LARGE_KEPT, LARGE_END);
+}
+
+static void compaction_survives_a_crash_at_every_sync(void **state)
+{
+    struct sample *sample = *state;
+    make_mostly_free(sample);
+    uint64_t before = size_of(sample, "store.mdb");
+    long nth = 1;
+    for (; crashes_at(sample, nth); nth++)
+        check_closed(sample, LARGE_KEPT, LARGE_END);
+    check_closed(sample, LARGE_KEPT, LARGE_END);
+    assert_in_range(size_of(sample, "store.mdb"), 1, before / 8);
+    assert_true(nth > 5);
+}
+
+static void rescue_survives_a_crash_and_names_the_space_that_it_needs(void **state)
+{
+    struct sample *sample = *state;
+    sample_write_old(sample, 0, OLD_END, 1);
+    struct buffer file = sample_read_file(sample);
+    file.data[16] ^= 1; // LMDB's magic number
+    sample_write_file(sample, file.data, file.size);
+    buffer_clear(&file);
+    disk()->is_small = true;
+    assert_false(sample_try_to_open(sample, 0));
+    assert_non_null(strstr(sample->error, "MB of free space: free some space"));
+    disk()->is_small = false;
+    long nth = 1;
+    while (crashes_at(sample, nth))
+        nth++;
+    assert_true(nth > 3);
+    check_closed(sample, 0, OLD_END);
+}
+
+#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, set_up, sample_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        WITH_SAMPLE(store_of_schema_1_that_is_only_read_stays_as_it_is),
+        WITH_SAMPLE(schema_0_is_refused),
+        WITH_SAMPLE(migration_needs_no_second_file_and_adds_all_checksums),
+        WITH_SAMPLE(migration_survives_a_crash_at_every_sync),
+        WITH_SAMPLE(first_commit_raises_the_schema_for_older_programs),
+        WITH_SAMPLE(commit_notes_that_the_disk_is_nearly_full),
+        WITH_SAMPLE(running_store_is_compacted_once_the_disk_has_room),
+        WITH_SAMPLE(commits_between_the_steps_of_a_compaction_are_kept),
+        WITH_SAMPLE(compaction_gives_way_when_the_disk_fills_up),
+        WITH_SAMPLE(compaction_survives_a_crash_at_every_sync),
+        WITH_SAMPLE(rescue_survives_a_crash_and_names_the_space_that_it_needs),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,145 @@
+// A store that another process continues to use (node/mining/upgrade). Here, both are in one
+// process.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "sharechain/store/store.h"
+#include "tests/unit/sharechain/store/folder.h"
+
+#define SETTLE_MS 30000
+
+static int set_up(void **state)
+{
+    struct store_folder *folder = test_malloc(sizeof *folder);
+    *folder = store_folder_new();
+    *state = folder;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    store_folder_remove(*state);
+    test_free(*state);
+    return 0;
+}
+
+static struct store *try_to_open(const struct store_folder *folder, int lock)
+{
+    char error[400] = "";
+    const struct store_lmdb_options options = {.path = folder->path, .lock = lock};
+    return store_lmdb_open(&options, error, sizeof error);
+}
+
+static struct store *open_in(const struct store_folder *folder, int lock)
+{
+    struct store *store = try_to_open(folder, lock);
+    assert_non_null(store);
+    return store;
+}
+
+static void put_number(struct store *store, uint32_t n, size_t size)
+{
+    const uint8_t value[300] = {(uint8_t)n};
+    store_put(store, STORE_SHARES, &n, sizeof n, value, size);
+}
+
+static bool has_number(struct store *store, uint32_t n, size_t size)
+{
+    uint8_t value[300];
+    struct buffer out;
+    buffer_init_fixed(&out, value, sizeof value);
+    return store_get(store, STORE_SHARES, &n, sizeof n, &out) && out.size == size &&
+           value[0] == (uint8_t)n;
+}
+
+// The process that messages name.
+static long holder_of(const struct store *store)
+{
+    char text[24] = "";
+    assert_true(pread(store_lmdb_lock(store), text, sizeof text - 1, 0) > 0);
+    return strtol(text, NULL, 10);
+}
+
+static void store_passes_to_a_successor(void **state)
+{
+    const struct store_folder *folder = *state;
+    struct store *old = open_in(folder, 0);
+    for (unsigned n = 0; n < 1000; n++)
+        put_number(old, n, 300);
+    assert_true(store_settle(old, SETTLE_MS));
+    while (!store_hold(old, true))
+        continue;
+    for (unsigned n = 1000; n < 9000; n++)
+        put_number(old, n, 300);
+    uint64_t held = store_durable(old);
+
+    struct store *successor = open_in(folder, dup(store_lmdb_lock(old)));
+    assert_true(has_number(successor, 999, 300));
+    assert_false(has_number(successor, 1000, 300));
+    put_number(successor, 7777777, 20);
+    assert_int_equal(store_durable(old), held);
+    assert_int_equal(store_durable(successor), 0);
+    assert_false(store_will_commit(old, held + 1));
+    assert_false(store_will_commit(successor, 1));
+
+    store_hold(old, false);
+    assert_true(store_settle(old, SETTLE_MS));
+    assert_false(store_will_commit(old, store_durable(old)));
+    assert_true(store_will_commit(old, store_durable(old) + 1));
+    assert_true(store_reread(successor));
+    assert_true(has_number(successor, 8999, 300));
+    assert_true(has_number(successor, 7777777, 20));
+    assert_true(store_close(old));
+    assert_null(try_to_open(folder, 0));
+    assert_int_equal(pwrite(store_lmdb_lock(successor), "1\n", 2, 0), 2);
+    store_hold(successor, false);
+    assert_true(store_settle(successor, SETTLE_MS));
+    assert_int_equal(holder_of(successor), getpid());
+    assert_true(store_close(successor));
+
+    struct store *again = open_in(folder, 0);
+    assert_true(has_number(again, 8999, 300));
+    assert_true(has_number(again, 7777777, 20));
+    assert_true(store_close(again));
+}
+
+static void successor_that_fails_changes_nothing(void **state)
+{
+    const struct store_folder *folder = *state;
+    struct store *old = open_in(folder, 0);
+    store_hold(old, true);
+    put_number(old, 1, 300);
+    struct store *successor = open_in(folder, dup(store_lmdb_lock(old)));
+    put_number(successor, 2, 300);
+    assert_true(store_close(successor));
+    store_hold(old, false);
+    assert_true(store_close(old));
+    old = open_in(folder, 0);
+    assert_true(has_number(old, 1, 300));
+    assert_false(has_number(old, 2, 300));
+    assert_true(store_close(old));
+}
+
+static void lock_of_another_folder_is_refused(void **state)
+{
+    struct store *running = open_in(*state, 0);
+    struct store_folder other = store_folder_new();
+    struct store *user = open_in(&other, 0);
+    assert_null(try_to_open(&other, dup(store_lmdb_lock(running))));
+    assert_true(store_close(user));
+    assert_true(store_close(running));
+    store_folder_remove(&other);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(store_passes_to_a_successor, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(successor_that_fails_changes_nothing, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(lock_of_another_folder_is_refused, set_up, tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
