@@ -1,0 +1,15 @@
+// The result of a read that may need the disk. A caller that takes "later" for "absent" loses data,
+// so every function that returns it is MUST_USE.
+#ifndef SHOAL_NODE_BASE_FOUND_H
+#define SHOAL_NODE_BASE_FOUND_H
+
+enum found {
+    FOUND_NO,    // it does not exist
+    FOUND_YES,   // the output is complete
+    FOUND_LATER, // unknown for now: ignore the output, and ask again in a later turn of the loop
+};
+
+// The compiler refuses a call that drops the result, also with a cast to void.
+#define MUST_USE __attribute__((warn_unused_result))
+
+#endif

@@ -1,0 +1,76 @@
+// Reads and writes records by their kind. A kind is a table of the store and the first bytes of its
+// keys; record.c lists all of them. Keys here are what follows these bytes, and may be empty.
+#ifndef SHOAL_SHARECHAIN_STORE_RECORD_H
+#define SHOAL_SHARECHAIN_STORE_RECORD_H
+
+#include "node/base/found.h"
+#include "sharechain/store/store.h"
+
+// The file named beside each kind has the format of its keys and values.
+enum record_kind {
+    RECORD_POOL,            // sharechain/load.c
+    RECORD_ROOT,            // sharechain/root.c
+    RECORD_OTHER_CHAIN,     // the same
+    RECORD_SHARE,           // sharechain/persist.c
+    RECORD_BODY,            // the same
+    RECORD_SKELETON,        // the same
+    RECORD_OLD_LINK,        // sharechain/old.c
+    RECORD_PROOF,           // the same
+    RECORD_HEADER,          // sharechain/header_store.c
+    RECORD_HEADER_INDEX,    // the same
+    RECORD_NETWORK,         // mining/swarm/swarm.c
+    RECORD_WORK_SALT,       // mining/swarm/swarm_identity.c
+    RECORD_PEER_BAN,        // mining/swarm/bans.c
+    RECORD_MINER_BAN,       // the same
+    RECORD_ADDRESS,         // books/miners/miner_book_store.c
+    RECORD_WORKER_HISTORY,  // the same
+    RECORD_WORKER_FIGURES,  // the same
+    RECORD_WORK_DAY,        // books/miners/work_days.c
+    RECORD_STANDINGS,       // books/standings/standings_store.c
+    RECORD_FIND,            // books/payments/ledger_store.c
+    RECORD_BLOCK,           // the same
+    RECORD_AUX_BLOCK,       // the same
+    RECORD_SCAN,            // the same
+    RECORD_GAPS,            // books/payments/gaps.c
+    RECORD_PAYMENT,         // books/payments/payments.h
+    RECORD_PAIR,            // the same
+    RECORD_REVERSE_PAIR,    // the same
+    RECORD_UNPAIRED,        // the same
+    RECORD_NOTIFY_SECRET,   // api/notify/notify.c
+    RECORD_NOTIFY_STATE,    // the same
+    RECORD_NOTIFY_FAILURES, // the same
+    RECORD_NOTIFY_RECEIVER, // the same
+    RECORD_NOTIFY_ROSTER,   // api/notify/roster.c
+    RECORD_NOTIFY_OUTBOX,   // api/notify/outbox.c
+    RECORD_NOTIFY_HISTORY,  // api/notify/history.c
+    RECORD_KINDS_COUNT
+};
+
+#define RECORD_NO_KEY ((struct bytes_view){NULL, 0})
+
+// Both return the put's sequence number (store_put).
+uint64_t record_put(struct store *store, enum record_kind kind, struct bytes_view key,
+                    struct bytes_view value);
+uint64_t record_remove(struct store *store, enum record_kind kind, struct bytes_view key);
+// Appends the value to out.
+MUST_USE enum found record_get(struct store *store, enum record_kind kind, struct bytes_view key,
+                               struct buffer *out);
+
+// Key and value are borrowed for the call. Returns false to end the walk. It may read, but must not
+// put or remove.
+typedef bool record_visitor(void *context, struct bytes_view key, struct bytes_view value);
+
+struct record_walk {
+    enum record_kind kind;
+    struct bytes_view prefix; // only keys that begin with it
+    struct bytes_view from;   // only keys from this one on; if not empty, it begins with prefix
+    size_t count_max;         // 0: no limit. With a limit, the store reads less
+    record_visitor *visitor;
+    void *context;
+};
+
+// Visits records in key order. FOUND_NO: there was none. After FOUND_LATER the visitor may have
+// seen the first ones.
+MUST_USE enum found record_each(struct store *store, const struct record_walk *walk);
+
+#endif
