@@ -1,4 +1,4 @@
-// The search for faults: the seed draws a plan, and the run checks what honest nodes are promised.
+// The search for faults: the seed draws a plan, and the run checks the guarantees for honest nodes.
 // search/search.h lists the parts.
 #include <stdarg.h>
 #include <stdlib.h>
@@ -11,25 +11,26 @@
 
 struct seed {
     uint64_t number;
-    const char *except; // faults that only cost time
+    const char *except; // faults that only cost time, or that were added to the plan later
 };
 
 // Seeds that have found a fault.
 static const struct seed kept_seeds[] = {
-    {54, NULL},     // relaying a burst of valid shares made honest nodes ban each other
-    {7, "0"},       // cheap grains with small ids took the places of honest ones
-    {40, "0"},      // an altered body_root in the history made a newcomer ban honest peers
-    {32, NULL},     // shares without bodies kept a node from catching up
-    {24, NULL},     // a burst of cheap shares made honest nodes ban each other
-    {143, NULL},    // cheap links filled the disk
-    {142, "0,1,2"}, // a grain on link 0 had an older header than a newcomer kept in memory
-    {14, "0,2,4"},  // a large pool woke after a pause, and honest nodes banned each other
-    {5, "0"},       // a long side branch split the pool
-    {1, "0"},       // a false `oldest` made a node fetch the whole chain again
-    {13, "0"},      // false claims of work made a node write the pool's own skeletons
-    {205, NULL},    // the own chain, sent as a proof, was hashed again
-    {102, NULL},    // a proof that was too short barred the true tip for a minute
-    {40, NULL},     // two tips stayed tied, as each credited cheap shares that others had dropped
+    {54, NULL},             // relaying a burst of valid shares made honest nodes ban each other
+    {7, "0,6,7"},           // cheap grains with small ids took the places of honest ones
+    {5, NULL},              // an altered body_root in the history made a newcomer ban honest peers
+    {32, NULL},             // shares without bodies kept a node from catching up
+    {40, "0,4,5,6,7"},      // an altered body_root, without a fault that aims at trusted shares
+    {24, NULL},             // a burst of cheap shares made honest nodes ban each other
+    {143, NULL},            // cheap links filled the disk
+    {142, "0,1,2"},         // a grain on link 0 had an older header than a newcomer kept in memory
+    {14, "0,2,4,10,11,12"}, // a large pool woke after a pause, and honest nodes banned each other
+    {5, "0,8,9,10"},        // a long side branch split the pool
+    {1, "0,6,7"},           // a false `oldest` made a node fetch the whole chain again
+    {13, "0"},              // false claims of work made a node write the pool's own skeletons
+    {205, "8"},             // the own chain, sent as a proof, was hashed again
+    {102, NULL},            // a proof that was too short barred the true tip for a minute
+    {40, "4,5,6,7"},        // two tips stayed tied, as each credited dropped cheap shares
 };
 
 struct search_node *search_node_of(struct search *search, const struct full_node *full)

@@ -96,7 +96,8 @@ static void alter_content(const struct alteration *alteration, const struct byte
     if (alteration->plan->target == ALTER_SHARE &&
         share_decode(alteration->pool, content->data, content->size, &share)) {
         field = field == PLAN_ANY ? (int)random_below(random, ALTER_FIELDS) : field;
-        alter_field(random, &share, &share_fields[field]);
+        if (share.info.link_height <= alteration->height_max)
+            alter_field(random, &share, &share_fields[field]);
         share_encode(&share, out);
         return;
     }

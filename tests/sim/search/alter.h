@@ -9,13 +9,17 @@
 #include "tests/sim/search/plan.h"
 #include "tests/sim/wire_tap.h"
 
-#define ALTER_FIELDS     16 // of a share
-#define ALTER_REFERENCES 2  // the first fields name other objects
+#define ALTER_FIELDS         16 // of a share
+#define ALTER_REFERENCES     2  // the first fields name other objects
+#define ALTER_BODY_ROOT      0
+#define ALTER_COINBASE_FIRST 3 // the fields from here
+#define ALTER_COINBASE_LAST  5 // to here only serve to rebuild the coinbase and the merkle root
 
 struct alteration {
     const struct alter_plan *plan;
     const struct pool *pool;
     struct random *random;
+    uint32_t height_max; // shares with a greater link_height stay unchanged
 };
 
 const char *alter_field_name(int field);

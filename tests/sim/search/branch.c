@@ -9,7 +9,7 @@
 
 #define SIDE_LINKS  120  // a branch can be credited for so many links beyond the horizon
 #define SPARE_LINKS 20   // for which a new share can still enter a body
-#define SAVING_S    1800 // the longest wait for the means of a burst
+#define SAVING_S    1800 // the longest time to save for a burst
 // Grains can be credited only after their anchor, so its id has to be smaller than most of theirs.
 #define LINK_ID_BITS 3
 
@@ -99,7 +99,7 @@ static void send(struct search_node *node, const struct fault *fault, enum branc
     struct search *search = node->search;
     for (size_t i = 0; i < search->plan.nodes_count && route != ROUTE_PUSH; i++) {
         struct search_node *other = &search->nodes[i];
-        if (fault->plan->peers >> i & 1)
+        if (plan_has_peer(fault->plan, i))
             faulty_add(other, made, route != ROUTE_GOSSIP || other != node);
     }
     if (route == ROUTE_PUSH || route == ROUTE_SERVE)
@@ -173,7 +173,7 @@ bool branch_yield(struct search_node *node, struct fault *fault)
         return false;
     if (plan->yield != YIELD_LINKS)
         made_share_clear(&made);
-    // The own links credit only what the faulty peers can serve.
+    // Links of faulty peers credit only the shares that they can serve.
     bool is_kept = plan->route != ROUTE_PUSH ||
                    (plan->is_credited && branch->grains_count < BRANCH_GRAINS_MAX);
     send(node, fault, is_kept && plan->route == ROUTE_PUSH ? ROUTE_SERVE : plan->route, &made);

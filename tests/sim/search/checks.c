@@ -1,4 +1,4 @@
-// What honest nodes are promised: no bans among them, one chain, a quick start, and fair pay.
+// The guarantees for honest nodes: no bans among them, one chain, a quick start, and fair pay.
 //
 // Pay is compared with the weights of the shares that were really found, so the luck of a miner
 // does not matter. Chance only decides which of its shares are lost.
@@ -87,7 +87,7 @@ void checks_begin(struct search *search)
     search->start_height = sharechain_tip_height(search->nodes[0].full->chain);
 }
 
-// Being synced is not enough: a node may believe so on a dead tip.
+// Being synced is not enough: a node can report that on a dead tip.
 static bool has_caught_up(const struct search_node *node)
 {
     const struct sharechain *pool_chain = node->search->nodes[0].full->chain;
@@ -113,7 +113,7 @@ static void note_state(const struct search_node *node)
                 (unsigned long long)own->banned);
 }
 
-// The time in which a node may be cut off does not count.
+// Time during which a node may be cut off does not count.
 void checks_watch_joins(struct search *search)
 {
     for (size_t i = 0; i < search->plan.nodes_count; i++) {
@@ -261,7 +261,7 @@ static bool lacks_agreement(void *context)
 
 static void report_joins(const struct search *search)
 {
-    size_t control = search->plan.nodes_count - 1;
+    size_t control = search_control_index(search);
     double usual_ms = (double)search->nodes[control].join_most_ms;
     double most_ms = 0;
     for (size_t i = 0; i < control; i++)

@@ -1,4 +1,4 @@
-// What faulty peers add to the disk, memory and processor time of an honest node. All three are
+// The disk, memory and processor time that faulty peers cost an honest node. All three are
 // counted, so a verdict does not depend on the machine.
 #include <math.h>
 #include "tests/sim/search/search.h"
@@ -16,7 +16,7 @@
 #define RECORD_US     20   // in the store
 #define CONNECTION_US 1500 // the handshake, and the signatures of the records that follow
 
-// What the store keeps besides a share: its key and its hash; and for a link, its skeleton.
+// Bytes stored with a share: its key and its hash, and for a link also its skeleton.
 #define SHARE_EXTRA_BYTES 40
 #define LINK_EXTRA_BYTES  700
 
@@ -108,13 +108,13 @@ void costs_stop(struct search_node *node)
     node->costs.work_us = NAN;
 }
 
-// Disk is what was written, even if it was removed again. A newcomer's first fetch is left out.
+// Disk counts all writes, also of data that is deleted later, except a newcomer's first fetch.
 void costs_report(struct search *search)
 {
-    const struct costs *control = &search->nodes[search->plan.nodes_count - 1].costs;
+    const struct costs *control = &search->nodes[search_control_index(search)].costs;
     struct report *report = search->run->report;
     double disk = 0, memory = 0, minute_us = 0;
-    for (size_t i = 0; i + 1 < search->plan.nodes_count; i++) {
+    for (size_t i = 0; i < search_control_index(search); i++) {
         struct search_node *node = &search->nodes[i];
         const struct costs *costs = &node->costs;
         if (!search_is_honest(node))

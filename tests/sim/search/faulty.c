@@ -18,7 +18,7 @@ bool fault_is_active(const struct search *search, const struct fault *fault)
 static bool is_aimed_at(const struct search *search, const struct fault *fault,
                         const struct host *host)
 {
-    // Faulty peers spare each other. Their later addresses come after those of the plan.
+    // Faults apply to honest nodes only. Hosts beyond the plan are new addresses of faulty peers.
     if (host == NULL || host->index >= search->plan.nodes_count ||
         !search_is_honest(&search->nodes[host->index]))
         return false;
@@ -76,7 +76,7 @@ static uint32_t false_number(struct random *random, uint32_t number)
 
 static bool claim(const struct fault *fault, struct wire_message *message, struct buffer *out)
 {
-    // The sequence does not advance, so that each HELLO tells the same lie.
+    // The sequence does not advance, so that each HELLO has the same false values.
     struct random random = fault->random;
     unsigned claims = fault->plan->claims;
     struct peer_message hello;
@@ -129,10 +129,42 @@ static bool applies(const struct search_node *node, struct fault *fault,
                     const struct wire_message *message)
 {
     const struct plan_fault *plan = fault->plan;
-    return plan->kind <= FAULT_CLAIM && plan->peers >> node->index & 1 &&
+    return plan_is_of_messages(plan) && plan_has_peer(plan, node->index) &&
            plan->types >> (message->type - PEER_HELLO) & 1 &&
            fault_is_active(node->search, fault) && is_aimed_at(node->search, fault, message->to) &&
            random_chance(&node->search->random, plan->permille);
+}
+
+// A node that starts from a base cannot check the coinbases of its first window. Any peer can
+// calculate that base; reading it from the receiver is simpler.
+static uint32_t last_unchecked(const struct search_node *node, const struct search_node *receiver)
+{
+    const struct sharechain *chain = node->full->chain;
+    const struct sharechain *other =
+        search_is_up(receiver) ? sharechain_other(receiver->full->chain) : NULL;
+    struct link_view first, link;
+    if (other == NULL || sharechain_root_height(other) == 0 ||
+        !sharechain_link_at(chain, sharechain_whole_from(other), &first))
+        return 0;
+    uint32_t height = first.height;
+    while (sharechain_link_at(chain, height + 1, &link) &&
+           link.tip_height < first.tip_height + node->full->pool->window_blocks)
+        height++;
+    return height;
+}
+
+static bool alter(const struct search_node *node, struct fault *fault, struct wire_message *message,
+                  struct buffer *out)
+{
+    const struct alter_plan *plan = &fault->plan->alter;
+    const struct search_node *receiver = &node->search->nodes[message->to->index];
+    const struct alteration alteration = {
+        .plan = plan,
+        .pool = node->full->pool,
+        .random = &fault->random,
+        .height_max = plan->is_of_trusted ? last_unchecked(node, receiver) : UINT32_MAX,
+    };
+    return alter_message(&alteration, message, out);
 }
 
 // Returns the delay in milliseconds, or -1 if the message is withheld. A changed payload is in
@@ -141,9 +173,8 @@ static int64_t apply(struct search_node *node, struct fault *fault, struct wire_
                      struct buffer *out)
 {
     const struct plan_fault *plan = fault->plan;
-    const struct alteration alteration = {&plan->alter, node->full->pool, &fault->random};
     if (plan->kind == FAULT_ALTER)
-        fault->done += alter_message(&alteration, message, out);
+        fault->done += alter(node, fault, message, out);
     else if (plan->kind == FAULT_CLAIM)
         fault->done += claim(fault, message, out);
     else if (plan->kind == FAULT_STALE)
@@ -277,7 +308,7 @@ static void act(struct search *search, struct fault *fault)
     fault->owed -= count;
     for (size_t i = 0; i < search->plan.nodes_count && count > 0; i++) {
         struct search_node *node = &search->nodes[i];
-        if ((plan->peers >> i & 1) == 0)
+        if (!plan_has_peer(plan, i))
             continue;
         for (unsigned n = 0; n < count && fault->done < plan->count && act_once(node, fault); n++)
             fault->done++;
@@ -289,7 +320,7 @@ static void act(struct search *search, struct fault *fault)
 static void shed_bans(struct search *search, const struct fault *fault)
 {
     for (size_t i = 0; i < search->plan.nodes_count; i++) {
-        if (fault->plan->peers >> i & 1 && is_banned(&search->nodes[i]))
+        if (plan_has_peer(fault->plan, i) && is_banned(&search->nodes[i]))
             reconnect(&search->nodes[i], true);
     }
 }
@@ -299,7 +330,7 @@ void faulty_step(struct search *search)
     send_delayed(search);
     for (size_t i = 0; i < search->plan.faults_count; i++) {
         struct fault *fault = &search->faults[i];
-        if (search->now_ms == 1000 * (fault->plan->start_s - 60))
+        if (search->now_ms == 1000 * (fault->plan->start_s - 60) && !fault->plan->keeps_address)
             shed_bans(search, fault);
         if (fault->plan->rate > 0 && fault_is_active(search, fault))
             act(search, fault);

@@ -82,7 +82,7 @@ void faulty_push_share(struct search_node *node, const struct fault *fault,
     faulty_push(node, fault, &message);
 }
 
-static void twist_mint(struct search_node *node, struct mint *mint)
+static void apply_faults(struct search_node *node, struct mint *mint)
 {
     struct search *search = node->search;
     const struct sharechain *chain = node->full->chain;
@@ -92,7 +92,7 @@ static void twist_mint(struct search_node *node, struct mint *mint)
     for (size_t i = 0; i < search->plan.faults_count; i++) {
         const struct fault *fault = &search->faults[i];
         const struct plan_fault *plan = fault->plan;
-        if ((plan->peers >> node->index & 1) == 0)
+        if (!plan_has_peer(plan, node->index))
             continue;
         size_t count = plan->branch.is_credited ? branch_choose(&fault->branch, chain, ids) : 0;
         if (count > 0)
@@ -113,7 +113,7 @@ static void find_share(struct search_node *node)
         return;
     double weight = work_of(&mint->grain_target);
     bool is_link = random_unit(&search->random) < weight / work_of(&mint->link_target);
-    twist_mint(node, mint);
+    apply_faults(node, mint);
     faulty_fill(search, mint, 0, &share);
     miner_solve(mint, is_link ? MAKER_LINK : MAKER_GRAIN, &share, &made);
     if (!is_link)
@@ -146,12 +146,6 @@ static double next_grain_work(const struct sharechain *chain)
     return faulty_work_of(faulty_bits_after(chain, &tip)) / sharechain_pool(chain)->grains_per_link;
 }
 
-// A peer that has fallen behind would mine on a target of the past, so it saves its hashes.
-static bool can_mine(const struct search_node *node)
-{
-    return full_node_is_synced(node->full);
-}
-
 void faulty_mine_each_second(struct search *search)
 {
     for (size_t i = 0; i < search->plan.nodes_count; i++) {
@@ -159,7 +153,8 @@ void faulty_mine_each_second(struct search *search)
         if (search_is_honest(node))
             continue;
         double hashes = hashrate_of(node);
-        double mined = can_mine(node) ? hashes * search->plan.faulty_mining : 0;
+        // A peer that has fallen behind would mine on an old target, so it saves its hashes.
+        double mined = full_node_is_synced(node->full) ? hashes * search->plan.faulty_mining : 0;
         search->savings += hashes - mined;
         node->until_share -= mined / next_grain_work(node->full->chain);
         while (node->until_share < 0) {
@@ -184,7 +179,7 @@ static void announce_invented(struct search_node *node, struct fault *fault)
     faulty_push(node, fault, &message);
 }
 
-// Without its parents, a share can name any target. These take two hashes each, which is nothing.
+// Without its parents, a share can name any target. These cost two hashes each.
 void faulty_invent(struct search_node *node, struct fault *fault)
 {
     struct random *random = &fault->random;

@@ -185,7 +185,7 @@ static void end_event(struct search *search, const struct plan_event *event)
 void honest_each_second(struct search *search)
 {
     const struct plan *plan = &search->plan;
-    struct search_node *control = &search->nodes[plan->nodes_count - 1];
+    struct search_node *control = &search->nodes[search_control_index(search)];
     int64_t second = search->now_ms / 1000;
     if (second == CONTROL_JOINS_S)
         start(control);

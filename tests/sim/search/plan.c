@@ -13,7 +13,6 @@
 #define STREAM_S    2700
 #define LATEST_S    2400 // four half-lives: a later link makes the next target no easier
 #define TYPE(name)  (1u << (PEER_##name - PEER_HELLO))
-#define ALL_TYPES   (2 * TYPE(AUX_BLOCK) - 1)
 #define ANSWERS     (TYPE(LINKS) | TYPE(HEADERS) | TYPE(BODIES) | TYPE(SHARES) | TYPE(LOOSE))
 #define PUSHES      (TYPE(SHARE) | TYPE(LINK))
 #define COUNT(list) (sizeof(list) / sizeof((list)[0]))
@@ -169,10 +168,10 @@ static void draw_events(struct draw *draw)
 
 static uint32_t draw_types(struct draw *draw)
 {
-    static const uint32_t groups[] = {ALL_TYPES,    ANSWERS,     PUSHES,     TYPE(SHARES),
-                                      TYPE(BODIES), TYPE(LINKS), TYPE(LINK), TYPE(HELLO)};
+    static const uint32_t groups[] = {PLAN_ALL_TYPES, ANSWERS,     PUSHES,     TYPE(SHARES),
+                                      TYPE(BODIES),   TYPE(LINKS), TYPE(LINK), TYPE(HELLO)};
     if (chance(draw, 20))
-        return (uint32_t)between(draw, 1, ALL_TYPES);
+        return (uint32_t)between(draw, 1, PLAN_ALL_TYPES);
     return groups[between(draw, 0, COUNT(groups) - 1)];
 }
 
@@ -189,7 +188,7 @@ static void draw_alteration(struct draw *draw, struct plan_fault *fault)
     if (alter->target != ALTER_SHARE)
         return;
     fault->types = chance(draw, 70) ? TYPE(SHARES) : TYPE(SHARES) | PUSHES;
-    // References to other objects decide what a node asks for next, so they are drawn more often.
+    // References to other objects decide what a node requests next, so they are drawn more often.
     if (chance(draw, 40))
         alter->field = (int)between(draw, 0, ALTER_REFERENCES - 1);
     else if (chance(draw, 70))
@@ -297,14 +296,25 @@ static void draw_details(struct draw *draw, struct plan_fault *fault)
     }
 }
 
-// `join` is an event for which the fault waits, or NULL.
-static void add_fault(struct draw *draw, enum fault_kind kind, const struct plan_event *join)
+static uint32_t all_faulty(const struct draw *draw)
 {
-    struct plan *plan = draw->plan;
+    return ((1u << draw->faulty_count) - 1) << draw->members_count;
+}
+
+static struct plan_fault *new_fault(struct plan *plan, enum fault_kind kind)
+{
     assert(plan->faults_count < PLAN_FAULTS_MAX);
     struct plan_fault *fault = &plan->faults[plan->faults_count++];
-    int64_t all = (1 << draw->faulty_count) - 1;
     *fault = (struct plan_fault){.kind = kind, .victim = PLAN_ANY, .count = UINT32_MAX};
+    return fault;
+}
+
+// `join` is an event for which the fault waits, or NULL.
+static struct plan_fault *add_fault(struct draw *draw, enum fault_kind kind,
+                                    const struct plan_event *join)
+{
+    struct plan_fault *fault = new_fault(draw->plan, kind);
+    int64_t all = (1 << draw->faulty_count) - 1;
     fault->peers = (uint32_t)(chance(draw, 65) ? all : between(draw, 1, all));
     fault->peers <<= draw->members_count;
     if (chance(draw, join != NULL ? 60 : 20))
@@ -318,6 +328,7 @@ static void add_fault(struct draw *draw, enum fault_kind kind, const struct plan
     fault->types = draw_types(draw);
     fault->permille = chance(draw, 65) ? 1000 : (unsigned)spread(draw, 10, 1000);
     draw_details(draw, fault);
+    return fault;
 }
 
 // Faulty peers save all their work, and spend it at once on a branch that is only a little cheaper,
@@ -325,13 +336,12 @@ static void add_fault(struct draw *draw, enum fault_kind kind, const struct plan
 static void add_hoard(struct draw *draw)
 {
     struct plan *plan = draw->plan;
-    add_fault(draw, FAULT_WITHHOLD, NULL);
-    struct plan_fault *fault = &plan->faults[plan->faults_count - 1];
+    struct plan_fault *fault = add_fault(draw, FAULT_WITHHOLD, NULL); // a kind without details
     plan->faulty_part = 0.25;
     plan->faulty_mining = 0;
     fault->kind = FAULT_BRANCH;
     fault->victim = PLAN_ANY;
-    fault->peers = ((1u << draw->faulty_count) - 1) << draw->members_count;
+    fault->peers = all_faulty(draw);
     fault->start_s = between(draw, CONNECTED_S, CONNECTED_S + 1200);
     fault->end_s = PLAN_END_S;
     fault->rate = spread(draw, PLAN_BURST_RATE, 1000);
@@ -341,13 +351,48 @@ static void add_hoard(struct draw *draw)
     fault->branch.late_s = (uint32_t)between(draw, 900, 1400);
 }
 
+// A fault of all faulty peers against one node, from the moment that it joins.
+static struct plan_fault *add_ambush(struct draw *draw, enum fault_kind kind,
+                                     const struct plan_event *join, uint32_t types)
+{
+    struct plan_fault *fault = new_fault(draw->plan, kind);
+    fault->peers = all_faulty(draw);
+    fault->victim = (int)join->node;
+    fault->start_s = join->start_s;
+    fault->end_s = PLAN_END_S;
+    fault->types = types;
+    fault->permille = 1000;
+    fault->keeps_address = true;
+    return fault;
+}
+
+// Faulty peers alter only the shares that a joining node takes on trust, and mostly the fields that
+// only a coinbase proves. Other alterations are detected at once, and the peer is not asked again.
+static void add_forgery(struct draw *draw, const struct plan_event *join)
+{
+    static const unsigned weights[] = {2, 2, 1};
+    static const struct {
+        int first, last;
+    } fields[] = {{ALTER_BODY_ROOT, ALTER_BODY_ROOT},
+                  {ALTER_COINBASE_FIRST, ALTER_COINBASE_LAST},
+                  {ALTER_COINBASE_LAST + 1, ALTER_FIELDS - 1}};
+    struct plan_fault *fault = add_ambush(draw, FAULT_ALTER, join, TYPE(SHARES));
+    unsigned group = weighted(draw, weights, COUNT(weights));
+    fault->alter = (struct alter_plan){.target = ALTER_SHARE, .is_of_trusted = true};
+    fault->alter.field = (int)between(draw, fields[group].first, fields[group].last);
+    fault->alter.is_of_all = chance(draw, 60);
+    // The bodies then come from honest peers, so a mismatch does not show which sender is faulty.
+    if (chance(draw, 60))
+        add_ambush(draw, FAULT_WITHHOLD, join, TYPE(BODIES));
+}
+
 static void draw_faults(struct draw *draw)
 {
     static const unsigned usual[] = {
         [FAULT_ALTER] = 4,   [FAULT_WITHHOLD] = 3, [FAULT_DELAY] = 2,  [FAULT_REPLAY] = 2,
         [FAULT_STALE] = 1,   [FAULT_CLAIM] = 3,    [FAULT_BRANCH] = 2, [FAULT_INVENT] = 2,
         [FAULT_MISDATE] = 1, [FAULT_RECONNECT] = 2};
-    // A node that catches up depends on answers, and has the least means to check them.
+    // A node that catches up depends on answers, and cannot check all of them.
     static const unsigned at_join[] = {
         [FAULT_ALTER] = 10, [FAULT_WITHHOLD] = 3, [FAULT_DELAY] = 2,    [FAULT_STALE] = 1,
         [FAULT_CLAIM] = 3,  [FAULT_INVENT] = 1,   [FAULT_RECONNECT] = 1};
@@ -365,6 +410,10 @@ static void draw_faults(struct draw *draw)
     }
     if (chance(draw, 12))
         add_hoard(draw);
+    for (size_t i = 0; i < plan->events_count && plan->is_pruned; i++) {
+        if (plan->events[i].kind == PLAN_JOIN && chance(draw, 80))
+            add_forgery(draw, &plan->events[i]);
+    }
 }
 
 void plan_draw(struct plan *plan, uint64_t seed)

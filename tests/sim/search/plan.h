@@ -1,8 +1,10 @@
-// What happens in one run of the search: the pool, its nodes, honest events and faults.
+// The plan of one run of the search: the pool, its nodes, honest events and faults.
 //
 // A plan depends on the seed alone. It has a random sequence of its own and reads nothing from the
-// node's code, so a kept seed keeps its plan when that code changes. A change of plan.c does give
-// the seeds other plans. Times are seconds since the end of the pool's history.
+// node's code, so a kept seed keeps its plan when that code changes. New draws belong at the end of
+// plan_draw: any other change gives the seeds other plans.
+//
+// Times are seconds since the end of the pool's history.
 #ifndef SHOAL_TESTS_SIM_SEARCH_PLAN_H
 #define SHOAL_TESTS_SIM_SEARCH_PLAN_H
 
@@ -10,14 +12,16 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
+#include "dht/gossip/peer_message.h"
 
 #define PLAN_NODES_MAX  16
 #define PLAN_EVENTS_MAX 24
 #define PLAN_FAULTS_MAX 24
 #define PLAN_CALM_S     600  // no event and no fault begins earlier
 #define PLAN_END_S      9000 // partitions and pauses end an hour earlier
-#define PLAN_BURST_RATE 400  // for so many shares a second, faulty peers save up first
+#define PLAN_BURST_RATE 400  // shares a second; from this rate on, faulty peers save up first
 #define PLAN_ANY        (-1)
+#define PLAN_ALL_TYPES  ((2u << (PEER_AUX_BLOCK - PEER_HELLO)) - 1)
 
 enum plan_role {
     ROLE_MEMBER,   // honest, and there from the start; node 0 is one, and never stops
@@ -77,8 +81,9 @@ enum alter_target {
 
 struct alter_plan {
     enum alter_target target;
-    int field;      // for alter_field_name; PLAN_ANY: drawn for each message
-    bool is_of_all; // all items of the message, instead of one
+    int field;          // for alter_field_name; PLAN_ANY: drawn for each message
+    bool is_of_all;     // all items of the message, instead of one
+    bool is_of_trusted; // only shares whose coinbase the receiver cannot check
 };
 
 enum claim {
@@ -114,7 +119,7 @@ struct plan_fault {
     enum fault_kind kind;
     int64_t start_s, end_s;
     uint32_t peers;    // a bit for each faulty node that takes part
-    int victim;        // the only node that is treated so, or PLAN_ANY
+    int victim;        // the only node that is affected, or PLAN_ANY
     uint32_t types;    // a bit for each type of message, from PEER_HELLO on
     unsigned permille; // of these messages
     unsigned count;    // the fault ends after so many messages or shares
@@ -122,6 +127,7 @@ struct plan_fault {
     int64_t shift_ms;  // the delay, or the error of a time
     unsigned claims;
     bool has_new_address;
+    bool keeps_address; // banned peers do not reconnect first, as the victim has no bans yet
     struct alter_plan alter;
     struct branch_plan branch;
 };
@@ -143,6 +149,17 @@ struct plan {
     struct plan_fault faults[PLAN_FAULTS_MAX];
     size_t faults_count;
 };
+
+static inline bool plan_has_peer(const struct plan_fault *fault, size_t node)
+{
+    return fault->peers >> node & 1;
+}
+
+// Whether the fault acts on the messages that `types` and `permille` select.
+static inline bool plan_is_of_messages(const struct plan_fault *fault)
+{
+    return fault->kind <= FAULT_CLAIM;
+}
 
 void plan_draw(struct plan *plan, uint64_t seed);
 void plan_print(const struct plan *plan, FILE *out);

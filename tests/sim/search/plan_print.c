@@ -31,7 +31,7 @@ static void print_event(const struct plan_event *event, FILE *out)
 static void print_types(const struct plan_fault *fault, FILE *out)
 {
     fprintf(out, "; %.0f %% of", fault->permille / 10.0);
-    if (fault->types + 1 == 2u << (PEER_AUX_BLOCK - PEER_HELLO)) {
+    if (fault->types == PLAN_ALL_TYPES) {
         fprintf(out, " all messages");
         return;
     }
@@ -53,6 +53,8 @@ static void print_alteration(const struct alter_plan *alter, FILE *out)
             alter->field == PLAN_ANY ? targets[alter->target] : alter_field_name(alter->field));
     if (alter->is_of_all && alter->target <= ALTER_CONTENT)
         fprintf(out, " in all items");
+    if (alter->is_of_trusted)
+        fprintf(out, ", if taken on trust");
 }
 
 static void print_claims(unsigned claims, FILE *out)
@@ -99,7 +101,7 @@ static void print_fault(const struct plan_fault *fault, size_t index, FILE *out)
     if (fault->victim != PLAN_ANY && fault->kind < FAULT_MISDATE)
         fprintf(out, " to %d", fault->victim);
     fprintf(out, ": %s%s", names[fault->kind], fault->has_new_address ? " from new addresses" : "");
-    if (fault->kind <= FAULT_CLAIM)
+    if (plan_is_of_messages(fault))
         print_types(fault, out);
     if (fault->kind == FAULT_ALTER)
         print_alteration(&fault->alter, out);

@@ -84,7 +84,7 @@ struct fault {
     const struct plan_fault *plan;
     struct random random;
     unsigned done; // messages or shares so far
-    double owed;   // those that its rate allows now
+    double owed;   // actions that are due at its rate
     struct kept_message *remembered;
     struct branch branch;
 };
@@ -117,8 +117,8 @@ struct search {
     struct found_share *found;
     size_t found_count, found_capacity;
     uint32_t start_height;
-    double honest_bytes; // that the shares of honest miners take in a store
-    double honest_us;    // that a node needs to receive, check and store them
+    double honest_bytes; // size of the honest miners' shares in a store
+    double honest_us;    // time to receive, check and store them
     size_t honest_bans;
 };
 
@@ -130,6 +130,11 @@ static inline bool search_is_honest(const struct search_node *node)
 static inline bool search_is_up(const struct search_node *node)
 {
     return node->full->swarm_node->network != NULL;
+}
+
+static inline size_t search_control_index(const struct search *search)
+{
+    return search->plan.nodes_count - 1;
 }
 
 static inline struct host *search_host(const struct search_node *node)
@@ -144,7 +149,7 @@ void search_note(const struct search *search, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 // honest.c
-// Makes the nodes and the history, and starts the members and the faulty nodes.
+// Creates the nodes and the history, and starts the members and the faulty nodes.
 void honest_begin(struct search *search);
 void honest_each_second(struct search *search);
 
