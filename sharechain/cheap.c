@@ -23,11 +23,13 @@
 #define LINK_OVERHEAD   800  // bytes of a link besides its body: mostly the skeleton
 #define BUDGET_BYTES    524288 // at once
 #define BUDGET_PER_LINK 2048   // bytes that each new best link adds: 6 MB a day
-#define SURGE_LINKS     8 // that came SURGE_SPEED times too fast; by chance once in 100,000 links
-#define SURGE_SPEED     8
+// A surge: this many links came this many times too fast. One miner can put a link 60 seconds ahead
+// of the clock, so with fewer links, ordinary luck would pass for a surge.
+#define SURGE_LINKS 16
+#define SURGE_SPEED 8
 
 struct charge {
-    struct link *branch; // the first link of the share's side branch; NULL: it is on the best chain
+    struct link *branch; // the first link of the share's side branch; NULL: nothing is saved
     double bytes;        // negative: the share earns more than it uses
 };
 
@@ -62,9 +64,9 @@ static double kept_at_best(const struct sharechain *chain)
     return chain->cheap.kept_height == chain->best->height ? chain->cheap.kept : 0;
 }
 
-static void count_kept(struct sharechain *chain, size_t bytes)
+static void count_kept(struct sharechain *chain, double bytes)
 {
-    chain->cheap.kept = kept_at_best(chain) + (double)bytes;
+    chain->cheap.kept = kept_at_best(chain) + bytes;
     chain->cheap.kept_height = chain->best->height;
 }
 
@@ -75,8 +77,11 @@ static double paying_part(const struct sharechain *chain, uint32_t bits)
     return is_used_up && is_in_surge(chain) ? 0 : work_part(chain->best, bits);
 }
 
+// Savings do not apply in a surge: they would multiply the bytes that each best link allows.
 static struct link *branch_of(const struct sharechain *chain, struct link *anchor)
 {
+    if (is_in_surge(chain))
+        return NULL;
     const struct link *fork = link_common_ancestor(anchor, chain->best);
     return fork == anchor ? NULL : link_ancestor(anchor, fork->height + 1);
 }
@@ -192,7 +197,8 @@ bool cheap_admit_share(struct sharechain *chain, const struct copy *copy, struct
     double part = paying_part(chain, copy->share->info.link_bits);
     const struct charge charge = charge_of(chain, copy, anchor, part);
     pay(chain, &charge);
-    count_kept(chain, copy->size + SHARE_OVERHEAD);
+    // Only earned bytes count, or shares without work could displace current ones.
+    count_kept(chain, (double)copy->size + SHARE_OVERHEAD - (charge.bytes > 0 ? charge.bytes : 0));
     return true;
 }
 
@@ -203,12 +209,13 @@ bool cheap_admit_link(struct sharechain *chain, const struct candidate *candidat
         return true;
     struct charge charge = {branch_of(chain, entry->anchor), (double)body_size + LINK_OVERHEAD};
     uint32_t bits = link_required_bits(chain, entry->anchor, entry->prev);
-    if (paying_part(chain, bits) < CHEAP_PART && !candidate_would_be_best(chain, candidate)) {
-        if (!can_pay(chain, &charge))
-            return false;
-        pay(chain, &charge);
+    if (paying_part(chain, bits) >= CHEAP_PART || candidate_would_be_best(chain, candidate)) {
+        count_kept(chain, charge.bytes);
+        return true;
     }
-    count_kept(chain, body_size + LINK_OVERHEAD);
+    if (!can_pay(chain, &charge))
+        return false;
+    pay(chain, &charge);
     return true;
 }
 

@@ -14,7 +14,7 @@ struct cheap_state {
     // Bytes spent of the common budget, and the height of the best link at the last payment.
     double spent;
     uint32_t spent_height;
-    // Bytes of peers' shares and bodies that were kept while the best link had this height.
+    // Bytes of peers' shares and bodies that work paid for while the best link had this height.
     double kept;
     uint32_t kept_height;
 };

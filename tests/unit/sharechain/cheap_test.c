@@ -53,7 +53,7 @@ static struct mint *open_with_cheap_mint(struct pair *pair)
     open_pool(pair);
     struct mint *cheap = mint_of(pair, &pair->b);
     grow(pair, &pair->a, 123, 1);
-    grow(pair, &pair->a, 1, 30); // ends the surge
+    grow(pair, &pair->a, 1, 60); // ends the surge
     return cheap;
 }
 
@@ -114,10 +114,63 @@ static void current_shares_of_a_surge_are_limited_for_each_link(void **state)
     struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
     assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
     assert_tip(&pair.a, &link.id);
-    grow(&pair, &pair.a, 1, 30);
+    grow(&pair, &pair.a, 1, 60);
     assert_int_equal(flood(&pair, mint, MAKER_GRAIN, 500), 500);
     made_share_clear(&link);
     mint_release(mint);
+    pair_close(&pair);
+}
+
+static void side_branch_saves_no_bytes_in_a_surge(void **state)
+{
+    (void)state;
+    struct pair pair;
+    open_pool(&pair);
+    struct made_share link = pair_make(&pair, &pair.b, MAKER_LINK);
+    assert_int_equal(maker_add(pair.b.chain, &link, SHARECHAIN_OWN), VERDICT_VALID);
+    grow(&pair, &pair.a, 2, 1);
+    assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
+    struct mint *side = mint_of(&pair, &pair.b);
+    flood(&pair, side, MAKER_GRAIN, FLOOD);
+    grow(&pair, &pair.a, 1, 1);
+    assert_in_range(flood(&pair, side, MAKER_GRAIN, 500), 2 * pair.pool.grains_per_link, 100);
+    made_share_clear(&link);
+    mint_release(side);
+    pair_close(&pair);
+}
+
+// Eight links in 80 seconds are mere luck, about once in 150 links. After a link that is 60 seconds
+// ahead of the clock, their times are only 20 seconds apart.
+static void link_ahead_of_the_clock_starts_no_surge(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct mint *cheap = open_with_cheap_mint(&pair);
+    grow(&pair, &pair.a, 20, 30);
+    grow(&pair, &pair.a, 1, 30 + 60);
+    grow(&pair, &pair.a, 6, 1);
+    grow(&pair, &pair.a, 1, 4);
+    grow(&pair, &pair.a, 1, 10);
+    flood(&pair, cheap, MAKER_GRAIN, FLOOD);
+    struct mint *current = mint_of(&pair, &pair.a);
+    assert_int_equal(flood(&pair, current, MAKER_GRAIN, 8), 8);
+    mint_release(current);
+    mint_release(cheap);
+    pair_close(&pair);
+}
+
+// A large site has left, and the surge lasts until the smaller miners find a link.
+static void cheap_grains_do_not_use_up_the_bytes_of_a_surge(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct mint *cheap = open_with_cheap_mint(&pair);
+    grow(&pair, &pair.a, 60, 1);
+    flood(&pair, cheap, MAKER_GRAIN, FLOOD);
+    struct mint *current = mint_of(&pair, &pair.a);
+    assert_int_equal(flood(&pair, current, MAKER_GRAIN, 8), 8);
+    mint_release(current);
+    mint_release(cheap);
     pair_close(&pair);
 }
 
@@ -422,6 +475,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(cheap_grains_come_from_a_budget_that_links_refill),
         cmocka_unit_test(current_shares_of_a_surge_are_limited_for_each_link),
+        cmocka_unit_test(side_branch_saves_no_bytes_in_a_surge),
+        cmocka_unit_test(link_ahead_of_the_clock_starts_no_surge),
+        cmocka_unit_test(cheap_grains_do_not_use_up_the_bytes_of_a_surge),
         cmocka_unit_test(link_whose_body_comes_with_a_proven_chain_is_not_announced),
         cmocka_unit_test(bodies_of_cheap_links_are_paid_too),
         cmocka_unit_test(cheap_grains_do_not_take_the_places_of_current_ones),
