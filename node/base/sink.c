@@ -163,7 +163,7 @@ static void begin_list(const struct sink *sink)
 }
 
 // The object or list begins with its first row, as only then it is known not to be null.
-static void put_rows(const struct sink *parent, const char *name, const struct column *column,
+static void put_rows(struct sink *parent, const char *name, const struct column *column,
                      const char *row)
 {
     struct sink sink = sink_make(parent->format, parent->out, column->schema, parent->context);
@@ -177,9 +177,10 @@ static void put_rows(const struct sink *parent, const char *name, const struct c
     else if (member != NULL)
         sink_put(&sink, member, column->size);
 
+    parent->is_late = parent->is_late || sink.is_late;
     const struct cell none = {.is = CELL_NULL};
     if (!sink.has_rows) {
-        if (is_met(&column->omit, column, &none))
+        if (sink.is_late || is_met(&column->omit, column, &none))
             return;
         if (!is_list(&sink) || is_met(&column->null, column, &none)) {
             assert(column->null.test != WHEN_NEVER);
@@ -192,8 +193,8 @@ static void put_rows(const struct sink *parent, const char *name, const struct c
         end(&sink, sink.schema->shape != SCHEMA_PAIR);
 }
 
-static inline void put_column(const struct sink *sink, const char *name,
-                              const struct column *column, const char *row)
+static inline void put_column(struct sink *sink, const char *name, const struct column *column,
+                              const char *row)
 {
     if (is_flag_false(&column->omit, row) ||
         (sink->format->takes != NULL && !sink->format->takes(sink->out, column)))
@@ -210,6 +211,12 @@ struct sink sink_make(const struct sink_format *format, void *out, const struct 
                       const void *context)
 {
     return (struct sink){.format = format, .out = out, .schema = schema, .context = context};
+}
+
+bool sink_found(struct sink *sink, enum found found)
+{
+    sink->is_late = sink->is_late || found == FOUND_LATER;
+    return found == FOUND_YES;
 }
 
 void sink_put(struct sink *sink, const void *row, size_t size)

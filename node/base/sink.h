@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_BASE_SINK_H
 #define SHOAL_NODE_BASE_SINK_H
 
+#include "node/base/found.h"
 #include "node/base/json.h"
 #include "node/base/schema.h"
 
@@ -51,6 +52,7 @@ struct sink {
     const struct sink_format *format;
     void *out;
     const void *context; // for the functions of columns
+    bool is_late;        // a row lacks data (sink_found): the output must be discarded
 
     // Private: the column that takes the rows.
     const struct schema *schema;
@@ -66,5 +68,8 @@ struct sink sink_make(const struct sink_format *format, void *out, const struct 
 // Puts a row, which must be of the struct that the sink's schema describes.
 #define SINK_PUT(sink, row) sink_put(sink, row, sizeof(*(row)))
 void sink_put(struct sink *sink, const void *row, size_t size);
+// For the function of a column that has read the disk: true for FOUND_YES. FOUND_LATER makes this
+// sink and those around it late. The function may then leave out any row.
+bool sink_found(struct sink *sink, enum found found);
 
 #endif

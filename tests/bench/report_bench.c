@@ -310,7 +310,7 @@ static double make_document(struct scene *scene, const struct question *question
     if (question->since != NULL)
         report_set(&call, "since", question->since, strlen(question->since));
     double begin = bench_now_ns();
-    bool is_made = report_write(idle_node_sources(&scene->node), &call, &scene->out);
+    bool is_made = report_write(idle_node_sources(&scene->node), &call, &scene->out) == FOUND_YES;
     double took = bench_now_ns() - begin;
     if (!is_made)
         fail(call.detail);

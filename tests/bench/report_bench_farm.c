@@ -151,7 +151,7 @@ static double document_ns(struct farm *farm, const char *name, const char *const
     for (size_t i = 0; parameters[i][0] != NULL; i++)
         report_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1]));
     double begin = bench_cpu_ns();
-    if (!report_write(idle_node_sources(&farm->node), &call, &farm->out))
+    if (report_write(idle_node_sources(&farm->node), &call, &farm->out) != FOUND_YES)
         fail(call.detail);
     return bench_cpu_ns() - begin;
 }

@@ -20,10 +20,19 @@ void report_call_init(struct report_call *call, const struct report_document *do
         api_parameter_default(&document->route.parameters[i], &call->values[i]);
 }
 
+bool report_found(struct report_call *call, enum found found)
+{
+    if (found == FOUND_LATER)
+        call->status = REPORT_LATE;
+    return found == FOUND_YES;
+}
+
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
                  ...)
 {
     va_list arguments;
+    if (call->status == REPORT_LATE)
+        return;
     call->status = status;
     call->parameter = parameter;
     va_start(arguments, format);

@@ -56,6 +56,9 @@ struct report_sources report_sources_of(struct mining *mining, const struct node
 // Size limit of a document.
 #define REPORT_SIZE_MAX (16u << 20)
 
+// The status of a call for which a read was late. No client gets it: the call is repeated.
+#define REPORT_LATE 0
+
 struct report_document;
 
 // A request for a document, and its outcome.
@@ -92,8 +95,11 @@ bool report_set(struct report_call *call, const char *name, const char *text, si
 // For writers: the value of a parameter, which must be one of the document's.
 const struct api_value *report_value(const struct report_call *call, const char *name);
 uint64_t report_number(const struct report_call *call, const char *name);
-// Fails the call: 404 not found, 409 outdated, 503 not available now. The sentence says what is
-// wrong and what would be valid. parameter may be NULL.
+// For a writer that has read the disk: true for FOUND_YES. FOUND_LATER sets the status REPORT_LATE;
+// the writer may then return at once. Functions of columns use sink_found instead.
+bool report_found(struct report_call *call, enum found found);
+// Fails the call, unless it is late: 404 not found, 409 outdated, 503 not available now. The
+// sentence says what is wrong and what would be valid. parameter may be NULL.
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
 

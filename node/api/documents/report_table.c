@@ -67,32 +67,46 @@ static bool has_path_parameter(struct report_call *call)
     return false;
 }
 
-bool report_write(const struct report_sources *sources, struct report_call *call,
-                  struct buffer *out)
+static void write_json(const struct report_sources *sources, struct report_call *call,
+                       struct buffer *out)
 {
     struct json_writer writer;
+    json_writer_init(&writer, out);
+    struct sink sink =
+        api_answer_begin(&call->document->route, net_loop_now(sources->loop), &writer, sources);
+    if (call->document->put != NULL)
+        call->document->put(sources, call, &sink);
+    else
+        SINK_PUT(&sink, call);
+    json_end_object(&writer);
+    if (sink.is_late)
+        call->status = REPORT_LATE;
+}
+
+enum found report_write(const struct report_sources *sources, struct report_call *call,
+                        struct buffer *out)
+{
+    if (call->status == REPORT_LATE)
+        call->status = 200;
     if (call->status != 200 || !has_path_parameter(call))
-        return false;
+        return FOUND_NO;
     uint64_t reads_refused = sharechain_reads_refused(sources->sharechain);
-    if (call->document->write_csv != NULL) {
+    if (call->document->write_csv != NULL)
         call->document->write_csv(sources, call, out);
-    } else {
-        json_writer_init(&writer, out);
-        struct sink sink =
-            api_answer_begin(&call->document->route, net_loop_now(sources->loop), &writer, sources);
-        if (call->document->put != NULL)
-            call->document->put(sources, call, &sink);
-        else
-            SINK_PUT(&sink, call);
-        json_end_object(&writer);
-    }
+    else
+        write_json(sources, call, out);
     if (sharechain_reads_refused(sources->sharechain) != reads_refused)
-        report_fail(call, 503, NULL, "the disk of the node does not respond in time: try again");
+        call->status = REPORT_LATE;
     if (call->status == 200 && out->failed)
         report_fail(call, 500, NULL, "the document is too large");
-    if (call->status != 200)
-        buffer_reset(out);
-    return call->status == 200;
+    if (call->status == 200)
+        return FOUND_YES;
+    buffer_reset(out);
+    if (call->status != REPORT_LATE)
+        return FOUND_NO;
+    snprintf(call->detail, sizeof(call->detail),
+             "the disk of the node does not respond in time: try again");
+    return FOUND_LATER;
 }
 
 // Sets a parameter from a member of the request.
@@ -147,7 +161,7 @@ static void answer_root(const struct report_sources *sources, struct json_value 
     struct json_value member = json_first(root);
     while (json_exists(member) && set_member(&call, member))
         member = json_next(member);
-    if (json_exists(member) || !report_write(sources, &call, out))
+    if (json_exists(member) || report_write(sources, &call, out) != FOUND_YES)
         api_problem_write(call.detail, out);
 }
 

@@ -11,10 +11,10 @@ const struct report_document *report_get(size_t i);
 const struct report_document *report_find(const char *name);
 api_route_list report_route;
 
-// Writes the document into the empty buffer `out`. On failure returns false with the reason in
-// call->status and call->detail, and leaves `out` empty.
-bool report_write(const struct report_sources *sources, struct report_call *call,
-                  struct buffer *out);
+// Writes the document into the empty buffer `out`. FOUND_NO: the call has failed, with the reason
+// in its status and detail. FOUND_LATER: the call can be repeated. Both leave `out` empty.
+MUST_USE enum found report_write(const struct report_sources *sources, struct report_call *call,
+                                 struct buffer *out);
 // How long the document may be cached now. Documents about the payout window are cached longer the
 // longer the window is.
 int64_t report_life_ms(const struct report_sources *sources,

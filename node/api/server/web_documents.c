@@ -88,8 +88,10 @@ static struct http_body *make(struct web_documents *documents, const struct api_
     report_call_init(&report, document, call->identity.role);
     memcpy(report.values, call->values, sizeof(report.values));
     (void)ip_parse(call->identity.address, &report.client);
-    if (!report_write(documents->sources, &report, reply->text)) {
-        http_reply_fail(reply, report.status, report.parameter, report.detail);
+    enum found found = report_write(documents->sources, &report, reply->text);
+    if (found != FOUND_YES) {
+        http_reply_fail(reply, found == FOUND_LATER ? 503 : report.status, report.parameter,
+                        report.detail);
         return NULL;
     }
     struct http_body *body = http_body_new(reply->text->data, reply->text->size);

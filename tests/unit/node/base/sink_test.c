@@ -155,6 +155,31 @@ static void row_is_nested_or_inline_and_may_be_missing(void **state)
                   "'at':{'name':'x','count':1},'by':{'name':'x','count':1},'name':'x','count':1");
 }
 
+static void put_late(struct sink *sink, const void *parent)
+{
+    if (sink_found(sink, ((const struct shelf *)parent)->count == 0 ? FOUND_LATER : FOUND_YES))
+        SINK_PUT(sink, &items[0]);
+}
+
+static void late_read_in_a_nested_row_makes_the_whole_output_late(void **state)
+{
+    static const struct column inner_columns[] = {NESTED_BY("by", put_late, object_schema, NULL)};
+    static const struct schema inner = SCHEMA(shelf, inner_columns);
+    static const struct column columns[] = {GROUP("group", shelf, inner, NULL)};
+    static const struct schema schema = SCHEMA(shelf, columns);
+    (void)state;
+    for (size_t count = 0; count < 2; count++) {
+        char text[256];
+        struct buffer out;
+        struct json_writer writer;
+        buffer_init_fixed(&out, text, sizeof(text));
+        json_writer_init(&writer, &out);
+        struct sink sink = sink_make(&sink_json, &writer, &schema, NULL);
+        SINK_PUT(&sink, (&(struct shelf){items, count}));
+        assert_int_equal(sink.is_late, count == 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -162,6 +187,7 @@ int main(void)
         cmocka_unit_test(conditions_make_a_value_null_or_leave_it_out),
         cmocka_unit_test(list_has_the_shape_of_its_rows_also_when_empty),
         cmocka_unit_test(row_is_nested_or_inline_and_may_be_missing),
+        cmocka_unit_test(late_read_in_a_nested_row_makes_the_whole_output_late),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

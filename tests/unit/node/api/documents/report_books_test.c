@@ -217,7 +217,7 @@ static void what_is_not_here_is_not_found(void **state)
         buffer_init(&out, REPORT_SIZE_MAX);
         report_call_init(&call, report_find(names[i]), API_PUBLIC);
         assert_true(report_set(&call, "id", id, 64));
-        assert_false(report_write(idle_node_sources(&fixture->node), &call, &out));
+        assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);
         assert_int_equal(call.status, 404);
         assert_string_equal(call.parameter, "id");
         assert_true(strlen(call.detail) > 20);
@@ -236,13 +236,12 @@ static void shares_are_not_available_while_the_disk_hangs(void **state)
     buffer_init(&out, REPORT_SIZE_MAX);
     report_call_init(&call, report_find("shares"), API_PUBLIC);
     hanging_store_hang(&hanging, fixture->node.store);
-    assert_false(report_write(idle_node_sources(&fixture->node), &call, &out));
+    assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
     hanging_store_respond(&hanging, fixture->node.store);
-    assert_int_equal(call.status, 503);
     assert_non_null(strstr(call.detail, "disk"));
     assert_int_equal(out.size, 0);
     report_call_init(&call, report_find("shares"), API_PUBLIC);
-    assert_true(report_write(idle_node_sources(&fixture->node), &call, &out));
+    assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     buffer_clear(&out);
 }
 
@@ -256,7 +255,7 @@ static void address_of_another_coin_is_refused_with_a_reason(void **state)
         buffer_init(&out, REPORT_SIZE_MAX);
         report_call_init(&call, report_find("address"), API_PUBLIC);
         assert_true(report_set(&call, "address", addresses[i], strlen(addresses[i])));
-        assert_false(report_write(idle_node_sources(&fixture->node), &call, &out));
+        assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);
         assert_int_equal(call.status, 400);
         assert_string_equal(call.parameter, "address");
         buffer_clear(&out);

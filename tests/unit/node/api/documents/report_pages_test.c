@@ -115,7 +115,7 @@ static void addresses_of_miners_are_not_for_the_public(void **state)
         struct buffer out;
         buffer_init(&out, REPORT_SIZE_MAX);
         report_call_init(&call, report_find("miners"), role);
-        assert_true(report_write(idle_node_sources(node), &call, &out));
+        assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
         write_u8(&out, 0);
         assert_non_null(strstr((const char *)out.data, "\"session\""));
         bool is_told = strstr((const char *)out.data, peer.text) != NULL;

@@ -335,7 +335,7 @@ static void file_contains_the_payments_of_the_year(void **state)
     assert_true(report_set(&call, "address", address, strlen(address)));
     assert_true(report_set(&call, "until", "2026", 4));
     assert_true(report_set(&call, "price", "1000", 4));
-    assert_true(report_write(idle_node_sources(&fixture->node), &call, &out));
+    assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     write_u8(&out, 0);
     const char *text = (const char *)out.data;
     assert_non_null(strstr(text, "\r\n2026-12-30 23:30:00,"));

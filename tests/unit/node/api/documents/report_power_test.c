@@ -85,7 +85,7 @@ static bool sees_power(struct idle_node *node, const struct script *payout, enum
     buffer_init(&out, REPORT_SIZE_MAX);
     report_call_init(&call, report_find("power"), role);
     assert_true(report_set(&call, "address", address, strlen(address)));
-    assert_true(report_write(idle_node_sources(node), &call, &out));
+    assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
     struct json *json = json_parse((const char *)out.data, out.size, 100);
     struct json_value root = json_root(json);
     bool has_workers = json_size(json_get(root, "workers")) > 0;

@@ -68,7 +68,7 @@ static void file_states_a_gap_in_a_row_with_all_columns_and_no_amount(void **sta
         assert_true(
             report_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1])));
     buffer_init(&out, REPORT_SIZE_MAX);
-    assert_true(report_write(idle_node_sources(&fixture->node), &call, &out));
+    assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     write_u8(&out, 0);
     const char *text = (const char *)out.data;
     assert_non_null(strstr(text, ",address,price,value\r\nNote: Gap in the records: payments of "));

@@ -369,7 +369,7 @@ static int write_three_years(struct node_fixture *fixture, enum api_role role)
     assert_true(report_set(&call, "address", address, strlen(address)));
     assert_true(report_set(&call, "since", "2020", 4));
     buffer_init(&out, REPORT_SIZE_MAX);
-    (void)report_write(idle_node_sources(&fixture->node), &call, &out);
+    assert_int_not_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
     buffer_clear(&out);
     return call.status;
 }
