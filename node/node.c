@@ -23,6 +23,8 @@
 // A signal sent to a process group may arrive twice, once directly and once forwarded by the group
 // leader. A repeat within this time is not a second request to stop.
 #define STOP_AGAIN_MS 200
+// A disk that hangs wakes no one, so the node looks at the store this often while a read waits.
+#define READ_CHECK_MS 500
 
 // In the order in which they are made.
 struct node {
@@ -42,6 +44,8 @@ struct node {
     struct control *control;
     struct node_dashboard dashboard;
 
+    struct net_timer *read_timer;
+    bool is_read_timed;
     bool wants_restart;
     struct net_timer *stop_timer;
     struct mono_time stop_at_once_from; // a second request to stop counts from here on
@@ -65,13 +69,27 @@ static void on_turn_ended(void *context, struct now now)
     struct node *node = context;
     data_store_log_health(&node->data);
     mining_turn_ended(&node->mining, now);
+    if (!node->is_read_timed && store_reading(node->core.store) == STORE_WAITING) {
+        node->is_read_timed = true;
+        net_timer_start(node->read_timer, mono_after(now.mono, READ_CHECK_MS));
+    }
 }
 
+// Follows a commit, the answer to a late read, and the moment at which the disk becomes silent.
 static void on_store_woken(void *context)
 {
     struct node *node = context;
     data_store_log_notices(&node->data);
     mining_store_woken(&node->mining);
+}
+
+static void on_read_timer(void *context, struct now now)
+{
+    (void)now;
+    struct node *node = context;
+    node->is_read_timed = false;
+    if (store_is_silent(node->core.store))
+        on_store_woken(node);
 }
 
 static int accounts_lock(void *context)
@@ -271,6 +289,7 @@ struct node *node_new(const struct node_options *options, char error[NODE_ERROR_
         return NULL;
     }
     store_limit_reads(node->core.store);
+    node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);
     return node;
 }
@@ -337,6 +356,7 @@ void node_free(struct node *node)
         sharechain_free(node->core.sharechain);
     }
     data_store_close(&node->data);
+    net_timer_free(node->read_timer);
     net_timer_free(node->stop_timer);
     free(node);
 }

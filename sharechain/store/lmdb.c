@@ -119,22 +119,25 @@ static void pass_on_damage(struct store_lmdb *lmdb)
 }
 
 // Looks at the puts first: a put that has already left them was on disk before, so the file has it.
-static bool lmdb_get(struct store *store, enum store_table table, const void *key, size_t key_size,
-                     struct buffer *out)
+static enum found lmdb_get(struct store *store, enum store_table table, const void *key,
+                           size_t key_size, struct buffer *out)
 {
     struct store_lmdb *lmdb = lmdb_of(store);
     prune(lmdb);
     const struct store_entry *entry = sorted_map_find(lmdb->puts[table], key, key_size);
     if (entry == NULL) {
         lmdb->has_read = true;
+        uint64_t refused = lmdb_reader_refused(lmdb->reader);
         bool is_found = lmdb_reader_get(lmdb->reader, table, key, key_size, out);
         pass_on_damage(lmdb);
-        return is_found;
+        if (lmdb_reader_refused(lmdb->reader) != refused)
+            return FOUND_LATER;
+        return is_found ? FOUND_YES : FOUND_NO;
     }
     if (entry->is_removal)
-        return false;
+        return FOUND_NO;
     write_bytes(out, store_entry_value(entry), entry->value_size);
-    return true;
+    return FOUND_YES;
 }
 
 struct merge {
@@ -204,7 +207,7 @@ static bool merge_step(struct merge *merge)
     return goes_on;
 }
 
-static bool lmdb_each(struct store *store, const struct store_range *range)
+static enum found lmdb_each(struct store *store, const struct store_range *range)
 {
     struct store_lmdb *lmdb = lmdb_of(store);
     struct merge merge = {.range = range, .reader = lmdb->reader};
@@ -216,21 +219,16 @@ static bool lmdb_each(struct store *store, const struct store_range *range)
     bool goes_on = true;
     while (goes_on && merge.read != NULL && (merge.put != NULL || merge.has_item))
         goes_on = merge_step(&merge);
-    bool is_whole = goes_on && merge.read != NULL;
+    enum found found = merge.read != NULL ? FOUND_YES : FOUND_LATER;
     lmdb_range_free(merge.read);
     lmdb->walks--;
     pass_on_damage(lmdb);
-    return is_whole;
+    return found;
 }
 
 static void lmdb_limit_reads(struct store *store)
 {
     lmdb_reader_limit(lmdb_of(store)->reader);
-}
-
-static uint64_t lmdb_reads_refused(const struct store *store)
-{
-    return lmdb_reader_refused(const_lmdb_of(store)->reader);
 }
 
 static uint64_t lmdb_durable(const struct store *store)
@@ -370,7 +368,6 @@ static const struct store_kind lmdb_kind = {
     .get = lmdb_get,
     .each = lmdb_each,
     .limit_reads = lmdb_limit_reads,
-    .reads_refused = lmdb_reads_refused,
     .durable = lmdb_durable,
     .health = lmdb_health,
     .describe_health = lmdb_describe_health,

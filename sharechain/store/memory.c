@@ -32,18 +32,18 @@ static uint64_t memory_add(struct store *store, struct store_entry *entry)
     return ++memory->sequence;
 }
 
-static bool memory_get(struct store *store, enum store_table table, const void *key,
-                       size_t key_size, struct buffer *out)
+static enum found memory_get(struct store *store, enum store_table table, const void *key,
+                             size_t key_size, struct buffer *out)
 {
     const struct store_entry *entry =
         sorted_map_find(memory_of(store)->tables[table], key, key_size);
     if (entry == NULL)
-        return false;
+        return FOUND_NO;
     write_bytes(out, store_entry_value(entry), entry->value_size);
-    return true;
+    return FOUND_YES;
 }
 
-static bool memory_each(struct store *store, const struct store_range *range)
+static enum found memory_each(struct store *store, const struct store_range *range)
 {
     struct store_memory *memory = memory_of(store);
     const struct sorted_node *node =
@@ -56,7 +56,7 @@ static bool memory_each(struct store *store, const struct store_range *range)
                                  store_entry_value(entry), entry->value_size);
     }
     memory->walks--;
-    return goes_on;
+    return FOUND_YES;
 }
 
 static uint64_t memory_durable(const struct store *store)

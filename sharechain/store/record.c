@@ -85,45 +85,30 @@ enum found record_get(struct store *store, enum record_kind kind, struct bytes_v
                       struct buffer *out)
 {
     struct whole_key whole = whole_key(kind, key);
-    uint64_t refused = store_reads_refused(store);
-    if (store_get(store, kinds[kind].table, whole.bytes, whole.size, out))
-        return FOUND_YES;
-    return store_reads_refused(store) == refused ? FOUND_NO : FOUND_LATER;
+    return store_find(store, kinds[kind].table, whole.bytes, whole.size, out);
 }
-
-struct walking {
-    const struct record_walk *walk;
-    struct whole_key prefix;
-    size_t count;
-    bool has_ended;
-};
 
 static bool visit(void *context, const void *key, size_t key_size, const void *value,
                   size_t value_size)
 {
-    struct walking *walking = context;
-    const struct record_walk *walk = walking->walk;
+    const struct record_walk *walk = context;
     size_t skipped = kinds[walk->kind].prefix_size;
-    walking->has_ended = key_size < walking->prefix.size ||
-                         memcmp(key, walking->prefix.bytes, walking->prefix.size) != 0;
-    if (walking->has_ended)
-        return false;
-    walking->count++;
     const struct bytes_view rest = {(const uint8_t *)key + skipped, key_size - skipped};
-    walking->has_ended =
-        !walk->visitor(walk->context, rest, (struct bytes_view){value, value_size}) ||
-        walking->count == walk->count_max;
-    return !walking->has_ended;
+    return walk->visitor(walk->context, rest, (struct bytes_view){value, value_size});
 }
 
 enum found record_each(struct store *store, const struct record_walk *walk)
 {
-    struct walking walking = {.walk = walk, .prefix = whole_key(walk->kind, walk->prefix)};
-    struct whole_key from =
-        walk->from.size > 0 ? whole_key(walk->kind, walk->from) : walking.prefix;
-    if (!store_each(store, kinds[walk->kind].table, from.size > 0 ? from.bytes : NULL, from.size,
-                    visit, &walking) &&
-        !walking.has_ended)
-        return FOUND_LATER;
-    return walking.count > 0 ? FOUND_YES : FOUND_NO;
+    struct record_walk context = *walk;
+    struct whole_key from = whole_key(walk->kind, walk->from.size > 0 ? walk->from : walk->prefix);
+    const struct store_range range = {
+        .table = kinds[walk->kind].table,
+        .from = from.bytes,
+        .from_size = from.size,
+        .prefix_size = kinds[walk->kind].prefix_size + walk->prefix.size,
+        .count_max = walk->count_max,
+        .visitor = visit,
+        .context = &context,
+    };
+    return store_walk(store, &range);
 }

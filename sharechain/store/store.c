@@ -4,6 +4,9 @@
 #include <string.h>
 #include "node/base/memory.h"
 
+// While the node starts, a read counts as failed after this many attempts.
+#define START_ATTEMPTS 4
+
 // Callers build keys from numbers, hashes and checked names, so the size is always valid.
 static void check_key(enum store_table table, const void *key, size_t key_size)
 {
@@ -58,35 +61,129 @@ uint64_t store_remove(struct store *store, enum store_table table, const void *k
     return store->kind->add(store, entry);
 }
 
+// Whether to repeat a read that was late this many times in a row.
+static bool is_repeated(struct store *store, unsigned attempts)
+{
+    if (!store->has_started && attempts < START_ATTEMPTS)
+        return true;
+    store->refused++;
+    return false;
+}
+
+enum found store_find(struct store *store, enum store_table table, const void *key, size_t key_size,
+                      struct buffer *out)
+{
+    check_key(table, key, key_size);
+    for (unsigned attempts = 1;; attempts++) {
+        enum found found = store->kind->get(store, table, key, key_size, out);
+        if (found != FOUND_LATER || !is_repeated(store, attempts))
+            return found;
+    }
+}
+
 bool store_get(struct store *store, enum store_table table, const void *key, size_t key_size,
                struct buffer *out)
 {
-    check_key(table, key, key_size);
-    return store->kind->get(store, table, key, key_size, out);
+    return store_find(store, table, key, key_size, out) == FOUND_YES;
+}
+
+struct walk {
+    const struct store_range *range;
+    size_t count;
+    bool has_ended;
+    uint8_t last[STORE_KEY_SIZE_MAX + 1]; // the key that was visited last, and a zero
+    size_t last_size;
+};
+
+static bool visit(void *context, const void *key, size_t key_size, const void *value,
+                  size_t value_size)
+{
+    struct walk *walk = context;
+    const struct store_range *range = walk->range;
+    walk->has_ended = range->prefix_size > 0 && (key_size < range->prefix_size ||
+                                                 memcmp(key, range->from, range->prefix_size) != 0);
+    if (walk->has_ended)
+        return false;
+    walk->count++;
+    memcpy(walk->last, key, key_size);
+    walk->last[key_size] = 0;
+    walk->last_size = key_size;
+    walk->has_ended = !range->visitor(range->context, key, key_size, value, value_size) ||
+                      walk->count == range->count_max;
+    return !walk->has_ended;
+}
+
+// A repeated walk continues behind the last visited key, so the visitor sees each entry once.
+enum found store_walk(struct store *store, const struct store_range *range)
+{
+    assert((unsigned)range->table < STORE_TABLES_COUNT);
+    assert(range->prefix_size <= range->from_size && range->from_size <= STORE_KEY_SIZE_MAX);
+    struct walk walk = {.range = range};
+    struct store_range rest = *range;
+    uint8_t from[sizeof walk.last];
+    rest.visitor = visit;
+    rest.context = &walk;
+    for (unsigned attempts = 1;; attempts++) {
+        size_t before = walk.count;
+        if (store->kind->each(store, &rest) != FOUND_LATER || walk.has_ended)
+            return walk.count > 0 ? FOUND_YES : FOUND_NO;
+        if (walk.count > before) {
+            attempts = 1;
+            rest.from_size = walk.last_size + 1;
+            rest.from = memcpy(from, walk.last, rest.from_size);
+        }
+        if (!is_repeated(store, attempts))
+            return FOUND_LATER;
+    }
+}
+
+struct stoppable {
+    store_visitor *visitor;
+    void *context;
+    bool goes_on;
+};
+
+static bool visit_stoppable(void *context, const void *key, size_t key_size, const void *value,
+                            size_t value_size)
+{
+    struct stoppable *walk = context;
+    walk->goes_on = walk->visitor(walk->context, key, key_size, value, value_size);
+    return walk->goes_on;
 }
 
 // Same reason as above. NOLINTNEXTLINE(readability-function-size)
 bool store_each(struct store *store, enum store_table table, const void *from, size_t from_size,
                 store_visitor *visitor, void *context)
 {
-    assert((unsigned)table < STORE_TABLES_COUNT);
-    assert(from == NULL || (from_size >= 1 && from_size <= STORE_KEY_SIZE_MAX));
-    return store->kind->each(store, &(struct store_range){.table = table,
-                                                          .from = from,
-                                                          .from_size = from == NULL ? 0 : from_size,
-                                                          .visitor = visitor,
-                                                          .context = context});
+    struct stoppable walk = {visitor, context, true};
+    const struct store_range range = {.table = table,
+                                      .from = from,
+                                      .from_size = from == NULL ? 0 : from_size,
+                                      .visitor = visit_stoppable,
+                                      .context = &walk};
+    return store_walk(store, &range) != FOUND_LATER && walk.goes_on;
 }
 
 void store_limit_reads(struct store *store)
 {
+    store->has_started = true;
     if (store->kind->limit_reads != NULL)
         store->kind->limit_reads(store);
 }
 
 uint64_t store_reads_refused(const struct store *store)
 {
-    return store->kind->reads_refused == NULL ? 0 : store->kind->reads_refused(store);
+    return store->refused;
+}
+
+enum store_reading store_reading(const struct store *store)
+{
+    return store->kind->reading == NULL ? STORE_IDLE : store->kind->reading(store);
+}
+
+bool store_is_silent(const struct store *store)
+{
+    return store_reading(store) == STORE_SILENT;
 }
 
 uint64_t store_flush(struct store *store)

@@ -27,6 +27,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
+#include "node/base/found.h"
 
 enum store_table {
     STORE_META,    // small named values; blocks of the pool (ledger_store.c) and their payments by
@@ -50,6 +51,13 @@ enum store_health {
     STORE_DISK_FULL, // out of space: puts stay in memory and are retried
     STORE_DISK_ERROR // the same for another reason: see store_health_text
 };
+
+enum store_reading {
+    STORE_IDLE,    // no read waits for the disk
+    STORE_WAITING, // a late read has no answer yet
+    STORE_SILENT   // the disk has not answered for STORE_SILENT_MS, or has failed a read since then
+};
+#define STORE_SILENT_MS 5000
 
 // One commit: its duration and the size of its puts.
 struct store_commit {
@@ -81,8 +89,10 @@ struct store_entry;
 // The part of a table to visit, and the visitor.
 struct store_range {
     enum store_table table;
-    const void *from; // NULL: from the first entry on
-    size_t from_size;
+    const void *from;
+    size_t from_size;   // 0: from the first entry on
+    size_t prefix_size; // only keys that begin with this many bytes of `from`
+    size_t count_max;   // 0: no limit
     store_visitor *visitor;
     void *context;
 };
@@ -90,14 +100,15 @@ struct store_range {
 // Implementation behind struct store. The public functions below describe each entry.
 struct store_kind {
     uint64_t (*add)(struct store *store, struct store_entry *entry); // takes ownership
-    bool (*get)(struct store *store, enum store_table table, const void *key, size_t key_size,
-                struct buffer *out);
-    bool (*each)(struct store *store, const struct store_range *range);
+    enum found (*get)(struct store *store, enum store_table table, const void *key, size_t key_size,
+                      struct buffer *out);
+    // FOUND_LATER or FOUND_YES. It may go on beyond prefix and count until the visitor stops it.
+    enum found (*each)(struct store *store, const struct store_range *range);
     uint64_t (*durable)(const struct store *store);
     bool (*close)(struct store *store, char *reason, size_t capacity);
     // NULL for a store without a disk.
     void (*limit_reads)(struct store *store);
-    uint64_t (*reads_refused)(const struct store *store);
+    enum store_reading (*reading)(const struct store *store);
     enum store_health (*health)(const struct store *store);
     void (*describe_health)(const struct store *store, char *out, size_t capacity);
     uint64_t (*pending_bytes)(const struct store *store);
@@ -113,7 +124,9 @@ struct store_kind {
 
 struct store {
     const struct store_kind *kind;
-    bool is_held; // see store_hold
+    bool is_held;     // see store_hold
+    bool has_started; // see store_limit_reads
+    uint64_t refused; // see store_reads_refused
 };
 
 // One put or removal that an implementation keeps in memory, with its key and value in the same
@@ -159,6 +172,13 @@ bool store_get(struct store *store, enum store_table table, const void *key, siz
 // visitor stopped the walk or reading failed.
 bool store_each(struct store *store, enum store_table table, const void *from, size_t from_size,
                 store_visitor *visitor, void *context);
+// As store_get and store_each. FOUND_NO of a walk: the range has no entry.
+MUST_USE enum found store_find(struct store *store, enum store_table table, const void *key,
+                               size_t key_size, struct buffer *out);
+MUST_USE enum found store_walk(struct store *store, const struct store_range *range);
+enum store_reading store_reading(const struct store *store);
+// True if waiting for late reads is of no use at present.
+bool store_is_silent(const struct store *store);
 // From now on, reads of the disk wait 200 ms at most, and a tenth of the time in all. What arrives
 // later is found by the next attempt.
 void store_limit_reads(struct store *store);
@@ -206,8 +226,8 @@ struct store *store_memory_new(void);
 struct store_lmdb_options {
     const char *path;        // directory; created with mode 0700 if missing
     uint64_t map_size_first; // bytes; doubles when full. 0: 64 MiB
-    // Called by the writer thread after each commit, notice and change of health. It must only
-    // wake the event loop.
+    // Called by the store's threads after each commit, notice and change of health, and when late
+    // reads have arrived or failed. It must only wake the event loop.
     void (*wake)(void *context);
     void *context;
     unsigned delay_ms; // for which a put waits for others without store_flush. 0: 30 s

@@ -1,4 +1,4 @@
-// Makes a store refuse reads, as while its disk does not respond. Puts go on.
+// Makes the reads of a store late, as on a disk that is slow or does not respond. Puts go on.
 #ifndef SHOAL_TESTS_SUPPORT_HANGING_STORE_H
 #define SHOAL_TESTS_SUPPORT_HANGING_STORE_H
 
@@ -6,70 +6,81 @@
 #include "sharechain/store/store.h"
 
 struct hanging_store {
-    struct store_kind kind;
+    struct store_kind kind; // must be first
     const struct store_kind *responding;
-    uint8_t first[4]; // for hanging_store_hang_from
+    enum store_reading reading; // what the store reports
+    bool has_first;             // see hanging_store_hang_from
+    uint8_t first[4];
+    unsigned period; // see hanging_store_delay
+    unsigned reads;
+    unsigned late_count; // of the reads
 };
 
-static inline uint64_t *hanging_store_refused(void)
+static inline struct hanging_store *hanging_store_of(const struct store *store)
 {
-    static uint64_t count;
-    return &count;
+    return (struct hanging_store *)(uintptr_t)store->kind;
 }
 
-static inline uint64_t hanging_store_count(const struct store *store)
+static inline bool hanging_store_is_late(struct hanging_store *hanging, const void *key,
+                                         size_t key_size)
 {
-    (void)store;
-    return *hanging_store_refused();
+    bool is_late = hanging->has_first ? key_size >= sizeof(hanging->first) &&
+                                            memcmp(key, hanging->first, sizeof(hanging->first)) == 0
+                                      : hanging->reads % hanging->period == 0;
+    hanging->reads++;
+    hanging->late_count += is_late ? 1 : 0;
+    return is_late;
 }
 
-static inline bool hanging_store_get(struct store *store, enum store_table table, const void *key,
-                                     size_t key_size, struct buffer *out)
+static inline enum found hanging_store_get(struct store *store, enum store_table table,
+                                           const void *key, size_t key_size, struct buffer *out)
 {
-    (void)store;
-    (void)table;
-    (void)key;
-    (void)key_size;
-    (void)out;
-    ++*hanging_store_refused();
-    return false;
+    struct hanging_store *hanging = hanging_store_of(store);
+    return hanging_store_is_late(hanging, key, key_size)
+               ? FOUND_LATER
+               : hanging->responding->get(store, table, key, key_size, out);
 }
 
-static inline bool hanging_store_each(struct store *store, const struct store_range *range)
+static inline enum found hanging_store_each(struct store *store, const struct store_range *range)
 {
-    (void)store;
-    (void)range;
-    ++*hanging_store_refused();
-    return false;
+    struct hanging_store *hanging = hanging_store_of(store);
+    return hanging_store_is_late(hanging, NULL, 0) ? FOUND_LATER
+                                                   : hanging->responding->each(store, range);
 }
 
-static inline void hanging_store_hang(struct hanging_store *hanging, struct store *store)
+static inline enum store_reading hanging_store_reading(const struct store *store)
 {
-    hanging->responding = store->kind;
-    hanging->kind = *store->kind;
+    return hanging_store_of(store)->reading;
+}
+
+// The next get or walk is late, and then one in `period`. Before store_limit_reads the store
+// repeats such a read by itself.
+static inline void hanging_store_delay(struct hanging_store *hanging, struct store *store,
+                                       unsigned period)
+{
+    *hanging = (struct hanging_store){.kind = *store->kind,
+                                      .responding = store->kind,
+                                      .reading = STORE_WAITING,
+                                      .period = period};
     hanging->kind.get = hanging_store_get;
     hanging->kind.each = hanging_store_each;
-    hanging->kind.reads_refused = hanging_store_count;
+    hanging->kind.reading = hanging_store_reading;
     store->kind = &hanging->kind;
 }
 
-static inline bool hanging_store_get_some(struct store *store, enum store_table table,
-                                          const void *key, size_t key_size, struct buffer *out)
+// All reads are late, and the store is silent.
+static inline void hanging_store_hang(struct hanging_store *hanging, struct store *store)
 {
-    const struct hanging_store *hanging = (const struct hanging_store *)store->kind;
-    bool hangs = key_size >= sizeof(hanging->first) &&
-                 memcmp(key, hanging->first, sizeof(hanging->first)) == 0;
-    return hangs ? hanging_store_get(store, table, key, key_size, out)
-                 : hanging->responding->get(store, table, key, key_size, out);
+    hanging_store_delay(hanging, store, 1);
+    hanging->reading = STORE_SILENT;
 }
 
-// Only keys that begin with this number, in big endian, cannot be read.
+// Only keys that begin with this number, in big endian, cannot be read. Walks succeed.
 static inline void hanging_store_hang_from(struct hanging_store *hanging, struct store *store,
                                            uint32_t first)
 {
     hanging_store_hang(hanging, store);
-    hanging->kind.get = hanging_store_get_some;
-    hanging->kind.each = hanging->responding->each;
+    hanging->has_first = true;
     for (size_t i = 0; i < sizeof(hanging->first); i++)
         hanging->first[i] = (uint8_t)(first >> (24 - 8 * i));
 }

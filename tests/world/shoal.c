@@ -188,6 +188,9 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
                             .data = base,
                             .argv = {"--config", world_text(world, "%s.conf", base)},
                             .settings = ""};
+    const char *late_seed = getenv("WORLD_LATE");
+    if (late_seed != NULL)
+        shoal_delay_reads(shoal, strtoull(late_seed, NULL, 10));
     buffer_init(&shoal->log, SIZE_MAX);
     append_log(shoal, "", 0);
     STAILQ_INSERT_TAIL(&shoals, shoal, link);
@@ -343,6 +346,11 @@ void shoal_hold_disk(struct shoal *shoal, bool is_held)
 {
     running(shoal)->loop->is_disk_held = is_held;
     disks_resume(running(shoal)->loop);
+}
+
+void shoal_delay_reads(struct shoal *shoal, uint64_t seed)
+{
+    shoal->host->late_seed = seed;
 }
 
 void shoal_hold_tasks(struct shoal *shoal, bool is_held)

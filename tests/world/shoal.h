@@ -40,8 +40,12 @@ bool shoal_upgrade(struct shoal *shoal);
 void shoal_terminate(struct shoal *shoal);
 bool shoal_is_running(const struct shoal *shoal);
 
-// While held, the store commits nothing and refuses reads of the disk.
+// While held, the store commits nothing, and reads of the disk are late. It is silent once a read
+// has waited for STORE_SILENT_MS.
 void shoal_hold_disk(struct shoal *shoal, bool is_held);
+// From the next start on, any read of the store may be late: about every second one, a walk also
+// after some of its records. The answer takes up to 20 ms. Seed 0 turns that off.
+void shoal_delay_reads(struct shoal *shoal, uint64_t seed);
 // While held, no background task of the node (hashes, files, mail) runs.
 void shoal_hold_tasks(struct shoal *shoal, bool is_held);
 

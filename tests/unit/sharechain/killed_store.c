@@ -53,16 +53,15 @@ static uint64_t killed_add(struct store *store, struct store_entry *entry)
     return ++killed->sequence;
 }
 
-static bool killed_get(struct store *store, enum store_table table, const void *key,
-                       size_t key_size, struct buffer *out)
+static enum found killed_get(struct store *store, enum store_table table, const void *key,
+                             size_t key_size, struct buffer *out)
 {
-    return store_get(killed_of(store)->seen, table, key, key_size, out);
+    return store_find(killed_of(store)->seen, table, key, key_size, out);
 }
 
-static bool killed_each(struct store *store, const struct store_range *range)
+static enum found killed_each(struct store *store, const struct store_range *range)
 {
-    return store_each(killed_of(store)->seen, range->table, range->from, range->from_size,
-                      range->visitor, range->context);
+    return store_walk(killed_of(store)->seen, range);
 }
 
 static uint64_t killed_durable(const struct store *store)

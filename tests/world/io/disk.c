@@ -4,6 +4,7 @@
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/store/store.h"
 #include "tests/world/io/internal.h"
@@ -13,6 +14,8 @@
 #define HANG_MS  4000
 
 #define COMMIT_MS    5
+#define READ_MS_MAX  20
+#define FETCHED_MS   10000 // the real store keeps them for longer
 #define REAL_WAIT_MS 120000
 
 struct disk {
@@ -25,8 +28,13 @@ struct disk {
     struct net_timer *timer;
     struct store *recent; // the keys of this process's puts, which are read from memory
     uint64_t sequence, durable;
-    uint64_t refused;
     int64_t hangs_since_ms; // WORLD_NEVER: no commit hangs
+    struct net_timer *read_timer;
+    int64_t waits_since_ms; // WORLD_NEVER: no read waits
+    uint64_t answers;       // each is for all reads that waited
+    uint64_t random;        // 0: only a held disk is late
+    struct store *fetched;  // the keys that were late
+    unsigned late_in_a_row; // during the start
 };
 
 static LIST_HEAD(, disk) disks;
@@ -41,6 +49,12 @@ struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, c
 static struct disk *disk_of(const struct store *store)
 {
     return (struct disk *)(uintptr_t)store->kind;
+}
+
+static void wake(struct disk *disk)
+{
+    if (disk->options.wake != NULL && !disk->loop->is_dead)
+        disk->options.wake(disk->options.context);
 }
 
 static void rest(struct disk *disk)
@@ -68,8 +82,7 @@ static bool commit(struct disk *disk)
     assert(disk->durable == disk->sequence);
     disk->hangs_since_ms = WORLD_NEVER;
     net_timer_stop(disk->timer);
-    if (disk->options.wake != NULL)
-        disk->options.wake(disk->options.context);
+    wake(disk);
     return true;
 }
 
@@ -88,28 +101,123 @@ static uint64_t disk_add(struct store *store, struct store_entry *entry)
     return disk->sequence;
 }
 
-static bool disk_get(struct store *store, enum store_table table, const void *key, size_t key_size,
-                     struct buffer *out)
+// Each disk has its own xorshift64, so that late reads leave the world's random numbers alone.
+static unsigned draw(struct disk *disk, unsigned count)
 {
-    struct disk *disk = disk_of(store);
-    if (!disk->loop->is_disk_held || store_get(disk->recent, table, key, key_size, out))
-        return disk->real->get(store, table, key, key_size, out);
-    disk->refused++;
-    return false;
+    disk->random ^= disk->random << 13;
+    disk->random ^= disk->random >> 7;
+    disk->random ^= disk->random << 17;
+    return (unsigned)((disk->random >> 24) % count);
 }
 
-static bool disk_each(struct store *store, const struct store_range *range)
+static void on_answer_due(void *context, struct now now)
 {
-    struct disk *disk = disk_of(store);
-    if (!disk->loop->is_disk_held)
-        return disk->real->each(store, range);
-    disk->refused++;
-    return false;
+    (void)now;
+    struct disk *disk = context;
+    if (disk->loop->is_disk_held)
+        return;
+    disk->answers++;
+    disk->waits_since_ms = WORLD_NEVER;
+    wake(disk);
 }
 
-static uint64_t disk_reads_refused(const struct store *store)
+static void wait_for_answer(struct disk *disk)
 {
-    return disk_of(store)->refused + disk_of(store)->real->reads_refused(store);
+    if (disk->waits_since_ms != WORLD_NEVER)
+        return;
+    disk->waits_since_ms = the_world->elapsed_ms;
+    timer_start_in(disk->read_timer, 1 + (disk->random == 0 ? 0 : draw(disk, READ_MS_MAX)));
+}
+
+// Decides about the read of one key, which is late once in `odds` times. As in the real store, a
+// key that was late stays readable while reads of it follow each other.
+static bool is_late(struct disk *disk, enum store_table table, struct bytes_view key, unsigned odds)
+{
+    struct fetched {
+        uint64_t answer; // with which it arrives
+        int64_t used_ms;
+    } fetched;
+    struct buffer value;
+    if (disk->random == 0)
+        return false;
+    if (!disk->store->has_started) { // the store repeats a read only a few times
+        disk->late_in_a_row =
+            disk->late_in_a_row < 2 && draw(disk, odds) == 0 ? disk->late_in_a_row + 1 : 0;
+        return disk->late_in_a_row > 0;
+    }
+    uint8_t name[STORE_KEY_SIZE_MAX] = {0}; // behind a zero, to be neither empty nor the schema's
+    size_t size = key.size < sizeof(name) ? key.size + 1 : sizeof(name);
+    if (key.size > 0)
+        memcpy(name + 1, key.data, size - 1);
+    buffer_init_fixed(&value, (uint8_t *)&fetched, sizeof(fetched));
+    if (store_find(disk->fetched, table, name, size, &value) != FOUND_YES ||
+        the_world->elapsed_ms - fetched.used_ms > FETCHED_MS) {
+        if (draw(disk, odds) != 0)
+            return false;
+        fetched.answer = disk->answers + 1;
+        wait_for_answer(disk);
+    }
+    fetched.used_ms = the_world->elapsed_ms;
+    store_put(disk->fetched, table, name, size, &fetched, sizeof(fetched));
+    return fetched.answer > disk->answers;
+}
+
+static enum found disk_get(struct store *store, enum store_table table, const void *key,
+                           size_t key_size, struct buffer *out)
+{
+    struct disk *disk = disk_of(store);
+    if (disk->loop->is_disk_held &&
+        store_find(disk->recent, table, key, key_size, out) != FOUND_YES) {
+        wait_for_answer(disk);
+        return FOUND_LATER;
+    }
+    if (!disk->loop->is_disk_held && is_late(disk, table, (struct bytes_view){key, key_size}, 2))
+        return FOUND_LATER;
+    return disk->real->get(store, table, key, key_size, out);
+}
+
+struct late_walk {
+    struct disk *disk;
+    const struct store_range *range;
+    unsigned count;
+    bool is_late;
+};
+
+// The odds fall with each entry, so a long walk needs only a few attempts.
+static bool visit_unless_late(void *context, const void *key, size_t key_size, const void *value,
+                              size_t value_size)
+{
+    struct late_walk *walk = context;
+    const struct store_range *range = walk->range;
+    walk->count++;
+    walk->is_late = is_late(walk->disk, range->table, (struct bytes_view){key, key_size},
+                            2 + walk->count * walk->count);
+    return !walk->is_late && range->visitor(range->context, key, key_size, value, value_size);
+}
+
+static enum found disk_each(struct store *store, const struct store_range *range)
+{
+    struct disk *disk = disk_of(store);
+    if (disk->loop->is_disk_held) {
+        wait_for_answer(disk);
+        return FOUND_LATER;
+    }
+    if (is_late(disk, range->table, (struct bytes_view){range->from, range->from_size}, 3))
+        return FOUND_LATER;
+    struct late_walk walk = {.disk = disk, .range = range};
+    struct store_range watched = *range;
+    watched.visitor = visit_unless_late;
+    watched.context = &walk;
+    enum found found = disk->real->each(store, &watched);
+    return walk.is_late ? FOUND_LATER : found;
+}
+
+static enum store_reading disk_reading(const struct store *store)
+{
+    int64_t since_ms = disk_of(store)->waits_since_ms;
+    if (since_ms == WORLD_NEVER)
+        return STORE_IDLE;
+    return the_world->elapsed_ms - since_ms >= STORE_SILENT_MS ? STORE_SILENT : STORE_WAITING;
 }
 
 static enum store_health disk_health(const struct store *store)
@@ -171,7 +279,9 @@ static bool disk_close(struct store *store, char *reason, size_t capacity)
     store_close(store);
     snprintf(reason, capacity, "%s", is_settled ? "" : "the disk does not respond");
     store_close(disk->recent);
+    store_close(disk->fetched);
     net_timer_free(disk->timer);
+    net_timer_free(disk->read_timer);
     LIST_REMOVE(disk, link);
     free(disk);
     return is_settled;
@@ -183,6 +293,8 @@ void disks_resume(struct net_loop *loop)
     LIST_FOREACH(disk, &disks, link) {
         if (disk->loop == loop && disk->hangs_since_ms != WORLD_NEVER)
             timer_hasten(disk->timer, COMMIT_MS);
+        if (disk->loop == loop && disk->waits_since_ms != WORLD_NEVER)
+            timer_hasten(disk->read_timer, 0);
     }
 }
 
@@ -192,8 +304,8 @@ static void take_over(struct store_kind *kind)
     kind->get = disk_get;
     kind->each = disk_each;
     kind->close = disk_close;
-    kind->limit_reads = NULL; // its limits are in real time
-    kind->reads_refused = disk_reads_refused;
+    kind->limit_reads = NULL; // the real reader always waits, so it cannot change the order
+    kind->reading = disk_reading;
     kind->health = disk_health;
     kind->describe_health = disk_describe_health;
     kind->next_commit = disk_next_commit;
@@ -223,7 +335,11 @@ struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, c
                           .loop = loop,
                           .timer = net_timer_new(loop, on_commit_due, disk),
                           .recent = store_memory_new(),
-                          .hangs_since_ms = WORLD_NEVER};
+                          .hangs_since_ms = WORLD_NEVER,
+                          .read_timer = net_timer_new(loop, on_answer_due, disk),
+                          .waits_since_ms = WORLD_NEVER,
+                          .random = loop->host->late_seed * UINT64_C(0x9e3779b97f4a7c15),
+                          .fetched = store_memory_new()};
     LIST_INSERT_HEAD(&disks, disk, link);
     rest(disk);
     disk->sequence = disk->durable = disk->real->durable(store);

@@ -35,6 +35,7 @@ struct host {
     size_t number;
     int64_t mono_ahead_ms, wall_ahead_ms;
     int64_t long_turn_ms; // see host_take_long
+    uint64_t late_seed;   // see shoal_delay_reads
     uint16_t last_port;   // of those that the system selects
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
