@@ -54,17 +54,17 @@ void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const v
 
 static void offer_again(struct node_blocks *blocks, struct ledger_block *block, const char *reason)
 {
-    uint64_t reads_refused = store_reads_refused(blocks->core->store);
     struct buffer bytes;
     buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
-    if (ledger_read_bytes(blocks->books->ledger, block, &bytes)) {
+    enum found kept = ledger_read_bytes(blocks->books->ledger, block, &bytes);
+    if (kept == FOUND_YES) {
         log_event(blocks->core->log, LOG_WARN, "blocks", "submitting a found block again",
                   LOG_TEXT("reason", reason), LOG_I64("height", block->height),
                   LOG_TEXT("user", block->find.user));
         backend_submit_block(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
         block->find.is_offered = true;
     }
-    block->find.is_due = store_reads_refused(blocks->core->store) != reads_refused;
+    block->find.is_due = kept == FOUND_LATER;
     blocks->has_due |= block->find.is_due;
     buffer_clear(&bytes);
 }

@@ -44,6 +44,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_PAIR] = KIND(STORE_META, "pair"),
     [RECORD_REVERSE_PAIR] = KIND(STORE_META, "miner_of"),
     [RECORD_UNPAIRED] = KIND(STORE_META, "unpaired"),
+    [RECORD_COINBASE] = KIND(STORE_META, "coinbase"),
     [RECORD_NOTIFY_SECRET] = KIND(STORE_META, "notify-key"),
     [RECORD_NOTIFY_STATE] = KIND(STORE_META, "notify-state"),
     [RECORD_NOTIFY_FAILURES] = KIND(STORE_META, "notify-failures"),

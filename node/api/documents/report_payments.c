@@ -27,10 +27,11 @@ struct payments_call {
     int64_t unpaired_until_s; // as from payments_read_unpaired
 };
 
-static bool has_payments(struct store *store, enum coin coin, const struct script *script)
+static bool has_payments(struct store *store, struct report_call *call, enum coin coin,
+                         const struct script *script)
 {
     struct payment_list list = {.items = NULL};
-    bool has_some = payments_read(store, coin, script, &list) && list.count > 0;
+    bool has_some = report_found(call, payments_read(store, coin, script, &list));
     free(list.items);
     return has_some;
 }
@@ -52,12 +53,12 @@ static bool read_payee(const struct report_sources *sources, struct report_call 
     bool is_aux = aux_chain != NULL &&
                   address_decode(&aux_chain->params, typed.text, typed.size, &aux) == ADDRESS_OK;
     if (is_own && is_aux && !coin->is_given)
-        is_own = has_payments(sources->store, COIN_OWN, &own) ||
-                 !has_payments(sources->store, COIN_AUX, &aux);
+        is_own = has_payments(sources->store, call, COIN_OWN, &own) ||
+                 !has_payments(sources->store, call, COIN_AUX, &aux);
     if (is_own || is_aux) {
         payee->coin = is_own ? COIN_OWN : COIN_AUX;
         payee->script = is_own ? own : aux;
-        return true;
+        return call->status == 200;
     }
     if (!wants_aux)
         return report_script(sources, call, "address", &payee->script); // fails with the reason
@@ -76,13 +77,13 @@ static int compare_times(const void *a, const void *b)
     return left->height < right->height ? -1 : left->height > right->height;
 }
 
-// The functions that read return false if the disk does not respond.
+// The functions that read return false if a read is late.
 static bool read_list(struct store *store, const struct report_period *period,
                       struct paid_script *payee)
 {
     struct payment_list *list = &payee->list;
     size_t kept = 0;
-    if (!payments_read(store, payee->coin, &payee->script, list))
+    if (payments_read(store, payee->coin, &payee->script, list) == FOUND_LATER)
         return false;
     for (size_t i = 0; i < list->count; i++) {
         if (report_period_has(period, list->items[i].time))
@@ -107,17 +108,18 @@ static void add_related(struct payments_call *payments, enum coin coin,
 static bool read_aux_side(struct store *store, struct payments_call *payments)
 {
     struct payments_scripts scripts;
-    if (!payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts))
+    if (payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts) ==
+        FOUND_LATER)
         return false;
     add_related(payments, COIN_AUX, &scripts);
     for (size_t i = 1; i < payments->count; i++) {
         struct paid_script *payee = &payments->payees[i];
         if (!read_list(store, &payments->period, payee) ||
-            !payments_read_payouts(store, &payee->script, NULL, &scripts))
+            payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
             return false;
         payee->is_shared = scripts.count > 1;
     }
-    return payments_read_unpaired(store, &payments->unpaired_until_s);
+    return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
 }
 
 // An auxiliary address that several miners share, such as that of an exchange, has no other side
@@ -125,7 +127,7 @@ static bool read_aux_side(struct store *store, struct payments_call *payments)
 static bool read_own_side(struct store *store, struct payments_call *payments)
 {
     struct payments_scripts scripts;
-    if (!payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts))
+    if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
         return false;
     add_related(payments, COIN_OWN, &scripts);
     return scripts.count != 1 || read_list(store, &payments->period, &payments->payees[1]);
@@ -144,7 +146,7 @@ static bool read_call(const struct report_sources *sources, struct report_call *
         is_read =
             (asked->coin == COIN_OWN ? read_aux_side : read_own_side)(sources->store, payments);
     if (!is_read)
-        report_fail(call, 503, NULL, "the disk does not respond in time; try again");
+        report_found(call, FOUND_LATER);
     return is_read;
 }
 

@@ -146,7 +146,7 @@ static bool is_known_here(const struct report_sources *sources, const struct scr
            has_found_here(sources->ledger, COIN_AUX, payout);
 }
 
-// False if the disk does not respond.
+// False if a read is late.
 static bool find_miner(const struct report_sources *sources, struct paid_payee_row *row)
 {
     struct payments_scripts payouts = {.has_more = true};
@@ -157,7 +157,8 @@ static bool find_miner(const struct report_sources *sources, struct paid_payee_r
         return true;
     }
     while (payouts.has_more && !row->is_known_here) {
-        if (!payments_read_payouts(sources->store, row->payee.script, &last, &payouts))
+        if (payments_read_payouts(sources->store, row->payee.script, &last, &payouts) ==
+            FOUND_LATER)
             return false;
         for (size_t i = 0; i < payouts.count && !row->is_known_here; i++) {
             last = payouts.items[i];
@@ -208,7 +209,8 @@ static void put_payees(const struct report_sources *sources, struct report_call 
     if (!report_coin(sources, call, &page.coin) || !read_after(sources, call, page.coin, &after) ||
         !report_period_read(call, &page.period))
         return;
-    bool is_read = payments_read_payees(sources->store, page.coin, &after, &page.scripts);
+    bool is_read =
+        payments_read_payees(sources->store, page.coin, &after, &page.scripts) != FOUND_LATER;
     for (size_t i = 0; i < page.scripts.count && is_read; i++) {
         page.rows[i] = (struct paid_payee_row){.payee = {page.coin, &page.scripts.items[i]}};
         is_read = find_miner(sources, &page.rows[i]);
@@ -216,7 +218,7 @@ static void put_payees(const struct report_sources *sources, struct report_call 
     if (is_read)
         SINK_PUT(sink, &page);
     else
-        report_fail(call, 503, NULL, "the disk does not respond in time; try again");
+        report_found(call, FOUND_LATER);
 }
 
 static const struct api_parameter payees_parameters[] = {

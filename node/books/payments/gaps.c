@@ -4,7 +4,6 @@
 
 #define VERSION         1
 #define RECORD_SIZE_MAX (2 + GAPS_MAX * (1 + 3 * 8))
-#define KEY_SIZE        5
 
 static const struct {
     const char *word, *text;
@@ -93,28 +92,31 @@ static void gaps_fields(struct codec *codec, struct gaps *gaps)
     }
 }
 
-void gaps_load(struct gaps *gaps, struct store *store, enum coin coin)
+enum found gaps_load(struct gaps *gaps, struct store *store, enum coin coin)
 {
-    const uint8_t key[KEY_SIZE] = {'g', 'a', 'p', 's', (uint8_t)coin};
+    const uint8_t key = (uint8_t)coin;
     uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     *gaps = (struct gaps){.count = 0};
-    if (!store_get(store, STORE_META, key, sizeof(key), &value))
-        return;
+    enum found found = record_get(store, RECORD_GAPS, (struct bytes_view){&key, 1}, &value);
+    if (found != FOUND_YES)
+        return found;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     gaps_fields(&codec, gaps);
     if (!codec_is_done(&codec))
         gaps->count = 0;
+    return FOUND_YES;
 }
 
 void gaps_save(struct gaps *gaps, struct store *store, enum coin coin)
 {
-    const uint8_t key[KEY_SIZE] = {'g', 'a', 'p', 's', (uint8_t)coin};
+    const uint8_t key = (uint8_t)coin;
     uint8_t bytes[RECORD_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     gaps_fields(&codec, gaps);
-    store_put(store, STORE_META, key, sizeof(key), value.data, value.size);
+    record_put(store, RECORD_GAPS, (struct bytes_view){&key, 1},
+               (struct bytes_view){value.data, value.size});
 }

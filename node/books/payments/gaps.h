@@ -1,11 +1,11 @@
 // Times in which the records of payments may be incomplete, because the node could not find out
 // what the pool's blocks paid. The ledger adds them, and documents state them. Each coin has one
-// record in STORE_META: "gaps" || coin.
+// record: RECORD_GAPS, with the coin as its key.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 
 #include "node/base/coin.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
 #define GAPS_MAX 32 // of a coin; beyond that, the two closest become one
 
@@ -40,7 +40,7 @@ void gaps_add(struct gaps *gaps, const struct gap *gap);
 // Removes the gap of the one block at this height. False if there is none.
 bool gaps_remove(struct gaps *gaps, int64_t height);
 
-void gaps_load(struct gaps *gaps, struct store *store, enum coin coin);
+MUST_USE enum found gaps_load(struct gaps *gaps, struct store *store, enum coin coin);
 void gaps_save(struct gaps *gaps, struct store *store, enum coin coin);
 
 #endif

@@ -59,9 +59,31 @@ void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap
     gaps_save(&ledger->books[coin].gaps, ledger->store, coin);
 }
 
+// Earlier releases saved payments without a record of the block's state. False if a read is late.
+static bool adopt_payments(struct ledger *ledger, struct ledger_block *block)
+{
+    enum found paid = payments_find(ledger->store, block, &block->time);
+    block->upkeep.may_be_paid = paid == FOUND_LATER;
+    if (paid == FOUND_YES && block->state == BLOCK_PENDING)
+        block->state = BLOCK_IN_CHAIN;
+    if (paid == FOUND_YES && block->upkeep.is_stored)
+        ledger_store_block(ledger, block);
+    return paid != FOUND_LATER;
+}
+
+static void wait_for_disk(struct ledger *ledger, struct ledger_block *block)
+{
+    block->upkeep.is_paid_out = false;
+    block->upkeep.waits_for_disk = ledger->books[block->coin].waits_for_disk = true;
+}
+
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
 {
     struct gaps *gaps = &ledger->books[block->coin].gaps;
+    if (block->upkeep.may_be_paid && !adopt_payments(ledger, block)) {
+        wait_for_disk(ledger, block);
+        return;
+    }
     bool is_paying = block_is_paying(block);
     if (block->state == BLOCK_PENDING || block->upkeep.is_paid_out)
         return;
@@ -76,8 +98,7 @@ void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
     if (is_paying && !block->is_solo && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
     if (!payments_set(ledger->store, block, is_paying)) {
-        block->upkeep.is_paid_out = false;
-        block->upkeep.waits_for_disk = ledger->books[block->coin].waits_for_disk = true;
+        wait_for_disk(ledger, block);
         return;
     }
     if (is_paying && gaps_remove(gaps, block->height))
@@ -113,14 +134,6 @@ static void copy_share(struct ledger_block *block, const struct ledger_block *fa
     block->work_done = facts->work_done;
 }
 
-// Earlier releases saved payments without a record of the block's state.
-static void adopt_payments(struct ledger *ledger, struct ledger_block *block)
-{
-    if (!block->is_solo && !block->upkeep.is_stored &&
-        payments_has(ledger->store, block, &block->time) && block->state == BLOCK_PENDING)
-        block->state = BLOCK_IN_CHAIN;
-}
-
 // Without the store, so that a found block reaches the peers before the disk is read.
 static struct ledger_block *merge(struct ledger *ledger, const struct ledger_block *facts,
                                   bool *is_news)
@@ -148,7 +161,7 @@ struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block
         return block;
     if (block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    adopt_payments(ledger, block);
+    block->upkeep.may_be_paid |= !block->is_solo && !block->upkeep.is_stored;
     ledger_pay_out(ledger, block);
     return block;
 }
@@ -190,6 +203,16 @@ void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
         return;
     hash_set_add(&ledger->pairs, &key);
     payments_add_pair(ledger->store, payee);
+    ledger->are_pairs_checked = false;
+}
+
+bool ledger_check_pairs(struct ledger *ledger)
+{
+    if (ledger->are_pairs_checked)
+        return false;
+    enum found paired = payments_check_pair(ledger->store, &ledger->paired);
+    ledger->are_pairs_checked = paired == FOUND_NO;
+    return paired == FOUND_YES;
 }
 
 static bool is_final(const struct ledger_block *block)

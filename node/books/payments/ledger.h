@@ -38,11 +38,12 @@ struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block
 struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger_block *facts);
 // Commits a change of the block's fate, and checks its state again.
 void ledger_save_fate(struct ledger *ledger, struct ledger_block *block);
-// The whole block of a find. ledger_read_bytes appends it, and fails like store_get.
+// The whole block of a find. ledger_read_bytes appends it.
 void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
                        size_t size);
 void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block);
-bool ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block, struct buffer *out);
+MUST_USE enum found ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block,
+                                      struct buffer *out);
 // As payments_add_pair, but cheap for a pair that was added lately.
 void ledger_add_pair(struct ledger *ledger, const struct payee *payee);
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap);
@@ -75,7 +76,7 @@ void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_a
 // The height of the next block to read. False if there is none, or shares have to be read first.
 bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *height);
 // Takes the beginning of that block; NULL: the daemon does not supply it. Returns true if this
-// begins a gap.
+// begins a gap. After a late read of the store, the same block is the next one again.
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // True if no daemon works, or if more than its newest block is unread.
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);

@@ -40,11 +40,13 @@ struct block_upkeep {
     bool is_stored;      // its outputs are, in a record of their own
     bool is_paid_out;    // payments.h agrees with its state
     bool waits_for_disk; // to find out whether it does
+    bool may_be_paid;    // by a record that has left memory; the store has not been read for that
 };
 
 struct ledger_block {
     enum coin coin;
     struct hash256 id;
+    struct hash256 txid; // of its coinbase; zero: only the store may have it (coinbases.h)
     int64_t height;
     uint32_t time; // in its header; of a solo block: found_at
     enum block_state state;

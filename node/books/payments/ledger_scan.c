@@ -90,7 +90,8 @@ bool ledger_scan_strangers(struct ledger *ledger, struct coin_book *book)
     return book->strangers_due > 0;
 }
 
-static void add_block(struct ledger *ledger, struct coin_book *book,
+// False if a read is late.
+static bool add_block(struct ledger *ledger, struct coin_book *book,
                       const struct ledger_block *facts)
 {
     struct ledger_block *known = ledger_find(ledger, facts->coin, &facts->id);
@@ -98,16 +99,19 @@ static void add_block(struct ledger *ledger, struct coin_book *book,
     if (known != NULL && !block_is_paying(known))
         coin_book_recheck(book, known);
     if (facts->outputs_count == 0)
-        return;
-    if (known != NULL || pays_our_miners(ledger, facts) ||
-        payments_has(ledger->store, facts, &time)) {
+        return true;
+    enum found ours = known != NULL || pays_our_miners(ledger, facts)
+                          ? FOUND_YES
+                          : payments_find(ledger->store, facts, &time);
+    if (ours == FOUND_YES)
         adopt(ledger, facts);
-        return;
-    }
+    if (ours != FOUND_NO)
+        return ours == FOUND_YES;
     keep_stranger(book, facts);
     if (is_in_doubt(ledger, facts))
         ledger_add_gap(ledger, facts->coin,
                        &(struct gap){GAP_NO_SHARES, facts->time, facts->time, facts->height});
+    return true;
 }
 
 static uint32_t mark_of(const struct hash256 *id)
@@ -131,19 +135,20 @@ static void read_block(struct ledger *ledger, struct coin_book *book, const uint
     }
     struct ledger_block facts = {
         .coin = book->coin,
-        .height = ++scan->height,
+        .height = scan->height + 1,
         .time = header.time,
         .outputs = outputs,
         .outputs_count = block_payouts_read(bytes, size, book->coin == COIN_AUX, outputs)};
     header_id(bytes, &facts.id);
-    scan->marks[scan->height % SCAN_MARKS] = mark_of(&facts.id);
+    if (!add_block(ledger, book, &facts))
+        return;
+    scan->marks[++scan->height % SCAN_MARKS] = mark_of(&facts.id);
     if (scan->has_skipped && header.time > scan->until_s)
         ledger_add_gap(ledger, book->coin,
                        &(struct gap){scan->cause, scan->until_s, header.time, 0});
     scan->has_skipped = false;
     if (header.time > scan->until_s)
         scan->until_s = header.time;
-    add_block(ledger, book, &facts);
 }
 
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size)

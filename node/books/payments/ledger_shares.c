@@ -179,6 +179,8 @@ bool ledger_follow(struct ledger *ledger)
         has_more |= ledger_trim(ledger, book);
         has_more |= follow_shares(ledger, book);
     }
+    ledger->are_pairs_checked &= hash_equal(&tip.id, &ledger->link); // links bring pairs
+    has_more |= ledger_check_pairs(ledger);
     ledger->replacements = replacements;
     ledger->link = tip.id;
     return has_more;

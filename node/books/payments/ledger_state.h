@@ -60,6 +60,8 @@ struct ledger {
     uint64_t replacements; // of the share-chain, at the last look
     struct hash256 link;   // its tip then
     struct hash_set pairs;
+    struct script paired; // for payments_check_pair
+    bool are_pairs_checked;
     struct coin_book books[COINS_COUNT];
 };
 
@@ -91,6 +93,8 @@ void ledger_store_scan(struct ledger *ledger, struct coin_book *book);
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block);
 // Repeats that for one block that waits for the disk. True if there may be more.
 bool ledger_pay_out_waiting(struct ledger *ledger, struct coin_book *book);
+// Takes a step towards removing the mark of payments without pairs. True if there is more to do.
+bool ledger_check_pairs(struct ledger *ledger);
 // Keeps the number of blocks within its limits, one block at a time. True if there is more to do.
 bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 

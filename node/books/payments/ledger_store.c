@@ -1,12 +1,11 @@
 // The records of the ledger in the store. Numbers in keys are big-endian.
 //
-//   STORE_META    "paid" or "aux_paid" || height || id -> a block of the pool, with its outputs
-//                 the same || 0                        -> its state
-//                 "scanned" || coin                    -> how far the daemon's chain has been read
-//   STORE_BLOCKS  number                               -> a block found here, with fate and state
-//                 the same || 0                        -> its bytes
+//   RECORD_BLOCK, RECORD_AUX_BLOCK   height || id  -> a block of the pool, with its outputs
+//                                    the same || 0 -> its state
+//   RECORD_SCAN                      coin          -> how far the daemon's chain has been read
+//   RECORD_FIND                      number        -> a block found here, with fate and state
+//                                    the same || 0 -> its bytes
 #include <stdlib.h>
-#include <string.h>
 #include "node/base/codec.h"
 #include "node/base/log.h"
 #include "node/base/memory.h"
@@ -28,7 +27,8 @@
 
 #define SCAN_SIZE_MAX (32 + 4 * SCAN_MARKS)
 
-static const char *const block_names[COINS_COUNT] = {[COIN_OWN] = "paid", [COIN_AUX] = "aux_paid"};
+static const enum record_kind block_kinds[COINS_COUNT] = {
+    [COIN_OWN] = RECORD_BLOCK, [COIN_AUX] = RECORD_AUX_BLOCK};
 
 // The key of the record that follows another one is one zero byte longer.
 struct record_key {
@@ -36,12 +36,21 @@ struct record_key {
     size_t size;
 };
 
+static struct bytes_view name_of(const struct record_key *key)
+{
+    return (struct bytes_view){key->bytes, key->size};
+}
+
+static struct bytes_view name_after(const struct record_key *key)
+{
+    return (struct bytes_view){key->bytes, key->size + 1};
+}
+
 static struct record_key block_key(const struct ledger_block *block)
 {
     struct record_key key = {.size = 0};
     struct buffer out;
     buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
-    write_bytes(&out, block_names[block->coin], strlen(block_names[block->coin]));
     write_u32_be(&out, (uint32_t)block->height);
     write_bytes(&out, block->id.bytes, sizeof(block->id.bytes));
     key.size = out.size;
@@ -59,7 +68,7 @@ static struct record_key find_key(const struct ledger_block *block)
 
 static struct record_key scan_key(enum coin coin)
 {
-    return (struct record_key){{'s', 'c', 'a', 'n', 'n', 'e', 'd', (uint8_t)coin}, 8};
+    return (struct record_key){{(uint8_t)coin}, 1};
 }
 
 // Height and id are in the key.
@@ -141,7 +150,8 @@ static void put_block_state(struct ledger *ledger, const struct ledger_block *bl
 {
     struct record_key key = block_key(block);
     uint8_t state = (uint8_t)block->state;
-    store_put(ledger->store, STORE_META, key.bytes, key.size + 1, &state, sizeof(state));
+    record_put(ledger->store, block_kinds[block->coin], name_after(&key),
+               (struct bytes_view){&state, sizeof(state)});
 }
 
 void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
@@ -151,7 +161,8 @@ void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
     buffer_init(&value, BLOCK_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     block_fields(&codec, block);
-    store_put(ledger->store, STORE_META, key.bytes, key.size, value.data, value.size);
+    record_put(ledger->store, block_kinds[block->coin], name_of(&key),
+               (struct bytes_view){value.data, value.size});
     buffer_clear(&value);
     put_block_state(ledger, block);
     block->upkeep.is_stored = true;
@@ -161,8 +172,8 @@ void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
 void ledger_unstore_block(struct ledger *ledger, struct ledger_block *block)
 {
     struct record_key key = block_key(block);
-    store_remove(ledger->store, STORE_META, key.bytes, key.size + 1);
-    store_remove(ledger->store, STORE_META, key.bytes, key.size);
+    record_remove(ledger->store, block_kinds[block->coin], name_after(&key));
+    record_remove(ledger->store, block_kinds[block->coin], name_of(&key));
     block->upkeep.is_stored = false;
 }
 
@@ -178,7 +189,8 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     find_fields(&codec, block);
-    store_put(ledger->store, STORE_BLOCKS, key.bytes, key.size, value.data, value.size);
+    record_put(ledger->store, RECORD_FIND, name_of(&key),
+               (struct bytes_view){value.data, value.size});
 }
 
 void ledger_store_scan(struct ledger *ledger, struct coin_book *book)
@@ -189,14 +201,15 @@ void ledger_store_scan(struct ledger *ledger, struct coin_book *book)
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     scan_fields(&codec, &book->scan);
-    store_put(ledger->store, STORE_META, key.bytes, key.size, value.data, value.size);
+    record_put(ledger->store, RECORD_SCAN, name_of(&key),
+               (struct bytes_view){value.data, value.size});
 }
 
 void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
                        size_t size)
 {
     struct record_key key = find_key(block);
-    store_put(ledger->store, STORE_BLOCKS, key.bytes, key.size + 1, bytes, size);
+    record_put(ledger->store, RECORD_FIND, name_after(&key), (struct bytes_view){bytes, size});
     store_flush(ledger->store);
     block->find.is_kept = true;
 }
@@ -205,35 +218,30 @@ void ledger_drop_bytes(struct ledger *ledger, struct ledger_block *block)
 {
     struct record_key key = find_key(block);
     if (block->find.is_kept)
-        store_remove(ledger->store, STORE_BLOCKS, key.bytes, key.size + 1);
+        record_remove(ledger->store, RECORD_FIND, name_after(&key));
     block->find.is_kept = false;
 }
 
-bool ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block, struct buffer *out)
+enum found ledger_read_bytes(struct ledger *ledger, const struct ledger_block *block,
+                             struct buffer *out)
 {
     struct record_key key = find_key(block);
-    return store_get(ledger->store, STORE_BLOCKS, key.bytes, key.size + 1, out) && !out->failed;
+    enum found found = record_get(ledger->store, RECORD_FIND, name_after(&key), out);
+    return found == FOUND_YES && out->failed ? FOUND_NO : found;
 }
 
 struct ledger_loading {
     struct ledger *ledger;
     enum coin coin;
-    bool is_whole; // the visitor has seen a key after the last block
 };
 
-static bool load_block(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
+static bool load_block(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct ledger_loading *loading = context;
-    const char *name = block_names[loading->coin];
-    size_t name_size = strlen(name);
-    loading->is_whole = key_size < name_size || memcmp(key, name, name_size) != 0;
-    if (loading->is_whole)
-        return false;
-    struct reader names = reader_init((const uint8_t *)key + name_size, key_size - name_size);
+    struct reader names = reader_init(key.data, key.size);
     struct ledger_block read = {.coin = loading->coin, .height = read_u32_be(&names)};
     read_bytes(&names, read.id.bytes, sizeof(read.id.bytes));
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     if (!reader_is_done(&names)) {
         struct ledger_block *block = ledger_find(loading->ledger, read.coin, &read.id);
         if (block != NULL)
@@ -276,22 +284,21 @@ static void add_find(struct ledger *ledger, const struct ledger_block *read)
     coin_book_add_found(&ledger->books[read->coin], block);
 }
 
-static bool load_find(void *context, const void *key, size_t key_size, const void *value,
-                      size_t value_size)
+static bool load_find(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct ledger *ledger = context;
-    struct reader reader = reader_init(key, key_size);
+    struct reader reader = reader_init(key.data, key.size);
     uint64_t number = (uint64_t)read_u32_be(&reader) << 32;
     number |= read_u32_be(&reader);
     struct ledger_block read = {.coin = (number & AUX_NUMBER) != 0 ? COIN_AUX : COIN_OWN,
                                 .find.number = number & ~AUX_NUMBER};
     const struct block_array *found = &ledger->books[read.coin].found;
     struct ledger_block *last = found->count == 0 ? NULL : found->items[found->count - 1];
-    if (key_size == FIND_KEY_SIZE + 1 && last != NULL && last->find.number == read.find.number) {
+    if (key.size == FIND_KEY_SIZE + 1 && last != NULL && last->find.number == read.find.number) {
         last->find.is_kept = true;
         return true;
     }
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     find_fields(&codec, &read);
     if (reader_is_done(&reader) && codec_is_done(&codec))
         add_find(ledger, &read);
@@ -302,61 +309,75 @@ static bool load_find(void *context, const void *key, size_t key_size, const voi
     return true;
 }
 
-static void load_scan(struct ledger *ledger, struct coin_book *book)
+// This function and the following ones return false if the disk has failed.
+static bool load_scan(struct ledger *ledger, struct coin_book *book)
 {
     struct record_key key = scan_key(book->coin);
     uint8_t bytes[SCAN_SIZE_MAX];
     struct buffer value;
     struct scan scan = {.height = 0};
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (!store_get(ledger->store, STORE_META, key.bytes, key.size, &value))
-        return;
+    enum found found = record_get(ledger->store, RECORD_SCAN, name_of(&key), &value);
+    if (found != FOUND_YES)
+        return found == FOUND_NO;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     scan_fields(&codec, &scan);
     if (codec_is_done(&codec))
         book->scan = scan;
+    return true;
 }
 
 // Earlier releases saved no state of the pool's blocks, but the payments of those in the chain.
-static void derive_states(struct ledger *ledger, struct coin_book *book)
+static bool derive_states(struct ledger *ledger, struct coin_book *book)
 {
     for (size_t i = 0; i < book->blocks.count; i++) {
         struct ledger_block *block = book->blocks.items[i];
         uint32_t time;
-        if (block->state == BLOCK_PENDING && payments_has(ledger->store, block, &time)) {
+        enum found paid =
+            block->state == BLOCK_PENDING ? payments_find(ledger->store, block, &time) : FOUND_NO;
+        if (paid == FOUND_LATER)
+            return false;
+        if (paid == FOUND_YES) {
             block->state = BLOCK_IN_CHAIN;
             ledger_store_state(ledger, block);
         }
     }
+    return true;
 }
 
 // Earlier releases saved no pairs of addresses, except in the records of solo blocks.
-static void derive_pairs(struct ledger *ledger)
+static bool derive_pairs(struct ledger *ledger)
 {
     const struct block_array *found = &ledger->books[COIN_AUX].found;
+    struct payments_scripts paid;
     for (size_t i = 0; i < found->count; i++) {
         const struct ledger_block *block = found->items[i];
         payments_add_pair(ledger->store,
                           &(struct payee){block->payout_script, block->find.aux_script});
     }
-    payments_mark_unpaired(ledger->store, ledger->started_s);
+    enum found has_paid = payments_read_payees(ledger->store, COIN_AUX, NULL, &paid);
+    if (has_paid == FOUND_YES)
+        payments_mark_unpaired(ledger->store, ledger->started_s);
+    return has_paid != FOUND_LATER;
+}
+
+static bool load_book(struct ledger *ledger, struct coin_book *book)
+{
+    struct ledger_loading loading = {ledger, book->coin};
+    const struct record_walk blocks = {
+        .kind = block_kinds[book->coin], .visitor = load_block, .context = &loading};
+    return record_each(ledger->store, &blocks) != FOUND_LATER && derive_states(ledger, book) &&
+           load_scan(ledger, book) &&
+           gaps_load(&book->gaps, ledger->store, book->coin) != FOUND_LATER;
 }
 
 bool ledger_load(struct ledger *ledger)
 {
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct ledger_loading loading = {.ledger = ledger, .coin = coin};
-        const char *name = block_names[coin];
-        if (!store_each(ledger->store, STORE_META, name, strlen(name), load_block, &loading) &&
-            !loading.is_whole)
-            return false;
-        derive_states(ledger, &ledger->books[coin]);
-        load_scan(ledger, &ledger->books[coin]);
-        gaps_load(&ledger->books[coin].gaps, ledger->store, coin);
-    }
-    if (!store_each(ledger->store, STORE_BLOCKS, NULL, 0, load_find, ledger))
+    const struct record_walk finds = {.kind = RECORD_FIND, .visitor = load_find, .context = ledger};
+    if (!load_book(ledger, &ledger->books[COIN_OWN]) ||
+        !load_book(ledger, &ledger->books[COIN_AUX]) ||
+        record_each(ledger->store, &finds) == FOUND_LATER)
         return false;
-    if (ledger->books[COIN_AUX].scan.height < 0) // earlier releases did not scan
-        derive_pairs(ledger);
-    return true;
+    return ledger->books[COIN_AUX].scan.height >= 0 ||
+           derive_pairs(ledger); // earlier releases did not scan
 }

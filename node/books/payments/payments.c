@@ -1,18 +1,17 @@
 #include "node/books/payments/payments.h"
-#include <stdlib.h>
-#include <string.h>
 #include "node/base/codec.h"
 #include "node/base/memory.h"
+#include "node/books/payments/coinbases.h"
 
 #define VERSION         1
-#define KEY_NAME        "payment"
-#define PAIR_NAME       "pair"
-#define REVERSE_NAME    "miner_of"
-#define UNPAIRED_NAME   "unpaired"
-#define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
-#define PREFIX_SIZE_MAX (KEY_NAME_SIZE + 2 + SCRIPT_SIZE_MAX)
+#define PREFIX_SIZE_MAX (2 + SCRIPT_SIZE_MAX)
 #define KEY_SIZE_MAX    (PREFIX_SIZE_MAX + 4 + 2 + 32)
 #define VALUE_SIZE      (1 + 4 + 8)
+
+static struct bytes_view view_of(const struct buffer *buffer)
+{
+    return (struct bytes_view){buffer->data, buffer->size};
+}
 
 static void write_script(struct buffer *key, const struct script *script)
 {
@@ -22,7 +21,6 @@ static void write_script(struct buffer *key, const struct script *script)
 
 static void write_prefix(struct buffer *key, enum coin coin, const struct script *script)
 {
-    write_bytes(key, KEY_NAME, KEY_NAME_SIZE);
     write_u8(key, (uint8_t)coin);
     write_script(key, script);
 }
@@ -54,67 +52,65 @@ static void payment_fields(struct codec *codec, struct payment *payment)
     codec_u64(codec, "amount_sats", &payment->amount_sats);
 }
 
-bool payments_has(struct store *store, const struct ledger_block *block, uint32_t *time)
+enum found payments_find(struct store *store, const struct ledger_block *block, uint32_t *time)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     struct payment payment = {.time = 0};
     if (block->outputs_count == 0)
-        return false;
+        return FOUND_NO;
     struct payment_key first = key_of(block, 0);
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (!store_get(store, STORE_META, first.bytes, first.size, &value))
-        return false;
+    enum found found =
+        record_get(store, RECORD_PAYMENT, (struct bytes_view){first.bytes, first.size}, &value);
+    if (found != FOUND_YES)
+        return found;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     payment_fields(&codec, &payment);
     if (codec_is_done(&codec))
         *time = payment.time;
-    return true;
+    return FOUND_YES;
 }
 
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain)
 {
-    uint64_t reads_refused = store_reads_refused(store);
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     uint32_t time;
-    bool is_saved = payments_has(store, block, &time);
-    if (store_reads_refused(store) != reads_refused)
+    enum found saved = payments_find(store, block, &time);
+    if (saved == FOUND_LATER)
         return false;
-    if (is_saved == is_in_chain)
+    if ((saved == FOUND_YES) == is_in_chain)
         return true;
+    if (is_in_chain)
+        coinbases_save(store, block);
     // The first output is written last: if it is on disk, so are the others.
     for (size_t i = block->outputs_count; i > 0; i--) {
         struct payment_key key = key_of(block, i - 1);
+        const struct bytes_view name = {key.bytes, key.size};
         buffer_init_fixed(&value, bytes, sizeof(bytes));
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         payment_fields(&codec, &(struct payment){.time = block->time,
                                                  .amount_sats = block->outputs[i - 1].amount});
         if (is_in_chain)
-            store_put(store, STORE_META, key.bytes, key.size, value.data, value.size);
+            record_put(store, RECORD_PAYMENT, name, view_of(&value));
         else
-            store_remove(store, STORE_META, key.bytes, key.size);
+            record_remove(store, RECORD_PAYMENT, name);
     }
     return true;
 }
 
 struct payments_read {
     struct payment_list *list;
-    const struct buffer *prefix;
-    bool is_whole; // the visitor has seen a key after the last payment
+    size_t prefix_size;
 };
 
-static bool read_payment(void *context, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+static bool read_payment(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct payments_read *reading = context;
-    const struct buffer *prefix = reading->prefix;
-    if (key_size < prefix->size || memcmp(key, prefix->data, prefix->size) != 0) {
-        reading->is_whole = true;
-        return false;
-    }
-    struct reader name = reader_init((const uint8_t *)key + prefix->size, key_size - prefix->size);
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct reader name = reader_init(key.data, key.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    read_view(&name, reading->prefix_size);
     struct payment payment = {.height = read_u32_be(&name)};
     read_u16(&name);
     read_bytes(&name, payment.id.bytes, sizeof(payment.id.bytes));
@@ -127,132 +123,134 @@ static bool read_payment(void *context, const void *key, size_t key_size, const 
     return true;
 }
 
-bool payments_read(struct store *store, enum coin coin, const struct script *script,
-                   struct payment_list *list)
+enum found payments_read(struct store *store, enum coin coin, const struct script *script,
+                         struct payment_list *list)
 {
     uint8_t bytes[PREFIX_SIZE_MAX];
     struct buffer prefix;
-    struct payments_read reading = {.list = list, .prefix = &prefix};
     *list = (struct payment_list){0};
     buffer_init_fixed(&prefix, bytes, sizeof(bytes));
     write_prefix(&prefix, coin, script);
     if (store == NULL)
-        return true;
-    return store_each(store, STORE_META, prefix.data, prefix.size, read_payment, &reading) ||
-           reading.is_whole;
+        return FOUND_NO;
+    struct payments_read reading = {list, prefix.size};
+    const struct record_walk walk = {.kind = RECORD_PAYMENT,
+                                     .prefix = view_of(&prefix),
+                                     .visitor = read_payment,
+                                     .context = &reading};
+    if (record_each(store, &walk) == FOUND_LATER ||
+        coinbases_complete(store, coin, list->items, list->count) == FOUND_LATER)
+        return FOUND_LATER;
+    return list->count > 0 ? FOUND_YES : FOUND_NO;
 }
 
 // Keys that continue with a script, which its size precedes.
-struct scripts_read {
-    const struct buffer *prefix;
-    struct script script; // size 0: there is no further key
-    bool is_answered;
+struct script_keys {
+    enum record_kind kind;
+    struct bytes_view prefix;
+    struct script script; // the last one read
 };
 
-static bool read_script(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
+static bool read_script(void *context, struct bytes_view key, struct bytes_view value)
 {
-    struct scripts_read *reading = context;
-    const struct buffer *prefix = reading->prefix;
+    struct script_keys *keys = context;
+    struct reader rest = reader_init(key.data, key.size);
     (void)value;
-    (void)value_size;
-    reading->is_answered = true;
-    if (key_size <= prefix->size || memcmp(key, prefix->data, prefix->size) != 0)
-        return false;
-    struct reader rest = reader_init((const uint8_t *)key + prefix->size, key_size - prefix->size);
+    read_view(&rest, keys->prefix.size);
     uint8_t size = read_u8(&rest);
-    if (size <= SCRIPT_SIZE_MAX && size <= rest.left) {
-        reading->script.size = size;
-        read_bytes(&rest, reading->script.bytes, size);
-    }
+    keys->script = (struct script){.size = size <= SCRIPT_SIZE_MAX && size <= rest.left ? size : 0};
+    read_bytes(&rest, keys->script.bytes, keys->script.size);
     return false;
 }
 
-// Seeks from script to script, so the cost does not grow with the payments.
-static bool read_scripts(struct store *store, const struct buffer *prefix,
-                         const struct script *after, struct payments_scripts *page)
+// Seeks the next script of an address, so the cost does not grow with the payments.
+static MUST_USE enum found next_script(struct store *store, struct script_keys *keys)
 {
-    struct script last = after == NULL ? (struct script){.size = 0} : *after;
-    page->count = 0;
-    page->has_more = false;
-    while (!page->has_more) {
+    do {
+        const struct script last = keys->script;
         uint8_t bytes[STORE_KEY_SIZE_MAX];
         struct buffer from;
         buffer_init_fixed(&from, bytes, sizeof(bytes));
-        write_bytes(&from, prefix->data, prefix->size);
+        write_bytes(&from, keys->prefix.data, keys->prefix.size);
         write_script(&from, &last);
         write_u32_be(&from, UINT32_MAX); // above every height
-        struct scripts_read reading = {.prefix = prefix};
-        if (!store_each(store, STORE_META, from.data, from.size, read_script, &reading) &&
-            !reading.is_answered)
-            return false;
-        if (reading.script.size == 0 || script_equal(&reading.script, &last))
-            return true;
-        last = reading.script;
-        page->has_more = page->count == PAYMENTS_SCRIPTS_MAX;
-        if (!page->has_more && script_kind(last.bytes, last.size) != SCRIPT_OTHER)
-            page->items[page->count++] = last;
-    }
-    return true;
+        enum found found = record_each(store, &(struct record_walk){.kind = keys->kind,
+                                                                    .prefix = keys->prefix,
+                                                                    .from = view_of(&from),
+                                                                    .count_max = 1,
+                                                                    .visitor = read_script,
+                                                                    .context = keys});
+        if (found != FOUND_YES)
+            return found;
+        if (keys->script.size == 0 || script_equal(&keys->script, &last))
+            return FOUND_NO;
+    } while (script_kind(keys->script.bytes, keys->script.size) == SCRIPT_OTHER);
+    return FOUND_YES;
 }
 
-bool payments_read_payees(struct store *store, enum coin coin, const struct script *after,
-                          struct payments_scripts *page)
+static MUST_USE enum found read_scripts(struct store *store, struct script_keys keys,
+                                        const struct script *after, struct payments_scripts *page)
 {
-    uint8_t bytes[PREFIX_SIZE_MAX];
-    struct buffer prefix;
-    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
-    write_bytes(&prefix, KEY_NAME, KEY_NAME_SIZE);
-    write_u8(&prefix, (uint8_t)coin);
-    return read_scripts(store, &prefix, after, page);
+    enum found found;
+    if (after != NULL)
+        keys.script = *after;
+    page->count = 0;
+    while ((found = next_script(store, &keys)) == FOUND_YES && page->count < PAYMENTS_SCRIPTS_MAX)
+        page->items[page->count++] = keys.script;
+    page->has_more = found == FOUND_YES;
+    return found == FOUND_NO && page->count > 0 ? FOUND_YES : found;
 }
 
-static void write_pair_prefix(struct buffer *key, enum coin coin, const struct script *script)
+enum found payments_read_payees(struct store *store, enum coin coin, const struct script *after,
+                                struct payments_scripts *page)
 {
-    write_text(key, coin == COIN_OWN ? PAIR_NAME : REVERSE_NAME);
-    write_script(key, script);
+    const uint8_t prefix = (uint8_t)coin;
+    return read_scripts(store, (struct script_keys){.kind = RECORD_PAYMENT, .prefix = {&prefix, 1}},
+                        after, page);
 }
 
-static void put_pair(struct store *store, enum coin coin, const struct script *script,
+static void put_pair(struct store *store, enum record_kind kind, const struct script *script,
                      const struct script *other)
 {
     static const uint8_t version = VERSION;
     uint8_t bytes[STORE_KEY_SIZE_MAX];
     struct buffer key;
     buffer_init_fixed(&key, bytes, sizeof(bytes));
-    write_pair_prefix(&key, coin, script);
+    write_script(&key, script);
     write_script(&key, other);
-    store_put(store, STORE_META, key.data, key.size, &version, sizeof(version));
+    record_put(store, kind, view_of(&key), (struct bytes_view){&version, sizeof(version)});
 }
 
 void payments_add_pair(struct store *store, const struct payee *payee)
 {
     if (store == NULL || payee->aux.size == 0)
         return;
-    put_pair(store, COIN_OWN, &payee->payout, &payee->aux);
-    put_pair(store, COIN_AUX, &payee->aux, &payee->payout);
+    put_pair(store, RECORD_PAIR, &payee->payout, &payee->aux);
+    put_pair(store, RECORD_REVERSE_PAIR, &payee->aux, &payee->payout);
 }
 
-static bool read_pairs(struct store *store, enum coin coin, const struct script *script,
-                       const struct script *after, struct payments_scripts *page)
+static MUST_USE enum found read_pairs(struct store *store, enum record_kind kind,
+                                      const struct script *script, const struct script *after,
+                                      struct payments_scripts *page)
 {
     uint8_t bytes[PREFIX_SIZE_MAX];
     struct buffer prefix;
     buffer_init_fixed(&prefix, bytes, sizeof(bytes));
-    write_pair_prefix(&prefix, coin, script);
-    return read_scripts(store, &prefix, after, page);
+    write_script(&prefix, script);
+    return read_scripts(store, (struct script_keys){.kind = kind, .prefix = view_of(&prefix)},
+                        after, page);
 }
 
-bool payments_read_aux_scripts(struct store *store, const struct script *payout,
-                               const struct script *after, struct payments_scripts *page)
+enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
+                                     const struct script *after, struct payments_scripts *page)
 {
-    return read_pairs(store, COIN_OWN, payout, after, page);
+    return read_pairs(store, RECORD_PAIR, payout, after, page);
 }
 
-bool payments_read_payouts(struct store *store, const struct script *aux,
-                           const struct script *after, struct payments_scripts *page)
+enum found payments_read_payouts(struct store *store, const struct script *aux,
+                                 const struct script *after, struct payments_scripts *page)
 {
-    return read_pairs(store, COIN_AUX, aux, after, page);
+    return read_pairs(store, RECORD_REVERSE_PAIR, aux, after, page);
 }
 
 static void unpaired_fields(struct codec *codec, int64_t *until_s)
@@ -261,39 +259,45 @@ static void unpaired_fields(struct codec *codec, int64_t *until_s)
     codec_i64(codec, "until", until_s);
 }
 
-void payments_mark_unpaired(struct store *store, int64_t now_s)
+void payments_mark_unpaired(struct store *store, int64_t until_s)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
-    struct payments_scripts paid;
-    if (payments_read_payees(store, COIN_AUX, NULL, &paid) && paid.count == 0)
-        return;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
-    unpaired_fields(&codec, &now_s);
-    store_put(store, STORE_META, UNPAIRED_NAME, strlen(UNPAIRED_NAME), value.data, value.size);
+    unpaired_fields(&codec, &until_s);
+    record_put(store, RECORD_UNPAIRED, RECORD_NO_KEY, view_of(&value));
 }
 
-bool payments_read_unpaired(struct store *store, int64_t *until_s)
+enum found payments_read_unpaired(struct store *store, int64_t *until_s)
 {
-    uint64_t reads_refused = store_reads_refused(store);
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
-    struct payments_scripts paid, payouts;
     *until_s = 0;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (!store_get(store, STORE_META, UNPAIRED_NAME, strlen(UNPAIRED_NAME), &value))
-        return store_reads_refused(store) == reads_refused;
-    if (!payments_read_payees(store, COIN_AUX, NULL, &paid))
-        return false;
-    bool is_in_doubt = paid.has_more;
-    for (size_t i = 0; i < paid.count && !is_in_doubt; i++) {
-        if (!payments_read_payouts(store, &paid.items[i], NULL, &payouts))
-            return false;
-        is_in_doubt = payouts.count == 0;
-    }
+    enum found found = record_get(store, RECORD_UNPAIRED, RECORD_NO_KEY, &value);
+    if (found != FOUND_YES)
+        return found;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    if (is_in_doubt)
-        unpaired_fields(&codec, until_s);
-    return true;
+    unpaired_fields(&codec, until_s);
+    return FOUND_YES;
+}
+
+enum found payments_check_pair(struct store *store, struct script *paired)
+{
+    const uint8_t coin = COIN_AUX;
+    struct script_keys paid = {RECORD_PAYMENT, {&coin, 1}, *paired};
+    struct payments_scripts payouts;
+    int64_t until_s;
+    enum found found = payments_read_unpaired(store, &until_s);
+    if (found != FOUND_YES)
+        return found;
+    found = next_script(store, &paid);
+    if (found == FOUND_NO)
+        record_remove(store, RECORD_UNPAIRED, RECORD_NO_KEY);
+    if (found == FOUND_YES)
+        found = payments_read_payouts(store, &paid.script, NULL, &payouts);
+    if (found == FOUND_YES)
+        *paired = paid.script;
+    return found;
 }

@@ -1,38 +1,40 @@
 // Payments by payout address, for records of any age. The ledger writes them, and holds only the
 // newest blocks itself.
 //
-// Only blocks on the chain of this node's coin daemon count. The payments are in STORE_META:
-//   "payment" || coin || size of script || script || be32 height || be16 output || block id
-//   -> version || time || amount
-// so that those of one address are read without any others.
+// Only blocks on the chain of this node's coin daemon count. The key begins with the script, so
+// that the payments of one address are read without any others:
+//   RECORD_PAYMENT   coin || size of script || script || be32 height || be16 output || block id
+//                    -> version || time || amount
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_PAYMENTS_H
 
 #include "node/books/payments/ledger_block.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
-// Saved ones are not written again: they keep their time. False if the disk does not respond in
-// time; nothing has changed then.
+// Saved ones are not written again: they keep their time. False if a read is late; nothing has
+// changed then.
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
-// True if the payments of the block are saved; *time is then set to theirs.
-bool payments_has(struct store *store, const struct ledger_block *block, uint32_t *time);
+// Finds the saved payments of the block, and sets *time to theirs.
+MUST_USE enum found payments_find(struct store *store, const struct ledger_block *block,
+                                  uint32_t *time);
 
 struct payment {
-    struct hash256 id; // of the block
+    struct hash256 id;   // of the block
+    struct hash256 txid; // of its coinbase; zero: unknown
     int64_t height;
     uint32_t time;
     uint64_t amount_sats;
 };
 
 struct payment_list {
-    struct payment *items; // lowest block first; the caller frees them
+    struct payment *items; // lowest block first; the caller frees them after any result
     size_t count, capacity;
 };
 
-// Reads all payments to a script. False if the disk cannot be read or does not respond in time.
-bool payments_read(struct store *store, enum coin coin, const struct script *script,
-                   struct payment_list *list);
+// Reads all payments to a script. FOUND_NO: the list is empty.
+MUST_USE enum found payments_read(struct store *store, enum coin coin, const struct script *script,
+                                  struct payment_list *list);
 
 #define PAYMENTS_SCRIPTS_MAX 100
 
@@ -44,26 +46,30 @@ struct payments_scripts {
 };
 
 // Reads the scripts that have payments in this coin, at one read of the store each. after: the last
-// one of the previous page; NULL: from the first on. Fails like payments_read.
-bool payments_read_payees(struct store *store, enum coin coin, const struct script *after,
-                          struct payments_scripts *page);
+// one of the previous page; NULL: from the first on. FOUND_NO: the page is empty.
+MUST_USE enum found payments_read_payees(struct store *store, enum coin coin,
+                                         const struct script *after, struct payments_scripts *page);
 
 // Saves that a miner has named these two addresses together:
-//   "pair" || size of payout || payout || size of aux || aux -> version
-//   "miner_of" || size of aux || aux || size of payout || payout -> version
+//   RECORD_PAIR           size of payout || payout || size of aux || aux -> version
+//   RECORD_REVERSE_PAIR   size of aux || aux || size of payout || payout -> version
 void payments_add_pair(struct store *store, const struct payee *payee);
 // Reads the auxiliary scripts that were ever named with a payout script, as above.
-bool payments_read_aux_scripts(struct store *store, const struct script *payout,
-                               const struct script *after, struct payments_scripts *page);
+MUST_USE enum found payments_read_aux_scripts(struct store *store, const struct script *payout,
+                                              const struct script *after,
+                                              struct payments_scripts *page);
 // The reverse: the payout scripts that were ever named with an auxiliary script.
-bool payments_read_payouts(struct store *store, const struct script *aux,
-                           const struct script *after, struct payments_scripts *page);
+MUST_USE enum found payments_read_payouts(struct store *store, const struct script *aux,
+                                          const struct script *after,
+                                          struct payments_scripts *page);
 
-// Saves that the auxiliary payments so far, if there are any, may lack their pairs:
-//   "unpaired" -> version || time
-void payments_mark_unpaired(struct store *store, int64_t now_s);
-// Sets *until_s to that time while a paid auxiliary script may have no pair, else to 0. Reads one
-// page of scripts at most, and fails like payments_read.
-bool payments_read_unpaired(struct store *store, int64_t *until_s);
+// Saves that the auxiliary payments up to this time may lack their pairs:
+//   RECORD_UNPAIRED   -> version || time
+void payments_mark_unpaired(struct store *store, int64_t until_s);
+// Sets *until_s to that time, or to 0 without the mark. It takes one read.
+MUST_USE enum found payments_read_unpaired(struct store *store, int64_t *until_s);
+// Looks at the paid auxiliary script that follows *paired (size 0: the first), and removes the mark
+// if there is none. FOUND_YES: that script has a pair and is in *paired now, so call again.
+MUST_USE enum found payments_check_pair(struct store *store, struct script *paired);
 
 #endif

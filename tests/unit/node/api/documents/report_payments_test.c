@@ -52,7 +52,7 @@ static struct payment_list read_payments(struct node_fixture *fixture, uint32_t 
 {
     struct payment_list list;
     struct script payout = maker_script(script);
-    assert_true(payments_read(fixture->node.store, COIN_OWN, &payout, &list));
+    assert_int_not_equal(payments_read(fixture->node.store, COIN_OWN, &payout, &list), FOUND_LATER);
     return list;
 }
 
@@ -230,7 +230,7 @@ static size_t count_aux_payments(struct node_fixture *fixture)
 {
     struct payment_list list;
     struct script payout = maker_aux_script(1);
-    assert_true(payments_read(fixture->node.store, COIN_AUX, &payout, &list));
+    assert_int_not_equal(payments_read(fixture->node.store, COIN_AUX, &payout, &list), FOUND_LATER);
     free(list.items);
     return list.count;
 }

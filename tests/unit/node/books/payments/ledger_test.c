@@ -94,7 +94,7 @@ static size_t count_payments(const struct test *test, enum coin coin)
 {
     struct payment_list list;
     const struct script script = maker_aux_script(1);
-    assert_true(payments_read(test->node.store, coin, &script, &list));
+    assert_int_not_equal(payments_read(test->node.store, coin, &script, &list), FOUND_LATER);
     free(list.items);
     return list.count;
 }
@@ -293,7 +293,8 @@ static void slow_disk_neither_changes_nor_loses_a_payment(void **state)
     hanging_store_respond(&hanging, test->node.store);
     answer_at(test, 1000);
     answer_at(test, 1000);
-    assert_true(payments_read(test->node.store, COIN_AUX, &output.script, &list));
+    assert_int_not_equal(payments_read(test->node.store, COIN_AUX, &output.script, &list),
+                         FOUND_LATER);
     assert_int_equal(list.count, 2);
     assert_int_equal(list.items[0].time, 77);
     assert_int_equal(ledger_find(test->ledger, COIN_AUX, &saved.id)->state, BLOCK_MATURE);
