@@ -3,6 +3,7 @@
 // reads no further request while an answer is being sent, so a client that does not read its
 // answers is not read either.
 #include <microhttpd.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,9 @@
 #define IDLE_MS 60000 // from the end of an answer to the end of the next head
 #define HEAD_MS 10000 // for the first head
 #define BODY_MS 20000
+// A client that closes only its sending side looks like one that has left. It gets an answer that
+// takes less than this.
+#define LEFT_MS 1000
 
 void http_connection_wait(struct http_connection *connection, enum http_state state,
                           int64_t timeout_ms)
@@ -58,6 +62,8 @@ void http_connection_drop(struct http_connection *connection)
     http_stream_end(connection);
     if (connection->state == HTTP_ENDED)
         return;
+    if (connection->state == HTTP_HELD)
+        http_server_abandoned(connection->core->server, connection->request.ticket);
     connection->state = HTTP_ENDED;
     shutdown(connection->descriptor, SHUT_RDWR);
     http_connection_resume(connection);
@@ -260,6 +266,14 @@ void http_connection_answer(struct http_core *core, uint64_t ticket, struct http
         http_connection_drop(connection);
 }
 
+// The library does not watch a suspended connection. A change is made even if its client leaves.
+static bool has_left(const struct http_connection *connection, struct now now)
+{
+    struct pollfd wanted = {.fd = connection->descriptor, .events = POLLRDHUP};
+    return connection->state == HTTP_HELD && http_request_is_reading(&connection->request) &&
+           mono_is_due(mono_after(connection->since, LEFT_MS), now) && poll(&wanted, 1, 0) > 0;
+}
+
 // The library handles clients that do not read their answer.
 void http_connection_sweep(struct http_connection *connection, struct now now)
 {
@@ -267,6 +281,6 @@ void http_connection_sweep(struct http_connection *connection, struct now now)
                       connection->state == HTTP_CLOSING;
     if (connection->stream != NULL)
         http_stream_sweep(connection, now);
-    else if (is_waiting && mono_is_due(connection->deadline, now))
+    else if ((is_waiting && mono_is_due(connection->deadline, now)) || has_left(connection, now))
         http_connection_drop(connection);
 }

@@ -143,6 +143,7 @@ void http_core_turn(struct http_core *core);
 
 // http_server.c, called by the core
 void http_server_receive(struct http_server *server, const struct http_request *request);
+void http_server_abandoned(struct http_server *server, uint64_t ticket);
 void http_server_stream_closed(struct http_server *server, uint64_t ticket);
 void http_server_part_sent(struct http_server *server, uint64_t ticket, bool wants_more);
 

@@ -17,6 +17,7 @@
 
 enum entry_kind {
     ENTRY_REQUEST,       // to the owner: call the handler
+    ENTRY_ABANDONED,     // to the owner
     ENTRY_STREAM_CLOSED, // to the owner
     ENTRY_PART_SENT,     // to the owner
     ENTRY_ANSWER,        // to the core, like all that follow
@@ -154,6 +155,12 @@ void http_server_receive(struct http_server *server, const struct http_request *
     send_to_owner(server, entry);
 }
 
+void http_server_abandoned(struct http_server *server, uint64_t ticket)
+{
+    if (server->options.abandoned != NULL)
+        send_to_owner(server, entry_new(ENTRY_ABANDONED, ticket));
+}
+
 void http_server_stream_closed(struct http_server *server, uint64_t ticket)
 {
     send_to_owner(server, entry_new(ENTRY_STREAM_CLOSED, ticket));
@@ -215,6 +222,7 @@ static void run_entry(struct http_server *server, struct http_entry *entry)
         net_loop_stop(server->core_loop);
         break;
     case ENTRY_REQUEST:
+    case ENTRY_ABANDONED:
     case ENTRY_STREAM_CLOSED:
     case ENTRY_PART_SENT:
         abort(); // only the owner receives these
@@ -262,6 +270,11 @@ static void handle(struct http_server *server, struct http_entry *entry)
     if (entry->kind == ENTRY_STREAM_CLOSED) {
         server->streams--;
         server->options.stream_closed(server->options.context, entry->ticket);
+        free(entry);
+        return;
+    }
+    if (entry->kind == ENTRY_ABANDONED) {
+        server->options.abandoned(server->options.context, entry->ticket);
         free(entry);
         return;
     }

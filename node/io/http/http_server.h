@@ -45,6 +45,8 @@ typedef bool http_limiter(void *context, const char *address, struct mono_time n
 // for every open stream.
 typedef void http_stream_opened(void *context, uint64_t ticket);
 typedef void http_stream_closed(void *context, uint64_t ticket);
+// A held request needs no answer: its client has left, or its time is over.
+typedef void http_abandoned(void *context, uint64_t ticket);
 // A part of an answer is sent, and the next one is due. Without wants_more, the client has left.
 typedef void http_part_sent(void *context, uint64_t ticket, bool wants_more);
 
@@ -65,7 +67,8 @@ struct http_server_options {
     size_t reply_size_max;         // of http_reply.text
     int64_t held_ms;               // time limit for a later answer; 0: 20 s
     http_handler *handler;
-    http_limiter *limiter; // NULL: no limit
+    http_abandoned *abandoned; // may be NULL
+    http_limiter *limiter;     // NULL: no limit
     void *limiter_context;
     http_stream_opened *stream_opened;
     http_stream_closed *stream_closed;

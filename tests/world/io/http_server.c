@@ -84,6 +84,8 @@ static void on_timer(void *context, struct now now)
     (void)now;
     struct served_request *served = context;
     struct http_server *server = served->server;
+    if (served->state == HELD && server->options.abandoned != NULL)
+        server->options.abandoned(server->options.context, served->request.ticket);
     if (served->state != WAITING || served->visit == NULL) {
         drop(served);
         return;
