@@ -6,6 +6,7 @@
 #include "node/api/actions/operate.h"
 #include "node/api/documents/report.h"
 #include "node/api/documents/report_notify.h"
+#include "node/api/documents/report_queue.h"
 #include "node/api/metrics/meter.h"
 #include "node/api/notify/notify.h"
 #include "node/api/server/dashboard.h"
@@ -39,6 +40,7 @@ struct node {
     struct access *access; // accounts and the audit log
     struct notify *notify;
     struct report_sources sources;
+    struct report_queue *queue;
     struct meter *meter;
     struct node_operate operate;
     struct control *control;
@@ -81,6 +83,7 @@ static void on_store_woken(void *context)
     struct node *node = context;
     data_store_log_notices(&node->data);
     mining_store_woken(&node->mining);
+    report_queue_wake(node->queue);
 }
 
 static void on_read_timer(void *context, struct now now)
@@ -209,6 +212,7 @@ static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
     node->sources = report_sources_of(&node->mining, &node->upgrade);
     node->sources.access = node->access;
     node->sources.routes = web_route_get;
+    node->queue = report_queue_new(core->loop, core->store);
     node->meter = meter_new(&node->sources, node->options.log_output);
     struct notify_options notify = {.loop = core->loop,
                                     .env = core->env,
@@ -257,8 +261,9 @@ static bool open_servers(struct node *node, char error[NODE_ERROR_SIZE])
                                               .access = node->access,
                                               .meter = node->meter,
                                               .operate = &node->operate,
-                                              .sources = &node->sources};
-    node->control = control_new(&node->operate, error);
+                                              .sources = &node->sources,
+                                              .queue = node->queue};
+    node->control = control_new(&node->operate, node->queue, error);
     return node->control != NULL && dashboard_open(&node->dashboard, error);
 }
 
@@ -315,6 +320,7 @@ void node_stop(struct node *node)
     log_plain(core->log, LOG_INFO, "node", "stopping, asking miners to reconnect");
     upgrade_close(&node->upgrade);
     mining_stop(&node->mining);
+    report_queue_stop(node->queue);
     node->stop_timer = net_timer_new(core->loop, on_stop_timer, core->loop);
     net_timer_start(node->stop_timer, mono_after(now.mono, STOP_WAIT_MS));
 }
@@ -336,6 +342,7 @@ static void close_api(struct node *node)
     if (node->control != NULL)
         dashboard_close(&node->dashboard);
     control_free(node->control);
+    report_queue_free(node->queue);
     store_copy_end(node->operate.copy);
     notify_free(node->notify);
     node->notify = NULL;

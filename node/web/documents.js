@@ -5,7 +5,8 @@ import { followEvents } from './feed.js';
 import { refuseZone } from './zone.js';
 
 const BASE = 'api/v1/';
-const TIMEOUT_MS = 5000;
+const STATUS_TIMEOUT_MS = 5000; // short, because the status shows whether the node responds
+const TIMEOUT_MS = 75000;       // other documents may wait a minute for the node's disk
 // Long, because a busy machine needs time to check a password, and a change takes effect even if
 // the page stops waiting.
 const CHANGE_TIMEOUT_MS = 60000;
@@ -51,7 +52,7 @@ class NoAnswer extends Error {}
  * @param {number} timeoutMs - The time limit.
  * @returns {Promise<Response>} The answer with any status; rejects with NoAnswer without one.
  */
-async function answerOf(path, options = {}, timeoutMs = TIMEOUT_MS) {
+async function answerOf(path, options, timeoutMs) {
     return fetch(BASE + path, { signal: AbortSignal.timeout(timeoutMs), ...options })
         .catch((error) => { throw new NoAnswer(error.message); });
 }
@@ -198,7 +199,8 @@ export class Documents {
     async request(entry, now) {
         Object.assign(entry, { isPending: true, isStale: false, sentAt: now });
         try {
-            const answer = await answerOf(entry.path);
+            const answer = await answerOf(entry.path, {},
+                                          entry.path === 'status' ? STATUS_TIMEOUT_MS : TIMEOUT_MS);
             entry.problem = answer.ok ? null : await problemOf(answer);
             entry.data = answer.ok ? await answer.json() : null;
             entry.receivedAt = performance.now();

@@ -14,6 +14,11 @@ struct client {
     const char *fields[HTTP_FIELDS_COUNT];
 };
 
+struct request {
+    struct world *world;
+    struct visit *visit; // NULL: abandoned
+};
+
 struct stream {
     struct world *world;
     struct visit *visit;
@@ -49,13 +54,14 @@ void client_set_token(struct client *client, const char *token)
     client->fields[HTTP_AUTHORIZATION] = world_text(client->world, "Bearer %s", token);
 }
 
-static void free_visit(void *visit)
+static void free_request(void *request)
 {
-    visit_free(visit);
+    request_abandon(request);
+    free(request);
 }
 
-// Advances until the head of the answer has arrived.
-static struct visit *begin(struct client *client, struct visit_options *options, const char *path)
+static struct request *send_request(struct client *client, struct visit_options *options,
+                                    const char *path)
 {
     options->url =
         world_text(client->world, "%s%s%s", client->origin, path[0] == '/' ? "" : "/api/v1/", path);
@@ -63,8 +69,16 @@ static struct visit *begin(struct client *client, struct visit_options *options,
         if (client->fields[i] != NULL)
             options->fields[i] = client->fields[i];
     }
-    struct visit *visit = visit_begin(client->loop, options);
-    world_at_end(client->world, free_visit, visit);
+    struct request *request = memory_new(1, sizeof(*request));
+    *request = (struct request){client->world, visit_begin(client->loop, options)};
+    world_at_end(client->world, free_request, request);
+    return request;
+}
+
+// Advances until the head of the answer has arrived.
+static struct visit *begin(struct client *client, struct visit_options *options, const char *path)
+{
+    struct visit *visit = send_request(client, options, path)->visit;
     world_until(client->world, visit_answer(visit)->has_arrived, ANSWER_LIMIT);
     return visit;
 }
@@ -111,6 +125,28 @@ struct answer client_send(struct client *client, enum http_method method, const 
 struct answer client_get(struct client *client, const char *path)
 {
     return client_send(client, HTTP_GET, path, NULL);
+}
+
+struct request *client_begin_get(struct client *client, const char *path)
+{
+    return send_request(client, &(struct visit_options){.method = HTTP_GET}, path);
+}
+
+bool request_is_answered(struct request *request)
+{
+    return visit_answer(request->visit)->has_arrived;
+}
+
+struct answer request_answer(struct request *request)
+{
+    world_until(request->world, request_is_answered(request), ANSWER_LIMIT);
+    return answer_of(request->world, visit_answer(request->visit));
+}
+
+void request_abandon(struct request *request)
+{
+    visit_free(request->visit);
+    request->visit = NULL;
 }
 
 struct answer client_post(struct client *client, const char *path, const char *body)

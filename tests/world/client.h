@@ -9,6 +9,7 @@
 #include "tests/world/visit.h"
 
 struct client;
+struct request;
 struct stream;
 
 struct answer {
@@ -37,6 +38,12 @@ struct answer client_send(struct client *client, enum http_method method, const 
                           const char *body);
 struct answer client_get(struct client *client, const char *path);
 struct answer client_post(struct client *client, const char *path, const char *body);
+// The same as client_get in two steps: the request is sent without advancing.
+struct request *client_begin_get(struct client *client, const char *path);
+bool request_is_answered(struct request *request);
+struct answer request_answer(struct request *request);
+// The client closes its connection.
+void request_abandon(struct request *request);
 // The document at this path. The test fails unless the status is 200.
 __attribute__((format(printf, 2, 3))) struct json_value client_read(struct client *client,
                                                                     const char *format, ...);

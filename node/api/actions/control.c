@@ -11,15 +11,18 @@
 #include "node/io/net/tcp.h"
 #include "node/api/actions/backup.h"
 #include "node/api/actions/operate.h"
+#include "node/api/documents/report_queue.h"
 #include "node/api/documents/report_table.h"
 
 #define LINE_SIZE_MAX   4096
+#define INPUT_SIZE_MAX  (1u << 17) // a line, and one read of the connection
 #define CONNECTIONS_MAX 256
 #define UNREAD_MAX      (2u * REPORT_SIZE_MAX) // bytes of all answers that clients have not read
 #define IDLE_MS         60000
 
 struct control {
     struct node_operate *operate;
+    struct report_queue *queue;
     struct net_listener *listener;
     TAILQ_HEAD(control_clients, control_client) clients; // most recently active first
     size_t clients_count;
@@ -32,16 +35,17 @@ struct control_client {
     struct net_timer *idle;
     TAILQ_ENTRY(control_client) link;
     uint64_t number;
-    bool is_waiting; // for the answer of a task; input is not read meanwhile
+    bool is_waiting; // for the answer of a task, or for the disk; input is not read meanwhile
     bool is_ended;   // closed by the node; ignore further input
-    size_t size;
-    char line[LINE_SIZE_MAX];
+    struct buffer input;
+    struct report_wait wait;
 };
 
 static void client_forget(struct control_client *client)
 {
     assert(client->control != NULL);
     backup_end(client->control->operate, client->number);
+    report_queue_remove(client->control->queue, &client->wait);
     TAILQ_REMOVE(&client->control->clients, client, link);
     client->control->clients_count--;
     client->control = NULL;
@@ -92,6 +96,27 @@ static void write_answer(struct control_client *client, struct buffer *out)
 
 static void answer_lines(struct control_client *client);
 
+// The size of the first request without its newline, or that of all input if it has none.
+static size_t line_size(const struct control_client *client)
+{
+    const struct buffer *input = &client->input;
+    const uint8_t *end = input->size == 0 ? NULL : memchr(input->data, '\n', input->size);
+    return end == NULL ? input->size : (size_t)(end - input->data);
+}
+
+static void remove_line(struct control_client *client)
+{
+    size_t size = line_size(client) + 1;
+    client->input.size -= size;
+    memmove(client->input.data, client->input.data + size, client->input.size);
+}
+
+static void resume(struct control_client *client)
+{
+    client->is_waiting = false;
+    answer_lines(client);
+}
+
 static void on_answer(struct access_task *task)
 {
     const struct control *control = task->caller.context;
@@ -102,25 +127,67 @@ static void on_answer(struct access_task *task)
         return;
     if (task->change.problem.status != 0)
         api_problem_write(task->change.problem.detail, &task->document);
-    client->is_waiting = false;
     client_is_active(client);
     write_answer(client, &task->document);
-    answer_lines(client);
+    resume(client);
 }
 
-static void answer(struct control_client *client, size_t size)
+// False if the document is late; its line then stays the first one.
+static bool answer_document(struct control_client *client)
 {
-    struct node_operate *operate = client->control->operate;
-    const struct access_caller caller = {
-        .answer = on_answer, .context = client->control, .ticket = client->number};
-    client->is_waiting = operate_answer(operate, client->line, size, &caller);
-    if (client->is_waiting)
-        return;
     struct buffer out;
     buffer_init(&out, REPORT_SIZE_MAX);
-    report_answer(operate->sources, client->line, size, &out);
+    bool is_answered = report_answer(client->control->operate->sources, client->input.data,
+                                     line_size(client), &out) != FOUND_LATER;
+    if (is_answered) {
+        remove_line(client);
+        client_is_active(client);
+        write_answer(client, &out);
+    }
+    buffer_clear(&out);
+    return is_answered;
+}
+
+static bool repeat_document(void *context)
+{
+    if (!answer_document(context))
+        return false;
+    resume(context);
+    return true;
+}
+
+static void refuse_document(void *context, const struct api_problem *problem)
+{
+    struct control_client *client = context;
+    struct buffer out;
+    buffer_init(&out, REPORT_SIZE_MAX);
+    api_problem_write(problem->detail, &out);
+    remove_line(client);
+    client_is_active(client);
     write_answer(client, &out);
     buffer_clear(&out);
+    resume(client);
+}
+
+static void answer(struct control_client *client)
+{
+    struct control *control = client->control;
+    struct api_problem problem;
+    const struct access_caller caller = {
+        .answer = on_answer, .context = control, .ticket = client->number};
+    client->is_waiting = operate_answer(control->operate, (const char *)client->input.data,
+                                        line_size(client), &caller);
+    if (client->is_waiting) {
+        remove_line(client);
+        return;
+    }
+    if (answer_document(client))
+        return;
+    client->wait = (struct report_wait){
+        .repeat = repeat_document, .refuse = refuse_document, .context = client, .role = API_ADMIN};
+    client->is_waiting = report_queue_add(control->queue, &client->wait, &problem);
+    assert(client->is_waiting);
+    net_timer_stop(client->idle);
 }
 
 static bool is_busy(const struct control_client *client)
@@ -128,18 +195,26 @@ static bool is_busy(const struct control_client *client)
     return client->is_waiting || net_connection_queued(client->connection) > 0;
 }
 
+static void refuse_long_line(struct control_client *client)
+{
+    static const char too_long[] = "{\"error\":\"the request is longer than 4095 characters\"}\n";
+    net_connection_write(client->connection, too_long, sizeof(too_long) - 1);
+    net_connection_close(client->connection);
+    client->is_ended = true;
+}
+
 // Answers the received lines one at a time, while the client reads the answers. An answer can make
 // the node drop the client.
 static void answer_lines(struct control_client *client)
 {
     while (!client->is_ended && !is_busy(client)) {
-        char *end = memchr(client->line, '\n', client->size);
-        if (end == NULL)
+        size_t size = line_size(client);
+        if (size >= LINE_SIZE_MAX)
+            refuse_long_line(client);
+        else if (size < client->input.size)
+            answer(client);
+        else
             break;
-        size_t size = (size_t)(end - client->line);
-        answer(client, size);
-        client->size -= size + 1;
-        memmove(client->line, end + 1, client->size);
     }
     if (!client->is_ended)
         net_connection_pause(client->connection, is_busy(client));
@@ -148,24 +223,13 @@ static void answer_lines(struct control_client *client)
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
                         size_t size)
 {
-    static const char too_long[] = "{\"error\":\"the request is longer than 4095 characters\"}\n";
     struct control_client *client = context;
+    (void)connection;
     client_is_active(client);
-    while (size > 0 && !client->is_ended) {
-        size_t room = LINE_SIZE_MAX - client->size;
-        size_t taken = size < room ? size : room;
-        memcpy(client->line + client->size, data, taken);
-        client->size += taken;
-        data += taken;
-        size -= taken;
-        answer_lines(client);
-        // The line is too long, or the client sent too many requests without reading answers.
-        if (client->size == LINE_SIZE_MAX) {
-            net_connection_write(connection, too_long, sizeof(too_long) - 1);
-            net_connection_close(connection);
-            client->is_ended = true;
-        }
-    }
+    write_bytes(&client->input, data, size);
+    if (client->input.failed)
+        client_drop(client);
+    answer_lines(client);
 }
 
 static void on_drained(void *context, struct net_connection *connection)
@@ -185,6 +249,7 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     if (client->control != NULL)
         client_forget(client);
     net_timer_free(client->idle);
+    buffer_clear(&client->input);
     free(client);
 }
 
@@ -209,6 +274,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     control->last_number++;
     client->number = control->last_number;
     client->connection = connection;
+    buffer_init(&client->input, INPUT_SIZE_MAX);
     client->idle = net_timer_new(control->operate->core->loop, on_idle, client);
     if (control->clients_count >= CONNECTIONS_MAX)
         client_drop(TAILQ_LAST(&control->clients, control_clients));
@@ -218,7 +284,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &client_events, client);
 }
 
-struct control *control_new(struct node_operate *operate, char *error)
+struct control *control_new(struct node_operate *operate, struct report_queue *queue, char *error)
 {
     struct control *control = memory_new(1, sizeof(*control));
     char address[CONFIG_TEXT_SIZE + 32], reason[NET_ERROR_SIZE];
@@ -231,6 +297,7 @@ struct control *control_new(struct node_operate *operate, char *error)
         .log = operate->core->log,
     };
     control->operate = operate;
+    control->queue = queue;
     TAILQ_INIT(&control->clients);
     control->listener = net_listener_open(operate->core->loop, &options, reason);
     if (control->listener != NULL)

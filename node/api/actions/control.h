@@ -7,9 +7,10 @@
 
 struct control;
 struct node_operate;
+struct report_queue;
 
 // NULL with a sentence (at most NODE_ERROR_SIZE characters).
-struct control *control_new(struct node_operate *operate, char *error);
+struct control *control_new(struct node_operate *operate, struct report_queue *queue, char *error);
 void control_free(struct control *control); // NULL is allowed
 
 #endif

@@ -98,7 +98,7 @@ const struct operate_action operate_peers_ban = {
               .doc = "The ban survives restarts.",
               API_PARAMETERS(ban_parameters),
               .schema = &peers_ban_schema,
-              .problems = {409, 503}},
+              .problems = {409}},
     .check = check_ban,
     .apply = ban,
 };
@@ -179,7 +179,7 @@ const struct operate_action operate_peers_unban = {
               .summary = "Lift all bans of nodes at an IP address.",
               API_PARAMETERS(unban_parameters),
               .schema = &unban_schema,
-              .problems = {404, 409, 503}},
+              .problems = {404, 409}},
     .check = check_unban,
     .apply = unban,
 };

@@ -214,7 +214,7 @@ static void apply(struct operation *operation, struct sink *answer)
               .role = API_ADMIN, .summary = (sentence), \
               .doc = "A value that fails its test is answered with 400, and a key that a flag, " \
                      "the environment or the configuration file sets with 409.", \
-              API_PARAMETERS(parameters), .schema = &answer_schema, .problems = {409, 503}}, \
+              API_PARAMETERS(parameters), .schema = &answer_schema, .problems = {409}}, \
     .card = &(settings), .begin = begin, .describe = describe, .check = check, .apply = apply}
 // clang-format on
 

@@ -58,6 +58,10 @@ struct report_sources report_sources_of(struct mining *mining, const struct node
 
 // The status of a call for which a read was late. No client gets it: the call is repeated.
 #define REPORT_LATE 0
+// How long a request may wait for its data (report_queue.h), and how long servers and clients allow
+// for its answer.
+#define REPORT_WAIT_MS   60000
+#define REPORT_ANSWER_MS (REPORT_WAIT_MS + 15000)
 
 struct report_document;
 

@@ -102,11 +102,7 @@ enum found report_write(const struct report_sources *sources, struct report_call
     if (call->status == 200)
         return FOUND_YES;
     buffer_reset(out);
-    if (call->status != REPORT_LATE)
-        return FOUND_NO;
-    snprintf(call->detail, sizeof(call->detail),
-             "the disk of the node does not respond in time: try again");
-    return FOUND_LATER;
+    return call->status == REPORT_LATE ? FOUND_LATER : FOUND_NO;
 }
 
 // Sets a parameter from a member of the request.
@@ -142,37 +138,40 @@ static void write_unknown(struct buffer *out)
     api_problem_write(text, out);
 }
 
-static void answer_root(const struct report_sources *sources, struct json_value root,
-                        struct buffer *out)
+static enum found answer_root(const struct report_sources *sources, struct json_value root,
+                              struct buffer *out)
 {
     char name[32];
     struct report_call call;
     if (!json_is_object(root) || !json_to_text(json_get(root, "command"), name, sizeof(name))) {
         api_problem_write("invalid request: send an object such as {\"command\":\"status\"}", out);
-        return;
+        return FOUND_NO;
     }
     const struct report_document *document = report_find(name);
     if (document == NULL || document->write_csv != NULL) {
         write_unknown(out);
-        return;
+        return FOUND_NO;
     }
     // The permissions of the socket admit only the owner of the node.
     report_call_init(&call, document, API_ADMIN);
     struct json_value member = json_first(root);
     while (json_exists(member) && set_member(&call, member))
         member = json_next(member);
-    if (json_exists(member) || report_write(sources, &call, out) != FOUND_YES)
+    enum found found = json_exists(member) ? FOUND_NO : report_write(sources, &call, out);
+    if (found == FOUND_NO)
         api_problem_write(call.detail, out);
+    return found;
 }
 
-void report_answer(const struct report_sources *sources, const void *request, size_t size,
-                   struct buffer *out)
+enum found report_answer(const struct report_sources *sources, const void *request, size_t size,
+                         struct buffer *out)
 {
     struct json *json = json_parse(request, size, REQUEST_TOKENS_MAX);
     if (json == NULL) {
         api_problem_write("the request is not valid JSON", out);
-        return;
+        return FOUND_NO;
     }
-    answer_root(sources, json_root(json), out);
+    enum found found = answer_root(sources, json_root(json), out);
     json_free(json);
+    return found;
 }

@@ -201,7 +201,7 @@ static bool has_problem(const struct api_route *route, int status)
         if (route->problems[i] == status)
             return true;
     }
-    return status == 400 || status == 429 ||
+    return status == 400 || status == 429 || status == 503 ||
            (route->role > API_PUBLIC && (status == 401 || status == 403));
 }
 

@@ -53,7 +53,7 @@ struct api_route {
     const char *doc;        // further sentences, or NULL
     const char *answer_doc; // NULL: the usual sentence
     const char *id;         // NULL: the name, if no other route has it
-    int problems[3];        // HTTP statuses besides 400, 429 and those of a missing role
+    int problems[3];        // HTTP statuses besides 400, 429, 503 and those of a missing role
 };
 // clang-format off
 #define API_PARAMETERS(table) \

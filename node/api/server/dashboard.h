@@ -9,6 +9,7 @@
 struct access;
 struct meter;
 struct node_operate;
+struct report_queue;
 struct report_sources;
 
 struct node_dashboard {
@@ -21,6 +22,7 @@ struct node_dashboard {
     struct meter *meter;
     struct node_operate *operate;
     struct report_sources *sources;
+    struct report_queue *queue;
     // State, all NULL without http-listen
     struct web_server *server;
     struct web_login *login;

@@ -15,7 +15,7 @@ const struct api_route web_backup_route = {
     .media_type = "application/x-tar",
     .summary = "Backup of the node, with its keys and passwords.",
     .doc = "`tar xf` unpacks it to the folder " BACKUP_ARCHIVE_FOLDER ", for `shoal restore`.",
-    .problems = {409, 503},
+    .problems = {409},
 };
 
 void web_backup_end(struct web_backup *backup)

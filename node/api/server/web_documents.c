@@ -1,12 +1,14 @@
 // API routes for the documents. Identical requests within the life of an answer share it, so the
-// load does not grow with the number of readers.
+// load does not grow with the number of readers. A request whose document is late is held.
 #include "node/api/server/web_documents.h"
 #include <assert.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/api/documents/report_queue.h"
 #include "node/api/documents/report_table.h"
+#include "node/io/http/http_server.h"
 
 #define CACHE_MAX       64
 #define CACHE_BYTES_MAX (32u << 20)
@@ -20,8 +22,21 @@ struct cached_document {
     struct mono_time good_until;
 };
 
+// A request that waits for the disk.
+struct late_request {
+    struct web_documents *documents;
+    LIST_ENTRY(late_request) link;
+    struct report_wait wait;
+    uint64_t ticket;
+    struct report_call call;
+    struct http_reply reply; // with the header fields of the API
+};
+
 struct web_documents {
     const struct report_sources *sources;
+    struct report_queue *queue;
+    struct http_server *server;
+    LIST_HEAD(, late_request) late;
     struct cached_document cache[CACHE_MAX];
     size_t cache_count;
     size_t cache_bytes;
@@ -45,11 +60,11 @@ static void forget_old(struct web_documents *documents, struct mono_time now)
     }
 }
 
-static void hash_question(const struct api_call *call, uint8_t out[16])
+static void hash_question(const struct report_call *call, uint8_t out[16])
 {
     crypto_generichash_state state;
     crypto_generichash_init(&state, NULL, 0, 16);
-    for (size_t i = 0; i < call->route->parameters_count; i++) {
+    for (size_t i = 0; i < call->document->route.parameters_count; i++) {
         const struct api_value *value = &call->values[i];
         uint8_t is_given = value->is_given;
         crypto_generichash_update(&state, &is_given, 1);
@@ -81,65 +96,151 @@ static void keep(struct web_documents *documents, const struct cached_document *
     documents->cache_bytes += made->body->size;
 }
 
-static struct http_body *make(struct web_documents *documents, const struct api_call *call,
-                              const struct report_document *document, struct http_reply *reply)
+// Writes the document, and adds it to the cache as `wanted`.
+static MUST_USE enum found make(struct web_documents *documents, struct report_call *call,
+                                struct cached_document *wanted, struct http_reply *reply)
 {
-    struct report_call report;
-    report_call_init(&report, document, call->identity.role);
-    memcpy(report.values, call->values, sizeof(report.values));
-    (void)ip_parse(call->identity.address, &report.client);
-    enum found found = report_write(documents->sources, &report, reply->text);
-    if (found != FOUND_YES) {
-        http_reply_fail(reply, found == FOUND_LATER ? 503 : report.status, report.parameter,
-                        report.detail);
-        return NULL;
-    }
-    struct http_body *body = http_body_new(reply->text->data, reply->text->size);
+    const struct report_sources *sources = documents->sources;
+    enum found found = report_write(sources, call, reply->text);
+    if (found == FOUND_NO)
+        http_reply_fail(reply, call->status, call->parameter, call->detail);
+    if (found != FOUND_YES)
+        return found;
+    wanted->body = http_body_new(reply->text->data, reply->text->size);
     buffer_reset(reply->text);
-    return body;
+    wanted->good_until =
+        mono_after(net_loop_now(sources->loop).mono, report_life_ms(sources, call->document));
+    keep(documents, wanted);
+    return FOUND_YES;
+}
+
+// Fills the reply with the document or a problem. False if the document is late.
+static bool fill(struct web_documents *documents, struct report_call *call,
+                 struct http_reply *reply)
+{
+    const struct report_document *document = call->document;
+    struct mono_time now = net_loop_now(documents->sources->loop).mono;
+    struct cached_document wanted = {
+        .document = document,
+        .role = document->has_private_part ? call->role : API_PUBLIC,
+    };
+    hash_question(call, wanted.question);
+    forget_old(documents, now);
+    const struct cached_document *cached = find(documents, &wanted);
+    if (cached == NULL) {
+        enum found found = make(documents, call, &wanted, reply);
+        if (found != FOUND_YES)
+            return found == FOUND_NO;
+        cached = &wanted;
+    }
+    if (document->write_csv != NULL)
+        reply->content_type = "text/csv; charset=utf-8";
+    reply->body = http_body_ref(cached->body);
+    if (call->role == API_PUBLIC)
+        reply->good_ms = cached->good_until.ms - now.ms;
+    return true;
+}
+
+static void late_request_free(struct late_request *late)
+{
+    report_queue_remove(late->documents->queue, &late->wait);
+    LIST_REMOVE(late, link);
+    free(late);
+}
+
+// Answers with the problem, or without one with the document. False if that is late.
+static bool answer_late(struct late_request *late, const struct api_problem *problem)
+{
+    struct buffer text;
+    struct http_reply reply = late->reply;
+    buffer_init(&text, REPORT_SIZE_MAX);
+    reply.text = &text;
+    if (problem != NULL)
+        api_problem_reply(problem, &reply);
+    bool is_answered = problem != NULL || fill(late->documents, &late->call, &reply);
+    if (is_answered) {
+        struct http_server *server = late->documents->server;
+        uint64_t ticket = late->ticket;
+        late_request_free(late);
+        http_server_answer(server, ticket, &reply);
+    }
+    buffer_clear(&text);
+    return is_answered;
+}
+
+static bool repeat_late(void *context)
+{
+    return answer_late(context, NULL);
+}
+
+static void refuse_late(void *context, const struct api_problem *problem)
+{
+    answer_late(context, problem);
+}
+
+static void hold(struct web_documents *documents, const struct report_call *call, uint64_t ticket,
+                 struct http_reply *reply)
+{
+    struct api_problem problem = {.status = 0};
+    struct late_request *late = memory_new(1, sizeof(*late));
+    *late = (struct late_request){
+        .documents = documents,
+        .wait = {.repeat = repeat_late, .refuse = refuse_late, .context = late, .role = call->role},
+        .ticket = ticket,
+        .call = *call,
+        .reply = *reply};
+    LIST_INSERT_HEAD(&documents->late, late, link);
+    reply->is_held = report_queue_add(documents->queue, &late->wait, &problem);
+    if (reply->is_held)
+        return;
+    late_request_free(late);
+    api_problem_reply(&problem, reply);
 }
 
 static void answer_document(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    struct web_documents *documents = context;
-    const struct report_document *document = (const struct report_document *)call->route;
-    struct cached_document wanted = {
-        .document = document,
-        .role = document->has_private_part ? call->identity.role : API_PUBLIC,
-    };
-    hash_question(call, wanted.question);
-    forget_old(documents, call->now.mono);
-    const struct cached_document *found = find(documents, &wanted);
-    if (found == NULL) {
-        wanted.body = make(documents, call, document, reply);
-        if (wanted.body == NULL)
-            return;
-        int64_t life_ms = report_life_ms(documents->sources, document);
-        wanted.good_until = mono_after(call->now.mono, life_ms);
-        keep(documents, &wanted);
-        found = &wanted;
-    }
-    if (document->write_csv != NULL)
-        reply->content_type = "text/csv; charset=utf-8";
-    reply->body = http_body_ref(found->body);
-    if (call->identity.role == API_PUBLIC)
-        reply->good_ms = found->good_until.ms - call->now.mono.ms;
+    struct report_call report;
+    report_call_init(&report, (const struct report_document *)call->route, call->identity.role);
+    memcpy(report.values, call->values, sizeof(report.values));
+    (void)ip_parse(call->identity.address, &report.client);
+    if (!fill(context, &report, reply))
+        hold(context, &report, call->request->ticket, reply);
 }
 
 struct web_documents *web_documents_new(const struct report_sources *sources,
-                                        struct api_router *router)
+                                        struct report_queue *queue, struct api_router *router)
 {
     struct web_documents *documents = memory_new(1, sizeof(*documents));
     documents->sources = sources;
+    documents->queue = queue;
     for (size_t i = 0; report_route(i) != NULL; i++)
         api_router_add(router, report_route(i), answer_document, documents);
     return documents;
+}
+
+void web_documents_serve(struct web_documents *documents, struct http_server *server)
+{
+    documents->server = server;
+}
+
+void web_documents_forget(struct web_documents *documents, uint64_t ticket)
+{
+    struct late_request *late = LIST_FIRST(&documents->late);
+    while (late != NULL && late->ticket != ticket)
+        late = LIST_NEXT(late, link);
+    if (late != NULL)
+        late_request_free(late);
 }
 
 void web_documents_free(struct web_documents *documents)
 {
     if (documents == NULL)
         return;
+    for (struct late_request *late = LIST_FIRST(&documents->late), *next; late != NULL;
+         late = next) {
+        next = LIST_NEXT(late, link);
+        late_request_free(late);
+    }
     while (documents->cache_count > 0)
         forget(documents, 0);
     free(documents);

@@ -5,12 +5,18 @@
 
 #include "node/api/routing/route.h"
 
+struct http_server;
+struct report_queue;
 struct report_sources;
 
 struct web_documents;
 // Adds the routes of all documents to the router.
 struct web_documents *web_documents_new(const struct report_sources *sources,
-                                        struct api_router *router);
+                                        struct report_queue *queue, struct api_router *router);
+// Sets the server that gets the answers of requests that have waited for the disk.
+void web_documents_serve(struct web_documents *documents, struct http_server *server);
+// Forgets the request if it waits: its client has left.
+void web_documents_forget(struct web_documents *documents, uint64_t ticket);
 void web_documents_free(struct web_documents *documents);
 
 #endif

@@ -202,7 +202,7 @@ const struct api_route web_events_route = {
     .answer_doc = "A stream; the data of each event is an Event.",
     .summary = "Events as they happen: server-sent events, or WebSocket messages.",
     API_PARAMETERS(events_parameters),
-    .problems = {406, 503},
+    .problems = {406},
 };
 
 void web_events_answer(void *context, const struct api_call *call, struct http_reply *reply)

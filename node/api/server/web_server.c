@@ -280,6 +280,12 @@ static void on_stream_closed(void *context, uint64_t ticket)
     web_events_stream_closed(web->events, ticket);
 }
 
+static void on_abandoned(void *context, uint64_t ticket)
+{
+    struct web_server *web = context;
+    web_documents_forget(web->documents, ticket);
+}
+
 static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
 {
     struct web_server *web = context;
@@ -303,7 +309,9 @@ static bool listen_at(struct web_server *web, char *error)
         .is_home_only = !is_secure && !config->http_plain,
         .body_size_max = API_BODY_SIZE_MAX,
         .reply_size_max = REPORT_SIZE_MAX,
+        .held_ms = REPORT_ANSWER_MS,
         .handler = on_request,
+        .abandoned = on_abandoned,
         .limiter = is_in_time,
         .limiter_context = web->rate,
         .stream_opened = on_stream_opened,
@@ -336,7 +344,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, char *error)
     web->rate = api_rate_new(dashboard->env);
     web->files = web_files_new();
     web->public_pool = web_public_pool_router_new(dashboard->sources);
-    web->documents = web_documents_new(dashboard->sources, web->router);
+    web->documents = web_documents_new(dashboard->sources, dashboard->queue, web->router);
     web->events = web_events_new(dashboard);
     api_router_add(web->router, &web_events_route, web_events_answer, web->events);
     api_router_add(web->router, &openapi_route, answer_openapi, web);
@@ -345,6 +353,7 @@ struct web_server *web_server_new(struct node_dashboard *dashboard, char *error)
         web_server_free(web);
         return NULL;
     }
+    web_documents_serve(web->documents, web->http);
     web_events_serve(web->events, web->http);
     web->backup = (struct web_backup){.dashboard = dashboard, .http = web->http};
     dashboard->events = web->events;

@@ -5,7 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_table.h"
 
 #define ANSWER_WAIT_MS    15000
 #define ANSWER_TOKENS_MAX 4000000
@@ -20,6 +20,8 @@ struct node_client {
     struct net_connection *connection; // NULL: not connected
     bool is_connected;
     bool has_timed_out;
+    bool is_document; // the request changes nothing, and may wait for the disk
+    bool is_repeated;
     bool is_closed; // by the caller; freed once the connection has closed
     struct net_timer *timeout;
     struct buffer request;     // the line to send once connected; empty: nothing to send
@@ -102,6 +104,8 @@ static void on_received(void *context, struct net_connection *connection, const 
     }
 }
 
+static void begin_connect(struct node_client *client);
+
 static void on_closed(void *context, struct net_connection *connection, const char *reason)
 {
     struct node_client *client = context;
@@ -117,6 +121,12 @@ static void on_closed(void *context, struct net_connection *connection, const ch
     }
     if (was_connected && client->request.size == 0)
         return; // no request is pending
+    // A live upgrade closes all connections, and the new process answers at once.
+    if (was_connected && client->is_document && !client->is_repeated && !client->has_timed_out) {
+        client->is_repeated = true;
+        begin_connect(client);
+        return;
+    }
     char error[CLIENT_ERROR_SIZE];
     if (was_connected)
         snprintf(error, sizeof(error), "the node gave no answer: %.200s", reason);
@@ -169,6 +179,7 @@ struct json_writer *node_client_request(struct node_client *client, const char *
     json_writer_init(&client->writer, &client->request);
     json_begin_object(&client->writer, NULL);
     json_write_text(&client->writer, "command", command);
+    client->is_document = report_find(command) != NULL;
     // Lists of miners are shown whole; other lists begin with the newest entries.
     if (strcmp(command, "miners") == 0 || strcmp(command, "addresses") == 0 ||
         strcmp(command, "standings") == 0 || strcmp(command, "workers") == 0)
@@ -183,7 +194,9 @@ bool node_client_send(struct node_client *client)
     if (client->request.failed)
         return false;
     client->has_timed_out = false;
-    net_timer_start(client->timeout, mono_after(net_loop_now(client->loop).mono, ANSWER_WAIT_MS));
+    client->is_repeated = false;
+    int64_t wait_ms = client->is_document ? REPORT_ANSWER_MS : ANSWER_WAIT_MS;
+    net_timer_start(client->timeout, mono_after(net_loop_now(client->loop).mono, wait_ms));
     if (client->is_connected)
         send_request(client);
     else if (client->connection == NULL)

@@ -10,7 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/api/documents/report.h"
+#include "node/api/documents/report_queue.h"
+#include "tests/support/hanging_store.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define CLIENTS_MAX 260
@@ -25,6 +26,7 @@ struct client {
 
 struct test {
     struct node_fixture node;
+    struct report_queue *queue;
     struct control *control;
     struct client clients[CLIENTS_MAX];
     struct net_timer *patience;
@@ -80,7 +82,8 @@ static int set_up(void **state)
     node_fixture_open(&test->node);
     snprintf(test->node.config.data, sizeof(test->node.config.data), "/tmp/shoal-control-XXXXXX");
     assert_non_null(mkdtemp(test->node.config.data));
-    test->control = control_new(&test->node.node.operate, error);
+    test->queue = report_queue_new(test->node.node.loop, test->node.node.store);
+    test->control = control_new(&test->node.node.operate, test->queue, error);
     assert_non_null(test->control);
     test->patience = net_timer_new(test->node.node.loop, on_late, test);
     net_timer_start(test->patience,
@@ -93,6 +96,7 @@ static int tear_down(void **state)
 {
     struct test *test = *state;
     control_free(test->control);
+    report_queue_free(test->queue);
     for (size_t i = 0; i < CLIENTS_MAX; i++) {
         if (test->clients[i].connection != NULL)
             net_connection_reset(test->clients[i].connection);
@@ -172,6 +176,33 @@ static void several_lines_are_answered_in_order(void **state)
     const char *third = strstr(text, "\"blocks\"");
     assert_true(first != NULL && second != NULL && third != NULL);
     assert_true(first < second && second < third);
+}
+
+// The requests behind the late one are more than one line may have.
+static void answers_keep_their_order_behind_a_late_document(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    struct buffer requests;
+    node_fixture_grow(&test->node, 3, 3);
+    store_limit_reads(test->node.node.store);
+    hanging_store_delay(&hanging, test->node.node.store, 1);
+    buffer_init(&requests, 16384);
+    write_text(&requests, "{\"command\":\"shares\"}\n");
+    for (int i = 0; i < 300; i++)
+        write_text(&requests, "{\"command\":\"routes\"}\n");
+    struct client *client = open_client(test, 0), *other = open_client(test, 1);
+    net_connection_write(client->connection, requests.data, requests.size);
+    for (size_t lines = 1; hanging.late_count == 0; lines++) {
+        send_text(other, "{\"command\":\"routes\"}\n");
+        run_until(test, &other->lines, lines);
+    }
+    assert_int_equal(client->lines, 0);
+    hanging_store_respond(&hanging, test->node.node.store);
+    report_queue_wake(test->queue);
+    run_until(test, &client->lines, 301);
+    assert_memory_equal(client->answers.data, "{\"document\":\"shares\"", 20);
+    buffer_clear(&requests);
 }
 
 static void line_that_is_too_long_ends_the_connection(void **state)
@@ -260,7 +291,7 @@ static void data_directory_that_is_not_there_is_named(void **state)
     struct config other = {.data = "/nowhere/at/all"};
     char error[NODE_ERROR_SIZE];
     node->operate.config = &other;
-    assert_null(control_new(&node->operate, error));
+    assert_null(control_new(&node->operate, test->queue, error));
     assert_non_null(strstr(error, "/nowhere/at/all/control.sock"));
 }
 
@@ -271,6 +302,7 @@ int main(void)
         CONTROL_TEST(socket_is_for_its_user_only),
         CONTROL_TEST(line_in_pieces_is_one_request),
         CONTROL_TEST(several_lines_are_answered_in_order),
+        CONTROL_TEST(answers_keep_their_order_behind_a_late_document),
         CONTROL_TEST(line_that_is_too_long_ends_the_connection),
         CONTROL_TEST(client_that_does_not_read_costs_one_answer),
         CONTROL_TEST(unread_answers_of_all_clients_are_limited),

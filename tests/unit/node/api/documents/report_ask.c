@@ -11,7 +11,9 @@
 void ask(struct idle_node *node, struct answer *answer, const char *request)
 {
     buffer_init(&answer->text, REPORT_SIZE_MAX);
-    report_answer(idle_node_sources(node), request, strlen(request), &answer->text);
+    assert_int_not_equal(
+        report_answer(idle_node_sources(node), request, strlen(request), &answer->text),
+        FOUND_LATER);
     assert_false(answer->text.failed);
     answer->json = json_parse((const char *)answer->text.data, answer->text.size, 4000000);
     if (answer->json == NULL)

@@ -238,7 +238,6 @@ static void shares_are_not_available_while_the_disk_hangs(void **state)
     hanging_store_hang(&hanging, fixture->node.store);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
     hanging_store_respond(&hanging, fixture->node.store);
-    assert_non_null(strstr(call.detail, "disk"));
     assert_int_equal(out.size, 0);
     report_call_init(&call, report_find("shares"), API_PUBLIC);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);

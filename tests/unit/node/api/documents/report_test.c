@@ -77,7 +77,9 @@ static void document_beyond_the_cap_is_an_error(void **state)
     static const char request[] = "{\"command\":\"status\"}";
     struct buffer out;
     buffer_init(&out, 200);
-    report_answer(idle_node_sources(&fixture->node), request, sizeof(request) - 1, &out);
+    assert_int_not_equal(
+        report_answer(idle_node_sources(&fixture->node), request, sizeof(request) - 1, &out),
+        FOUND_LATER);
     assert_false(out.failed);
     assert_memory_equal(out.data, "{\"error\":", 9);
     buffer_clear(&out);

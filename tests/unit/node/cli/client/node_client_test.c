@@ -1,0 +1,99 @@
+// The client of the control socket, with a node that closes connections as in a live upgrade.
+#include "node/cli/client/node_client.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/io/net/tcp.h"
+
+struct test {
+    struct net_loop *loop;
+    unsigned unanswered; // requests after which the node closes the connection
+    unsigned requests;
+    bool is_answered;
+};
+
+static void on_request(void *context, struct net_connection *connection, const uint8_t *data,
+                       size_t size)
+{
+    struct test *test = context;
+    (void)data;
+    (void)size;
+    if (++test->requests > test->unanswered)
+        net_connection_write(connection, "{}\n", 3);
+    net_connection_close(connection);
+}
+
+static void on_closed(void *context, struct net_connection *connection, const char *reason)
+{
+    (void)context;
+    (void)connection;
+    (void)reason;
+}
+
+static void on_accepted(void *context, struct net_connection *connection)
+{
+    static const struct net_connection_events events = {.received = on_request,
+                                                        .closed = on_closed};
+    net_connection_begin(connection, &events, context);
+}
+
+static void on_answered(void *context, struct json *answer, const char *error)
+{
+    struct test *test = context;
+    (void)error;
+    test->is_answered = answer != NULL;
+    json_free(answer);
+    net_loop_stop(test->loop);
+}
+
+static struct test ask(const char *command, unsigned unanswered)
+{
+    char folder[] = "/tmp/shoal-client-XXXXXX", address[64], error[NET_ERROR_SIZE];
+    struct test test = {.loop = net_loop_new(), .unanswered = unanswered};
+    assert_non_null(mkdtemp(folder));
+    snprintf(address, sizeof(address), "unix:%s/control.sock", folder);
+    const struct net_listen_options options = {
+        .address = address, .accepted = on_accepted, .context = &test, .log = log_new_silent()};
+    struct net_listener *listener = net_listener_open(test.loop, &options, error);
+    struct node_client *client = node_client_new(test.loop, folder, on_answered, &test);
+    node_client_request(client, command);
+    assert_true(node_client_send(client));
+    net_loop_run(test.loop);
+    node_client_close(client);
+    net_listener_close(listener);
+    net_loop_run(test.loop); // until all connections have closed
+    net_loop_free(test.loop);
+    log_free(options.log);
+    rmdir(folder);
+    return test;
+}
+
+static void request_for_a_document_is_repeated_once(void **state)
+{
+    (void)state;
+    assert_true(ask("payees", 1).is_answered);
+    struct test test = ask("payees", 2);
+    assert_false(test.is_answered);
+    assert_int_equal(test.requests, 2);
+}
+
+static void action_is_never_repeated(void **state)
+{
+    (void)state;
+    struct test test = ask("drain", 1);
+    assert_false(test.is_answered);
+    assert_int_equal(test.requests, 1);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(request_for_a_document_is_repeated_once),
+        cmocka_unit_test(action_is_never_repeated),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
