@@ -190,14 +190,16 @@ static bool load_chain(struct node *node, char error[NODE_ERROR_SIZE])
     log_event(core->log, LOG_INFO, "sharechain", "loaded from disk", LOG_U64("links", counts.links),
               LOG_U64("shares", counts.shares), LOG_U64("headers", counts.headers),
               LOG_U64("height", tip.height));
-    books_open_standings(&node->books);
+    if (!books_open_standings(&node->books, error))
+        return false;
     net_loop_renew_now(core->loop); // this may have taken minutes
     return true;
 }
 
 static bool open_books(struct node *node, char error[NODE_ERROR_SIZE])
 {
-    books_open(&node->books);
+    if (!books_open(&node->books, error))
+        return false;
     snprintf(error, NODE_ERROR_SIZE, "the stored blocks cannot be read");
     return mining_load_blocks(&node->mining);
 }
@@ -219,8 +221,7 @@ static bool open_documents(struct node *node, char error[NODE_ERROR_SIZE])
                                     .store = core->store,
                                     .pool = core->pool->name,
                                     .source = report_notify_source(&node->sources)};
-    snprintf(error, NODE_ERROR_SIZE, "notifications cannot start: libcurl fails");
-    node->notify = notify_new(&notify);
+    node->notify = notify_new(&notify, error);
     if (node->notify == NULL)
         return false;
     node->sources.notify = node->notify;

@@ -1,4 +1,5 @@
 #include "node/books/books.h"
+#include <stdio.h>
 #include "node/coin/pow/target.h"
 
 // Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 5 KB of
@@ -7,15 +8,20 @@
 #define WORKERS_MAX   131072
 // Between two steps of books that have many links to read.
 #define STEP_MS 5
-// A longer step has waited for the disk. A pause of PAUSE_FACTOR times that wait leaves half of the
-// time for reads (store_limit_reads) to peers and documents.
-#define PAUSE_FACTOR 20
-#define PAUSE_MAX_MS 4000
 
-void books_open_standings(struct books *books)
+static bool refuse(const char *records, char error[NODE_ERROR_SIZE])
+{
+    snprintf(error, NODE_ERROR_SIZE, "%s" RECORD_UNREADABLE, records);
+    return false;
+}
+
+bool books_open_standings(struct books *books, char error[NODE_ERROR_SIZE])
 {
     books->standings = standings_new(books->env, books->sharechain, books->store);
+    if (books->standings == NULL)
+        return refuse("the standings", error);
     standings_follow(books->standings, false);
+    return true;
 }
 
 // The end of the turn takes the step.
@@ -25,7 +31,7 @@ static void on_timer(void *context, struct now now)
     (void)now;
 }
 
-void books_open(struct books *books)
+bool books_open(struct books *books, char error[NODE_ERROR_SIZE])
 {
     struct u256 target = target_from_difficulty(1, pow_algorithm(books->pool->chain->pow));
     struct u256 work = target_work(&target);
@@ -37,11 +43,16 @@ void books_open(struct books *books)
         .workers_max = WORKERS_MAX,
     };
     books->miner_book = miner_book_new(&options, net_loop_now(books->loop));
+    if (books->miner_book == NULL)
+        return refuse("the statistics of miners", error);
     books->work_days = work_days_new(books->env, books->store);
+    if (books->work_days == NULL)
+        return refuse("the work of miners", error);
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
     books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
     books->timer = net_timer_new(books->loop, on_timer, books);
+    return true;
 }
 
 void books_close(struct books *books)
@@ -88,32 +99,13 @@ void books_apply(struct books *books, const struct event *event)
         miner_book_gone(books->miner_book, event->miner->session, net_loop_now(books->loop));
 }
 
-// Returns when the next step is due; MONO_NEVER: at any turn.
-static struct mono_time follow_standings(struct books *books, bool is_behind, struct now now)
-{
-    if (!mono_is_due(books->standings_pause, now))
-        return books->standings_pause;
-    uint64_t reads_refused = store_reads_refused(books->store);
-    uint64_t begun_ns = net_clock_ns();
-    if (!standings_follow(books->standings, is_behind) &&
-        store_reads_refused(books->store) == reads_refused)
-        return MONO_NEVER;
-    int64_t waited_ms = (int64_t)((net_clock_ns() - begun_ns) / 1000000) - STEP_MS;
-    if (store_reads_refused(books->store) != reads_refused && waited_ms < STEP_MS)
-        waited_ms = STEP_MS;
-    if (waited_ms <= 0)
-        return mono_after(now.mono, STEP_MS);
-    int64_t pause_ms = PAUSE_FACTOR * waited_ms;
-    books->standings_pause =
-        mono_after(now.mono, pause_ms < PAUSE_MAX_MS ? pause_ms : PAUSE_MAX_MS);
-    return books->standings_pause;
-}
-
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
     miner_book_tick(books->miner_book, now);
     work_days_tick(books->work_days, now);
-    struct mono_time next = follow_standings(books, tips->is_behind, now);
+    struct mono_time next = MONO_NEVER;
+    if (standings_follow(books->standings, tips->is_behind))
+        next = mono_after(now.mono, STEP_MS);
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux_prev);
     if (has_more || aux_book_has_more(books->aux_book))

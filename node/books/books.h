@@ -25,14 +25,13 @@ struct books {
     struct ledger *ledger;
     struct aux_book *aux_book;
     // State
-    struct net_timer *timer;          // causes a turn of the loop while a book has more to read
-    struct mono_time standings_pause; // its end
+    struct net_timer *timer; // causes a turn of the loop while a book has more to read
 };
 
 // Opens the standings, which may take long and need only the share-chain.
-void books_open_standings(struct books *books);
-// Opens the others, which need the latest records of the store.
-void books_open(struct books *books);
+bool books_open_standings(struct books *books, char error[NODE_ERROR_SIZE]);
+// Opens the others, which need the latest records of the store. Both fail if it cannot be read.
+bool books_open(struct books *books, char error[NODE_ERROR_SIZE]);
 // Saves and frees those that are open.
 void books_close(struct books *books);
 // Puts into the store what is otherwise saved once a minute.

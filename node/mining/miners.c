@@ -516,6 +516,18 @@ void miners_set_certificate(struct node_miners *miners, struct tls_identity *cer
     tls_identity_unref(old);
 }
 
+static bool restore_bans(struct node_miners *miners, char error[NODE_ERROR_SIZE])
+{
+    struct ban_list bans = {.items = NULL};
+    if (!bans_load(miners->core->store, BANS_MINERS, &bans)) {
+        snprintf(error, NODE_ERROR_SIZE, "the bans of miners" RECORD_UNREADABLE);
+        return false;
+    }
+    bans_apply_to_miners(&bans, miners->stratum, net_loop_now(miners->core->loop));
+    ban_list_clear(&bans);
+    return true;
+}
+
 bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
 {
     miners->tls = miners_tls_new(miners->core->loop, miners->core->log, miners->core->config);
@@ -526,7 +538,8 @@ bool miners_open(struct node_miners *miners, char error[NODE_ERROR_SIZE])
     if (!open_handshakes(miners, error))
         return false;
     miners_set_limits(miners);
-    bans_restore_miners(miners->core->store, miners->stratum, net_loop_now(miners->core->loop));
+    if (!restore_bans(miners, error))
+        return false;
     miners_configure_devices(miners);
     feeds_start(miners->feeds);
     return miners_listen(miners, error);

@@ -1,4 +1,5 @@
 #include "node/mining/mining.h"
+#include "node/mining/swarm/bans.h"
 #include "node/mining/upstream/feeds.h"
 
 static void on_share_became_valid(void *context, const struct new_share *news)
@@ -207,6 +208,8 @@ static void follow_books(struct mining *mining, struct now now)
     const struct books_tips tips = {.is_behind = mining->chain_watch.seen.is_behind,
                                     .aux_prev = aux == NULL ? NULL : &aux->prev};
     books_follow(mining->books, &tips, now);
+    if (!mining->has_tidied_bans)
+        mining->has_tidied_bans = bans_remove_ended(mining->core->store, now.wall);
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)

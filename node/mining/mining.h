@@ -31,6 +31,7 @@ struct mining {
     struct node_work work;
     struct node_own_shares own_shares;
     struct node_miners miners;
+    bool has_tidied_bans; // the stored ones that had ended, once after the start
 };
 
 // For sharechain_new. Call mining_init before the share-chain gets objects.

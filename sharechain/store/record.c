@@ -34,6 +34,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_WORKER_HISTORY] = KIND(STORE_WORKERS, "\1"),
     [RECORD_WORKER_FIGURES] = KIND(STORE_WORKERS, "\2"),
     [RECORD_WORK_DAY] = KIND(STORE_META, "work_day"),
+    [RECORD_WORK_REST] = KIND(STORE_META, "work_rest"),
     [RECORD_STANDINGS] = KIND(STORE_META, "standings"),
     [RECORD_FIND] = KIND(STORE_BLOCKS, ""),
     [RECORD_BLOCK] = KIND(STORE_META, "paid"),

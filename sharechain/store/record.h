@@ -25,7 +25,8 @@ enum record_kind {
     RECORD_ADDRESS,         // books/miners/miner_book_store.c
     RECORD_WORKER_HISTORY,  // the same
     RECORD_WORKER_FIGURES,  // the same
-    RECORD_WORK_DAY,        // books/miners/work_days.c
+    RECORD_WORK_DAY,        // books/miners/work_records.h
+    RECORD_WORK_REST,       // the same
     RECORD_STANDINGS,       // books/standings/standings_store.c
     RECORD_FIND,            // books/payments/ledger_store.c
     RECORD_BLOCK,           // the same
@@ -48,6 +49,8 @@ enum record_kind {
 };
 
 #define RECORD_NO_KEY ((struct bytes_view){NULL, 0})
+// Follows the name of the records in the message of a start that a failed read has refused.
+#define RECORD_UNREADABLE " cannot be read from the store: check the disk of the data directory"
 
 // Both return the put's sequence number (store_put).
 uint64_t record_put(struct store *store, enum record_kind kind, struct bytes_view key,

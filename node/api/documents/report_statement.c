@@ -136,23 +136,31 @@ static void add_day(struct statement *statement, const struct work_list *day, do
         insert(statement, day, missing, counted);
 }
 
-// Reads from the last day back, because PPLNS counts the last shares.
-static bool read_work(const struct report_sources *sources, struct statement *statement)
+// Reads from the last day back, because PPLNS counts the last shares. It goes on after a late read,
+// so that the next attempt finds many days. False if a read was late.
+static bool read_work(const struct report_sources *sources, struct report_call *call,
+                      struct statement *statement)
 {
     struct work_list list = {0};
     double left = statement->last;
-    bool is_read = true;
-    for (int64_t day = statement->last_day; day >= statement->first_day && is_read; day--) {
-        list.count = 0;
-        is_read = work_days_read(sources->work_days, &statement->script, day, &list);
+    size_t days_count = 0, workers_count = 0;
+    for (int64_t day = statement->last_day; day >= statement->first_day; day--) {
+        enum found found = work_days_read(sources->work_days, &statement->script, day, &list);
+        days_count++;
+        if (!report_found(call, found))
+            continue;
         double shares = 0;
         for (size_t i = 0; i < list.count; i++)
             shares += list.items[i].shares;
+        workers_count += list.count;
         add_day(statement, &list,
                 statement->method == STATEMENT_PPLNS ? statement_take(&left, shares) : 1);
     }
     work_list_clear(&list);
-    return is_read;
+    if (call->status == REPORT_LATE)
+        return false;
+    work_days_charge(sources->work_days, days_count, workers_count);
+    return true;
 }
 
 static void divide(struct statement *statement)
@@ -182,10 +190,8 @@ static bool make_statement(const struct report_sources *sources, struct report_c
                     "the node is busy with other statements: try again in a few seconds");
         return false;
     }
-    if (!read_work(sources, statement)) {
-        report_fail(call, 503, NULL, "the disk of the node does not respond in time: try again");
+    if (!read_work(sources, call, statement))
         return false;
-    }
     if (strcmp(report_value(call, "by")->text, "group") == 0)
         statement->count = statement_group(statement->rows, statement->count);
     divide(statement);

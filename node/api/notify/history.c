@@ -6,9 +6,7 @@
 #include "node/base/memory.h"
 #include "node/base/ring.h"
 
-#define KEY_NAME        "notified"
-#define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
-#define KEY_SIZE        (KEY_NAME_SIZE + 8)
+#define KEY_SIZE        8 // be64 number
 #define RECORD_SIZE_MAX 2048
 
 // An entry as it is stored, which is a tenth of the size of its struct.
@@ -58,12 +56,12 @@ static bool decode(const void *bytes, size_t size, struct script *payout,
     return entry_fields(&codec, payout, entry);
 }
 
-static void make_key(uint64_t number, uint8_t key[KEY_SIZE])
+static struct bytes_view make_key(uint64_t number, uint8_t key[KEY_SIZE])
 {
     struct buffer buffer;
     buffer_init_fixed(&buffer, key, KEY_SIZE);
-    write_bytes(&buffer, KEY_NAME, KEY_NAME_SIZE);
     write_u64_be(&buffer, number);
+    return (struct bytes_view){key, KEY_SIZE};
 }
 
 // Keeps the record with the last number. Returns the number of the one that it displaces, or 0.
@@ -98,12 +96,11 @@ static void add_message(void *context, const struct script *payout,
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     if (!entry_fields(&codec, &whose, &entry))
         return;
-    make_key(++history->last_number, key);
-    store_put(history->store, STORE_META, key, KEY_SIZE, out.data, out.size);
+    record_put(history->store, RECORD_NOTIFY_HISTORY, make_key(++history->last_number, key),
+               (struct bytes_view){out.data, out.size});
     uint64_t displaced = keep(history, payout, out.data, out.size);
-    make_key(displaced, key);
     if (displaced != 0)
-        store_remove(history->store, STORE_META, key, KEY_SIZE);
+        record_remove(history->store, RECORD_NOTIFY_HISTORY, make_key(displaced, key));
 }
 
 void history_add(struct notify_history *history, const struct notify_event *event,
@@ -135,18 +132,18 @@ void history_each(const struct notify_history *history, const struct script *pay
     }
 }
 
-static bool load_record(void *context, const void *key, size_t key_size, const void *value,
-                        size_t value_size)
+static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct notify_history *history = context;
     struct history_entry entry;
     struct script payout;
-    if (key_size != KEY_SIZE || memcmp(key, KEY_NAME, KEY_NAME_SIZE) != 0)
-        return false; // past the last
-    struct reader number = reader_init((const uint8_t *)key + KEY_NAME_SIZE, 8);
+    if (key.size != KEY_SIZE)
+        return true;
+    struct reader number = reader_init(key.data, key.size);
     history->last_number = read_u64_be(&number);
-    (void)decode(value, value_size, &payout, &entry); // one that fails still leaves in its turn
-    (void)keep(history, &payout, value, value_size);
+    (void)decode(value.data, value.size, &payout,
+                 &entry); // one that fails still leaves in its turn
+    (void)keep(history, &payout, value.data, value.size);
     return true;
 }
 
@@ -169,8 +166,12 @@ struct notify_history *history_new(struct store *store)
     history->store = store;
     history->of_node = make_list(HISTORY_NODE_MAX);
     history->of_addresses = make_list(HISTORY_ADDRESSES_MAX);
-    store_each(store, STORE_META, KEY_NAME, KEY_NAME_SIZE, load_record, history);
-    return history;
+    const struct record_walk walk = {
+        .kind = RECORD_NOTIFY_HISTORY, .visitor = load_record, .context = history};
+    if (record_each(store, &walk) != FOUND_LATER)
+        return history;
+    history_free(history);
+    return NULL;
 }
 
 void history_free(struct notify_history *history)

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_API_NOTIFY_HISTORY_H
 
 #include "node/api/notify/message.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
 // At a limit, the oldest entry is dropped.
 #define HISTORY_NODE_MAX      1000
@@ -22,7 +22,7 @@ struct history_entry {
 
 struct notify_history;
 
-// Loads the entries of earlier runs. store is borrowed.
+// Loads the entries of earlier runs. store is borrowed. NULL if it cannot be read.
 struct notify_history *history_new(struct store *store);
 void history_free(struct notify_history *history); // NULL is allowed
 void history_add(struct notify_history *history, const struct notify_event *event,

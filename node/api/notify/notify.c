@@ -17,8 +17,6 @@
 #define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
 #define TOPIC_SIZE     65
 #define SECRET_KEY     "notify-key"
-#define STATE_KEY      "notify-state"
-#define FAILURES_KEY   "notify-failures"
 #define RECEIVER_KEY   "notify-to" // with the id behind it: the text of an added receiver
 
 const char *const notify_carried_keys[] = {SECRET_KEY, RECEIVER_KEY, NULL};
@@ -50,21 +48,22 @@ static struct now now_of(const struct notify *notify)
     return net_loop_now(notify->options.loop);
 }
 
-static void open_secret(struct notify *notify)
+// False if the store cannot be read. A new secret would end the subscriptions of all owners.
+static bool open_secret(struct notify *notify)
 {
     struct buffer saved;
-    buffer_init(&saved, sizeof(notify->secret));
+    buffer_init_fixed(&saved, notify->secret, sizeof(notify->secret));
     struct store *store = notify->options.store;
-    if (store_get(store, STORE_META, SECRET_KEY, strlen(SECRET_KEY), &saved) &&
-        saved.size == sizeof(notify->secret)) {
-        memcpy(notify->secret, saved.data, saved.size);
-    } else {
-        env_random_bytes(notify->options.env, notify->secret, sizeof(notify->secret));
-        store_put(store, STORE_META, SECRET_KEY, strlen(SECRET_KEY), notify->secret,
-                  sizeof(notify->secret));
-        store_flush(store); // the topics of miners derive from it
-    }
-    buffer_clear(&saved);
+    enum found found = record_get(store, RECORD_NOTIFY_SECRET, RECORD_NO_KEY, &saved);
+    if (found == FOUND_LATER)
+        return false;
+    if (found == FOUND_YES && saved.size == sizeof(notify->secret))
+        return true;
+    env_random_bytes(notify->options.env, notify->secret, sizeof(notify->secret));
+    record_put(store, RECORD_NOTIFY_SECRET, RECORD_NO_KEY,
+               (struct bytes_view){notify->secret, sizeof(notify->secret)});
+    store_flush(store); // the topics of miners derive from it
+    return true;
 }
 
 // Nothing but this node can compute the topic of an address, and the topic does not reveal it.
@@ -188,30 +187,35 @@ static void save_state(struct notify *notify)
     struct buffer out;
     buffer_init(&out, STATE_SIZE_MAX);
     if (watches_save(notify->watches, &out))
-        store_put(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), out.data,
-                  out.size);
+        record_put(notify->options.store, RECORD_NOTIFY_STATE, RECORD_NO_KEY,
+                   (struct bytes_view){out.data, out.size});
     buffer_reset(&out);
     if (watch_node_has_changed(&notify->failures)) {
         struct codec codec = codec_writer(CODEC_PACKED, &out);
         watch_node_save(&notify->failures, &codec);
-        store_put(notify->options.store, STORE_META, FAILURES_KEY, strlen(FAILURES_KEY), out.data,
-                  out.size);
+        record_put(notify->options.store, RECORD_NOTIFY_FAILURES, RECORD_NO_KEY,
+                   (struct bytes_view){out.data, out.size});
     }
     buffer_clear(&out);
 }
 
-static void load_state(struct notify *notify)
+// False if the store cannot be read.
+static bool load_state(struct notify *notify)
 {
+    struct store *store = notify->options.store;
     struct buffer saved;
     buffer_init(&saved, STATE_SIZE_MAX);
-    if (store_get(notify->options.store, STORE_META, STATE_KEY, strlen(STATE_KEY), &saved))
+    enum found state = record_get(store, RECORD_NOTIFY_STATE, RECORD_NO_KEY, &saved);
+    if (state == FOUND_YES)
         watches_load(notify->watches, saved.data, saved.size, now_of(notify));
     buffer_reset(&saved);
-    if (store_get(notify->options.store, STORE_META, FAILURES_KEY, strlen(FAILURES_KEY), &saved)) {
+    enum found failures = record_get(store, RECORD_NOTIFY_FAILURES, RECORD_NO_KEY, &saved);
+    if (failures == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
         watch_node_load(&notify->failures, &codec, now_of(notify));
     }
     buffer_clear(&saved);
+    return state != FOUND_LATER && failures != FOUND_LATER;
 }
 
 static void update_roster(struct notify *notify)
@@ -302,21 +306,22 @@ static void remove_to(struct notify *notify, size_t i)
             (notify->to_count - i) * sizeof(struct notify_delivery *));
 }
 
-static size_t saved_key(const struct notify_delivery *to, char key[64])
+// The record of an added receiver has its id as the key, and its text as the value.
+static struct bytes_view view_of(const char *text)
 {
-    return (size_t)snprintf(key, 64, "%s%s", RECEIVER_KEY, to->id);
+    return (struct bytes_view){(const uint8_t *)text, strlen(text)};
 }
 
 bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE])
 {
-    char key[64], problem[NOTIFY_PROBLEM_SIZE];
+    char problem[NOTIFY_PROBLEM_SIZE];
     struct notify_delivery *to =
         notify_check(notify, text, problem) ? add(notify, text, false) : NULL;
     if (to == NULL)
         return false;
     memcpy(id, to->id, NOTIFY_ID_SIZE);
     if (!to->is_configured)
-        store_put(notify->options.store, STORE_META, key, saved_key(to, key), text, strlen(text));
+        record_put(notify->options.store, RECORD_NOTIFY_RECEIVER, view_of(to->id), view_of(text));
     update_roster(notify);
     store_flush(notify->options.store);
     return true;
@@ -330,11 +335,10 @@ bool notify_can_remove(const struct notify *notify, const char *id)
 
 void notify_remove(struct notify *notify, const char *id)
 {
-    char key[64];
     for (size_t i = 0; i < notify->to_count; i++) {
         if (notify->to[i] != find(notify, id))
             continue;
-        store_remove(notify->options.store, STORE_META, key, saved_key(notify->to[i], key));
+        record_remove(notify->options.store, RECORD_NOTIFY_RECEIVER, view_of(notify->to[i]->id));
         remove_to(notify, i);
         update_roster(notify);
         store_flush(notify->options.store);
@@ -426,42 +430,50 @@ void notify_put_receivers(const struct notify *notify, struct sink *sink)
         delivery_put(notify->to[i], sink);
 }
 
-static bool load_receiver(void *context, const void *key, size_t key_size, const void *value,
-                          size_t value_size)
+static bool load_receiver(void *context, struct bytes_view key, struct bytes_view value)
 {
     char text[CONFIG_TEXT_SIZE];
-    if (key_size < strlen(RECEIVER_KEY) || memcmp(key, RECEIVER_KEY, strlen(RECEIVER_KEY)) != 0)
-        return false; // past the last
-    if (value_size >= sizeof(text))
+    (void)key;
+    if (value.size >= sizeof(text))
         return true;
-    memcpy(text, value, value_size);
-    text[value_size] = '\0';
+    memcpy(text, value.data, value.size);
+    text[value.size] = '\0';
     (void)add(context, text, false);
     explicit_bzero(text, sizeof(text));
     return true;
 }
 
-struct notify *notify_new(const struct notify_options *options)
+// False if the store cannot be read.
+static bool load(struct notify *notify)
+{
+    struct store *store = notify->options.store;
+    const struct record_walk receivers = {
+        .kind = RECORD_NOTIFY_RECEIVER, .visitor = load_receiver, .context = notify};
+    notify->means.outbox = outbox_new(store);
+    if (notify->means.outbox == NULL)
+        return false;
+    notify->roster = roster_new(store, notify->means.outbox);
+    notify->history = history_new(store);
+    return notify->roster != NULL && notify->history != NULL && open_secret(notify) &&
+           load_state(notify) && record_each(store, &receivers) != FOUND_LATER;
+}
+
+struct notify *notify_new(const struct notify_options *options, char error[NODE_ERROR_SIZE])
 {
     struct notify *notify = memory_new(1, sizeof(*notify));
     notify->options = *options;
     notify->means.options = &notify->options;
     notify->means.client = http_client_new(options->loop);
-    notify->means.outbox = outbox_new(options->store);
-    notify->roster = roster_new(options->store, notify->means.outbox);
     notify->timer = net_timer_new(options->loop, on_timer, notify);
-    if (notify->means.client == NULL) {
-        notify_free(notify);
-        return NULL;
-    }
-    notify->history = history_new(options->store);
     notify->watches = watches_new(options->env, on_event, notify, now_of(notify));
     notify->failures = (struct watch_node){.happened = on_failure, .context = notify};
-    open_secret(notify);
-    load_state(notify);
-    store_each(options->store, STORE_META, RECEIVER_KEY, strlen(RECEIVER_KEY), load_receiver,
-               notify);
-    return notify;
+    if (notify->means.client != NULL && load(notify))
+        return notify;
+    snprintf(error, NODE_ERROR_SIZE, "%s",
+             notify->means.client == NULL ? "notifications cannot start: libcurl fails"
+                                          : "the records of notifications" RECORD_UNREADABLE);
+    notify_free(notify);
+    return NULL;
 }
 
 void notify_free(struct notify *notify)

@@ -14,13 +14,14 @@
 #ifndef SHOAL_NODE_API_NOTIFY_NOTIFY_H
 #define SHOAL_NODE_API_NOTIFY_NOTIFY_H
 
+#include "node/base/limits.h"
 #include "node/base/sink.h"
 #include "node/books/event.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "node/api/notify/event.h"
 #include "node/api/notify/source.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
 struct notify;
 
@@ -38,8 +39,8 @@ struct notify_options {
 #define NOTIFY_RECEIVERS_MAX (2 * CONFIG_NOTIFY_MAX + 1)
 #define NOTIFY_FAILURE_CODE  "notify" // of the problem that a receiver fails
 
-// All pointers are borrowed. NULL if the system lacks resources.
-struct notify *notify_new(const struct notify_options *options);
+// All pointers are borrowed. NULL if the system lacks resources, or if the store cannot be read.
+struct notify *notify_new(const struct notify_options *options, char error[NODE_ERROR_SIZE]);
 void notify_free(struct notify *notify); // NULL is allowed
 // Applies the keys `notify`, `notify-program` and `notify-away`. config stays borrowed, for the
 // dashboard's address.

@@ -8,9 +8,7 @@
 #include "node/base/codec.h"
 #include "node/base/memory.h"
 
-#define KEY_NAME        "notify-out"
-#define KEY_NAME_SIZE   (sizeof(KEY_NAME) - 1)
-#define KEY_SIZE        (KEY_NAME_SIZE + 8)
+#define KEY_SIZE        8 // be64 number
 #define RECORD_VERSION  3
 #define RECORD_SIZE_MAX 16384
 // The first repetition follows soon, because most failures are short.
@@ -30,12 +28,12 @@ static bool is_same(const struct receiver_id *a, const struct receiver_id *b)
     return memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
 }
 
-static void make_key(uint64_t number, uint8_t key[KEY_SIZE])
+static struct bytes_view make_key(uint64_t number, uint8_t key[KEY_SIZE])
 {
     struct buffer buffer;
     buffer_init_fixed(&buffer, key, KEY_SIZE);
-    write_bytes(&buffer, KEY_NAME, KEY_NAME_SIZE);
     write_u64_be(&buffer, number);
+    return (struct bytes_view){key, KEY_SIZE};
 }
 
 // Version 1 has a number for the kind.
@@ -93,9 +91,9 @@ static void save(const struct outbox *outbox, struct waiting_message *waiting)
     buffer_init(&out, RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     message_fields(&codec, waiting);
-    make_key(waiting->number, key);
     if (codec_is_ok(&codec))
-        store_put(outbox->store, STORE_META, key, KEY_SIZE, out.data, out.size);
+        record_put(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(waiting->number, key),
+                   (struct bytes_view){out.data, out.size});
     buffer_clear(&out);
 }
 
@@ -109,9 +107,8 @@ static void append(struct outbox *outbox, struct waiting_message *waiting)
 static void drop(struct outbox *outbox, size_t i)
 {
     uint8_t key[KEY_SIZE];
-    make_key(outbox->items[i]->number, key);
     if (outbox->store != NULL)
-        store_remove(outbox->store, STORE_META, key, KEY_SIZE);
+        record_remove(outbox->store, RECORD_NOTIFY_OUTBOX, make_key(outbox->items[i]->number, key));
     free(outbox->items[i]);
     outbox->count--;
     memmove(&outbox->items[i], &outbox->items[i + 1],
@@ -170,15 +167,13 @@ static const struct waiting_message *find_probe(const struct outbox *outbox,
     return oldest;
 }
 
-static bool load_message(void *context, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+static bool load_message(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct outbox *outbox = context;
-    if (key_size != KEY_SIZE || memcmp(key, KEY_NAME, KEY_NAME_SIZE) != 0)
-        return false; // past the last
-    struct reader number =
-        reader_init((const uint8_t *)key + KEY_NAME_SIZE, key_size - KEY_NAME_SIZE);
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    if (key.size != KEY_SIZE)
+        return true;
+    struct reader number = reader_init(key.data, key.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct waiting_message *waiting = memory_new(1, sizeof(*waiting));
     waiting->number = outbox->last_number = read_u64_be(&number);
     message_fields(&codec, waiting);
@@ -193,9 +188,12 @@ struct outbox *outbox_new(struct store *store)
 {
     struct outbox *outbox = memory_new(1, sizeof(*outbox));
     outbox->store = store;
-    if (store != NULL)
-        store_each(store, STORE_META, KEY_NAME, KEY_NAME_SIZE, load_message, outbox);
-    return outbox;
+    const struct record_walk walk = {
+        .kind = RECORD_NOTIFY_OUTBOX, .visitor = load_message, .context = outbox};
+    if (store == NULL || record_each(store, &walk) != FOUND_LATER)
+        return outbox;
+    outbox_free(outbox);
+    return NULL;
 }
 
 void outbox_free(struct outbox *outbox)

@@ -9,7 +9,7 @@
 #define SHOAL_NODE_API_NOTIFY_OUTBOX_H
 
 #include "node/api/notify/message.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
 // Messages for one receiver. At the limit, the oldest one of the last rank is dropped.
 #define OUTBOX_QUEUE_MAX   256
@@ -72,7 +72,8 @@ struct outbox_queue {
 
 struct outbox;
 
-// Loads the messages of the last run. store is borrowed and may be NULL.
+// Loads the messages of the last run. store is borrowed and may be NULL. Returns NULL if the store
+// cannot be read.
 struct outbox *outbox_new(struct store *store);
 void outbox_free(struct outbox *outbox);
 void outbox_add(struct outbox *outbox, struct outbox_queue *queue, const char *topic,

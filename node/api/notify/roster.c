@@ -4,7 +4,6 @@
 #include "node/base/codec.h"
 #include "node/base/memory.h"
 
-#define KEY             "notify-roster"
 #define VERSION         1
 #define ENTRIES_MAX     65536
 #define RECORD_SIZE_MAX (4u << 20)
@@ -54,7 +53,8 @@ static void save(struct roster *roster)
     for (size_t i = 0; i < roster->count; i++)
         entry_fields(&codec, &roster->entries[i]);
     if (codec_is_ok(&codec))
-        store_put(roster->store, STORE_META, KEY, strlen(KEY), out.data, out.size);
+        record_put(roster->store, RECORD_NOTIFY_ROSTER, RECORD_NO_KEY,
+                   (struct bytes_view){out.data, out.size});
     store_flush(roster->store);
     buffer_clear(&out);
 }
@@ -79,10 +79,14 @@ struct roster *roster_new(struct store *store, struct outbox *outbox)
     struct buffer saved;
     *roster = (struct roster){.store = store, .outbox = outbox};
     buffer_init(&saved, RECORD_SIZE_MAX);
-    if (store_get(store, STORE_META, KEY, strlen(KEY), &saved))
+    enum found found = record_get(store, RECORD_NOTIFY_ROSTER, RECORD_NO_KEY, &saved);
+    if (found == FOUND_YES)
         load(roster, &saved);
     buffer_clear(&saved);
-    return roster;
+    if (found != FOUND_LATER)
+        return roster;
+    roster_free(roster);
+    return NULL;
 }
 
 void roster_free(struct roster *roster)

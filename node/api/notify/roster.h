@@ -20,7 +20,7 @@ struct roster_member {
 
 struct roster;
 
-// Both are borrowed.
+// Both are borrowed. NULL if the store cannot be read.
 struct roster *roster_new(struct store *store, struct outbox *outbox);
 void roster_free(struct roster *roster); // NULL is allowed
 

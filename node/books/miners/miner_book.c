@@ -348,8 +348,11 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->turn_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
-    if (options->store != NULL)
-        miner_book_load(book, now);
+    if (options->store != NULL && !miner_book_load(book, now)) {
+        book->options.store = NULL; // an incomplete book must not be saved
+        miner_book_free(book, now);
+        return NULL;
+    }
     order_loaded_groups(book);
     return book;
 }

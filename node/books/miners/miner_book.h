@@ -3,7 +3,7 @@
 // of the Stratum engine; the documents read the book.
 //
 // The book has fixed limits and drops the addresses and workers that have been idle longest. Each
-// record in STORE_WORKERS is saved once a minute and at the end, so a crash loses a minute of
+// record is saved once a minute and at the end, so a crash loses a minute of
 // statistics, and an hour of the histories of workers.
 // Payouts do not depend on it. The book does no I/O of its own; the caller passes in the time.
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
@@ -12,7 +12,7 @@
 #include "node/base/limits.h"
 #include "node/base/team.h"
 #include "node/books/miners/worker_pace.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 #include "stratum/rate.h"
 #include "stratum/stratum.h"
 
@@ -29,7 +29,7 @@ struct miner_book_options {
     size_t workers_max; // in total; at the limit the address with most workers loses its idlest
 };
 
-// Loads the saved book. env and store are borrowed.
+// Loads the saved book. env and store are borrowed. NULL if the store cannot be read.
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now);
 // Saves all changes. NULL is allowed.
 void miner_book_free(struct miner_book *book, struct now now);

@@ -169,7 +169,8 @@ uint32_t worker_connections(const struct miner_book *book, const struct worker *
                             struct now now);
 
 // miner_book_store.c
-void miner_book_load(struct miner_book *book, struct now now);
+// False if the store cannot be read; nothing was written then.
+bool miner_book_load(struct miner_book *book, struct now now);
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now);
 void miner_book_keep_worker(const struct miner_book *book, struct worker *worker, struct now now);

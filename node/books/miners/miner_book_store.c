@@ -1,7 +1,7 @@
-// Saves and loads the book of miners. Keys in STORE_WORKERS:
-//   0 || script                             an address
-//   1 || size of script || script || name   the history of a worker
-//   2 || size of script || script || name   the figures of a worker
+// Saves and loads the book of miners. The keys of its records:
+//   RECORD_ADDRESS          script
+//   RECORD_WORKER_HISTORY   size of script || script || name
+//   RECORD_WORKER_FIGURES   the same
 // The record of an address also contained its workers before they had records of their own. These
 // are small, so that a share in a large farm does not cause the whole farm to be written.
 #include <string.h>
@@ -9,43 +9,38 @@
 #include "node/books/miners/miner_book_parts.h"
 
 #define RECORD_SIZE_MAX (16u << 10)
-#define KEY_SIZE_MAX    (1 + SCRIPT_SIZE_MAX)
 
 #define ADDRESS_VERSION     1
 #define HISTORY_VERSION     1
 #define FIGURES_VERSION     1
-#define WORKER_KEY_SIZE_MAX (2 + SCRIPT_SIZE_MAX + MINER_NAME_SIZE)
+#define WORKER_KEY_SIZE_MAX (1 + SCRIPT_SIZE_MAX + MINER_NAME_SIZE)
 
-enum worker_record { RECORD_HISTORY = 1, RECORD_FIGURES };
-
-static size_t make_key(const struct script *payout, uint8_t key[KEY_SIZE_MAX])
+static struct bytes_view group_key(const struct payout_group *group)
 {
-    key[0] = 0;
-    memcpy(key + 1, payout->bytes, payout->size);
-    return 1 + (size_t)payout->size;
+    return (struct bytes_view){group->payout.bytes, group->payout.size};
 }
 
-static size_t make_worker_key(enum worker_record record, const struct worker *worker,
-                              uint8_t key[WORKER_KEY_SIZE_MAX])
+static struct bytes_view make_worker_key(const struct worker *worker,
+                                         uint8_t key[WORKER_KEY_SIZE_MAX])
 {
     const struct script *payout = &worker->group->payout;
     size_t size = strlen(worker->name);
-    key[0] = (uint8_t)record;
-    key[1] = (uint8_t)payout->size;
-    memcpy(key + 2, payout->bytes, payout->size);
-    memcpy(key + 2 + payout->size, worker->name, size);
-    return 2 + (size_t)payout->size + size;
+    key[0] = (uint8_t)payout->size;
+    memcpy(key + 1, payout->bytes, payout->size);
+    memcpy(key + 1 + payout->size, worker->name, size);
+    return (struct bytes_view){key, 1 + (size_t)payout->size + size};
 }
 
-// Reads the key of a worker's record. False if it is another one.
-static bool read_key(enum worker_record record, const uint8_t *key, size_t size,
-                     struct script *payout, char name[MINER_NAME_SIZE])
+// False if the key is not that of a worker.
+static bool read_worker_key(struct bytes_view key, struct script *payout,
+                            char name[MINER_NAME_SIZE])
 {
-    if (size < 2 || key[0] != record || size < 2 + (size_t)key[1] ||
-        size - 2 - key[1] >= MINER_NAME_SIZE || !script_from_bytes(payout, key + 2, key[1]))
+    if (key.size < 1 || key.size < 1 + (size_t)key.data[0] ||
+        key.size - 1 - key.data[0] >= MINER_NAME_SIZE ||
+        !script_from_bytes(payout, key.data + 1, key.data[0]))
         return false;
-    size_t name_size = size - 2 - payout->size;
-    memcpy(name, key + 2 + payout->size, name_size);
+    size_t name_size = key.size - 1 - payout->size;
+    memcpy(name, key.data + 1 + payout->size, name_size);
     name[name_size] = '\0';
     return true;
 }
@@ -174,18 +169,17 @@ static void worker_fields(struct codec *codec, struct worker *worker, struct tal
     hashes_field(codec, "share_work", &worker->share_work);
 }
 
-static void put(const struct miner_book *book, const uint8_t *key, size_t key_size,
+static void put(const struct miner_book *book, enum record_kind kind, struct bytes_view key,
                 struct buffer *value)
 {
     if (!value->failed)
-        store_put(book->options.store, STORE_WORKERS, key, key_size, value->data, value->size);
+        record_put(book->options.store, kind, key, (struct bytes_view){value->data, value->size});
     buffer_clear(value);
 }
 
 void miner_book_keep_group(const struct miner_book *book, struct payout_group *group,
                            struct now now)
 {
-    uint8_t key[KEY_SIZE_MAX];
     struct tally_shape shape;
     struct buffer out;
     histories_settle(group->histories);
@@ -193,7 +187,7 @@ void miner_book_keep_group(const struct miner_book *book, struct payout_group *g
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, ADDRESS_VERSION, &shape);
     address_fields(&codec, group, shape, now);
-    put(book, key, make_key(&group->payout, key), &out);
+    put(book, RECORD_ADDRESS, group_key(group), &out);
     group->is_changed = false;
 }
 
@@ -206,7 +200,7 @@ void miner_book_keep_worker(const struct miner_book *book, struct worker *worker
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     head_fields(&codec, FIGURES_VERSION, &shape);
     worker_fields(&codec, worker, shape, now);
-    put(book, key, make_worker_key(RECORD_FIGURES, worker, key), &out);
+    put(book, RECORD_WORKER_FIGURES, make_worker_key(worker, key), &out);
     worker->is_changed = false;
 }
 
@@ -218,16 +212,15 @@ void miner_book_keep_history(const struct miner_book *book, struct worker *worke
     buffer_init(&out, RECORD_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &out);
     worker_history_fields(&codec, worker);
-    put(book, key, make_worker_key(RECORD_HISTORY, worker, key), &out);
+    put(book, RECORD_WORKER_HISTORY, make_worker_key(worker, key), &out);
     worker->has_new_history = false;
     worker->history_hour = wall_seconds(now.wall) / 3600;
 }
 
 void miner_book_drop_group(const struct miner_book *book, const struct payout_group *group)
 {
-    uint8_t key[KEY_SIZE_MAX];
     if (book->options.store != NULL)
-        store_remove(book->options.store, STORE_WORKERS, key, make_key(&group->payout, key));
+        record_remove(book->options.store, RECORD_ADDRESS, group_key(group));
 }
 
 void miner_book_drop_worker(const struct miner_book *book, const struct worker *worker)
@@ -235,11 +228,9 @@ void miner_book_drop_worker(const struct miner_book *book, const struct worker *
     uint8_t key[WORKER_KEY_SIZE_MAX];
     if (book->options.store == NULL)
         return;
-    store_remove(book->options.store, STORE_WORKERS, key,
-                 make_worker_key(RECORD_FIGURES, worker, key));
+    record_remove(book->options.store, RECORD_WORKER_FIGURES, make_worker_key(worker, key));
     if (worker->history_hour != 0)
-        store_remove(book->options.store, STORE_WORKERS, key,
-                     make_worker_key(RECORD_HISTORY, worker, key));
+        record_remove(book->options.store, RECORD_WORKER_HISTORY, make_worker_key(worker, key));
 }
 
 struct book_load {
@@ -276,17 +267,13 @@ static void load_old_workers(struct codec *codec, struct book_load *load,
 }
 
 // From an incomplete record (damaged, or of another version) the readable part is used.
-static bool load_group(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
+static bool load_group(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct book_load *load = context;
-    const uint8_t *key_bytes = key;
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct tally_shape shape;
     struct script payout;
-    if (key_bytes[0] != 0)
-        return false; // not a record of an address
-    if (key_size < 2 || !script_from_bytes(&payout, key_bytes + 1, key_size - 1) ||
+    if (key.size == 0 || !script_from_bytes(&payout, key.data, key.size) ||
         !head_fields(&codec, ADDRESS_VERSION, &shape))
         return true;
     if (load->book->groups_count == load->book->options.addresses_max)
@@ -297,17 +284,15 @@ static bool load_group(void *context, const void *key, size_t key_size, const vo
     return true;
 }
 
-static bool load_figures(void *context, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+static bool load_figures(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct book_load *load = context;
     struct miner_book *book = load->book;
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct tally_shape shape;
     struct script payout;
     char name[MINER_NAME_SIZE];
-    if (!read_key(RECORD_FIGURES, key, key_size, &payout, name) ||
-        !head_fields(&codec, FIGURES_VERSION, &shape) ||
+    if (!read_worker_key(key, &payout, name) || !head_fields(&codec, FIGURES_VERSION, &shape) ||
         miner_book_worker(book, &payout, name) != NULL)
         return true;
     struct payout_group *group = miner_book_group(book, &payout);
@@ -318,15 +303,14 @@ static bool load_figures(void *context, const void *key, size_t key_size, const 
     return true;
 }
 
-static bool load_history(void *context, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+static bool load_history(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct book_load *load = context;
-    struct codec codec = codec_reader(CODEC_PACKED, value, value_size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     struct script payout;
     char name[MINER_NAME_SIZE];
-    if (!read_key(RECORD_HISTORY, key, key_size, &payout, name))
-        return false;
+    if (!read_worker_key(key, &payout, name))
+        return true;
     struct worker *worker = miner_book_worker(load->book, &payout, name);
     if (worker == NULL)
         return true;
@@ -335,18 +319,24 @@ static bool load_history(void *context, const void *key, size_t key_size, const 
     return true;
 }
 
-void miner_book_load(struct miner_book *book, struct now now)
+static bool load_kind(struct book_load *load, enum record_kind kind, record_visitor *visitor)
 {
-    static const uint8_t histories = RECORD_HISTORY, figures = RECORD_FIGURES;
+    const struct record_walk walk = {.kind = kind, .visitor = visitor, .context = load};
+    return record_each(load->book->options.store, &walk) != FOUND_LATER;
+}
+
+bool miner_book_load(struct miner_book *book, struct now now)
+{
     struct book_load load = {.book = book, .now = now};
-    struct store *store = book->options.store;
-    store_each(store, STORE_WORKERS, NULL, 0, load_group, &load);
-    store_each(store, STORE_WORKERS, &figures, 1, load_figures, &load);
-    store_each(store, STORE_WORKERS, &histories, 1, load_history, &load);
+    if (!load_kind(&load, RECORD_ADDRESS, load_group) ||
+        !load_kind(&load, RECORD_WORKER_FIGURES, load_figures) ||
+        !load_kind(&load, RECORD_WORKER_HISTORY, load_history))
+        return false;
     // Workers first: if the node ends meanwhile, the old record still contains all of them.
     for (size_t i = 0; load.has_old_records && i < book->workers.count; i++)
         miner_book_keep_worker(book, book->workers.items[i], now);
     for (size_t i = 0; load.has_old_records && i < book->groups_count; i++)
         miner_book_keep_group(book, book->groups[i], now);
     miner_book_settle(book, now);
+    return true;
 }

@@ -1,25 +1,16 @@
 #include "node/books/miners/work_days.h"
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/coin/script.h"
+#include "node/books/miners/work_records.h"
 
-#define DAY_S         86400
-#define VERSION       1
-#define KEY_NAME      "work_day"
-#define KEY_NAME_SIZE (sizeof(KEY_NAME) - 1)
-#define KEY_SIZE_MAX  (KEY_NAME_SIZE + 4 + SCRIPT_SIZE_MAX)
-#define VALUE_SIZE_MAX                                                                             \
-    (8 + (size_t)(WORK_WORKERS_MAX + 1) * (1 + LIMIT_WORKER_NAME + sizeof(double)))
+#define DAY_S 86400
 // Each address has room for this number, also if others have invented names.
-#define WORKERS_SURE    2048
-#define HINTS           16384 // the low bits of sessions' ids count up from 0
-#define SAVE_MS         60000
-#define SAVED_AT_ONCE   64
-#define REMOVED_AT_ONCE 64
+#define WORKERS_SURE  2048
+#define HINTS         16384 // the low bits of sessions' ids count up from 0
+#define SAVE_MS       60000
+#define SAVED_AT_ONCE 64
 // A day takes about 30 us to read, and as long again for so many workers.
 #define WORKERS_PER_READ 64
 #define READS_PER_MS     2
@@ -41,10 +32,11 @@ struct work_day {
     struct unsaved **workers; // all of the day, also those without work since the last save
     size_t count, capacity;
     bool is_sorted; // by name
+    bool has_unsaved;
 };
 
 struct work_days {
-    struct store *store;
+    struct work_records *records; // NULL: nothing is saved
     struct work_day *items[WORK_ADDRESSES_MAX];
     size_t count;
     struct map *by_payout;    // SHA-256 of a script -> struct work_day
@@ -57,135 +49,47 @@ struct work_days {
     struct unsaved *hints[HINTS];
 };
 
-static void list_reserve(struct work_list *list, size_t count)
-{
-    if (count <= list->capacity)
-        return;
-    list->capacity = count > 2 * list->capacity ? count : 2 * list->capacity;
-    list->items = memory_resize(list->items, list->capacity, sizeof(*list->items));
-}
-
-void work_list_clear(struct work_list *list)
-{
-    free(list->items);
-    *list = (struct work_list){0};
-}
-
 static int compare_unsaved(const void *a, const void *b)
 {
     const struct unsaved *left = *(struct unsaved *const *)a, *right = *(struct unsaved *const *)b;
     return strcmp(left->work.name, right->work.name);
 }
 
-// Adds the unsaved work of the day to the list. Both are sorted by name, so that one walk from the
-// end is enough.
-static void add_unsaved(struct work_list *list, struct work_day *day)
+// The work of the day since the last save. Clear the list afterwards.
+static struct work_list list_unsaved(struct work_day *day)
 {
-    list_reserve(list, list->count + day->count);
+    struct work_list list = {0};
     if (!day->is_sorted && day->count > 0)
         qsort(day->workers, day->count, sizeof(struct unsaved *), compare_unsaved);
     day->is_sorted = true;
-    struct worker_work *items = list->items;
-    size_t left = list->count, begin = list->count + day->count, end = begin;
-    for (size_t i = day->count; i > 0 || left > 0; begin--) {
-        int order = i == 0      ? 1
-                    : left == 0 ? -1
-                                : strcmp(items[left - 1].name, day->workers[i - 1]->work.name);
-        struct worker_work work = order > 0 ? items[left - 1] : day->workers[i - 1]->work;
-        if (order == 0)
-            work.shares += items[left - 1].shares;
-        left -= order >= 0 ? 1 : 0;
-        i -= order <= 0 ? 1 : 0;
-        items[begin - 1] = work;
+    for (size_t i = 0; i < day->count; i++) {
+        if (day->workers[i]->work.shares > 0)
+            work_list_append(&list, &day->workers[i]->work);
     }
-    list->count = end - begin;
-    memmove(items, items + begin, list->count * sizeof(*items));
+    return list;
 }
 
-struct work_day_key {
-    uint8_t bytes[KEY_SIZE_MAX];
-    size_t size;
-};
-
-static struct work_day_key key_of(const struct script *payout, int64_t day)
+// Adds the unsaved work to the store. Returns the size of the record; 0 if none was written.
+static size_t save(struct work_days *days, struct work_day *day)
 {
-    struct work_day_key key;
-    struct buffer out;
-    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
-    write_bytes(&out, KEY_NAME, KEY_NAME_SIZE);
-    write_u32_be(&out, (uint32_t)day);
-    write_bytes(&out, payout->bytes, payout->size);
-    key.size = out.size;
-    return key;
-}
-
-// The record of a day is its version, then this for each worker.
-static void worker_work_fields(struct codec *codec, struct worker_work *work)
-{
-    codec_text(codec, "name", work->name, sizeof(work->name));
-    codec_double(codec, "shares", &work->shares);
-}
-
-static void read_list(const struct buffer *value, struct work_list *list)
-{
-    struct codec codec = codec_reader(CODEC_PACKED, value->data, value->size);
-    codec_version(&codec, VERSION);
-    while (codec_has_more(&codec)) {
-        list_reserve(list, list->count + 1);
-        worker_work_fields(&codec, &list->items[list->count]);
-        list->count += codec_is_ok(&codec) ? 1 : 0;
-    }
-}
-
-// Reads the stored work of the day. False if the disk does not respond.
-static bool read_saved(struct store *store, const struct script *payout, int64_t day,
-                       struct work_list *list)
-{
-    struct work_day_key key = key_of(payout, day);
-    struct buffer value;
-    buffer_init(&value, VALUE_SIZE_MAX);
-    uint64_t reads_refused = store_reads_refused(store);
-    if (store_get(store, STORE_META, key.bytes, key.size, &value))
-        read_list(&value, list);
-    buffer_clear(&value);
-    return store_reads_refused(store) == reads_refused;
-}
-
-// Adds the work to the record of its day. Keeps it if the disk does not respond. True if no work is
-// left to save.
-static bool save(struct work_days *days, struct work_day *day)
-{
-    struct work_list whole = {0};
-    struct buffer value;
-    size_t first = 0; // with work since the last save
-    while (first < day->count && !(day->workers[first]->work.shares > 0))
-        first++;
-    if (days->store == NULL || first == day->count)
-        return true;
-    if (!read_saved(days->store, &day->payout, day->day, &whole)) {
-        work_list_clear(&whole);
-        return false;
-    }
-    add_unsaved(&whole, day);
-    buffer_init(&value, VALUE_SIZE_MAX);
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    codec_version(&codec, VERSION);
-    for (size_t i = 0; i < whole.count; i++)
-        worker_work_fields(&codec, &whole.items[i]);
-    struct work_day_key key = key_of(&day->payout, day->day);
-    if (!value.failed)
-        store_put(days->store, STORE_META, key.bytes, key.size, value.data, value.size);
+    if (days->records == NULL || !day->has_unsaved)
+        return 0;
+    struct work_list list = list_unsaved(day);
+    size_t size = work_records_add(days->records, &day->payout, day->day, &list);
+    work_list_clear(&list);
     for (size_t i = 0; i < day->count; i++)
         day->workers[i]->work.shares = 0;
-    buffer_clear(&value);
-    work_list_clear(&whole);
-    return true;
+    day->has_unsaved = false;
+    return size;
 }
 
 struct work_days *work_days_new(const struct env *env, struct store *store)
 {
+    struct work_records *records = store == NULL ? NULL : work_records_new(env, store);
+    if (store != NULL && records == NULL)
+        return NULL;
     struct work_days *days = memory_new(1, sizeof(*days));
-    days->store = store;
+    days->records = records;
     days->by_payout = map_new(env);
     days->by_name = map_new_of_keyed(env);
     return days;
@@ -224,6 +128,7 @@ void work_days_free(struct work_days *days)
         return;
     while (days->count > 0)
         remove_last(days);
+    work_records_free(days->records);
     map_free(days->by_payout);
     map_free(days->by_name);
     free(days);
@@ -287,45 +192,14 @@ void work_days_add(struct work_days *days, const struct stratum_checked_share *s
 {
     int64_t today = wall_seconds(now.wall) / DAY_S;
     struct unsaved *worker = worker_of(days, share);
-    // While the disk does not respond, work counts for the day before instead of being lost.
-    if (worker->number != today && save(days, worker->day)) {
+    if (worker->number != today) {
+        save(days, worker->day);
         worker->day->day = today;
         forget_workers(days, worker->day);
         worker = get_worker(days, share->payout, share->worker);
     }
     worker->work.shares += share->difficulty;
-}
-
-struct old_keys {
-    struct work_day_key keys[REMOVED_AT_ONCE];
-    size_t count;
-    int64_t first_kept;
-};
-
-static bool gather_old(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
-{
-    struct old_keys *old = context;
-    (void)value;
-    (void)value_size;
-    if (key_size <= KEY_NAME_SIZE + 4 || key_size > KEY_SIZE_MAX ||
-        memcmp(key, KEY_NAME, KEY_NAME_SIZE) != 0 || old->count == REMOVED_AT_ONCE)
-        return false;
-    struct reader reader = reader_init((const uint8_t *)key + KEY_NAME_SIZE, 4);
-    if (read_u32_be(&reader) >= old->first_kept)
-        return false;
-    memcpy(old->keys[old->count].bytes, key, key_size);
-    old->keys[old->count].size = key_size;
-    old->count++;
-    return true;
-}
-
-static void remove_old(struct store *store, struct now now)
-{
-    struct old_keys old = {.first_kept = wall_seconds(now.wall) / DAY_S - WORK_DAYS_KEPT};
-    store_each(store, STORE_META, KEY_NAME, KEY_NAME_SIZE, gather_old, &old);
-    for (size_t i = 0; i < old.count; i++)
-        store_remove(store, STORE_META, old.keys[i].bytes, old.keys[i].size);
+    worker->day->has_unsaved = true;
 }
 
 void work_days_save(struct work_days *days)
@@ -336,12 +210,15 @@ void work_days_save(struct work_days *days)
 
 void work_days_tick(struct work_days *days, struct now now)
 {
-    if (days->store == NULL || (days->unsaved == 0 && !mono_is_due(days->save_at, now)))
+    if (days->records == NULL)
+        return;
+    work_records_settle(days->records);
+    if (days->unsaved == 0 && !mono_is_due(days->save_at, now))
         return;
     if (days->unsaved == 0) {
         days->save_at = mono_after(now.mono, SAVE_MS);
         days->unsaved = days->count;
-        remove_old(days->store, now);
+        work_records_remove_before(days->records, wall_seconds(now.wall) / DAY_S - WORK_DAYS_KEPT);
     }
     if (days->unsaved > days->count)
         days->unsaved = days->count;
@@ -357,15 +234,23 @@ bool work_days_may_read(struct work_days *days, struct now now)
     return days->reads < READS_MAX;
 }
 
-bool work_days_read(struct work_days *days, const struct script *payout, int64_t day,
-                    struct work_list *list)
+void work_days_charge(struct work_days *days, size_t days_count, size_t workers_count)
+{
+    days->reads += (int64_t)(days_count + workers_count / WORKERS_PER_READ);
+}
+
+enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,
+                          struct work_list *list)
 {
     struct hash256 key = worker_key(payout, "");
     struct work_day *newest = map_find(days->by_payout, &key);
     list->count = 0;
-    bool is_read = days->store == NULL || read_saved(days->store, payout, day, list);
-    if (newest != NULL && newest->day == day)
-        add_unsaved(list, newest);
-    days->reads += 1 + (int64_t)(list->count / WORKERS_PER_READ);
-    return is_read;
+    enum found found =
+        days->records == NULL ? FOUND_NO : work_records_read(days->records, payout, day, list);
+    if (found == FOUND_LATER || newest == NULL || newest->day != day || !newest->has_unsaved)
+        return found;
+    struct work_list unsaved = list_unsaved(newest);
+    work_list_add(list, &unsaved);
+    work_list_clear(&unsaved);
+    return FOUND_YES;
 }

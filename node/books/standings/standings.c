@@ -173,7 +173,7 @@ static bool rebuild(struct standings *standings, const struct link_view *tip)
     return true;
 }
 
-// False if the step ends below this height: its effort is spent, or the store failed.
+// False if the step ends below this height: its effort is spent, or a read is late.
 static bool count_to(struct standings *standings, struct standings_state *state, uint32_t height)
 {
     while (state->at.height < height && standings->effort < STEP_EFFORT) {
@@ -241,7 +241,7 @@ bool standings_follow(struct standings *standings, bool is_catching_up)
         if (!state_can_continue(&standings->settled, standings->chain) &&
             (saved->is_saving || !rebuild(standings, &tip)))
             return saved->is_saving;
-        // A disk that does not respond is asked again at the next call, without haste.
+        // A late read needs no timer: the store causes a turn of the loop when it has the data.
         if (!count_step(standings, &tip))
             return saved->is_saving || standings->effort >= STEP_EFFORT;
         standings->followed = tip.id;
@@ -263,8 +263,10 @@ struct standings *standings_new(const struct env *env, struct sharechain *chain,
     standings->saved.store = store;
     standings->settled.env = standings->current.env = env;
     state_reset(&standings->settled);
-    saved_load(&standings->saved, chain, &standings->settled);
-    return standings;
+    if (saved_load(&standings->saved, chain, &standings->settled))
+        return standings;
+    standings_free(standings);
+    return NULL;
 }
 
 void standings_free(struct standings *standings)

@@ -22,13 +22,14 @@
 struct standings;
 
 // env and chain are borrowed; the chain is loaded. store: that of the chain, or NULL to save no
-// states.
+// states. Returns NULL if the store cannot be read.
 struct standings *standings_new(const struct env *env, struct sharechain *chain,
                                 struct store *store);
 void standings_free(struct standings *standings);
 // Counts towards the tip of the best chain, and saves, for a few milliseconds. Returns true if it
 // should be called again soon. Call it whenever the chain may have changed (it is cheap otherwise),
 // but not from an event of the chain. While the node catches up, it saves only to outrun pruning.
+// A late read ends the step; the next call continues at the same link.
 bool standings_follow(struct standings *standings, bool is_catching_up);
 
 enum standings_kind {

@@ -7,6 +7,7 @@
 #include "node/base/map.h"
 #include "node/coin/pow/sha256.h"
 #include "node/books/standings/standings.h"
+#include "sharechain/store/record.h"
 
 #define HOUR_S      3600u
 #define DAY_S       86400u
@@ -112,8 +113,9 @@ struct saved_states {
     uint32_t pieces_count; // written so far
     struct state_encoder encoder;
 };
-// Replaces a cleared state by the newest saved one, preferring those that can continue.
-void saved_load(struct saved_states *saved, const struct sharechain *chain,
+// Replaces a cleared state by the newest saved one, preferring those that can continue. False if
+// the store cannot be read.
+bool saved_load(struct saved_states *saved, const struct sharechain *chain,
                 struct standings_state *state);
 // Also takes the first step.
 void saved_begin(struct saved_states *saved, const struct standings_state *state);

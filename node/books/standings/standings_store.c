@@ -1,11 +1,10 @@
 // Keeps a state in the store as records that fit one page each. A larger value needs contiguous
 // free pages, for which the file would grow at every save. Two slots are written in turn, so an
 // interrupted save leaves the previous state.
-//   "standings/" || u8 slot || be32 0 -> u32 number of pieces
-//   "standings/" || u8 slot || be32 n -> piece n of the encoded state, from 1
-//   "standings0" to "standings3"      -> a whole encoded state, as earlier releases wrote it
-#include <stdio.h>
-#include <string.h>
+// The keys of RECORD_STANDINGS:
+//   "/" || u8 slot || be32 0 -> u32 number of pieces
+//   "/" || u8 slot || be32 n -> piece n of the encoded state, from 1
+//   "0" to "3"               -> a whole encoded state, as earlier releases wrote it
 #include "node/books/standings/standings_state.h"
 
 #define PIECE_SIZE     4000u // leaves room for the headers of page and record
@@ -13,53 +12,52 @@
 #define STATE_SIZE_MAX (128u << 20)
 #define SLOTS_COUNT    2u
 #define WHOLES_COUNT   4u
-#define KEY_NAME       "standings/"
-#define KEY_SIZE       (sizeof(KEY_NAME) - 1 + 1 + 4)
+#define KEY_SIZE       (1 + 1 + 4)
 
-static void piece_key(unsigned slot, uint32_t number, uint8_t key[KEY_SIZE])
+static struct bytes_view piece_key(unsigned slot, uint32_t number, uint8_t key[KEY_SIZE])
 {
     struct buffer out;
     buffer_init_fixed(&out, key, KEY_SIZE);
-    write_bytes(&out, KEY_NAME, sizeof(KEY_NAME) - 1);
+    write_u8(&out, '/');
     write_u8(&out, (uint8_t)slot);
     write_u32_be(&out, number);
+    return (struct bytes_view){key, KEY_SIZE};
 }
 
-static size_t whole_key(unsigned number, char key[24])
+static struct bytes_view whole_key(unsigned number)
 {
-    return (size_t)snprintf(key, 24, "standings%u", number);
+    static const uint8_t digits[WHOLES_COUNT] = {'0', '1', '2', '3'};
+    return (struct bytes_view){&digits[number], 1};
 }
 
-static bool read_pieces(struct store *store, unsigned slot, struct buffer *out)
+static MUST_USE enum found read_pieces(struct store *store, unsigned slot, struct buffer *out)
 {
     uint8_t key[KEY_SIZE];
-    piece_key(slot, 0, key);
-    if (!store_get(store, STORE_META, key, KEY_SIZE, out))
-        return false;
+    enum found found = record_get(store, RECORD_STANDINGS, piece_key(slot, 0, key), out);
+    if (found != FOUND_YES)
+        return found;
     struct reader reader = reader_init(out->data, out->size);
     uint32_t count = read_u32(&reader);
     buffer_reset(out);
-    for (uint32_t i = 0; i < count; i++) {
-        piece_key(slot, i + 1, key);
-        if (!store_get(store, STORE_META, key, KEY_SIZE, out))
-            return false;
-    }
-    return true;
+    for (uint32_t i = 0; i < count && found == FOUND_YES; i++)
+        found = record_get(store, RECORD_STANDINGS, piece_key(slot, i + 1, key), out);
+    return found;
 }
 
-// source: a slot, or SLOTS_COUNT plus the number of a whole state.
-static bool read_state(struct saved_states *saved, unsigned source, struct standings_state *state)
+// source: a slot, or SLOTS_COUNT plus the number of a whole state. An invalid state is absent.
+static MUST_USE enum found read_state(struct saved_states *saved, unsigned source,
+                                      struct standings_state *state)
 {
-    char key[24];
     struct buffer bytes;
     buffer_init(&bytes, STATE_SIZE_MAX);
-    bool is_there = source < SLOTS_COUNT ? read_pieces(saved->store, source, &bytes)
-                                         : store_get(saved->store, STORE_META, key,
-                                                     whole_key(source - SLOTS_COUNT, key), &bytes);
-    saved->has_wholes = saved->has_wholes || (is_there && source >= SLOTS_COUNT);
-    bool is_read = is_there && state_decode(state, bytes.data, bytes.size);
+    enum found found = source < SLOTS_COUNT ? read_pieces(saved->store, source, &bytes)
+                                            : record_get(saved->store, RECORD_STANDINGS,
+                                                         whole_key(source - SLOTS_COUNT), &bytes);
+    saved->has_wholes = saved->has_wholes || (found == FOUND_YES && source >= SLOTS_COUNT);
+    if (found == FOUND_YES && !state_decode(state, bytes.data, bytes.size))
+        found = FOUND_NO;
     buffer_clear(&bytes);
-    return is_read;
+    return found;
 }
 
 static bool is_better(const struct sharechain *chain, const struct standings_state *state,
@@ -71,18 +69,22 @@ static bool is_better(const struct sharechain *chain, const struct standings_sta
     return !other->at.is_known || state->at.time > other->at.time;
 }
 
-void saved_load(struct saved_states *saved, const struct sharechain *chain,
+bool saved_load(struct saved_states *saved, const struct sharechain *chain,
                 struct standings_state *state)
 {
     for (unsigned source = 0; saved->store != NULL && source < SLOTS_COUNT + WHOLES_COUNT;
          source++) {
-        struct standings_state found = {.env = state->env};
-        if (read_state(saved, source, &found) && is_better(chain, &found, state)) {
-            state_move(state, &found);
+        struct standings_state stored = {.env = state->env};
+        enum found found = read_state(saved, source, &stored);
+        if (found == FOUND_YES && is_better(chain, &stored, state)) {
+            state_move(state, &stored);
             saved->slot = (source + 1) % SLOTS_COUNT;
         }
-        state_clear(&found);
+        state_clear(&stored);
+        if (found == FOUND_LATER)
+            return false;
     }
+    return true;
 }
 
 void saved_begin(struct saved_states *saved, const struct standings_state *state)
@@ -99,8 +101,8 @@ static void put_piece(const struct saved_states *saved, uint32_t number, const u
                       size_t size)
 {
     uint8_t key[KEY_SIZE];
-    piece_key(saved->slot, number, key);
-    store_put(saved->store, STORE_META, key, KEY_SIZE, bytes, size);
+    record_put(saved->store, RECORD_STANDINGS, piece_key(saved->slot, number, key),
+               (struct bytes_view){bytes, size});
 }
 
 static void finish(struct saved_states *saved)
@@ -110,10 +112,8 @@ static void finish(struct saved_states *saved)
     buffer_init_fixed(&count, bytes, sizeof(bytes));
     write_u32(&count, saved->pieces_count);
     put_piece(saved, 0, count.data, count.size);
-    for (unsigned i = 0; saved->has_wholes && i < WHOLES_COUNT; i++) {
-        char key[24];
-        store_remove(saved->store, STORE_META, key, whole_key(i, key));
-    }
+    for (unsigned i = 0; saved->has_wholes && i < WHOLES_COUNT; i++)
+        record_remove(saved->store, RECORD_STANDINGS, whole_key(i));
     saved->has_wholes = false;
     saved->is_saving = false;
     saved->slot = (saved->slot + 1) % SLOTS_COUNT;

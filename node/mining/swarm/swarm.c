@@ -4,25 +4,29 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
 #define SWITCH_AHEAD_S   (2 * 365 * 86400) // longest notice of a change of rules
 
-static const char saved_key[] = "network";
-
 static void on_save(void *context, const uint8_t *data, size_t size)
 {
     struct swarm *swarm = context;
-    store_put(swarm->core->store, STORE_META, saved_key, sizeof(saved_key) - 1, data, size);
+    record_put(swarm->core->store, RECORD_NETWORK, RECORD_NO_KEY, (struct bytes_view){data, size});
 }
 
-// Loads the known peers of the last run. Always initialises the buffer.
-static bool load_saved(const struct swarm *swarm, struct buffer *saved)
+// Loads the known peers and the bans of the last run.
+static bool load_saved(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    buffer_init(saved, DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
-    return store_get(swarm->core->store, STORE_META, saved_key, sizeof(saved_key) - 1, saved);
+    struct store *store = swarm->core->store;
+    buffer_init(&swarm->saved,
+                DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
+    enum found found = record_get(store, RECORD_NETWORK, RECORD_NO_KEY, &swarm->saved);
+    swarm->has_saved = found == FOUND_YES;
+    if (found != FOUND_LATER && bans_load(store, BANS_NODES, &swarm->bans))
+        return true;
+    snprintf(error, NODE_ERROR_SIZE, "the known peers and their bans" RECORD_UNREADABLE);
+    return false;
 }
 
 static struct swarm_peer *find_peer(struct swarm *swarm, uint32_t number)
@@ -257,19 +261,19 @@ static void begin(struct swarm *swarm)
                    .address_learned = on_address_learned,
                    .block_arrived = on_block_arrived},
     };
-    struct buffer saved;
-    if (load_saved(swarm, &saved)) {
-        network.saved = saved.data;
-        network.saved_size = saved.size;
+    if (swarm->has_saved) {
+        network.saved = swarm->saved.data;
+        network.saved_size = swarm->saved.size;
     }
     swarm_fill_io(swarm, &network.events);
     swarm->network = network_new(swarm->core->env, &network, now);
-    buffer_clear(&saved);
+    buffer_clear(&swarm->saved);
     struct network_stats stats;
     network_stats(swarm->network, &stats);
     swarm->begun = now.mono;
     swarm->knew_peers = stats.book > 0;
-    bans_restore_nodes(swarm->core->store, swarm->network, now);
+    bans_apply_to_nodes(&swarm->bans, swarm->network, now);
+    ban_list_clear(&swarm->bans);
     if (swarm->mapped.address.family != IP_NONE)
         network_set_endpoint(swarm->network, &swarm->mapped, now);
     swarm->events.changed(swarm->events.context);
@@ -386,9 +390,6 @@ void swarm_membership(const struct pool *pool, const char *secret, struct member
 // Without seeds or saved peers, the node would wait forever, and its miners with it.
 static bool has_way_to_peers(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    struct buffer saved;
-    swarm->has_saved = load_saved(swarm, &saved);
-    buffer_clear(&saved);
     if (swarm->seeds_count > 0 || !needs_seed(swarm))
         return true;
     snprintf(
@@ -411,9 +412,9 @@ static bool open_parts(struct swarm *swarm, char error[NODE_ERROR_SIZE])
     chain_port_table(swarm->port, &swarm->chain);
     swarm_hasher_open(swarm);
     swarm_membership(swarm->core->pool, swarm->core->config->secret, &swarm->membership);
-    if (!swarm_seeds_init(swarm, error) || !has_way_to_peers(swarm, error) ||
-        !swarm_listen(swarm, error) || !read_public(swarm, error) ||
-        !swarm_identity_open(swarm, error))
+    if (!swarm_seeds_init(swarm, error) || !load_saved(swarm, error) ||
+        !has_way_to_peers(swarm, error) || !swarm_listen(swarm, error) ||
+        !read_public(swarm, error) || !swarm_identity_open(swarm, error))
         return false;
     swarm_problem_init(swarm);
     swarm_rendezvous_open(swarm);
@@ -490,6 +491,8 @@ void swarm_free(struct swarm *swarm)
     net_timer_free(swarm->seeds_timer);
     swarm_identity_close(swarm);
     membership_clear(&swarm->membership);
+    buffer_clear(&swarm->saved);
+    ban_list_clear(&swarm->bans);
     free(swarm);
 }
 

@@ -143,22 +143,26 @@ static bool make_identity(struct swarm *swarm)
 // With peer-proof, shares carry a tag derived from the identity and a stored salt, which the record
 // publishes. Otherwise the tag is zeros, as at all such nodes: any lasting value of its own would
 // link the payout addresses at this node.
-static void set_node_tag(struct swarm *swarm)
+static bool set_node_tag(struct swarm *swarm, char error[NODE_ERROR_SIZE])
 {
-    static const char key[] = "work_salt";
     const struct node_core *core = swarm->core;
     struct buffer value;
     if (!core->config->peer_proof)
-        return;
+        return true;
     swarm->proves_work = true;
     buffer_init_fixed(&value, swarm->work_salt, sizeof(swarm->work_salt));
-    if (!store_get(core->store, STORE_META, key, sizeof(key) - 1, &value) ||
-        value.size != sizeof(swarm->work_salt)) {
+    enum found found = record_get(core->store, RECORD_WORK_SALT, RECORD_NO_KEY, &value);
+    if (found == FOUND_LATER) {
+        snprintf(error, NODE_ERROR_SIZE, "the salt of peer-proof" RECORD_UNREADABLE);
+        return false;
+    }
+    if (found == FOUND_NO || value.size != sizeof(swarm->work_salt)) {
         env_random_bytes(core->env, swarm->work_salt, sizeof(swarm->work_salt));
-        store_put(core->store, STORE_META, key, sizeof(key) - 1, swarm->work_salt,
-                  sizeof(swarm->work_salt));
+        record_put(core->store, RECORD_WORK_SALT, RECORD_NO_KEY,
+                   (struct bytes_view){swarm->work_salt, sizeof(swarm->work_salt)});
     }
     record_node_tag(&swarm->identity.sign_key, swarm->work_salt, swarm->node_tag);
+    return true;
 }
 
 bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
@@ -175,8 +179,7 @@ bool swarm_identity_open(struct swarm *swarm, char error[NODE_ERROR_SIZE])
         snprintf(error, NODE_ERROR_SIZE, "the system provides no thread");
         return false;
     }
-    set_node_tag(swarm);
-    return true;
+    return set_node_tag(swarm, error);
 }
 
 void swarm_identity_close(struct swarm *swarm)

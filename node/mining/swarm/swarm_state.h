@@ -9,6 +9,7 @@
 #include "node/io/net/port_map.h"
 #include "node/io/net/resolve.h"
 #include "node/mining/hasher.h"
+#include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/swarm.h"
 
 #define SWARM_SOCKETS_MAX CONFIG_LIST_MAX
@@ -117,6 +118,9 @@ struct swarm {
     struct network_seed resolved[SWARM_SEEDS_MAX];
     size_t resolved_count;
     bool has_saved;
+    // Read at the start, because the engine may begin later, when reads can be late.
+    struct buffer saved;
+    struct ban_list bans;
     // Rendezvous
     bool has_rendezvous;
     struct swarm_bootstrap bootstrap[CONFIG_LIST_MAX];

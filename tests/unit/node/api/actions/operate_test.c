@@ -207,6 +207,14 @@ static void only_absent_workers_are_removed(void **state)
     assert_answers(test, "{\"command\":\"workers/remove\",\"address\":\"x\"}", "address");
 }
 
+static void restore_bans(struct idle_node *node, struct now now)
+{
+    struct ban_list bans = {.items = NULL};
+    assert_true(bans_load(node->store, BANS_MINERS, &bans));
+    bans_apply_to_miners(&bans, node->stratum, now);
+    ban_list_clear(&bans);
+}
+
 static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **state)
 {
     struct test *test = *state;
@@ -225,11 +233,11 @@ static void miners_are_banned_also_after_a_restart_until_it_is_lifted(void **sta
     assert_true(stratum_is_banned(node->stratum, &peer.ip, now));
     assert_true(is_logged(test, "\"what\":\"address=127.0.0.1 seconds=60\""));
     stratum_unban(node->stratum, &peer.ip, now); // as an engine that has just begun
-    bans_restore_miners(node->store, node->stratum, now);
+    restore_bans(node, now);
     assert_true(stratum_is_banned(node->stratum, &peer.ip, now));
     assert_answers(test, "{\"command\":\"miners/unban\",\"address\":\"::ffff:127.0.0.1\"}",
                    "\"was_banned\":true");
-    bans_restore_miners(node->store, node->stratum, now);
+    restore_bans(node, now);
     assert_false(stratum_is_banned(node->stratum, &peer.ip, now));
 }
 

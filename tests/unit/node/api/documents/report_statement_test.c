@@ -37,7 +37,7 @@ static double read_shares(struct work_days *days, uint32_t script, int64_t day, 
     struct work_list list = {0};
     struct script payout = maker_script(script);
     double shares = 0;
-    assert_true(work_days_read(days, &payout, day, &list));
+    assert_int_not_equal(work_days_read(days, &payout, day, &list), FOUND_LATER);
     for (size_t i = 0; i < list.count; i++)
         shares += strcmp(list.items[i].name, worker) == 0 ? list.items[i].shares : 0;
     work_list_clear(&list);
@@ -101,9 +101,36 @@ static void work_at_midnight_survives_a_disk_that_hangs(void **state)
     add(days, 1, "a", 4, time_of(20001, 0));
     hanging_store_respond(&hanging, fixture->node.store);
     add(days, 1, "a", 5, time_of(20001, 60));
-    assert_shares(read_shares(days, 1, 20000, "a"), 7);
-    assert_shares(read_shares(days, 1, 20001, "a"), 5);
+    assert_shares(read_shares(days, 1, 20000, "a"), 3);
+    assert_shares(read_shares(days, 1, 20001, "a"), 9);
     work_days_free(days);
+}
+
+static void work_is_saved_at_a_stop_while_reads_are_late(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct store *store = fixture->node.store;
+    struct hanging_store hanging;
+    struct now now = time_of(20000, 0);
+    struct work_days *days = work_days_new(&fixture->node.env, store);
+    add(days, 1, "b", 1, now);
+    work_days_save(days);
+    hanging_store_hang(&hanging, store);
+    add(days, 1, "b", 2, now);
+    work_days_tick(days, now);
+    add(days, 1, "b", 4, now);
+    add(days, 1, "a", 8, now);
+    work_days_free(days);
+    hanging_store_respond(&hanging, store);
+    // The first start finds the rest and adds it to its day. The second must not add it again.
+    for (int start = 0; start < 2; start++) {
+        days = work_days_new(&fixture->node.env, store);
+        assert_shares(read_shares(days, 1, 20000, "b"), 7);
+        work_days_tick(days, now);
+        assert_shares(read_shares(days, 1, 20000, "b"), 7);
+        assert_shares(read_shares(days, 1, 20000, "a"), 8);
+        work_days_free(days);
+    }
 }
 
 static void days_older_than_three_years_are_removed(void **state)
@@ -417,6 +444,7 @@ int main(void)
         NODE_TEST(work_counts_for_its_day_also_after_a_restart),
         NODE_TEST(invented_names_share_one_row),
         NODE_TEST(work_at_midnight_survives_a_disk_that_hangs),
+        NODE_TEST(work_is_saved_at_a_stop_while_reads_are_late),
         NODE_TEST(days_older_than_three_years_are_removed),
         cmocka_unit_test(parts_add_up_to_the_sum),
         cmocka_unit_test(equal_work_differs_by_one_unit_at_most),

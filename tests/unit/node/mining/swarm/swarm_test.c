@@ -302,17 +302,6 @@ static bool is_banned(struct test *test, const struct ip *address)
                            net_loop_now(test->fixture.node.loop));
 }
 
-static bool count_ban(void *context, const void *key, size_t key_size, const void *value,
-                      size_t value_size)
-{
-    (void)value;
-    (void)value_size;
-    size_t *count = context;
-    bool is_ban = key_size > 3 && memcmp(key, "ban", 3) == 0;
-    *count += is_ban ? 1 : 0;
-    return is_ban;
-}
-
 static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **state)
 {
     struct test *test = *state;
@@ -320,7 +309,7 @@ static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **stat
     const struct ip banned = ip_v4((const uint8_t[4]){192, 0, 2, 1});
     const struct ip over = ip_v4((const uint8_t[4]){192, 0, 2, 2});
     int64_t now_s = wall_seconds(net_loop_now(node->loop).wall);
-    size_t count = 0;
+    struct ban_list left = {.items = NULL};
     test->fixture.config.is_first_node = true;
     bans_keep(node->store, BANS_NODES, &banned, now_s + 3600);
     bans_keep(node->store, BANS_NODES, &over, now_s - 1);
@@ -328,8 +317,10 @@ static void bans_of_the_operator_hold_after_a_restart_until_they_end(void **stat
     run_until_begun(test);
     assert_true(is_banned(test, &banned));
     assert_false(is_banned(test, &over));
-    store_each(node->store, STORE_META, "ban", 3, count_ban, &count);
-    assert_int_equal(count, 1);
+    assert_true(bans_remove_ended(node->store, net_loop_now(node->loop).wall));
+    assert_true(bans_load(node->store, BANS_NODES, &left));
+    assert_int_equal(left.count, 1);
+    ban_list_clear(&left);
     bans_forget(node->store, BANS_NODES, &banned);
     open_swarm(test);
     assert_false(is_banned(test, &banned));

@@ -1,0 +1,76 @@
+#include "node/books/miners/work_list.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/codec.h"
+#include "node/base/memory.h"
+
+#define VERSION 1
+
+static void reserve(struct work_list *list, size_t count)
+{
+    if (count <= list->capacity)
+        return;
+    list->capacity = count > 2 * list->capacity ? count : 2 * list->capacity;
+    list->items = memory_resize(list->items, list->capacity, sizeof(*list->items));
+}
+
+void work_list_clear(struct work_list *list)
+{
+    free(list->items);
+    *list = (struct work_list){0};
+}
+
+void work_list_append(struct work_list *list, const struct worker_work *work)
+{
+    reserve(list, list->count + 1);
+    list->items[list->count++] = *work;
+}
+
+// Both lists are sorted, so one walk from their ends merges them in place.
+void work_list_add(struct work_list *list, const struct work_list *more)
+{
+    if (more->count == 0)
+        return;
+    reserve(list, list->count + more->count);
+    struct worker_work *items = list->items;
+    size_t left = list->count, begin = list->count + more->count, end = begin;
+    for (size_t i = more->count; i > 0 || left > 0; begin--) {
+        int order = i == 0      ? 1
+                    : left == 0 ? -1
+                                : strcmp(items[left - 1].name, more->items[i - 1].name);
+        struct worker_work work = order > 0 ? items[left - 1] : more->items[i - 1];
+        if (order == 0)
+            work.shares += items[left - 1].shares;
+        left -= order >= 0 ? 1 : 0;
+        i -= order <= 0 ? 1 : 0;
+        items[begin - 1] = work;
+    }
+    list->count = end - begin;
+    memmove(items, items + begin, list->count * sizeof(*items));
+}
+
+static void worker_work_fields(struct codec *codec, struct worker_work *work)
+{
+    codec_text(codec, "name", work->name, sizeof(work->name));
+    codec_double(codec, "shares", &work->shares);
+}
+
+void work_list_encode(const struct work_list *list, struct buffer *out)
+{
+    struct codec codec = codec_writer(CODEC_PACKED, out);
+    codec_version(&codec, VERSION);
+    for (size_t i = 0; i < list->count; i++)
+        worker_work_fields(&codec, &list->items[i]);
+}
+
+void work_list_decode(struct work_list *list, struct bytes_view value)
+{
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    list->count = 0;
+    codec_version(&codec, VERSION);
+    while (codec_has_more(&codec)) {
+        reserve(list, list->count + 1);
+        worker_work_fields(&codec, &list->items[list->count]);
+        list->count += codec_is_ok(&codec) ? 1 : 0;
+    }
+}

@@ -1,0 +1,225 @@
+#include "node/books/miners/work_records.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/map.h"
+#include "node/base/memory.h"
+#include "node/coin/pow/sha256.h"
+
+#define KEY_SIZE_MAX    (4 + SCRIPT_SIZE_MAX)
+#define VALUE_SIZE_MAX  (256u << 20)
+#define SETTLED_AT_ONCE 16
+#define REMOVED_AT_ONCE 64
+
+struct day_key {
+    uint8_t bytes[KEY_SIZE_MAX];
+    size_t size;
+};
+
+struct work_rest {
+    struct day_key key;
+    struct work_list work;
+};
+
+struct work_records {
+    struct store *store;
+    struct map *rests; // SHA-256 of the key -> struct work_rest
+};
+
+static struct day_key key_of(const struct script *payout, int64_t day)
+{
+    struct day_key key;
+    struct buffer out;
+    buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
+    write_u32_be(&out, (uint32_t)day);
+    write_bytes(&out, payout->bytes, payout->size);
+    key.size = out.size;
+    return key;
+}
+
+static bool copy_key(struct bytes_view stored, struct day_key *key)
+{
+    if (stored.size <= 4 || stored.size > sizeof(key->bytes))
+        return false;
+    memcpy(key->bytes, stored.data, stored.size);
+    key->size = stored.size;
+    return true;
+}
+
+static struct bytes_view view_of(const struct day_key *key)
+{
+    return (struct bytes_view){key->bytes, key->size};
+}
+
+static struct hash256 hash_of(const struct day_key *key)
+{
+    struct hash256 hash;
+    sha256_once(key->bytes, key->size, &hash);
+    return hash;
+}
+
+static struct work_rest *get_rest(struct work_records *records, const struct day_key *key)
+{
+    struct hash256 hash = hash_of(key);
+    struct work_rest *rest = map_find(records->rests, &hash);
+    if (rest != NULL)
+        return rest;
+    rest = memory_new(1, sizeof(*rest));
+    rest->key = *key;
+    map_set(records->rests, &hash, rest);
+    return rest;
+}
+
+static void rest_free(struct work_rest *rest)
+{
+    work_list_clear(&rest->work);
+    free(rest);
+}
+
+static bool load_rest(void *context, struct bytes_view stored, struct bytes_view value)
+{
+    struct day_key key;
+    if (copy_key(stored, &key))
+        work_list_decode(&get_rest(context, &key)->work, value);
+    return true;
+}
+
+struct work_records *work_records_new(const struct env *env, struct store *store)
+{
+    struct work_records *records = memory_new(1, sizeof(*records));
+    *records = (struct work_records){.store = store, .rests = map_new(env)};
+    const struct record_walk walk = {
+        .kind = RECORD_WORK_REST, .visitor = load_rest, .context = records};
+    if (record_each(store, &walk) != FOUND_LATER)
+        return records;
+    work_records_free(records);
+    return NULL;
+}
+
+void work_records_free(struct work_records *records)
+{
+    size_t cursor = 0;
+    struct hash256 hash;
+    void *rest;
+    if (records == NULL)
+        return;
+    while (map_next(records->rests, &cursor, &hash, &rest))
+        rest_free(rest);
+    map_free(records->rests);
+    free(records);
+}
+
+// The record of the day plus its rest.
+static MUST_USE enum found read_day(const struct work_records *records, const struct day_key *key,
+                                    struct work_list *list)
+{
+    struct buffer value;
+    buffer_init(&value, VALUE_SIZE_MAX);
+    enum found found = record_get(records->store, RECORD_WORK_DAY, view_of(key), &value);
+    list->count = 0;
+    if (found == FOUND_YES)
+        work_list_decode(list, (struct bytes_view){value.data, value.size});
+    buffer_clear(&value);
+    if (found == FOUND_LATER || map_count(records->rests) == 0)
+        return found;
+    struct hash256 hash = hash_of(key);
+    const struct work_rest *rest = map_find(records->rests, &hash);
+    if (rest == NULL)
+        return found;
+    work_list_add(list, &rest->work);
+    return FOUND_YES;
+}
+
+enum found work_records_read(const struct work_records *records, const struct script *payout,
+                             int64_t day, struct work_list *list)
+{
+    struct day_key key = key_of(payout, day);
+    return read_day(records, &key, list);
+}
+
+static size_t put(const struct work_records *records, enum record_kind kind,
+                  const struct day_key *key, const struct work_list *list)
+{
+    struct buffer value;
+    buffer_init(&value, VALUE_SIZE_MAX);
+    work_list_encode(list, &value);
+    size_t size = value.size;
+    if (!value.failed)
+        record_put(records->store, kind, view_of(key), (struct bytes_view){value.data, size});
+    buffer_clear(&value);
+    return size;
+}
+
+// The list includes the rest of the day. The rest is removed first, so that no crash counts it
+// twice.
+static size_t put_day(struct work_records *records, const struct day_key *key,
+                      const struct work_list *list)
+{
+    struct hash256 hash = hash_of(key);
+    struct work_rest *rest = map_remove(records->rests, &hash);
+    if (rest != NULL) {
+        record_remove(records->store, RECORD_WORK_REST, view_of(key));
+        rest_free(rest);
+    }
+    return put(records, RECORD_WORK_DAY, key, list);
+}
+
+size_t work_records_add(struct work_records *records, const struct script *payout, int64_t day,
+                        const struct work_list *work)
+{
+    struct day_key key = key_of(payout, day);
+    struct work_list whole = {0};
+    if (read_day(records, &key, &whole) == FOUND_LATER) {
+        struct work_rest *rest = get_rest(records, &key);
+        work_list_add(&rest->work, work);
+        return put(records, RECORD_WORK_REST, &key, &rest->work);
+    }
+    work_list_add(&whole, work);
+    size_t size = put_day(records, &key, &whole);
+    work_list_clear(&whole);
+    return size;
+}
+
+void work_records_settle(struct work_records *records)
+{
+    struct work_list whole = {0};
+    size_t cursor = 0;
+    struct hash256 hash;
+    void *rest;
+    for (int i = 0; i < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &rest); i++) {
+        struct day_key key = ((const struct work_rest *)rest)->key;
+        if (read_day(records, &key, &whole) != FOUND_LATER)
+            put_day(records, &key, &whole);
+    }
+    work_list_clear(&whole);
+}
+
+struct old_keys {
+    struct day_key keys[REMOVED_AT_ONCE];
+    size_t count;
+    int64_t first_kept;
+};
+
+static bool gather_old(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct old_keys *old = context;
+    struct reader reader = reader_init(key.data, key.size);
+    (void)value;
+    if (read_u32_be(&reader) >= old->first_kept)
+        return false;
+    old->count += copy_key(key, &old->keys[old->count]) ? 1 : 0;
+    return true;
+}
+
+void work_records_remove_before(struct work_records *records, int64_t day)
+{
+    struct old_keys old = {.first_kept = day};
+    const struct record_walk walk = {.kind = RECORD_WORK_DAY,
+                                     .count_max = REMOVED_AT_ONCE,
+                                     .visitor = gather_old,
+                                     .context = &old};
+    // The keys that a late walk has seen are old too, and the next call finds the others.
+    if (record_each(records->store, &walk) == FOUND_NO)
+        return;
+    for (size_t i = 0; i < old.count; i++)
+        record_remove(records->store, RECORD_WORK_DAY, view_of(&old.keys[i]));
+}

@@ -1,0 +1,32 @@
+// The stored work of each address and day, for work_days.c. Both kinds of records have the key
+// be32 day since 1970 || script, and a work_list as their value.
+//
+// Adding work to a day (RECORD_WORK_DAY) needs its record. While that read is late, the work is
+// stored as a rest (RECORD_WORK_REST), which needs no read. The work of a day is always its record
+// plus its rest, and all rests are in memory too.
+#ifndef SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
+#define SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
+
+#include "node/base/env.h"
+#include "node/books/miners/work_list.h"
+#include "node/coin/script.h"
+#include "sharechain/store/record.h"
+
+struct work_records;
+
+// The store is borrowed. NULL if it cannot be read.
+struct work_records *work_records_new(const struct env *env, struct store *store);
+void work_records_free(struct work_records *records);
+// Puts the work into the store, also if reads are late. Returns the size of the record.
+size_t work_records_add(struct work_records *records, const struct script *payout, int64_t day,
+                        const struct work_list *work);
+// Replaces the list by the work of the day.
+MUST_USE enum found work_records_read(const struct work_records *records,
+                                      const struct script *payout, int64_t day,
+                                      struct work_list *list);
+// Adds a few rests to their days. Call it regularly.
+void work_records_settle(struct work_records *records);
+// Removes a few records of days before this one. Call it regularly.
+void work_records_remove_before(struct work_records *records, int64_t day);
+
+#endif

@@ -1,0 +1,59 @@
+// A start at which the disk fails for one kind of records.
+#include "sharechain/store/record.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+
+static enum record_kind failing = RECORD_KINDS_COUNT; // none
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+enum found __real_record_get(struct store *store, enum record_kind kind, struct bytes_view key,
+                             struct buffer *out);
+enum found __wrap_record_get(struct store *store, enum record_kind kind, struct bytes_view key,
+                             struct buffer *out);
+enum found __real_record_each(struct store *store, const struct record_walk *walk);
+enum found __wrap_record_each(struct store *store, const struct record_walk *walk);
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+enum found __wrap_record_get(struct store *store, enum record_kind kind, struct bytes_view key,
+                             struct buffer *out)
+{
+    return kind == failing ? FOUND_LATER : __real_record_get(store, kind, key, out);
+}
+
+enum found __wrap_record_each(struct store *store, const struct record_walk *walk)
+{
+    return walk->kind == failing ? FOUND_LATER : __real_record_each(store, walk);
+}
+
+static struct json_value page_of(const struct scene *scene)
+{
+    return client_read(client_with_role(scene->node, "viewer"), "addresses/%s",
+                       rig_address(scene->rig));
+}
+
+WORLD_TEST(failed_read_refuses_the_start_and_replaces_nothing)
+{
+    static const enum record_kind kinds[] = {
+        RECORD_NETWORK,         RECORD_WORK_SALT,     RECORD_PEER_BAN,
+        RECORD_MINER_BAN,       RECORD_ADDRESS,       RECORD_WORKER_HISTORY,
+        RECORD_WORKER_FIGURES,  RECORD_WORK_REST,     RECORD_STANDINGS,
+        RECORD_NOTIFY_SECRET,   RECORD_NOTIFY_STATE,  RECORD_NOTIFY_FAILURES,
+        RECORD_NOTIFY_RECEIVER, RECORD_NOTIFY_ROSTER, RECORD_NOTIFY_OUTBOX,
+        RECORD_NOTIFY_HISTORY};
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "peer-proof = 1\nnotify = owners ntfy://ntfy");
+    scene_start(&scene);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    struct json_value before = page_of(&scene);
+    shoal_stop(scene.node);
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        failing = kinds[i];
+        assert_false(shoal_try_start(scene.node));
+        assert_int_equal(shoal_logged(scene.node, RECORD_UNREADABLE), i + 1);
+    }
+    failing = RECORD_KINDS_COUNT;
+    shoal_start(scene.node);
+    struct json_value after = page_of(&scene);
+    assert_string_equal(text_at(after, "notifications_url"), text_at(before, "notifications_url"));
+    assert_int_equal(integer_at(after, "shares.accepted"), 1);
+}
