@@ -258,7 +258,9 @@ static bool run_invitation(struct setup_job *job)
 static bool read_hashrate(struct setup_job *job, double *hashrate)
 {
     return setup_parse_hashrate(job->wish.hashrate, hashrate) ||
-           fail(job, "hashrate", "Enter a hashrate with its unit, such as 5 TH/s.");
+           fail(job, "hashrate",
+                "Enter a hashrate with its unit and no separator of thousands, such as 1200 GH/s "
+                "or 1.2 TH/s.");
 }
 
 static bool run_hashrate(struct setup_job *job)

@@ -9,6 +9,7 @@
 #include "node/base/json.h"
 #include "node/base/plain_text.h"
 #include "node/base/limits.h"
+#include "node/base/text/typed_price.h"
 #include "node/base/text/units.h"
 #include "node/base/memory.h"
 #include "node/config/invitation_text.h"
@@ -53,7 +54,9 @@ bool setup_parse_hashrate(const char *text, double *hashes_per_second)
     size_t blanks = strspn(text + size, " ");
     char prefix = (char)toupper((unsigned char)text[size + blanks]);
     const char *unit = text + size + blanks + (prefix != '\0' && prefix != 'H');
+    // In 1,200 the comma may separate decimals or thousands.
     if (size >= sizeof(plain) - 2 ||
+        (memchr(text, ',', size) && typed_price_is_ambiguous(text, size)) ||
         (*unit != '\0' && strcasecmp(unit, "h/s") != 0 && strcasecmp(unit, "h") != 0))
         return false;
     snprintf(plain, sizeof(plain), "%.*s%c", (int)size, text, prefix == 'H' ? '\0' : prefix);

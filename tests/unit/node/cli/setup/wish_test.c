@@ -111,7 +111,7 @@ static void hashrate_is_read_as_people_write_it(void **state)
         double hashrate;
     } right[] = {{"5 TH/s", 5e12}, {"1,5th/s", 1.5e12}, {"2PH", 2e15},  {"500 g", 5e11},
                  {"300", 300},     {"80 h/s", 80},      {"4 kH/s", 4e3}};
-    static const char *const wrong[] = {"", "fast", "5 TB", "5 T per s", "-1T", "0"};
+    static const char *const wrong[] = {"", "fast", "5 TB", "5 T per s", "-1T", "0", "1,200 GH/s"};
     for (size_t i = 0; i < sizeof(right) / sizeof(right[0]); i++) {
         assert_true(setup_parse_hashrate(right[i].text, &hashrate));
         assert_true(hashrate == right[i].hashrate);
