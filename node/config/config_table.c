@@ -12,7 +12,7 @@
 #include "node/config/invitation_text.h"
 #include "node/config/pool_url.h"
 #include "node/config/receiver.h"
-#include "node/base/text/prices.h"
+#include "node/base/text/typed_price.h"
 #include "node/base/text/text.h"
 
 #define FIELD(field) offsetof(struct config, field), sizeof(((struct config *)NULL)->field)
@@ -445,16 +445,20 @@ static bool set_count(const struct config_row *row, const char *value, uint32_t 
 bool config_row_is_ambiguous(const struct config_row *row, const char *value)
 {
     return row->kind == CONFIG_NUMBER && strchr(value, '.') != NULL &&
-           prices_is_ambiguous(value, strlen(value)) && 1000 * strtod(value, NULL) <= row->max;
+           typed_price_is_ambiguous(value, strlen(value)) && 1000 * strtod(value, NULL) <= row->max;
 }
 
 static bool set_number(const struct config_row *row, const char *value, double *field, char *wrong)
 {
-    char *end;
+    char *end, pointed[PRICE_TEXT_SIZE];
+    size_t whole = strspn(value, "0123456789");
+    if (value[whole] == ',' && typed_price_is_ambiguous(value, strlen(value)))
+        return fail(wrong, "is ambiguous: write thousands without a comma, decimals with a point");
+    if (value[whole] == ',' && typed_price_read(text_span_of(value), pointed) == TYPED_PRICE_OK &&
+        strchr(value + whole + 1, ',') == NULL && strchr(value, '.') == NULL)
+        value = pointed; // a decimal comma, which Settings accept too
     errno = 0;
     double number = strtod(value, &end);
-    if (*end == ',' && prices_is_ambiguous(value, strlen(value)))
-        return fail(wrong, "is ambiguous: write thousands without a comma, decimals with a point");
     // strtod also accepts hexadecimal numbers, infinities and leading spaces.
     if (value[0] == '\0' || *end != '\0' || strspn(value, "0123456789.eE+-") != strlen(value))
         return fail(wrong, "is not a number");

@@ -165,7 +165,7 @@ function makeFileCard(context) {
     const card = makeCard('payments-file', 'File for tax records', 'A CSV file with date, block, ' +
         'hash, amount and address of each payment. With a price, it also has the value of each. ' +
         'For several prices, write each after the date from which it applies: 2026-01 61000.00 ' +
-        '2026-02 58000.00.');
+        '2026-02 58000.00. For a file of daily prices, run shoal payouts --csv --price FILE.');
     card.body.append(makeQuery([
         ...dateFields(new Date(new Date().getFullYear(), 0, 1)),
         { name: 'price', label: 'Price of one coin (optional)', optional: true },

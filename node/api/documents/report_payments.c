@@ -479,6 +479,11 @@ static void add_note(void *csv, const struct note_row *note)
     csv_add_note(csv, note->text);
 }
 
+static void add_price_note(void *csv, const char *note)
+{
+    csv_add_note(csv, note);
+}
+
 static void report_payments_csv(const struct report_sources *sources, struct report_call *call,
                                 struct buffer *out)
 {
@@ -494,6 +499,11 @@ static void report_payments_csv(const struct report_sources *sources, struct rep
             report_each_gap(sources, COIN_OWN, &payments.period, add_gap, &file.csv);
         report_each_gap(sources, COIN_AUX, &payments.period, add_gap, &file.csv);
         each_note(sources, &payments, add_note, &file.csv);
+        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+            if (file.prices[coin].count > 0)
+                payment_csv_each_note(&file, coin, report_coin_label(sources, coin), add_price_note,
+                                      &file.csv);
+        }
     }
     clear_call(&payments);
     payment_csv_clear(&file);

@@ -6,10 +6,18 @@
 #include "node/base/text/csv.h"
 #include "node/base/text/prices.h"
 
+// The rows of a coin whose price is that of an earlier day, month or year.
+struct old_prices {
+    size_t count;
+    int64_t first_s, last_s; // times of their payments
+    int64_t age_days_max;
+};
+
 struct payment_csv {
     struct csv csv;
     struct prices prices[COINS_COUNT]; // without any, the columns price and value are missing
     size_t unpriced[COINS_COUNT];      // rows in which those columns are empty
+    struct old_prices old[COINS_COUNT];
 };
 
 struct payment_csv_row {
@@ -25,6 +33,11 @@ struct payment_csv_row {
 // Set the prices, and form and time zone of `csv`, before.
 void payment_csv_begin(struct payment_csv *file, struct buffer *out);
 void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row);
+typedef void payment_csv_noted(void *context, const char *note);
+// After the last row: gives a sentence about old prices of a coin, and about each kind of line in
+// its table that gives no price. label: as in the rows.
+void payment_csv_each_note(const struct payment_csv *file, enum coin coin, const char *label,
+                           payment_csv_noted *noted, void *context);
 // Frees the prices.
 void payment_csv_clear(struct payment_csv *file);
 

@@ -3,101 +3,431 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/text/calendar.h"
+#include "node/base/text/price_heading.h"
+#include "node/base/text/typed_date.h"
 
-#define BLANKS  " \t\r\n;=\"\xc2\xa0" // with the bytes of a no-break space
-#define BEFORE  BLANKS ","
-#define DAY_MIN (-1000000) // before all dates
+#define DIGITS     "0123456789"
+#define BLANKS     " \t;=\"|"
+#define BETWEEN    BLANKS ","
+#define DAY_S      86400
+#define SHOWN_MAX  40 // bytes of a value in a message
+#define FACTOR_MAX 10 // between a price and its neighbour that settles what it means
 
-bool prices_is_ambiguous(const char *text, size_t size)
+static const char not_a_price[] = "is not a price: write it as 61000.00";
+static const char not_a_date[] = "is not a date: write it as 2026-12-31, before its price";
+static const char two_numbers[] =
+    "is not a clear price: three decimals could be thousands, so write it as 61000.00 or 1.1250";
+static const char two_dates[] =
+    "could begin with the day or with the month: write dates as 2026-12-31";
+static const char many_columns[] =
+    "has more than a date and a price: begin the file with a heading "
+    "that names the columns, such as date,price,volume";
+static const char other_columns[] =
+    "does not have the columns of the heading: put quotes around values with a separator";
+static const char two_prices[] = "has several columns of prices: keep only one";
+
+struct row {
+    struct price price;
+    int64_t midnight_s; // before since_s; equal to it if that is the exact beginning
+    size_t line, number;
+    struct text_span typed; // the price; size 0 unless it is ambiguous
+};
+
+struct reading {
+    enum date_order order;
+    struct prices prices; // without items
+    struct row *rows;
+    size_t count, capacity;
+    struct price_heading heading; // count 0: none
+    struct typed_date date;
+    bool awaits_price; // of `date`, which stood alone in its line
+    size_t line;
+    bool has_lines; // more than one
+    char error[PRICES_ERROR_SIZE];
+    char doubt[PRICES_ERROR_SIZE]; // about the first ambiguous date
+};
+
+static void describe(const struct reading *reading, struct text_span value, const char *problem,
+                     char out[PRICES_ERROR_SIZE])
 {
-    size_t whole = strspn(text, "0123456789");
-    return whole >= 1 && whole <= 3 && size == whole + 4 && text[0] != '0' &&
-           strchr(".,", text[whole]) != NULL && strspn(text + whole + 1, "0123456789") >= 3;
-}
-
-// Reads a price with a decimal point or comma, without groups of digits.
-static bool read_price(const char *text, size_t size, struct price *price)
-{
-    size_t whole = strspn(text, "0123456789");
-    size_t decimals = whole < size ? size - whole - 1 : 0;
-    if (size == 0 || size >= PRICE_TEXT_SIZE || whole == 0 || whole > size)
-        return false;
-    if (whole < size && (strchr(".,", text[whole]) == NULL || decimals == 0 ||
-                         strspn(text + whole + 1, "0123456789") < decimals))
-        return false;
-    if (prices_is_ambiguous(text, size))
-        return false;
-    memcpy(price->text, text, size);
-    price->text[size] = '\0';
-    if (whole < size)
-        price->text[whole] = '.';
-    return true;
-}
-
-// Keeps the prices in the order of their days.
-static void add(struct prices *prices, const struct price *price)
-{
-    prices->items = memory_resize(prices->items, prices->count + 1, sizeof(*price));
-    size_t i = prices->count++;
-    for (; i > 0 && prices->items[i - 1].day > price->day; i--)
-        prices->items[i] = prices->items[i - 1];
-    prices->items[i] = *price;
-}
-
-// The next word that ends at a blank. A comma ends a date, but not a price.
-static size_t read_word(const char **text, bool is_date, char *out, size_t capacity)
-{
-    *text += strspn(*text, BEFORE);
-    size_t size = strcspn(*text, is_date ? BEFORE : BLANKS);
-    while (size > 0 && (*text)[size - 1] == ',')
+    char line[32] = "";
+    size_t size = value.size < SHOWN_MAX ? value.size : SHOWN_MAX;
+    while (size > 0 && size < value.size && (value.at[size] & 0xc0) == 0x80)
         size--;
-    snprintf(out, capacity, "%.*s", (int)(size < capacity ? size : capacity - 1), *text);
-    *text += size;
-    return size;
+    if (reading->has_lines)
+        snprintf(line, sizeof(line), "line %zu: ", reading->line);
+    snprintf(out, PRICES_ERROR_SIZE, "%s\"%.*s\" %s", line, (int)size, value.at, problem);
 }
 
-static bool fail(char error[PRICES_ERROR_SIZE], const char *word, const char *wanted)
+static bool fail(struct reading *reading, struct text_span value, const char *problem)
 {
-    snprintf(error, PRICES_ERROR_SIZE, "\"%.40s\" is not a %s", word, wanted);
+    describe(reading, value, problem, reading->error);
     return false;
 }
 
-static const char a_price[] =
-    "price: write it as 61000.00, without other signs; three decimals could be thousands, so write "
-    "1.125 as 1.1250";
+static void count_unused(struct reading *reading, enum prices_unused why, size_t line)
+{
+    size_t *first = &reading->prices.unused[why].first_line;
+    if (reading->prices.unused[why].count++ == 0 || line < *first)
+        *first = line;
+}
+
+// Returns the size of the date; 0 if there is none.
+static size_t read_date(struct reading *reading, const char *text)
+{
+    size_t size = typed_date_read(text, reading->order, &reading->date);
+    if (size > 0 && reading->date.is_ambiguous && reading->doubt[0] == '\0')
+        describe(reading, (struct text_span){text, size}, two_dates, reading->doubt);
+    return size;
+}
+
+// Adds the price of the date that was read last.
+static bool add_row(struct reading *reading, struct text_span typed)
+{
+    const struct typed_date *date = &reading->date;
+    struct row row = {.midnight_s = date->first_day * DAY_S - date->offset_s,
+                      .price.end_s = date->end_day * DAY_S - date->offset_s,
+                      .line = reading->line,
+                      .number = reading->count};
+    row.price.since_s = row.midnight_s + date->time_s;
+    if (reading->heading.is_time_open) {
+        row.midnight_s = row.price.since_s;
+        row.price.end_s += date->time_s;
+    }
+    switch (typed_price_read(typed, row.price.text)) {
+    case TYPED_PRICE_INVALID:
+        return fail(reading, typed, not_a_price);
+    case TYPED_PRICE_MISSING:
+        count_unused(reading, PRICES_EMPTY, reading->line);
+        return true;
+    case TYPED_PRICE_AMBIGUOUS:
+        row.typed = typed;
+        break;
+    case TYPED_PRICE_OK:
+        break;
+    }
+    reading->prices.is_utc |= date->has_zone;
+    reading->rows = memory_grow(reading->rows, reading->count, &reading->capacity, sizeof(row));
+    reading->rows[reading->count++] = row;
+    return true;
+}
+
+static bool is_price(struct text_span text)
+{
+    char digits[PRICE_TEXT_SIZE];
+    enum typed_price result = typed_price_read(text, digits);
+    return result == TYPED_PRICE_OK || result == TYPED_PRICE_AMBIGUOUS;
+}
+
+// The price after a date and its separator, which is `gap` bytes long.
+static struct text_span find_price(const char *text, size_t gap)
+{
+    const char *at = text + gap;
+    struct text_span cell = {at, strcspn(at, "\t;\"|")};
+    // Only a cell that is set off by more than spaces may contain some: 61 000,50.
+    if (strcspn(text, "\t;\"|") < gap && is_price(cell))
+        return cell;
+    struct text_span word = {at, typed_price_currency_size(cell)};
+    word.size += word.size > 0 ? strspn(at + word.size, " ") : 0;
+    word.size += strcspn(at + word.size, BLANKS);
+    while (word.size > 0 && at[word.size - 1] == ',')
+        word.size--;
+    return word;
+}
+
+// Where commas separate the cells, one in a price without quotes begins another column. The
+// exceptions are cents, as in 90,50, and a price below 1.
+static bool has_column(const char *text, size_t gap, struct text_span price)
+{
+    const char *comma = memchr(price.at, ',', price.size);
+    if (comma == NULL || memchr(text, ',', gap) == NULL || text[gap - 1] == '"')
+        return false;
+    return !is_price(price) || (price.at[0] != '0' && strspn(comma + 1, DIGITS) > 2);
+}
+
+// Reads the price that follows a date, and moves *at behind it and its currency.
+static bool take_price(struct reading *reading, const char *line, const char **at)
+{
+    size_t gap = strspn(*at, BETWEEN);
+    struct text_span price = find_price(*at, gap);
+    if (has_column(*at, gap, price))
+        return fail(reading, text_span_of(line), many_columns);
+    *at = price.at + price.size;
+    *at += strspn(*at, BETWEEN);
+    struct text_span word = {*at, strcspn(*at, BETWEEN)};
+    struct typed_date next;
+    if (typed_price_currency_size(word) == word.size &&
+        typed_date_read(*at, reading->order, &next) == 0)
+        *at += word.size;
+    return add_row(reading, price);
+}
+
+// A line of dates that are each followed by a price. A remark may end it.
+static bool read_pairs(struct reading *reading, const char *line)
+{
+    const char *at = line;
+    if (reading->awaits_price && !take_price(reading, line, &at))
+        return false;
+    reading->awaits_price = false;
+    while (*(at += strspn(at, BETWEEN)) != '\0') {
+        size_t size = read_date(reading, at);
+        if (size == 0)
+            break;
+        at += size;
+        reading->awaits_price = at[strspn(at, " ")] == '\0';
+        if (reading->awaits_price)
+            return true;
+        if (!take_price(reading, line, &at))
+            return false;
+    }
+    struct text_span word = {at, strcspn(at, BLANKS)};
+    if (is_price(word))
+        return fail(reading, text_span_of(line), many_columns);
+    if (strspn(at, DIGITS) > 0)
+        return fail(reading, word, not_a_date);
+    if (strpbrk(at, DIGITS) != NULL)
+        count_unused(reading, PRICES_TEXT, reading->line);
+    return true;
+}
+
+static bool has_digit(struct text_span text)
+{
+    return strcspn(text.at, DIGITS) < text.size;
+}
+
+// Whether a line without a valid date is meant as a price: a number follows other digits.
+static bool is_like_row(const char *line)
+{
+    const char *digit = strpbrk(line, DIGITS);
+    const char *end = line + strlen(line);
+    while (end > line && strchr(BETWEEN, end[-1]) != NULL)
+        end--;
+    const char *last = end;
+    while (last > line && strchr(BETWEEN, last[-1]) == NULL)
+        last--;
+    return digit != NULL && digit < last &&
+           is_price((struct text_span){last, (size_t)(end - last)});
+}
+
+// A heading, a title or a remark. date: where a row would have it.
+static bool read_text(struct reading *reading, const char *line, struct text_span date, bool is_row)
+{
+    if (is_row)
+        return fail(reading, date, not_a_date);
+    if (price_heading_read(line, &reading->heading))
+        return !reading->heading.has_two_prices || fail(reading, text_span_of(line), two_prices);
+    if (reading->count > 0 || strpbrk(line, DIGITS) != NULL)
+        count_unused(reading, PRICES_TEXT, reading->line);
+    return true;
+}
+
+static bool read_cells(struct reading *reading, const char *line)
+{
+    const struct price_heading *heading = &reading->heading;
+    struct text_span date = price_heading_cell(heading, line, heading->date);
+    struct text_span price = price_heading_cell(heading, line, heading->price);
+    size_t filled, count = price_heading_count(heading, line, &filled);
+    if (date.size == 0 || read_date(reading, date.at) != date.size)
+        return read_text(reading, line, date,
+                         strspn(date.at, DIGITS) > 0 ||
+                             ((date.size == 0 || has_digit(date)) && is_price(price)));
+    if (filled > heading->count || count <= heading->price)
+        return fail(reading, text_span_of(line), other_columns);
+    return add_row(reading, price);
+}
+
+static bool read_line(struct reading *reading, const char *line)
+{
+    const struct price_heading *heading = &reading->heading;
+    const char *first = line + strspn(line, BETWEEN);
+    struct typed_date date;
+    if (*first == '\0')
+        return true;
+    if (reading->awaits_price)
+        return read_pairs(reading, line);
+    if ((heading->count > 2 || heading->date > 0) && strchr(line, heading->separator) != NULL)
+        return read_cells(reading, line);
+    if (typed_date_read(first, reading->order, &date) > 0)
+        return read_pairs(reading, line);
+    bool is_numeric = strspn(first, DIGITS) > 0;
+    return read_text(reading, line,
+                     (struct text_span){first, strcspn(first, is_numeric ? BETWEEN : "\t;\"")},
+                     is_numeric || is_like_row(first));
+}
+
+static int compare_rows(const void *a, const void *b)
+{
+    const struct row *left = a, *right = b;
+    if (left->price.since_s != right->price.since_s)
+        return left->price.since_s < right->price.since_s ? -1 : 1;
+    return left->number < right->number ? -1 : left->number > right->number;
+}
+
+static bool is_near(double value, double other)
+{
+    return value <= other * FACTOR_MAX && other <= value * FACTOR_MAX;
+}
+
+// An export has a price such as 85.125 by chance. Its two readings differ by a factor of 1,000, so
+// the price next to it tells which one is meant.
+static void settle(struct row *row, const struct row *neighbour)
+{
+    if (row->typed.size == 0 || neighbour->typed.size > 0)
+        return;
+    double value = strtod(row->price.text, NULL), other = strtod(neighbour->price.text, NULL);
+    char *point = strchr(row->price.text, '.');
+    if (is_near(1000 * value, other))
+        memmove(point, point + 1, strlen(point));
+    else if (!is_near(value, other))
+        return;
+    row->typed.size = 0;
+}
+
+static bool settle_all(struct reading *reading)
+{
+    struct row *rows = reading->rows;
+    for (size_t i = 1; i < reading->count; i++)
+        settle(&rows[i], &rows[i - 1]);
+    for (size_t i = reading->count - 1; i > 0; i--)
+        settle(&rows[i - 1], &rows[i]);
+    for (size_t i = 0; i < reading->count; i++) {
+        reading->line = rows[i].line;
+        if (rows[i].typed.size > 0)
+            return fail(reading, rows[i].typed, two_numbers);
+    }
+    return true;
+}
+
+static void make_items(struct reading *reading)
+{
+    struct prices *prices = &reading->prices;
+    int64_t previous_s = INT64_MIN;
+    prices->items = memory_new(reading->count, sizeof(*prices->items));
+    for (size_t i = 0; i < reading->count; i++) {
+        const struct row *row = &reading->rows[i], *next = row + 1;
+        if (i + 1 < reading->count && next->price.since_s == row->price.since_s) {
+            if (strcmp(next->price.text, row->price.text) != 0)
+                count_unused(reading, PRICES_REPLACED, row->line);
+            continue;
+        }
+        struct price *price = &prices->items[prices->count++];
+        *price = row->price;
+        if (previous_s < row->midnight_s)
+            price->since_s = row->midnight_s;
+        previous_s = row->price.since_s;
+    }
+}
+
+// lines: each ends with a zero.
+static bool read_table(struct reading *reading, struct text_span lines)
+{
+    const char *line = lines.at;
+    struct text_span last = text_span_of("");
+    size_t last_line = 1;
+    for (; line < lines.at + lines.size; line += strlen(line) + 1) {
+        reading->line++;
+        if (!read_line(reading, line))
+            return false;
+        if (line[0] != '\0') {
+            last = text_span_of(line);
+            last_line = reading->line;
+        }
+    }
+    reading->line = last_line;
+    if (reading->count == 0 || reading->awaits_price)
+        return fail(reading, last,
+                    "is not a price, or a date with a price: write 2026-12-31 90.50");
+    qsort(reading->rows, reading->count, sizeof(reading->rows[0]), compare_rows);
+    return settle_all(reading);
+}
+
+// Copies the text with a zero after each line, plain spaces and apostrophes, and without invisible
+// characters. The caller frees it.
+static char *copy_lines(const char *text, size_t *size)
+{
+    struct text_span rest = plain_text_trim(text_span_of(text));
+    // Empty lines at the beginning count for the numbers in messages.
+    rest = (struct text_span){text, rest.size + (size_t)(rest.at - text)};
+    char *lines = memory_new(rest.size + 2, 1);
+    for (*size = 0; rest.size > 0; (*size)++) {
+        struct text_span line = plain_text_line(&rest);
+        for (size_t i = 0, step; i < line.size; i += step) {
+            uint32_t code;
+            step = utf8_read(line.at + i, line.size - i, &code);
+            if (step == 0) { // Windows-1252
+                step = 1;
+                code = (uint8_t)line.at[i];
+            }
+            if (code == 0x2019) {
+                lines[(*size)++] = '\'';
+            } else if (code != '\t' && utf8_is_blank(code)) {
+                lines[(*size)++] = ' ';
+            } else if (code == '\t' || code == 0x80 || !utf8_is_hidden(code)) {
+                memcpy(lines + *size, line.at + i, step);
+                *size += step;
+            }
+        }
+    }
+    return lines;
+}
+
+// The only line that is not empty, without separators around it; size 0 if there is no such line.
+static struct text_span find_only_line(struct text_span lines)
+{
+    struct text_span only = {lines.at, 0};
+    for (const char *line = lines.at; line < lines.at + lines.size; line += strlen(line) + 1) {
+        const char *first = line + strspn(line, BETWEEN);
+        if (*first != '\0' && only.size > 0)
+            return (struct text_span){lines.at, 0};
+        if (*first != '\0')
+            only = text_span_of(first);
+    }
+    while (only.size > 0 && strchr(BETWEEN, only.at[only.size - 1]) != NULL)
+        only.size--;
+    return only;
+}
+
+// The order of day and month is the one with which all dates are valid. Returns the reading that
+// has the prices or the error.
+static struct reading *read_in_any_order(struct reading readings[2], struct text_span lines)
+{
+    struct reading *first = &readings[0], *second = &readings[1];
+    bool is_read = read_table(first, lines);
+    if (is_read && first->doubt[0] == '\0')
+        return first;
+    if (!read_table(second, lines))
+        return is_read || first->line >= second->line ? first : second;
+    if (is_read)
+        memcpy(second->error, second->doubt, PRICES_ERROR_SIZE);
+    return second;
+}
 
 bool prices_read(struct prices *prices, const char *text, char error[PRICES_ERROR_SIZE])
 {
-    char date[48], word[48];
-    struct price price = {.day = DAY_MIN};
-    int64_t end;
-    *prices = (struct prices){0};
-    error[0] = '\0';
-    text += strspn(text, BEFORE);
-    const char *at = text;
-    size_t size = read_word(&at, false, word, sizeof(word));
-    if (at[strspn(at, BEFORE)] == '\0' && strchr("0123456789", word[0]) != NULL &&
-        strchr(word, '-') == NULL) {
-        if (!read_price(word, size, &price))
-            return fail(error, word, a_price);
-        add(prices, &price);
-        return true;
+    size_t size;
+    char *copy = copy_lines(text, &size);
+    struct text_span lines = {copy, size}, only = find_only_line(lines);
+    struct reading readings[2] = {
+        {.order = DATE_DAY_FIRST, .has_lines = only.size == 0 && size > 0},
+        {.order = DATE_MONTH_FIRST}};
+    struct reading *reading = &readings[0];
+    readings[1].has_lines = reading->has_lines;
+    if (is_price(only)) {
+        reading->date =
+            (struct typed_date){.first_day = INT64_MIN / DAY_S, .end_day = INT64_MAX / DAY_S};
+        if (add_row(reading, only))
+            settle_all(reading);
+    } else {
+        reading = read_in_any_order(readings, lines);
     }
-    for (; text[0] != '\0'; text += strspn(text, BEFORE)) {
-        if ((text[0] | 0x20) >= 'a' && (text[0] | 0x20) <= 'z') { // a heading
-            text += strcspn(text, "\n");
-            continue;
-        }
-        read_word(&text, true, date, sizeof(date));
-        if (!calendar_read_days(date, &price.day, &end))
-            return fail(error, date, "date: write it as 2026-12-31, before its price");
-        size = read_word(&text, false, word, sizeof(word));
-        if (!read_price(word, size, &price))
-            return fail(error, word, a_price);
-        add(prices, &price);
-    }
-    return prices->count > 0 || fail(error, word, a_price);
+    if (reading->error[0] == '\0')
+        make_items(reading);
+    *prices = reading->prices;
+    memcpy(error, reading->error, PRICES_ERROR_SIZE);
+    free(readings[0].rows);
+    free(readings[1].rows);
+    free(copy);
+    return error[0] == '\0';
 }
 
 void prices_clear(struct prices *prices)
@@ -106,10 +436,19 @@ void prices_clear(struct prices *prices)
     *prices = (struct prices){0};
 }
 
-const char *prices_at(const struct prices *prices, int64_t day)
+const char *prices_at(const struct prices *prices, const struct zone *zone, int64_t time_s,
+                      int64_t *age_days)
 {
-    size_t i = prices->count;
-    while (i > 0 && prices->items[i - 1].day > day)
-        i--;
-    return i == 0 ? "" : prices->items[i - 1].text;
+    size_t low = 0, high = prices->count;
+    time_s += prices->is_utc ? 0 : zone_offset(zone, time_s);
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (prices->items[middle].since_s <= time_s)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    const struct price *price = low == 0 ? NULL : &prices->items[low - 1];
+    *age_days = price == NULL || time_s < price->end_s ? 0 : (time_s - price->end_s) / DAY_S + 1;
+    return price == NULL ? "" : price->text;
 }

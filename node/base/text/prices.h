@@ -3,32 +3,44 @@
 #ifndef SHOAL_NODE_BASE_TEXT_PRICES_H
 #define SHOAL_NODE_BASE_TEXT_PRICES_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "node/base/text/typed_price.h"
+#include "node/base/text/zone.h"
 
-#define PRICE_TEXT_SIZE   24
-#define PRICES_ERROR_SIZE 200
+#define PRICES_ERROR_SIZE 240
 
+// Times are seconds since 1970: in UTC if the table names a zone, else on the clock of the user.
 struct price {
-    int64_t day;                // it applies from this day on
+    int64_t since_s;            // it applies from then until the next price
+    int64_t end_s;              // of its day, month or year
     char text[PRICE_TEXT_SIZE]; // with a decimal point
 };
 
-struct prices {
-    struct price *items; // by day
-    size_t count;
+// Why a line of a table gives no price.
+enum prices_unused {
+    PRICES_EMPTY,    // its price is empty or "null"
+    PRICES_REPLACED, // a later line has another price for the same date
+    PRICES_TEXT,     // it is a remark
+    PRICES_UNUSED_COUNT
 };
 
-// Reads "61000.50", or dates with prices: "2026-01-01 61000" in lines, separated by blanks, commas,
-// semicolons or equals signs. Lines that begin with a letter are headings. False with an error
-// message; the caller always frees the items.
+struct prices {
+    struct price *items; // by time
+    size_t count;
+    bool is_utc;
+    struct {
+        size_t count, first_line;
+    } unused[PRICES_UNUSED_COUNT];
+};
+
+// Reads "61000.50", or dates with prices in any order: "2026-01-01 61000", separated by blanks,
+// commas, semicolons or equals signs. A table with more columns needs a heading (price_heading.h).
+// The first price of a date applies from the beginning of that date, further ones from their time.
+// False with an error message; the caller clears the prices in any case.
 bool prices_read(struct prices *prices, const char *text, char error[PRICES_ERROR_SIZE]);
-// True for a number such as "61.000", whose point or comma may separate decimals or thousands. The
-// text ends with a zero at or after `size`.
-bool prices_is_ambiguous(const char *text, size_t size);
 void prices_clear(struct prices *prices);
-// The latest price on or before this day; "" if there is none.
-const char *prices_at(const struct prices *prices, int64_t day);
+// The latest price at this time, for a user in this zone; "" if there is none. *age_days is set to
+// the number of days by which the time is past the price's day, month or year.
+const char *prices_at(const struct prices *prices, const struct zone *zone, int64_t time_s,
+                      int64_t *age_days);
 
 #endif

@@ -112,7 +112,8 @@ const struct command_option command_payouts_options[] = {
     {"zone", "ZONE", "time zone of all dates, such as Europe/London or +01:00. Default: UTC",
      false},
     {"price", "PRICE...",
-     "price of a coin, or a file with a date and a price in each line; adds the columns price and "
+     "price of a coin, or a file of dates and prices, such as an export of CoinGecko, "
+     "CoinMarketCap or Yahoo; adds the columns price and "
      "value. It applies to the coin of ADDRESS, else to the pool's coin. Repeat it for a second "
      "coin, with the name in front: DOGE=0.2 or DOGE=FILE",
      false},

@@ -89,6 +89,11 @@ static char *add_note(struct payouts *payouts)
     return payouts->notes[payouts->notes_count++];
 }
 
+static void add_price_note(void *payouts, const char *note)
+{
+    snprintf(add_note(payouts), NOTE_SIZE, "%s", note);
+}
+
 // Adds the member "text" of each entry.
 static void add_notes(struct payouts *payouts, struct json_value list)
 {
@@ -251,6 +256,11 @@ static int print_file(struct payouts *payouts, struct payment_csv *file)
                         &(struct payment_csv_row){
                             row->time_s, command_chains_label(&payouts->chains, payee->coin),
                             row->height, row->hash, row->amount_sats, payee->address, payee->coin});
+    }
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        if (file->prices[coin].count > 0)
+            payment_csv_each_note(file, coin, command_chains_label(&payouts->chains, coin),
+                                  add_price_note, payouts);
     }
     for (size_t i = 0; i < payouts->notes_count; i++)
         csv_add_note(&file->csv, payouts->notes[i]);

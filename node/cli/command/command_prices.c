@@ -7,7 +7,7 @@
 #include "node/base/plain_text.h"
 #include "node/config/text_file.h"
 
-#define PRICES_SIZE_MAX (4u << 20)
+#define PRICES_SIZE_MAX (16u << 20) // twelve years of daily rows take 1 MB
 #define NAME_SIZE       32
 #define LETTERS         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
@@ -74,12 +74,9 @@ static bool mentions(const char *text, const struct chain_params *chain)
     return false;
 }
 
-static bool read_table(const char *text, const struct command_chains *chains, enum coin coin,
-                       struct prices *prices, char error[PRICES_ERROR_SIZE])
+static bool refuse_other_coin(const struct command_chains *chains, enum coin coin, enum coin other,
+                              char error[PRICES_ERROR_SIZE])
 {
-    enum coin other = coin == COIN_OWN ? COIN_AUX : COIN_OWN;
-    if (!mentions(text, chains->of[other]))
-        return prices_read(prices, text, error);
     snprintf(error, PRICES_ERROR_SIZE,
              "the prices for %s mention %s: give each coin its own --price COIN=PRICE or --price "
              "COIN=FILE",
@@ -87,28 +84,56 @@ static bool read_table(const char *text, const struct command_chains *chains, en
     return false;
 }
 
+// name: of the file, without its folder. Exports have their coin only there: doge-usd-max.csv.
+static bool is_of_coin(const char *name, const char *text, const struct command_chains *chains,
+                       enum coin coin, char error[PRICES_ERROR_SIZE])
+{
+    for (enum coin other = COIN_OWN; other < COINS_COUNT; other++) {
+        if (other != coin &&
+            (mentions(text, chains->of[other]) ||
+             (mentions(name, chains->of[other]) && !mentions(name, chains->of[coin]))))
+            return refuse_other_coin(chains, coin, other, error);
+    }
+    return true;
+}
+
+// Appends the text and a zero.
+static bool read_file(const char *path, struct buffer *text, char error[PRICES_ERROR_SIZE])
+{
+    struct buffer file;
+    char wrong[TEXT_FILE_ERROR_SIZE];
+    buffer_init(&file, PRICES_SIZE_MAX);
+    bool is_read = text_file_read(path, PRICES_SIZE_MAX, &file, wrong);
+    if (is_read)
+        plain_text_decode(file.data, file.size, text);
+    buffer_clear(&file);
+    write_u8(text, 0);
+    if (!is_read)
+        snprintf(error, PRICES_ERROR_SIZE, "cannot read the file: %s", wrong);
+    else if (strlen((const char *)text->data) + 1 < text->size)
+        snprintf(error, PRICES_ERROR_SIZE, "the file is not text: save the table as a CSV file");
+    else
+        return true;
+    return false;
+}
+
 static bool read_given(const char *given, const struct command_chains *chains, enum coin coin,
                        struct prices *prices, char error[PRICES_ERROR_SIZE])
 {
-    struct buffer file, text;
-    char wrong[TEXT_FILE_ERROR_SIZE];
-    if (read_table(given, chains, coin, prices, error))
+    struct buffer text;
+    const char *slash = strrchr(given, '/');
+    if (is_of_coin("", given, chains, coin, error) && prices_read(prices, given, error))
         return true;
     prices_clear(prices);
-    bool is_numeric = given[0] == '\0' || strchr("0123456789.,-", given[0]) != NULL;
-    if (is_numeric && strchr(given, '/') == NULL && access(given, F_OK) != 0)
-        return false; // prices in a wrong form
-    buffer_init(&file, PRICES_SIZE_MAX);
-    buffer_init(&text, PRICES_SIZE_MAX);
-    bool is_read = text_file_read(given, PRICES_SIZE_MAX, &file, wrong);
-    if (is_read) {
-        plain_text_decode(file.data, file.size, &text);
-        write_u8(&text, 0);
-        is_read = !text.failed && read_table((const char *)text.data, chains, coin, prices, error);
-    } else {
-        snprintf(error, PRICES_ERROR_SIZE, "cannot read the file: %s", wrong);
-    }
-    buffer_clear(&file);
+    bool is_numeric = given[0] == '\0' || strchr("0123456789.,-$", given[0]) != NULL;
+    if (is_numeric && (slash == NULL || strpbrk(given, LETTERS) == NULL) &&
+        access(given, F_OK) != 0)
+        return false;                        // prices in a wrong form
+    buffer_init(&text, 2 * PRICES_SIZE_MAX); // UTF-16 can grow by half
+    bool is_read = read_file(given, &text, error) &&
+                   is_of_coin(slash == NULL ? given : slash + 1, (const char *)text.data, chains,
+                              coin, error) &&
+                   prices_read(prices, (const char *)text.data, error);
     buffer_clear(&text);
     return is_read;
 }

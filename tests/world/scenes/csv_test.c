@@ -143,6 +143,18 @@ WORLD_TEST(date_year_and_price_follow_the_time_zone_of_the_user)
     assert_null(strstr(download(&scene, "payments.csv?zone=-05:00&since=2027"), id));
 }
 
+WORLD_TEST(old_price_is_noted_in_the_file_and_in_the_terminal)
+{
+    struct scene scene = scene_begin(world);
+    find_block(&scene);
+    const char *note = "The payment of devchain on 2027-01-01 has a price that is 8 days old";
+    struct command_output output = shoal_try(scene.node, "payouts --csv --price 2026-12-24=2");
+    assert_int_equal(output.status, 0);
+    assert_contains(output.out, world_text(world, "\r\nNote: %s", note));
+    assert_contains(output.error, note);
+    assert_string_equal(download(&scene, "payments.csv?price=2026-12-24+2"), output.out);
+}
+
 WORLD_TEST(statement_divides_a_sum_by_the_work_of_each_worker_and_defuses_names)
 {
     struct scene scene = scene_begin(world);

@@ -150,7 +150,7 @@ WORLD_TEST(price_belongs_to_one_coin)
     assert_priced(&paid, both.out, 1, "0.2");
     assert_string_equal(both.error, "");
     assert_string_equal(download(scene, address, "price=90&aux_price=0.2"), both.out);
-    const char *table = write_file(scene, "aux.csv", "Date,devchain-aux\n2026-01-01,0.2\n");
+    const char *table = write_file(scene, "aux.csv", "Date,devchain-aux\n2027-01-01,0.2\n");
     assert_string_equal(
         shoal_run(scene->node, "payouts --csv --price devchain-scrypt=90 --price aux=%s", table),
         both.out);
@@ -165,6 +165,8 @@ WORLD_TEST(price_belongs_to_one_coin)
         {"--price 90 --price 0.2", "set twice for devchain-scrypt"},
         {"--price doge=", "is not a price"},
         {world_text(world, "--price %s", table), "mention devchain-aux"},
+        {world_text(world, "--price %s", write_file(scene, "devchain-aux.csv", "2027 0.2")),
+         "mention devchain-aux"},
     };
     for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++) {
         struct command_output output = shoal_try(scene->node, "payouts --csv %s", refused[i][0]);

@@ -111,6 +111,9 @@ static void number_with_three_decimals_is_refused_unless_the_node_has_run_before
     assert_false(READ(fixture, REQUIRED, "--coin-price", "61.000"));
     assert_says(fixture, "is ambiguous: write 61000 for thousands, or 61.0000 for decimals");
     assert_false(READ(fixture, REQUIRED, "--power-price", "1.444"));
+    assert_false(READ(fixture, REQUIRED, "--coin-price", "61,000"));
+    assert_true(READ(fixture, REQUIRED, "--power-price", "0,25"));
+    assert_float_equal(fixture->config.power_price, 0.25, 0);
     assert_false(READ(fixture, REQUIRED, "--stratum-difficulty", "65.536"));
     assert_true(READ(fixture, REQUIRED, "--power-price", "0.320", "--coin-price", "61000.125",
                      "--stratum-shares-per-minute", "15.000"));

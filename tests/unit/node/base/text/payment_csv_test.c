@@ -1,4 +1,4 @@
-// CSV files of payments, their cells, and the prices that owners provide for them.
+// CSV files of payments, their cells and their notes.
 #include "node/base/text/payment_csv.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/text/calendar.h"
 
 #define MARK "\xef\xbb\xbf"
 
@@ -130,69 +129,39 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
                             "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03\r\n");
 }
 
-static const char *price_of(const struct prices *prices, const char *date)
+static void add_note(void *csv, const char *note)
 {
-    int64_t first, end;
-    assert_true(calendar_read_days(date, &first, &end));
-    return prices_at(prices, first);
+    csv_add_note(csv, note);
 }
 
-static void price_applies_from_its_day_until_the_next(void **state)
+static void old_prices_and_unused_lines_are_noted(void **state)
 {
-    static const char *const tables[] = {
-        "2026-01-01 61000 2026-02 58000.50",
-        "Date,Price\r\n2026-02-01,58000.50\r\n2026-01-01,61000\r\n",
-        "2026-01;61000\n2026-02;58000,50",
-        "\"2026-01-01\";\"61000\"\n\"2026-02-01\";\"58000,50\"\n",
-        "2026-01=61000;2026-02=58000.50",
-        "2026-01\xc2\xa0"
-        "61000\xc2\xa0\r\n2026-02\xc2\xa0"
-        "58000.50",
-    };
-    (void)state;
-    for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++) {
-        struct prices prices;
-        char error[PRICES_ERROR_SIZE];
-        if (!prices_read(&prices, tables[i], error))
-            fail_msg("%s: %s", tables[i], error);
-        assert_int_equal(prices.count, 2);
-        assert_string_equal(price_of(&prices, "2025-12-31"), "");
-        assert_string_equal(price_of(&prices, "2026-01-01"), "61000");
-        assert_string_equal(price_of(&prices, "2026-01-31"), "61000");
-        assert_string_equal(price_of(&prices, "2026-02-01"), "58000.50");
-        assert_string_equal(price_of(&prices, "2030-01-01"), "58000.50");
-        prices_clear(&prices);
-    }
-}
-
-static void price_that_could_mean_two_things_is_refused(void **state)
-{
-    static const struct {
-        const char *text, *named;
-    } cases[] = {
-        {"61.000", "\"61.000\""},
-        {"61,000", "\"61,000\""},
-        {"61.000,50", "\"61.000,50\""},
-        {"2026-01-01 61'000", "61'000"},
-        {"2026-01-01", "price"},
-        {"01.02.2026 61000", "\"01.02.2026\""},
-        {"2026-02-30 61000", "\"2026-02-30\""},
-        {"-5", "-5"},
-        {"", "price"},
-        {"Date,Price\n", "price"},
+    static const char *const cases[][2] = {
+        {"90", NULL},
+        {"2026-12 90", NULL},
+        {"2026-12-31 90", NULL},
+        {"2026-12-30 90", "The payment of BTC on 2026-12-31 has a price that is 1 day old"},
+        {"2026-11 90", "The payment of BTC on 2026-12-31 has a price that is 31 days old"},
+        {"2026-12-29,null\n2026-12-30,\n2026-12-31,90",
+         "a date has no price in line 1 and in 1 more."},
     };
     (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        struct prices prices;
         char error[PRICES_ERROR_SIZE];
-        if (prices_read(&prices, cases[i].text, error) || strstr(error, cases[i].named) == NULL)
-            fail_msg("%s: %s", cases[i].text, error);
-        prices_clear(&prices);
+        struct payment_csv file = {.csv.form = CSV_COMMA};
+        struct buffer out;
+        buffer_init(&out, 4000);
+        assert_true(prices_read(&file.prices[COIN_OWN], cases[i][0], error));
+        payment_csv_begin(&file, &out);
+        payment_csv_add(&file, &row);
+        payment_csv_each_note(&file, COIN_OWN, "BTC", add_note, &file.csv);
+        write_u8(&out, 0);
+        const char *note = strstr((const char *)out.data, "Note: ");
+        if (cases[i][1] == NULL ? note != NULL : note == NULL || strstr(note, cases[i][1]) == NULL)
+            fail_msg("%s: %s", cases[i][0], (const char *)out.data);
+        buffer_clear(&out);
+        payment_csv_clear(&file);
     }
-    struct prices small;
-    char error[PRICES_ERROR_SIZE];
-    assert_true(prices_read(&small, "0.081", error));
-    prices_clear(&small);
 }
 
 int main(void)
@@ -201,8 +170,7 @@ int main(void)
         cmocka_unit_test(text_stays_text_in_a_spreadsheet),
         cmocka_unit_test(row_and_its_json_give_the_same_line),
         cmocka_unit_test(file_has_the_separator_and_decimal_sign_of_the_country),
-        cmocka_unit_test(price_applies_from_its_day_until_the_next),
-        cmocka_unit_test(price_that_could_mean_two_things_is_refused),
+        cmocka_unit_test(old_prices_and_unused_lines_are_noted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

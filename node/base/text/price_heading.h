@@ -1,0 +1,24 @@
+// Finds the columns of date and price in the heading of a table, and the cells of its rows.
+#ifndef SHOAL_NODE_BASE_TEXT_PRICE_HEADING_H
+#define SHOAL_NODE_BASE_TEXT_PRICE_HEADING_H
+
+#include "node/base/plain_text.h"
+
+struct price_heading {
+    char separator;
+    size_t count;        // of columns
+    size_t date, price;  // indices of their columns
+    bool has_two_prices; // another column has an equally good name
+    bool is_time_open;   // the column of dates has the exact beginning of each period
+};
+
+// False if the line names no column of prices. The closing price is preferred; the date is in the
+// first column unless another has such a name.
+bool price_heading_read(const char *line, struct price_heading *heading);
+// A cell of a line, without its quotes and blanks; empty beyond the last one.
+struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
+                                    size_t index);
+// The number of cells. *filled is set to the number without the empty ones at the end.
+size_t price_heading_count(const struct price_heading *heading, const char *line, size_t *filled);
+
+#endif

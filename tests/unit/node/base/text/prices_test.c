@@ -1,0 +1,204 @@
+// Prices as owners type them, and as web sites and spreadsheets export them.
+#include "node/base/text/prices.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/base/text/calendar.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+#define HOUR_S       3600
+#define DAY_S        86400
+
+static struct prices read_valid(const char *text)
+{
+    struct prices prices;
+    char error[PRICES_ERROR_SIZE];
+    if (!prices_read(&prices, text, error))
+        fail_msg("%s: %s", text, error);
+    return prices;
+}
+
+// hour: of that date in UTC.
+static const char *price_in(const struct prices *prices, int32_t offset_s, const char *date,
+                            int64_t hour)
+{
+    int64_t first, end, age_days;
+    struct zone zone;
+    zone_init_fixed(&zone, offset_s);
+    assert_true(calendar_read_days(date, &first, &end));
+    return prices_at(prices, &zone, first * DAY_S + hour * HOUR_S, &age_days);
+}
+
+static const char *price_of(const struct prices *prices, const char *date)
+{
+    return price_in(prices, 0, date, 0);
+}
+
+static void price_applies_from_its_day_until_the_next(void **state)
+{
+    static const char *const tables[] = {
+        "2026-01-01 61000 2026-02 58000.50",
+        "Date,Price\r\n2026-02-01,58000.50\r\n2026-01-01,61000\r\n",
+        "2026-01;61000\n2026-02;58000,50",
+        "2026-01,61000\r2026-02,58000,50",
+        "2026-01,61000, 2026-02,58000.50,",
+        "\"2026-01-01\";\"61000\"\n\"2026-02-01\";\"58000,50\"\n",
+        "2026-01=61000;2026-02=58000.50",
+        "2026-01\u00a061000\u00a0\r\n2026-02\u00a058000.50",
+        "2026-01\n61000\n2026-02\n58000.50\n",
+        "Bitcoin, price, EUR\n2026-01 61000 EUR 2026-02 58000.50 EUR\n",
+        "2026 61000 from the exchange\n2026-02 58000.50",
+        "Jan 2026 $61,000\nFeb 1, 2026 $58,000.50",
+        "Datum;Kurs\n1.1.2026;61.000 \u20ac\n01.02.2026;58.000,50 \u20ac\n;\n",
+        "2026/1/1\t61\u202f000\n20260201\t58'000.50",
+        "Price,Date\n61000,1-Jan-26\n\"58,000.50\",1 February 2026\n",
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(tables); i++) {
+        struct prices prices = read_valid(tables[i]);
+        assert_int_equal(prices.count, 2);
+        assert_string_equal(price_of(&prices, "2025-12-31"), "");
+        assert_string_equal(price_of(&prices, "2026-01-01"), "61000");
+        assert_string_equal(price_of(&prices, "2026-01-31"), "61000");
+        assert_string_equal(price_of(&prices, "2026-02-01"), "58000.50");
+        assert_string_equal(price_of(&prices, "2030-01-01"), "58000.50");
+        prices_clear(&prices);
+    }
+}
+
+static void exports_give_the_price_of_each_day(void **state)
+{
+    static const char *const tables[] = {
+        "snapped_at,price,market_cap,total_volume\n"
+        "2026-12-25 00:00:00 UTC,85.125,6400000000.5,310000000.25\n"
+        "2026-12-26 00:00:00 UTC,90.5,,0.0\n",
+        "event_date,close_price_usd,market_cap_usd,volume_usd\r\n"
+        "2026-12-25 00:00:00 UTC,85.125,1,2\r\n2026-12-26 00:00:00 UTC,90.5,-1,2\r\n"
+        "2026-12-27 00:00:00 UTC,\"\",1,2\r\n",
+        "\ufefftimeOpen;timeClose;name;open;high;low;close;volume;timestamp\n"
+        "\"2026-12-26T00:00:00.000Z\";\"2026-12-26T23:59:59.999Z\";\"2\";1;2;3;90.5;4;\"x\"\n"
+        "\"2026-12-25T00:00:00.000Z\";\"2026-12-25T23:59:59.999Z\";\"2\";1;2;3;85.125;4;\"x\"\n",
+        "timeOpen;timeClose;priceOpen;priceHigh;priceLow;priceClose;volume\n"
+        "1798243200000;1798329599999;1;2;3;90,5;4\n1798156800000;1798243199999;1;2;3;85,125;4\n",
+        "Date,Open*,High,Low,Close**,Volume\n\"Dec 26, 2026\",$1,$2,$3,$90.5 ,\"$1,234,567\"\n"
+        "\"Dec 25, 2026\",$1,$2,$3,$85.125 ,\"$1,234,567\"\n",
+        "Date,Open,High,Low,Close,Adj Close,Volume\n2026-12-24,null,null,null,null,null,null\n"
+        "2026-12-25,1,2,3,85.125,4,5\n2026-12-26,1,2,3,90.5,4,5",
+        "Price,Close,High,Low,Open,Volume\nTicker,LTC-USD,LTC-USD,LTC-USD,LTC-USD,LTC-USD\n"
+        "Date,,,,,\n2026-12-25 00:00:00+00:00,85.125,1,2,3,4\n2026-12-26,90.5,1,2,3,4\n",
+        "Date\tOpen\tClose Close price adjusted for splits.\tAdj Close\tVolume\n"
+        "Dec 26, 2026\t1\t90.5\t2\t1,234\nDec 25, 2026\t1\t85.125\t2\t-\n",
+        "Date,Price,Open,Vol.\n12/26/2026 11:59 PM,90.5,1,2K\n12/25/2026,85.125,1,2K\n",
+        "Date,Price\n26/12/2026,90.5\n25/12/2026,85.125\n",
+        "2026-12-25,85.125\nDec 26 2026,90.5\n",
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(tables); i++) {
+        struct prices prices = read_valid(tables[i]);
+        assert_int_equal(prices.count, 2);
+        assert_int_equal(prices.unused[PRICES_TEXT].count, 0);
+        assert_string_equal(price_in(&prices, 0, "2026-12-24", 23), "");
+        assert_string_equal(price_of(&prices, "2026-12-25"), "85.125");
+        assert_string_equal(price_in(&prices, 0, "2026-12-25", 23), "85.125");
+        assert_string_equal(price_of(&prices, "2026-12-26"), "90.5");
+        prices_clear(&prices);
+    }
+}
+
+static void one_price_keeps_its_digits(void **state)
+{
+    static const char *const cases[][2] = {
+        {"0.081", "0.081"},        {"2026", "2026"},         {"90,50,\n", "90.50"},
+        {"61.000,50", "61000.50"}, {"1,234,567", "1234567"}, {"US$ 90", "90"},
+        {"9.35e-05", "0.0000935"}, {"1.5E+3", "1500"},       {"1234,567", "1234.567"},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct prices prices = read_valid(cases[i][0]);
+        assert_string_equal(price_of(&prices, "1970"), cases[i][1]);
+        prices_clear(&prices);
+    }
+}
+
+static void date_is_in_the_zone_of_the_table_or_else_of_the_user(void **state)
+{
+    (void)state;
+    struct prices plain = read_valid("2026-12-25 1 2026-12-26 2");
+    struct prices utc = read_valid("2026-12-25 00:00:00 UTC,1\n2026-12-26 00:00:00 UTC,2");
+    struct prices hours = read_valid("2026-12-25 09:00-05:00;1\n2026-12-25 10:00-05:00;2");
+    assert_string_equal(price_in(&plain, 13 * HOUR_S, "2026-12-25", 20), "2");
+    assert_string_equal(price_in(&utc, 13 * HOUR_S, "2026-12-25", 20), "1");
+    assert_string_equal(price_in(&hours, 0, "2026-12-25", 4), "");
+    assert_string_equal(price_in(&hours, 0, "2026-12-25", 5), "1");
+    assert_string_equal(price_in(&hours, 0, "2026-12-25", 15), "2");
+    prices_clear(&plain);
+    prices_clear(&utc);
+    prices_clear(&hours);
+}
+
+static void each_line_without_a_price_is_counted(void **state)
+{
+    (void)state;
+    struct prices prices = read_valid("Litecoin\nDate,Close,Volume\n2026-12-24,null,null\n"
+                                      "2026-12-25,80,1\n2026-12-25,81,1\n2026-12-25,81,1\n"
+                                      "Date,Volume,Close\n2026-12-26,1,82\nSource: my exchange\n");
+    static const size_t lines[] = {[PRICES_EMPTY] = 3, [PRICES_REPLACED] = 4, [PRICES_TEXT] = 9};
+    for (size_t i = 0; i < PRICES_UNUSED_COUNT; i++) {
+        assert_int_equal(prices.unused[i].count, 1);
+        assert_int_equal(prices.unused[i].first_line, lines[i]);
+    }
+    assert_string_equal(price_of(&prices, "2026-12-25"), "81");
+    assert_string_equal(price_of(&prices, "2026-12-26"), "82");
+    prices_clear(&prices);
+}
+
+static void unclear_prices_are_refused_with_line_value_and_cause(void **state)
+{
+    static const char *const cases[][2] = {
+        {"61.000", "\"61.000\" is not a clear price"},
+        {"61,000", "\"61,000\""},
+        {"2026-01 0.01\n2026-02 61.000", "line 2: \"61.000\""},
+        {"2026-01-01 6'10'00", "6'10'00"},
+        {"2026-01-01", "price"},
+        {"2026-01-01 -5", "\"-5\" is not a price"},
+        {"01/02/2026 61000", "\"01/02/2026\" could begin with the day or with the month"},
+        {"13/01/2026 1\n01/13/2026 2", "line 2: \"01/13/2026\" is not a date"},
+        {"2026-02-30 61000", "\"2026-02-30\""},
+        {"2026-12-25 80\nDez 26 2026 90", "line 2: \"Dez 26 2026 90\" is not a date"},
+        {"Date,Close,Volume\n2026-12-25,80,1\nDez 26 2026,90,1", "line 3: \"Dez 26 2026\""},
+        {"2026-12-26,90,1234567", "heading that names the columns"},
+        {"Date,Price\n2026-12-26,90,1234567", "heading that names the columns"},
+        {"Date;Open;High\n2026-12-26;90;91", "heading that names the columns"},
+        {"Date,Close,Volume\n2026-12-26,61,234.50,7", "columns of the heading"},
+        {"Date,Open,Close\n2026-12-26,90", "columns of the heading"},
+        {"date,price_usd,price_eur\n2026-12-26,90,80", "several columns of prices"},
+        {"Date,Open,Close\n2026-12-26\nSum,1,2\n90", "line 3: \"Sum,1,2\" is not a price"},
+        {"-5", "-5"},
+        {"", "price"},
+        {"Date,Price\n", "price"},
+    };
+    (void)state;
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        struct prices prices;
+        char error[PRICES_ERROR_SIZE];
+        if (prices_read(&prices, cases[i][0], error) || strstr(error, cases[i][1]) == NULL)
+            fail_msg("%s: %s", cases[i][0], error);
+        prices_clear(&prices);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(price_applies_from_its_day_until_the_next),
+        cmocka_unit_test(exports_give_the_price_of_each_day),
+        cmocka_unit_test(one_price_keeps_its_digits),
+        cmocka_unit_test(date_is_in_the_zone_of_the_table_or_else_of_the_user),
+        cmocka_unit_test(each_line_without_a_price_is_counted),
+        cmocka_unit_test(unclear_prices_are_refused_with_line_value_and_cause),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
