@@ -47,27 +47,23 @@ bool sharechain_can_continue(const struct sharechain *chain)
     return !chain->is_damaged && chain->old_segments_count < OLD_SEGMENTS_MAX;
 }
 
-static bool root_from_proof(struct sharechain *other, const struct sharechain_start *start)
+static enum found root_from_proof(struct sharechain *other, const struct sharechain_start *start)
 {
     const struct trail_link *root = trail_find(start->trail, start->height);
     const struct trail_link *anchor = trail_find(start->trail, (int64_t)start->height - 1);
     const struct trail_link *child = trail_find(start->trail, (int64_t)start->height + 1);
-    uint8_t bytes[SKELETON_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
     if (root == NULL || child == NULL)
-        return false;
+        return FOUND_NO;
     struct root_spec spec = {
         .height = start->height,
         .work = root->work,
         .anchor_time = anchor == NULL ? 0 : anchor->time,
         .child_bits = child->bits,
-        .tip = header_chain_recall(other->headers, &root->tip),
+        .tip = root->tip,
+        .serial = start->serial,
     };
     other->trust.trusted_to = start->trail->first + (uint32_t)start->trail->count - 1;
-    return sharechain_proof_get(other, start->serial, start->height, &buffer) &&
-           skeleton_decode(other->pool, bytes, buffer.size, &spec.skeleton) &&
-           root_make(other, &spec);
+    return root_make(other, &spec);
 }
 
 // The old links of the other chain are the own ones up to `above`, then those of its proof.
@@ -81,8 +77,7 @@ static void segments_make(struct sharechain *other, const struct sharechain *own
     other->old_segments_count = count + 1;
 }
 
-struct sharechain *sharechain_other_begin(struct sharechain *chain,
-                                          const struct sharechain_start *start)
+enum found sharechain_other_begin(struct sharechain *chain, const struct sharechain_start *start)
 {
     struct chain_home *home = chain->home;
     const struct link *common = find_entry_link(chain, &start->from);
@@ -90,11 +85,12 @@ struct sharechain *sharechain_other_begin(struct sharechain *chain,
     sharechain_other_discard(chain);
     if (chain->store == NULL ||
         (is_continued && (common == NULL || !sharechain_can_continue(chain))))
-        return NULL;
+        return FOUND_NO;
     struct sharechain *other = chain_new_beside(chain);
-    if (start->height > 0 && !root_from_proof(other, start)) {
+    enum found found = start->height > 0 ? root_from_proof(other, start) : FOUND_YES;
+    if (found != FOUND_YES) {
         sharechain_free_one(other);
-        return NULL;
+        return found;
     }
     home->other = other;
     home->common = start->from;
@@ -103,7 +99,7 @@ struct sharechain *sharechain_other_begin(struct sharechain *chain,
     other->last_record = (uint64_t)++home->generation_last << GENERATION_SHIFT;
     segments_make(other, chain, home->common_height, start->serial);
     sharechain_other_set_used(chain, (struct wall_time){0});
-    return other;
+    return FOUND_YES;
 }
 
 bool beside_awaits_skeletons(const struct chain_home *home)
@@ -114,22 +110,22 @@ bool beside_awaits_skeletons(const struct chain_home *home)
 void beside_hand_over(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
-    struct hash256 old;
     const struct link *common = find_entry_link(chain, &home->common);
-    uint64_t reads_refused = store_reads_refused(chain->store);
-    bool is_on_best = common != NULL ? link_is_ancestor(common, chain->best)
-                                     : old_id(chain, home->common_height, &old) &&
-                                           hash_equal(&old, &home->common);
-    if (chain->is_damaged || (!is_on_best && store_reads_refused(chain->store) == reads_refused))
+    enum found on_best = common == NULL ? old_is_at(chain, home->common_height, &home->common)
+                         : link_is_ancestor(common, chain->best) ? FOUND_YES
+                                                                 : FOUND_NO;
+    if (chain->is_damaged || on_best == FOUND_NO)
         sharechain_other_discard(chain);
-    if (home->handed_to < chain->root->height && is_on_best)
+    if (on_best != FOUND_YES)
+        return;
+    if (home->handed_to < chain->root->height)
         home->handed_to = chain->root->height;
-    for (size_t i = 0; is_on_best && i < HANDED_AT_ONCE && beside_awaits_skeletons(home); i++) {
+    for (size_t i = 0; i < HANDED_AT_ONCE && beside_awaits_skeletons(home); i++) {
         uint8_t bytes[SKELETON_SIZE_MAX];
         struct buffer buffer;
         uint32_t height = home->handed_to + 1;
         buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-        if (!skeleton_at(chain, height, &buffer))
+        if (skeleton_at(chain, height, &buffer) != FOUND_YES)
             return;
         sharechain_proof_put(chain, old_serial(chain, height), height,
                              &(struct bytes_view){bytes, buffer.size});

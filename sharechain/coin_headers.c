@@ -37,7 +37,7 @@ enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8
                       pow_algorithm(chain->pool->chain->pow)->is_slow &&
                       has_own_work(chain, headers + (count - 1) * HEADER_SIZE);
     enum verdict verdict = VERDICT_VALID;
-    for (size_t i = 0; i < count && verdict != VERDICT_INVALID; i++)
+    for (size_t i = 0; i < count && verdict != VERDICT_INVALID && verdict != VERDICT_LATER; i++)
         verdict = sharechain_add_hashed_header(chain, headers + i * HEADER_SIZE,
                                                is_checked ? &header_pow_checked : NULL);
     return verdict;
@@ -75,8 +75,9 @@ size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 
     return header_chain_locator(chain->headers, ids, ids_max);
 }
 
-size_t sharechain_headers_after(const struct sharechain *chain, const struct hash256 *wanted,
-                                const struct locator *locator, size_t count_max, struct buffer *out)
+enum found sharechain_headers_after(const struct sharechain *chain, const struct hash256 *wanted,
+                                    const struct locator *locator, size_t count_max,
+                                    struct buffer *out)
 {
     return header_chain_after(chain->headers, wanted, locator, count_max, out);
 }

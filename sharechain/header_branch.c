@@ -13,21 +13,24 @@ struct descent {
     size_t reads;
 };
 
-// Moves to the parent, and appends the header that was left to `passed` (may be NULL). Returns
-// false if it cannot be read.
-static bool step_down(struct descent *walk, struct buffer *passed)
+// Moves to the parent, and appends the header that was left to `passed` (may be NULL). FOUND_NO:
+// it is damaged, or the walk has used up its reads.
+static enum found step_down(struct descent *walk, struct buffer *passed)
 {
     struct header_node stored;
     const struct header_node *node = map_find(walk->chain->cache->nodes, &walk->at.id);
     if (node == NULL) {
-        if (walk->reads++ >= READS_MAX || !header_store_get(walk->chain, &walk->at, &stored))
-            return false;
+        enum found found = walk->reads++ < READS_MAX
+                               ? header_store_get(walk->chain, &walk->at, &stored)
+                               : FOUND_NO;
+        if (found != FOUND_YES)
+            return found;
         node = &stored;
     }
     if (passed != NULL)
         write_bytes(passed, node->bytes, HEADER_SIZE);
     walk->at = (struct header_ref){node->height - 1, header_prev_of(node->bytes)};
-    return true;
+    return FOUND_YES;
 }
 
 static bool is_best(const struct descent *walk)
@@ -40,17 +43,19 @@ static bool is_best(const struct descent *walk)
 static void mark_down(struct header_chain *chain, struct header_ref from)
 {
     struct descent walk = {chain, from, 0};
-    bool is_moving = true;
-    while (is_moving && !is_best(&walk)) {
+    enum found found = FOUND_YES;
+    while (found == FOUND_YES && !is_best(&walk)) {
         struct header_ref ref = walk.at;
-        is_moving = step_down(&walk, NULL);
-        if (is_moving)
+        found = step_down(&walk, NULL);
+        if (found == FOUND_YES)
             header_index_set_best(chain->index, &ref);
     }
-    if (!is_moving)
+    if (found != FOUND_YES) {
         chain->unmarked = walk.at;
-    else if (walk.at.height <= chain->unmarked.height)
+        chain->can_mark_on = found == FOUND_LATER || walk.reads > READS_MAX;
+    } else if (walk.at.height <= chain->unmarked.height) {
         chain->unmarked.height = 0;
+    }
 }
 
 void header_branch_resume(struct header_chain *chain)
@@ -68,51 +73,57 @@ void header_branch_switch(struct header_chain *chain, const struct header_node *
 }
 
 // Walks from tip down to this height, or until the index knows the rest of the way.
-static bool descend(const struct header_node *tip, int64_t height, struct descent *walk)
+static enum found descend(const struct header_node *tip, int64_t height, struct descent *walk)
 {
     if (height > tip->height || height < walk->chain->anchor->height)
-        return false;
+        return FOUND_NO;
     const struct header_node *node = header_node_ancestor(tip, height);
     walk->at = header_ref_of(node != NULL ? node : tip);
     while (walk->at.height > height && !is_best(walk)) {
-        if (!step_down(walk, NULL))
-            return false;
+        enum found found = step_down(walk, NULL);
+        if (found != FOUND_YES)
+            return found;
     }
-    return walk->at.height == height || height > walk->chain->unmarked.height ||
-           walk->chain->unmarked.height == 0;
+    int64_t unmarked = walk->chain->unmarked.height;
+    return walk->at.height == height || height > unmarked || unmarked == 0 ? FOUND_YES
+                                                                           : FOUND_LATER;
 }
 
-bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
-                               int64_t height, const struct hash256 *id)
+enum found header_chain_is_on_branch(const struct header_chain *chain,
+                                     const struct header_node *tip, int64_t height,
+                                     const struct hash256 *id)
 {
     struct descent walk = {.chain = chain};
-    if (!descend(tip, height, &walk))
-        return false;
-    return walk.at.height == height
-               ? hash_equal(&walk.at.id, id)
-               : header_index_is_best(chain->index, &(struct header_ref){height, *id});
+    enum found found = descend(tip, height, &walk);
+    if (found != FOUND_YES)
+        return found;
+    bool is_there = walk.at.height == height
+                        ? hash_equal(&walk.at.id, id)
+                        : header_index_is_best(chain->index, &(struct header_ref){height, *id});
+    return is_there ? FOUND_YES : FOUND_NO;
 }
 
-bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
-                        int64_t height, struct hash256 *id)
+enum found header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
+                              int64_t height, struct hash256 *id)
 {
     struct descent walk = {.chain = chain};
     uint8_t bytes[HEADER_SIZE];
     struct buffer header;
     if (height == chain->anchor->height)
         tip = chain->anchor;
-    if (!descend(tip, height, &walk))
-        return false;
+    enum found found = descend(tip, height, &walk);
     *id = walk.at.id;
-    if (walk.at.height == height)
-        return true;
+    if (found != FOUND_YES || walk.at.height == height)
+        return found;
     buffer_init_fixed(&header, bytes, sizeof(bytes));
-    if (header_store_read_best(chain, height, 1, &header) == 0)
-        return false;
-    header_id(bytes, id);
-    return true;
+    found = header_store_read_best(chain, height, 1, &header);
+    if (found == FOUND_YES)
+        header_id(bytes, id);
+    return found;
 }
 
+// Any ids of the best chain make a locator, so one that the disk has not returned yet is left out.
+// The recent ones and the anchor header are in memory.
 size_t header_chain_locator(const struct header_chain *chain, struct hash256 *ids, size_t ids_max)
 {
     int64_t heights[LOCATOR_HEIGHTS_MAX];
@@ -120,7 +131,7 @@ size_t header_chain_locator(const struct header_chain *chain, struct hash256 *id
     size_t count = locator_heights(chain->best->height, chain->anchor->height, heights, max);
     size_t found = 0;
     for (size_t i = 0; i < count; i++)
-        found += header_chain_id_at(chain, chain->best, heights[i], &ids[found]) ? 1 : 0;
+        found += header_chain_id_at(chain, chain->best, heights[i], &ids[found]) == FOUND_YES;
     return found;
 }
 
@@ -135,19 +146,22 @@ static const uint8_t *side_header(const struct coin_branch *branch, int64_t heig
     return branch->side.data + (size_t)(branch->height - height) * HEADER_SIZE;
 }
 
-static bool trace_branch(const struct header_chain *chain, const struct hash256 *tip,
-                         struct coin_branch *branch)
+static enum found trace_branch(const struct header_chain *chain, const struct hash256 *tip,
+                               struct coin_branch *branch)
 {
     struct descent walk = {.chain = chain, .at.id = *tip};
-    if (chain->unmarked.height != 0 || !header_index_find(chain->index, 0, &walk.at))
-        return false;
+    if (!header_index_find(chain->index, 0, &walk.at))
+        return FOUND_NO;
+    if (chain->unmarked.height != 0)
+        return FOUND_LATER;
     branch->height = walk.at.height;
     while (!is_best(&walk)) {
-        if (!step_down(&walk, &branch->side))
-            return false;
+        enum found found = step_down(&walk, &branch->side);
+        if (found != FOUND_YES)
+            return found;
     }
     branch->fork = walk.at.height;
-    return !branch->side.failed;
+    return branch->side.failed ? FOUND_NO : FOUND_YES;
 }
 
 // The height of the last header of the branch that the sender of the locator has.
@@ -170,53 +184,54 @@ static int64_t common_height(const struct header_chain *chain, const struct coin
     return chain->anchor->height;
 }
 
-// Appends the best chain from height first to last. out has room. Returns the number of headers.
-static size_t append_best(const struct header_chain *chain, int64_t first, int64_t last,
-                          struct buffer *out)
+// Appends the best chain from height first to last. out has room. Returns false if it
+// ends early.
+static bool append_best(const struct header_chain *chain, int64_t first, int64_t last,
+                        struct buffer *out)
 {
     size_t count = (size_t)(last - first + 1);
     size_t left = count;
     const struct header_node *node = header_node_ancestor(chain->best, last);
     for (; left > 0 && node != NULL; node = node->parent)
         memcpy(out->data + out->size + --left * HEADER_SIZE, node->bytes, HEADER_SIZE);
-    size_t read = header_store_read_best(chain, first, left, out);
-    if (read < left)
-        return read;
+    if (header_store_read_best(chain, first, left, out) != FOUND_YES)
+        return false;
     out->size += (count - left) * HEADER_SIZE;
-    return count;
+    return true;
 }
 
-static size_t append_branch(const struct header_chain *chain, const struct coin_branch *branch,
-                            int64_t first, size_t count_max, struct buffer *out)
+static enum found append_branch(const struct header_chain *chain, const struct coin_branch *branch,
+                                int64_t first, size_t count_max, struct buffer *out)
 {
     size_t room = (out->size_max - out->size) / HEADER_SIZE;
     size_t count = (size_t)(branch->height - first + 1);
     count = count < count_max ? count : count_max;
     count = count < room ? count : room;
     if (count == 0 || !buffer_reserve(out, count * HEADER_SIZE))
-        return 0;
+        return FOUND_NO;
     int64_t last = first + (int64_t)count - 1;
-    int64_t next = first;
-    if (first <= branch->fork)
-        next += (int64_t)append_best(chain, first, last < branch->fork ? last : branch->fork, out);
-    for (; next > branch->fork && next <= last; next++)
+    // A peer would take a short answer for a lie, so it also waits for a damaged header's repair.
+    if (first <= branch->fork &&
+        !append_best(chain, first, last < branch->fork ? last : branch->fork, out))
+        return FOUND_LATER;
+    for (int64_t next = first > branch->fork ? first : branch->fork + 1; next <= last; next++)
         write_bytes(out, side_header(branch, next), HEADER_SIZE);
-    return (size_t)(next - first);
+    return FOUND_YES;
 }
 
-size_t header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,
-                          const struct locator *locator, size_t count_max, struct buffer *out)
+enum found header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,
+                              const struct locator *locator, size_t count_max, struct buffer *out)
 {
     struct coin_branch branch;
-    size_t count = 0;
     buffer_init(&branch.side, SIZE_MAX);
-    if (trace_branch(chain, wanted != NULL ? wanted : &chain->best->id, &branch)) {
+    enum found found = trace_branch(chain, wanted != NULL ? wanted : &chain->best->id, &branch);
+    if (found == FOUND_YES) {
         int64_t first = common_height(chain, &branch, locator) + 1;
         // A peer that has descendants of the wanted header has lost it to damage.
         if (wanted != NULL && first > branch.height && branch.height > chain->anchor->height)
             first = branch.height;
-        count = append_branch(chain, &branch, first, count_max, out);
+        found = append_branch(chain, &branch, first, count_max, out);
     }
     buffer_clear(&branch.side);
-    return count;
+    return found;
 }

@@ -268,7 +268,10 @@ size_t header_chain_waiting_count(const struct header_chain *chain)
 
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id)
 {
-    if (header_chain_find(chain, id) != NULL)
+    struct header_ref ref = {.id = *id};
+    if (header_chain_find(chain, id) != NULL ||
+        (header_index_find(chain->index, chain->cache->found_from, &ref) &&
+         !header_index_is_lost(chain->index, &ref)))
         return VERDICT_VALID;
     return hash_set_has(&chain->invalid, id) ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
@@ -425,7 +428,11 @@ enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HE
         return VERDICT_VALID;
     if (hash_set_has(&chain->invalid, &id))
         return VERDICT_INVALID;
-    bool can_check = hash_set_has(&chain->invalid, &prev) || header_cache_fill(chain, &prev);
+    enum found parent =
+        hash_set_has(&chain->invalid, &prev) ? FOUND_YES : header_cache_fill(chain, &prev);
+    if (parent == FOUND_LATER)
+        return VERDICT_LATER;
+    bool can_check = parent == FOUND_YES;
     struct waiting_header *waiting = map_find(chain->waiting, &id);
     if (!can_check && (waiting != NULL || header_chain_has(chain, &prev)))
         return VERDICT_UNKNOWN;

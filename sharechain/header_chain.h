@@ -18,7 +18,7 @@
 #include "node/coin/header.h"
 #include "node/coin/share_types.h"
 #include "sharechain/pool.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
 #define HEADER_CHAIN_WAITING_MAX  4096
 #define HEADER_CHAIN_INVALID_MAX  8192
@@ -68,39 +68,45 @@ bool header_chain_load(struct header_chain *chain);
 bool header_chain_load_newer(struct header_chain *chain);
 // Frees the nodes below this height, except the anchor and recent ones. No other call frees nodes.
 void header_chain_keep_from(struct header_chain *chain, int64_t height);
-// True if so many old headers were read since that call that it is due again.
-bool header_chain_has_grown(const struct header_chain *chain);
+// True if that call is due again: many old headers were read since, or a deep reorganisation is not
+// in the index yet.
+bool header_chain_has_upkeep(const struct header_chain *chain);
 // Adds a header and returns its verdict. Headers that waited for it are checked in the same call.
 // pow: the header's proof-of-work hash, or NULL to compute it here.
 enum verdict header_chain_add(struct header_chain *chain, const uint8_t bytes[HEADER_SIZE],
                               const struct hash256 *pow);
+// Does not read the disk. A header below the kept height may count as unknown.
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id);
-// Returns the good header with this id, or NULL. Reads it from the store if it is not below the
-// kept height; if that read is given up, store_reads_refused grows.
+// Returns the good header with this id if it is in memory, else NULL. The recent headers are, and
+// those to which links and shares point.
 const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id);
+// The same, but reads it from the store if it is not below the kept height. *node is NULL unless it
+// is found.
+MUST_USE enum found header_chain_read(const struct header_chain *chain, const struct hash256 *id,
+                                      const struct header_node **node);
 // The same, also below the kept height. Until the next header_chain_keep_from, the node stays and
-// header_chain_find reaches down to it.
-const struct header_node *header_chain_recall(struct header_chain *chain, const struct hash256 *id);
+// header_chain_read reaches down to it.
+MUST_USE enum found header_chain_recall(struct header_chain *chain, const struct hash256 *id,
+                                        const struct header_node **node);
 // True if the header is good, in memory or in the store. Does not read the disk.
 bool header_chain_has(const struct header_chain *chain, const struct hash256 *id);
-// The id of the ancestor of tip, or of tip itself, at this height. Returns false if there is none,
-// or if the disk does not return it.
-bool header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
-                        int64_t height, struct hash256 *id);
-// True if tip or one of its ancestors has this height and id.
-bool header_chain_is_on_branch(const struct header_chain *chain, const struct header_node *tip,
-                               int64_t height, const struct hash256 *id);
+// The id of the ancestor of tip, or of tip itself, at this height.
+MUST_USE enum found header_chain_id_at(const struct header_chain *chain,
+                                       const struct header_node *tip, int64_t height,
+                                       struct hash256 *id);
+// Whether tip or one of its ancestors has this height and id.
+MUST_USE enum found header_chain_is_on_branch(const struct header_chain *chain,
+                                              const struct header_node *tip, int64_t height,
+                                              const struct hash256 *id);
 // The id of a header that was needed and whose record is damaged. It counts as unknown until it is
 // added again. Returns false if there is none.
 bool header_chain_lost(const struct header_chain *chain, struct hash256 *id);
-// How often a walk along the best chain ended at such a header. A peer would take the short answer
-// for a lie, so it gets none until the repair.
-uint64_t header_chain_gaps_met(const struct header_chain *chain);
 // See sharechain_header_locator and sharechain_headers_after.
 size_t header_chain_locator(const struct header_chain *chain, struct hash256 *ids, size_t ids_max);
-size_t header_chain_after(const struct header_chain *chain, const struct hash256 *wanted,
-                          const struct locator *locator, size_t count_max, struct buffer *out);
+MUST_USE enum found header_chain_after(const struct header_chain *chain,
+                                       const struct hash256 *wanted, const struct locator *locator,
+                                       size_t count_max, struct buffer *out);
 const struct header_node *header_chain_anchor(const struct header_chain *chain);
 // The good header with most work; on a tie, the one received first.
 const struct header_node *header_chain_best(const struct header_chain *chain);

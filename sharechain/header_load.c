@@ -24,36 +24,39 @@ struct stored_headers {
     size_t read, good; // in all batches
 };
 
-static bool visit_record(void *context, const void *key, size_t key_size, const void *value,
-                         size_t value_size)
+static bool visit_record(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct stored_headers *batch = context;
-    if (batch->count == BATCH_MAX && key_size <= sizeof(batch->from)) {
-        memcpy(batch->from, key, key_size);
-        batch->from_size = key_size;
+    if (batch->count == BATCH_MAX && key.size <= sizeof(batch->from)) {
+        memcpy(batch->from, key.data, key.size);
+        batch->from_size = key.size;
         batch->is_full = true;
         return false;
     }
     batch->read++;
-    if (value_size < HEADER_SIZE || batch->count == BATCH_MAX)
+    if (value.size < HEADER_SIZE || batch->count == BATCH_MAX)
         return true;
-    memcpy(batch->records[batch->count].bytes, value, HEADER_SIZE);
-    batch->records[batch->count++].is_complete = value_size > HEADER_SIZE;
+    memcpy(batch->records[batch->count].bytes, value.data, HEADER_SIZE);
+    batch->records[batch->count++].is_complete = value.size > HEADER_SIZE;
     return true;
 }
 
-// Skips the descendants of a missing header. They arrive again after it.
-static void add_batch(struct header_chain *chain, struct stored_headers *batch)
+// Skips the descendants of a missing header. They arrive again after it. Returns false if the store
+// cannot be read.
+static bool add_batch(struct header_chain *chain, struct stored_headers *batch)
 {
-    for (size_t i = 0; i < batch->count; i++) {
+    enum verdict verdict = VERDICT_VALID;
+    for (size_t i = 0; i < batch->count && verdict != VERDICT_LATER; i++) {
         const uint8_t *bytes = batch->records[i].bytes;
         struct hash256 prev = header_prev_of(bytes);
+        if (!header_chain_has(chain, &prev))
+            continue;
         chain->is_restoring = batch->records[i].is_complete;
-        if (header_chain_has(chain, &prev) &&
-            header_chain_add(chain, bytes, &header_pow_checked) == VERDICT_VALID)
-            batch->good++;
+        verdict = header_chain_add(chain, bytes, &header_pow_checked);
+        batch->good += verdict == VERDICT_VALID;
     }
     chain->is_restoring = false;
+    return verdict != VERDICT_LATER;
 }
 
 // is_first: no caller has a node yet, so old ones can be freed.
@@ -68,12 +71,14 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
         memcpy(from, batch->from, sizeof(from));
         batch->count = 0;
         batch->is_full = false;
-        is_read =
-            store_each(chain->store, STORE_HEADERS, from, batch->from_size, visit_record, batch);
-        add_batch(chain, batch);
+        const struct record_walk walk = {.kind = RECORD_HEADER,
+                                         .from = {from, batch->from_size},
+                                         .visitor = visit_record,
+                                         .context = batch};
+        is_read = record_each(chain->store, &walk) != FOUND_LATER && add_batch(chain, batch);
         if (is_first)
             header_cache_sweep(chain, chain->best->height - HEADER_CHAIN_RECENT);
-    } while (batch->is_full);
+    } while (is_read && batch->is_full);
     if (is_first && is_read && batch->good < batch->read && !chain->cache->is_damage_logged)
         log_event(chain->env->log, LOG_WARN, "sharechain",
                   "stored coin headers are damaged, fetching them again",
@@ -82,34 +87,38 @@ static bool load_from(struct header_chain *chain, int64_t height, bool is_first)
     return is_read;
 }
 
-// Makes the last header of the restored pages the best one. Returns false if it, or an ancestor
-// that its child needs, cannot be read.
-static bool resume_at(struct header_chain *chain, int64_t height)
+// Makes the last header of the restored pages the best one. FOUND_NO: it is damaged, or an ancestor
+// that its child needs.
+static enum found resume_at(struct header_chain *chain, int64_t height)
 {
     uint8_t bytes[HEADER_SIZE];
     struct buffer header;
     struct hash256 id;
     buffer_init_fixed(&header, bytes, sizeof(bytes));
-    if (header_store_read_best(chain, height, 1, &header) == 0)
-        return false;
+    enum found found = header_store_read_best(chain, height, 1, &header);
+    if (found != FOUND_YES)
+        return found;
     header_id(bytes, &id);
-    if (!header_cache_fill(chain, &id))
-        return false;
-    chain->best = header_chain_find(chain, &id);
-    return true;
+    found = header_cache_fill(chain, &id);
+    if (found == FOUND_YES)
+        chain->best = header_chain_find(chain, &id);
+    return found;
 }
 
 bool header_chain_load(struct header_chain *chain)
 {
-    uint64_t refused = store_reads_refused(chain->store);
-    size_t pages = header_store_load_index(chain);
+    uint32_t pages;
+    if (!header_store_load_index(chain, &pages))
+        return false;
     int64_t first = chain->anchor->height + (int64_t)pages * HEADER_PAGE_HEIGHTS;
-    for (; pages > 0 && !resume_at(chain, first - 1); first -= HEADER_PAGE_HEIGHTS) {
+    enum found found = FOUND_YES;
+    for (; pages > 0 && (found = resume_at(chain, first - 1)) == FOUND_NO;
+         first -= HEADER_PAGE_HEIGHTS) {
         header_index_cut(chain->index, --pages);
         header_cache_sweep(chain, INT64_MAX);
         chain->cache->lost = (struct hash256){{0}};
     }
-    return store_reads_refused(chain->store) == refused && load_from(chain, first, true);
+    return found != FOUND_LATER && load_from(chain, first, true);
 }
 
 bool header_chain_load_newer(struct header_chain *chain)

@@ -34,50 +34,63 @@ void header_cache_add(const struct header_chain *chain, struct header_node *node
         cache->lost = (struct hash256){{0}};
 }
 
-static struct header_node *find_from(const struct header_chain *chain, int64_t lowest,
-                                     const struct hash256 *id)
+static enum found read_from(const struct header_chain *chain, int64_t lowest,
+                            const struct hash256 *id, const struct header_node **node)
 {
     struct header_cache *cache = chain->cache;
-    struct header_node *node = map_find(cache->nodes, id);
     struct header_ref ref = {.id = *id};
     struct header_node stored;
-    if (node != NULL || !header_index_find(chain->index, lowest, &ref))
-        return node;
+    *node = header_chain_find(chain, id);
+    if (*node != NULL)
+        return FOUND_YES;
+    if (!header_index_find(chain->index, lowest, &ref))
+        return FOUND_NO;
     bool is_below = ref.height < cache->kept;
-    if ((is_below && cache->recalled >= HEADER_CHAIN_RECALLED_MAX) ||
-        !header_store_get(chain, &ref, &stored))
-        return NULL;
+    if (is_below && cache->recalled >= HEADER_CHAIN_RECALLED_MAX)
+        return FOUND_LATER; // the next sweep makes room
+    enum found found = header_store_get(chain, &ref, &stored);
+    if (found != FOUND_YES)
+        return found;
     cache->reads++;
     cache->recalled += is_below ? 1 : 0;
-    node = memory_copy(&stored, sizeof(stored));
-    header_cache_add(chain, node);
-    return node;
+    struct header_node *copy = memory_copy(&stored, sizeof(stored));
+    header_cache_add(chain, copy);
+    *node = copy;
+    return FOUND_YES;
 }
 
 const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id)
 {
-    return find_from(chain, chain->cache->found_from, id);
+    return map_find(chain->cache->nodes, id);
 }
 
-const struct header_node *header_chain_recall(struct header_chain *chain, const struct hash256 *id)
+enum found header_chain_read(const struct header_chain *chain, const struct hash256 *id,
+                             const struct header_node **node)
 {
-    const struct header_node *node = find_from(chain, 0, id);
-    if (node != NULL && node != chain->anchor && node->height < chain->cache->found_from)
-        chain->cache->found_from = node->height;
-    return node;
+    return read_from(chain, chain->cache->found_from, id, node);
 }
 
-bool header_cache_fill(struct header_chain *chain, const struct hash256 *id)
+enum found header_chain_recall(struct header_chain *chain, const struct hash256 *id,
+                               const struct header_node **node)
 {
-    struct header_node *node = find_from(chain, 0, id);
-    for (size_t i = 2; i < MEDIAN_SPAN && node != NULL && node != chain->anchor; i++) {
-        struct hash256 prev = header_prev_of(node->bytes);
-        struct header_node *parent = find_from(chain, node->height - 1, &prev);
-        node->parent = parent;
-        node = parent;
+    enum found found = read_from(chain, 0, id, node);
+    if (found == FOUND_YES && *node != chain->anchor && (*node)->height < chain->cache->found_from)
+        chain->cache->found_from = (*node)->height;
+    return found;
+}
+
+enum found header_cache_fill(struct header_chain *chain, const struct hash256 *id)
+{
+    const struct header_node *node;
+    enum found found = read_from(chain, 0, id, &node);
+    for (size_t i = 2; i < MEDIAN_SPAN && found == FOUND_YES && node != chain->anchor; i++) {
+        struct header_node *child = map_find(chain->cache->nodes, &node->id);
+        struct hash256 prev = header_prev_of(child->bytes);
+        found = read_from(chain, child->height - 1, &prev, &node);
+        child->parent = node;
     }
-    return node != NULL;
+    return found;
 }
 
 bool header_chain_has(const struct header_chain *chain, const struct hash256 *id)
@@ -91,11 +104,6 @@ bool header_chain_lost(const struct header_chain *chain, struct hash256 *id)
 {
     *id = chain->cache->lost;
     return !hash_is_zero(id);
-}
-
-uint64_t header_chain_gaps_met(const struct header_chain *chain)
-{
-    return chain->cache->gaps_met;
 }
 
 size_t header_chain_memory_count(const struct header_chain *chain)
@@ -130,9 +138,10 @@ void header_cache_sweep(struct header_chain *chain, int64_t height)
     cache->recalled = 0;
 }
 
-bool header_chain_has_grown(const struct header_chain *chain)
+bool header_chain_has_upkeep(const struct header_chain *chain)
 {
-    return chain->cache->reads >= HEADER_CHAIN_RECENT;
+    return chain->cache->reads >= HEADER_CHAIN_RECENT ||
+           (chain->unmarked.height != 0 && chain->can_mark_on);
 }
 
 void header_chain_keep_from(struct header_chain *chain, int64_t height)

@@ -16,11 +16,10 @@ struct header_cache {
     struct map *nodes;   // id -> struct header_node
     int64_t lowest;      // no node but the anchor is below this height
     int64_t kept;        // by the last header_chain_keep_from
-    int64_t found_from;  // header_chain_find reads headers from this height on
+    int64_t found_from;  // header_chain_read reads headers from this height on
     size_t reads;        // since the last header_chain_keep_from
     size_t recalled;     // nodes that were read below `kept`
     struct hash256 lost; // the damaged header that was needed last; zero: none
-    uint64_t gaps_met;
     bool is_damage_logged;
 };
 
@@ -34,6 +33,7 @@ struct header_chain {
     struct header_cache *cache;
     struct header_index *index;
     struct header_ref unmarked; // the index lacks the best chain from here down; height 0: no
+    bool can_mark_on;           // it does not end at a damaged header
     struct map *waiting;        // id -> struct waiting_header
     struct map *children;       // parent's id -> first struct waiting_header in its ring
     struct hash_set invalid;
@@ -62,9 +62,8 @@ struct header_cache *header_cache_new(const struct env *env);
 void header_cache_free(struct header_cache *cache);
 // Takes ownership of the node.
 void header_cache_add(const struct header_chain *chain, struct header_node *node);
-// Brings the ancestors of a node that a child's median time needs into memory. Returns false if one
-// cannot be read.
-bool header_cache_fill(struct header_chain *chain, const struct hash256 *id);
+// Brings the ancestors of a node that a child's median time needs into memory.
+MUST_USE enum found header_cache_fill(struct header_chain *chain, const struct hash256 *id);
 // Frees the nodes below this height.
 void header_cache_sweep(struct header_chain *chain, int64_t height);
 
@@ -72,16 +71,18 @@ void header_cache_sweep(struct header_chain *chain, int64_t height);
 #define HEADER_KEY_SIZE (4 + 32)
 void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE]);
 void header_store_put(const struct header_chain *chain, const struct header_node *node);
-// Fills a node, without its pointers. Returns false if the record is damaged or not read in time.
-bool header_store_get(const struct header_chain *chain, const struct header_ref *ref,
-                      struct header_node *node);
-// Appends up to `count` headers of the best chain from this height on. Returns their number.
-size_t header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,
-                              struct buffer *out);
+// Fills a node, without its pointers. FOUND_NO: the record is damaged.
+MUST_USE enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
+                                     struct header_node *node);
+// Appends `count` headers of the best chain from this height on. FOUND_NO: one is damaged. Those
+// before a damaged or late one are appended too.
+MUST_USE enum found header_store_read_best(const struct header_chain *chain, int64_t height,
+                                           size_t count, struct buffer *out);
 // Saves the changed pages of the index that are below the recent headers.
 void header_store_save_index(struct header_chain *chain);
-// Restores the saved pages of the index, up to the first missing one. Returns their number.
-size_t header_store_load_index(struct header_chain *chain);
+// Restores the saved pages of the index, up to the first missing one. Returns false if the store
+// cannot be read.
+MUST_USE bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count);
 
 // header_branch.c
 // Marks the branch of the best header in the index. old: the best header before it.

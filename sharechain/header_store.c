@@ -1,16 +1,15 @@
 // The records of coin headers and of their index.
 //
-// STORE_HEADERS: be32 height || id -> header || u32 median_time, period_bits, period_time,
+// RECORD_HEADER: be32 height || id -> header || u32 median_time, period_bits, period_time,
 // usual_bits || chainwork, little-endian without its highest zero bytes. A record so restores its
 // node without any ancestor. Older releases wrote only the header; header_load.c completes those.
 //
-// STORE_META: "headers" || be32 number -> a page of the index.
+// RECORD_HEADER_INDEX: be32 number -> a page of the index.
 #include <string.h>
 #include "sharechain/header_state.h"
 
 #define RECORD_SIZE_MAX (HEADER_SIZE + 4 * 4 + 32)
-#define PAGE_KEY_NAME   "headers"
-#define PAGE_KEY_SIZE   (sizeof(PAGE_KEY_NAME) - 1 + 4)
+#define PAGE_KEY_SIZE   4
 
 void header_chain_use_store(struct header_chain *chain, struct store *store)
 {
@@ -41,7 +40,8 @@ void header_store_put(const struct header_chain *chain, const struct header_node
     write_u32(&record, node->period_time);
     write_u32(&record, node->usual_bits);
     write_bytes(&record, work, (u256_bit_length(&node->chainwork) + 7) / 8);
-    store_put(chain->store, STORE_HEADERS, key, sizeof(key), bytes, record.size);
+    record_put(chain->store, RECORD_HEADER, (struct bytes_view){key, sizeof(key)},
+               (struct bytes_view){bytes, record.size});
 }
 
 // Returns false if the record is not that of this header.
@@ -80,23 +80,25 @@ static void note_lost(const struct header_chain *chain, const struct header_ref 
               "stored coin header is damaged, fetching it again", LOG_I64("height", ref->height));
 }
 
-bool header_store_get(const struct header_chain *chain, const struct header_ref *ref,
-                      struct header_node *node)
+enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
+                            struct header_node *node)
 {
     if (chain->store == NULL)
-        return false;
+        return FOUND_NO;
     uint8_t key[HEADER_KEY_SIZE], bytes[RECORD_SIZE_MAX];
     struct buffer record;
-    uint64_t refused = store_reads_refused(chain->store);
+    enum found found = FOUND_NO;
     header_store_key(ref, key);
     buffer_init_fixed(&record, bytes, sizeof(bytes));
-    if (!header_index_is_lost(chain->index, ref) &&
-        store_get(chain->store, STORE_HEADERS, key, sizeof(key), &record) && !record.failed &&
-        decode(chain, ref, (struct bytes_view){bytes, record.size}, node))
-        return true;
-    if (store_reads_refused(chain->store) == refused)
+    if (!header_index_is_lost(chain->index, ref))
+        found =
+            record_get(chain->store, RECORD_HEADER, (struct bytes_view){key, sizeof(key)}, &record);
+    if (found == FOUND_YES &&
+        (record.failed || !decode(chain, ref, (struct bytes_view){bytes, record.size}, node)))
+        found = FOUND_NO;
+    if (found == FOUND_NO)
         note_lost(chain, ref);
-    return false;
+    return found;
 }
 
 struct best_walk {
@@ -105,19 +107,16 @@ struct best_walk {
     struct buffer *out;
 };
 
-static bool visit_best(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
+static bool visit_best(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct best_walk *walk = context;
-    struct reader reader = reader_init(key, key_size);
+    struct reader reader = reader_init(key.data, key.size);
     struct header_ref ref = {.height = read_u32_be(&reader)};
     struct header_node node;
     read_bytes(&reader, ref.id.bytes, sizeof(ref.id.bytes));
-    if (!header_index_is_best(walk->chain->index, &ref) ||
-        !decode(walk->chain, &ref, (struct bytes_view){value, value_size}, &node))
+    if (!header_index_is_best(walk->chain->index, &ref) || !decode(walk->chain, &ref, value, &node))
         return true;
     if (ref.height > walk->next) { // a gap, whose last header this one names
-        walk->chain->cache->gaps_met++;
         note_lost(walk->chain, &(struct header_ref){ref.height - 1, header_prev_of(node.bytes)});
         return false;
     }
@@ -125,22 +124,25 @@ static bool visit_best(void *context, const void *key, size_t key_size, const vo
     return ++walk->next < walk->end;
 }
 
-size_t header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,
-                              struct buffer *out)
+enum found header_store_read_best(const struct header_chain *chain, int64_t height, size_t count,
+                                  struct buffer *out)
 {
+    if (count == 0 || chain->store == NULL)
+        return count == 0 ? FOUND_YES : FOUND_NO;
     uint8_t key[HEADER_KEY_SIZE];
     struct best_walk walk = {chain, height, height + (int64_t)count, out};
     header_store_key(&(struct header_ref){.height = height}, key);
-    if (chain->store != NULL && count > 0)
-        store_each(chain->store, STORE_HEADERS, key, sizeof(key), visit_best, &walk);
-    return (size_t)(walk.next - height);
+    const struct record_walk records = {
+        .kind = RECORD_HEADER, .from = {key, sizeof(key)}, .visitor = visit_best, .context = &walk};
+    if (record_each(chain->store, &records) == FOUND_LATER)
+        return FOUND_LATER;
+    return walk.next == walk.end ? FOUND_YES : FOUND_NO;
 }
 
 static void make_page_key(uint32_t number, uint8_t key[PAGE_KEY_SIZE])
 {
     struct buffer buffer;
     buffer_init_fixed(&buffer, key, PAGE_KEY_SIZE);
-    write_text(&buffer, PAGE_KEY_NAME);
     write_u32_be(&buffer, number);
 }
 
@@ -155,25 +157,28 @@ void header_store_save_index(struct header_chain *chain)
     while (header_index_take_changed(chain->index, chain->best->height - HEADER_CHAIN_RECENT,
                                      &number, &page)) {
         make_page_key(number, key);
-        store_put(chain->store, STORE_META, key, sizeof(key), page.data, page.size);
+        record_put(chain->store, RECORD_HEADER_INDEX, (struct bytes_view){key, sizeof(key)},
+                   (struct bytes_view){page.data, page.size});
         buffer_reset(&page);
     }
     buffer_clear(&page);
 }
 
-size_t header_store_load_index(struct header_chain *chain)
+bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count)
 {
-    uint32_t number = 0;
+    enum found found;
     struct buffer page;
     buffer_init(&page, SIZE_MAX);
-    for (;; number++) {
+    for (*pages_count = 0;; ++*pages_count) {
         uint8_t key[PAGE_KEY_SIZE];
-        make_page_key(number, key);
+        make_page_key(*pages_count, key);
         buffer_reset(&page);
-        if (!store_get(chain->store, STORE_META, key, sizeof(key), &page) ||
-            !header_index_restore(chain->index, number, (struct bytes_view){page.data, page.size}))
+        found = record_get(chain->store, RECORD_HEADER_INDEX, (struct bytes_view){key, sizeof(key)},
+                           &page);
+        if (found != FOUND_YES || !header_index_restore(chain->index, *pages_count,
+                                                        (struct bytes_view){page.data, page.size}))
             break;
     }
     buffer_clear(&page);
-    return number;
+    return found != FOUND_LATER;
 }

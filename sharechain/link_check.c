@@ -277,6 +277,7 @@ void candidate_free(struct sharechain *chain, struct candidate *candidate)
     waiting_cancel(chain, &candidate->waiter);
     candidate->entry->is_candidate = false;
     map_remove(chain->candidates, &candidate->entry->id);
+    free(candidate->share);
     free(candidate);
 }
 
@@ -286,9 +287,9 @@ static void link_is_valid(struct sharechain *chain, struct candidate *candidate,
     struct entry *entry = candidate->entry;
     struct link *link = link_new(chain, entry, candidate->time, body);
     entry->link = link;
-    persist_put(chain, STORE_BODIES, entry, bytes->bytes, bytes->size);
+    persist_put(chain, RECORD_BODY, entry, bytes->bytes, bytes->size);
     if (!chain->is_loading)
-        persist_skeleton(chain, entry);
+        persist_skeleton(chain, candidate);
     link->is_own = candidate->source == SHARECHAIN_OWN && !chain->is_loading;
     announce_candidate(chain, candidate, bytes);
     candidate_free(chain, candidate);
@@ -306,8 +307,11 @@ static void candidate_keep_young(struct sharechain *chain, struct candidate *can
     bool is_full = chain->young_ring.count == YOUNG_CANDIDATES_MAX;
     struct hash256 *id = &chain->young[ring_push(&chain->young_ring, YOUNG_CANDIDATES_MAX)];
     struct candidate *old = is_full ? map_find(chain->candidates, id) : NULL;
-    if (old != NULL)
+    if (old != NULL) {
         old->is_young = false;
+        free(old->share);
+        old->share = NULL;
+    }
     if (old != NULL && old != candidate && !chain->is_loading && !old->waiter.is_queued) {
         waiting_cancel(chain, &old->waiter);
         waiting_add(chain, &old->waiter, WAIT_BODY, &old->body_root);
@@ -318,6 +322,11 @@ static void candidate_keep_young(struct sharechain *chain, struct candidate *can
 
 void candidate_check(struct sharechain *chain, struct candidate *candidate)
 {
+    // A link gets its skeleton and is announced only once, and both need the share.
+    if (!chain->is_loading && candidate_read_share(chain, candidate) == FOUND_LATER) {
+        waiting_add_disk(chain, &candidate->waiter);
+        return;
+    }
     struct body_entry *bytes = map_find(chain->bodies, &candidate->body_root);
     struct body body;
     enum verdict verdict = bytes == NULL ? VERDICT_UNKNOWN : VERDICT_INVALID;

@@ -11,8 +11,6 @@
 #include "sharechain/state.h"
 #include "sharechain/stored_pool.h"
 
-static const char pool_key[] = "pool";
-
 struct chain_load {
     struct sharechain *chain;
     uint64_t generation;
@@ -28,10 +26,10 @@ struct chain_load {
 };
 
 // Reads a key. Returns false for a record of another chain.
-static bool read_record(struct chain_load *load, const void *key, size_t key_size, uint64_t *record)
+static bool read_record(struct chain_load *load, struct bytes_view key, uint64_t *record)
 {
     struct sharechain *chain = load->chain;
-    struct reader reader = reader_init(key, key_size);
+    struct reader reader = reader_init(key.data, key.size);
     *record = (uint64_t)read_u32_be(&reader) << 32;
     *record |= read_u32_be(&reader);
     uint32_t generation = (uint32_t)(*record >> GENERATION_SHIFT);
@@ -41,13 +39,12 @@ static bool read_record(struct chain_load *load, const void *key, size_t key_siz
     return reader_is_done(&reader) && generation == load->generation;
 }
 
-static bool load_body(void *context, const void *key, size_t key_size, const void *value,
-                      size_t value_size)
+static bool load_body(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct chain_load *load = context;
     uint64_t record;
-    if (read_record(load, key, key_size, &record))
-        sharechain_add_body(load->chain, value, value_size, SHARECHAIN_OWN);
+    if (read_record(load, key, &record))
+        sharechain_add_body(load->chain, value.data, value.size, SHARECHAIN_OWN);
     if (load->is_at_end || record < load->first_share)
         return !load->is_at_end;
     load->bodies = memory_grow(load->bodies, load->bodies_count, &load->bodies_capacity,
@@ -116,42 +113,46 @@ static bool add_stored(struct chain_load *load, uint64_t record, const uint8_t *
     return true;
 }
 
-static bool load_share(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
+static bool load_share(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct chain_load *load = context;
     uint64_t record;
-    bool is_own = read_record(load, key, key_size, &record);
+    bool is_own = read_record(load, key, &record);
     if (load->is_at_end)
         return false;
     pass_bodies(load, record);
-    if (is_own && add_stored(load, record, value, value_size))
+    if (is_own && add_stored(load, record, value.data, value.size))
         note_number(load, record);
+    else if (sharechain_awaits_disk(load->chain))
+        return false;
     else
         note_lost(load, record);
     return true;
 }
 
-// Writes the body of a link if the store lacks it and another link has the same one.
-static void body_complete(struct sharechain *chain, const struct entry *entry)
+// Writes the body of a link if the store lacks it and another link has the same one. Returns false
+// if the store cannot be read.
+static bool body_complete(struct sharechain *chain, const struct entry *entry)
 {
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer none, buffer;
+    struct buffer none;
     struct share share;
-    buffer_init_fixed(&none, bytes, 0);
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (persist_get(chain, STORE_BODIES, entry, &none) ||
-        !sharechain_share_bytes(chain, &entry->id, &buffer) ||
-        !share_decode(chain->pool, bytes, buffer.size, &share))
-        return;
-    const struct body_entry *body = map_find(chain->bodies, &share.info.body_root);
+    struct hash256 pow;
+    buffer_init_fixed(&none, pow.bytes, 0);
+    enum found found = persist_get(chain, RECORD_BODY, entry, &none);
+    if (found != FOUND_NO)
+        return found == FOUND_YES;
+    found = sharechain_share_stored(chain, &entry->id, &share, &pow);
+    const struct body_entry *body =
+        found == FOUND_YES ? map_find(chain->bodies, &share.info.body_root) : NULL;
     if (body != NULL)
-        persist_put(chain, STORE_BODIES, entry, body->bytes, body->size);
+        persist_put(chain, RECORD_BODY, entry, body->bytes, body->size);
+    return found != FOUND_LATER;
 }
 
 // Writes skeletons and bodies that a crash kept from the disk. They cannot be recovered later: the
-// window moves on, and links with the same body are pruned.
-static void links_complete(struct sharechain *chain)
+// window moves on, and links with the same body are pruned. Returns false if the store cannot be
+// read.
+static bool links_complete(struct sharechain *chain)
 {
     for (size_t i = 0; i < chain->links_count; i++) {
         uint8_t bytes[SKELETON_SIZE_MAX];
@@ -160,20 +161,30 @@ static void links_complete(struct sharechain *chain)
         if (chain->links[i] == chain->root)
             continue;
         buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
-        body_complete(chain, entry);
-        if (link_is_ancestor(entry->link, chain->best))
-            (void)skeleton_at(chain, entry->link->height, &skeleton); // also stores it
-        else
-            (void)skeleton_get(chain, entry, &skeleton);
+        // Both store a skeleton that they have to build.
+        enum found found = link_is_ancestor(entry->link, chain->best)
+                               ? skeleton_at(chain, entry->link->height, &skeleton)
+                               : skeleton_get(chain, entry, &skeleton);
+        if (found == FOUND_LATER || !body_complete(chain, entry))
+            return false;
     }
+    return true;
 }
 
-bool stored_pool_read(struct store *store, struct hash256 *id)
+enum found stored_pool_read(struct store *store, struct hash256 *id)
 {
     struct buffer buffer;
     buffer_init_fixed(&buffer, id->bytes, sizeof(id->bytes));
-    return store_get(store, STORE_META, pool_key, sizeof(pool_key) - 1, &buffer) &&
-           buffer.size == sizeof(id->bytes);
+    enum found found = record_get(store, RECORD_POOL, RECORD_NO_KEY, &buffer);
+    return found == FOUND_YES && buffer.size != sizeof(id->bytes) ? FOUND_NO : found;
+}
+
+static bool fail_to_read(char *error, size_t error_capacity)
+{
+    snprintf(error, error_capacity,
+             "cannot read the share-chain from the data directory: check the disk, or move the "
+             "folder \"chain\" out of the data directory to fetch it again from peers");
+    return false;
 }
 
 static bool check_pool(struct sharechain *chain, char *error, size_t error_capacity)
@@ -181,9 +192,12 @@ static bool check_pool(struct sharechain *chain, char *error, size_t error_capac
     uint8_t kept[32];
     struct buffer buffer;
     buffer_init_fixed(&buffer, kept, sizeof(kept));
-    if (!store_get(chain->store, STORE_META, pool_key, sizeof(pool_key) - 1, &buffer)) {
-        chain->sequence = store_put(chain->store, STORE_META, pool_key, sizeof(pool_key) - 1,
-                                    chain->pool->id.bytes, 32);
+    enum found found = record_get(chain->store, RECORD_POOL, RECORD_NO_KEY, &buffer);
+    if (found == FOUND_LATER)
+        return fail_to_read(error, error_capacity);
+    if (found == FOUND_NO) {
+        chain->sequence = record_put(chain->store, RECORD_POOL, RECORD_NO_KEY,
+                                     (struct bytes_view){chain->pool->id.bytes, 32});
         return true;
     }
     if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)
@@ -210,14 +224,16 @@ static void log_damage(const struct chain_load *load)
                                      "peers"));
 }
 
-static bool walk_table(struct chain_load *load, enum store_table table, uint64_t first,
-                       store_visitor *visitor)
+// Returns false if a record cannot be read, or a header that a share needs.
+static bool walk_table(struct chain_load *load, enum record_kind kind, uint64_t first,
+                       record_visitor *visitor)
 {
     uint8_t key[RECORD_KEY_SIZE];
+    const struct record_walk walk = {
+        .kind = kind, .from = {key, sizeof(key)}, .visitor = visitor, .context = load};
     persist_key(first, key);
-    load->is_at_end = false;
-    return store_each(load->chain->store, table, key, sizeof(key), visitor, load) ||
-           load->is_at_end;
+    return record_each(load->chain->store, &walk) != FOUND_LATER &&
+           !sharechain_awaits_disk(load->chain);
 }
 
 // A body is stored when its link becomes valid, which may be some records after its share.
@@ -237,9 +253,9 @@ static bool load_records(struct chain_load *load, bool is_first)
     load->end = beside == NULL || is_newer ? UINT64_MAX
                                            : (uint64_t)chain_generation(beside) << GENERATION_SHIFT;
     chain->is_loading = true;
-    bool is_read = walk_table(load, STORE_BODIES, first > BODIES_AGAIN ? first - BODIES_AGAIN : 0,
-                              load_body) &&
-                   walk_table(load, STORE_SHARES, first, load_share);
+    bool is_read =
+        walk_table(load, RECORD_BODY, first > BODIES_AGAIN ? first - BODIES_AGAIN : 0, load_body) &&
+        walk_table(load, RECORD_SHARE, first, load_share);
     chain->is_loading = false;
     if (is_read)
         pass_bodies(load, UINT64_MAX);
@@ -262,52 +278,54 @@ static void forget_verdicts(struct sharechain *chain)
     hash_set_empty(&chain->bad_ids);
 }
 
-// The other process may have discarded its other chain, and begun a new one.
-static void follow_other(struct sharechain *chain)
+// The other process may have discarded its other chain, and begun a new one. Returns false if the
+// store cannot be read.
+static bool follow_other(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     uint32_t generation_last = home->generation_last;
-    struct sharechain *saved = root_load_other(chain);
+    struct sharechain *saved;
+    if (root_load_other(chain, &saved) == FOUND_LATER)
+        return false;
     if (saved != NULL && chain_generation(saved) <= generation_last) {
         sharechain_free_one(saved);
-        return;
+        return true;
     }
     sharechain_other_discard(chain);
     home->other = saved;
     if (saved != NULL)
         root_save_other(chain);
+    return true;
 }
 
 bool sharechain_load_newer(struct sharechain *chain)
 {
-    if (!header_chain_load_newer(chain->headers))
+    if (!header_chain_load_newer(chain->headers) || !follow_other(chain))
         return false;
-    follow_other(chain);
     struct sharechain *chains[] = {chain, chain->home->other};
     for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
         if (!load_records(&(struct chain_load){.chain = chains[i]}, false))
             return false;
         forget_loaded(chains[i]);
     }
-    old_end_proofs(chain);
-    return true;
+    return old_end_proofs(chain);
 }
 
 // Returns false if the store cannot be read. It stays unchanged then.
 static bool load_all(struct chain_load *load)
 {
     struct sharechain *chain = load->chain;
-    uint64_t reads_refused = store_reads_refused(chain->store);
     if (!header_chain_load(chain->headers))
         return false;
-    bool has_root = root_load(chain);
-    struct sharechain *other = root_load_other(chain);
-    chain->home->other = other;
-    if (store_reads_refused(chain->store) != reads_refused || !load_records(load, true) ||
-        (other != NULL && !load_records(&(struct chain_load){.chain = other}, true)))
+    enum found root = root_load(chain);
+    if (root == FOUND_LATER || root_load_other(chain, &chain->home->other) == FOUND_LATER)
         return false;
-    old_end_proofs(chain);
-    if (!has_root) {
+    struct sharechain *other = chain->home->other;
+    if (!load_records(load, true) ||
+        (other != NULL && !load_records(&(struct chain_load){.chain = other}, true)) ||
+        !old_end_proofs(chain))
+        return false;
+    if (root == FOUND_NO) {
         old_release(chain);
         chain->old_segments_count = 0;
         root_save(chain);
@@ -322,15 +340,12 @@ bool sharechain_load(struct sharechain *chain, char *error, size_t error_capacit
     if (!check_pool(chain, error, error_capacity))
         return false;
     struct chain_load load = {.chain = chain};
-    if (!load_all(&load)) {
-        snprintf(error, error_capacity,
-                 "cannot read the share-chain from the data directory: check the disk, or move the "
-                 "folder \"chain\" out of the data directory to fetch it again from peers");
-        return false;
-    }
+    if (!load_all(&load))
+        return fail_to_read(error, error_capacity);
     struct sharechain *chains[] = {chain, chain->home->other};
     for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
-        links_complete(chains[i]);
+        if (!links_complete(chains[i]))
+            return fail_to_read(error, error_capacity);
         forget_loaded(chains[i]);
         forget_verdicts(chains[i]);
     }

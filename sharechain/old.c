@@ -10,9 +10,7 @@
 
 #define OLD_KEY_SIZE   8
 #define SKELETON_ID_AT 1 // the header follows the version byte
-
-static const char proof_prefix[] = "proof";
-#define PROOF_KEY_SIZE (sizeof(proof_prefix) - 1 + 4)
+#define PROOF_KEY_SIZE 4
 
 static void make_key(uint32_t serial, uint32_t height, uint8_t key[OLD_KEY_SIZE])
 {
@@ -22,12 +20,14 @@ static void make_key(uint32_t serial, uint32_t height, uint8_t key[OLD_KEY_SIZE]
     write_u32_be(&buffer, height);
 }
 
-bool sharechain_proof_get(const struct sharechain *chain, uint32_t serial, uint32_t height,
-                          struct buffer *out)
+enum found sharechain_proof_get(const struct sharechain *chain, uint32_t serial, uint32_t height,
+                                struct buffer *out)
 {
     uint8_t key[OLD_KEY_SIZE];
     make_key(serial, height, key);
-    return chain->store != NULL && store_get(chain->store, STORE_OLD_LINKS, key, sizeof(key), out);
+    if (chain->store == NULL)
+        return FOUND_NO;
+    return record_get(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)}, out);
 }
 
 uint32_t old_serial(const struct sharechain *chain, uint32_t height)
@@ -40,56 +40,77 @@ uint32_t old_serial(const struct sharechain *chain, uint32_t height)
     return serial;
 }
 
-bool old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out)
+enum found old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out)
 {
-    return height > 0 && (height <= chain->root->height || height <= chain->trust.trusted_to) &&
-           sharechain_proof_get(chain, old_serial(chain, height), height, out);
+    if (height == 0 || (height > chain->root->height && height > chain->trust.trusted_to))
+        return FOUND_NO;
+    return sharechain_proof_get(chain, old_serial(chain, height), height, out);
 }
 
-bool old_skeleton_of(const struct sharechain *chain, const struct link *link, struct buffer *out)
+enum found old_skeleton_of(const struct sharechain *chain, const struct link *link,
+                           struct buffer *out)
 {
     struct hash256 id;
     size_t before = out->size;
-    if (!sharechain_proof_get(chain, old_serial(chain, link->height), link->height, out))
-        return false;
+    enum found found =
+        sharechain_proof_get(chain, old_serial(chain, link->height), link->height, out);
+    if (found != FOUND_YES)
+        return found;
     if (out->size - before >= SKELETON_ID_AT + HEADER_SIZE) {
         header_id(out->data + before + SKELETON_ID_AT, &id);
         if (hash_equal(&id, &link->entry->id))
-            return true;
+            return FOUND_YES;
     }
     out->size = before;
-    return false;
+    return FOUND_NO;
 }
 
-bool old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
+enum found old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (height > chain->root->height || !old_skeleton(chain, height, &buffer) ||
-        buffer.size < SKELETON_ID_AT + HEADER_SIZE)
-        return false;
+    enum found found =
+        height > chain->root->height ? FOUND_NO : old_skeleton(chain, height, &buffer);
+    if (found != FOUND_YES)
+        return found;
+    if (buffer.size < SKELETON_ID_AT + HEADER_SIZE)
+        return FOUND_NO;
     header_id(bytes + SKELETON_ID_AT, id);
-    return true;
+    return FOUND_YES;
+}
+
+enum found old_is_at(const struct sharechain *chain, uint32_t height, const struct hash256 *id)
+{
+    struct hash256 there;
+    enum found found = old_id(chain, height, &there);
+    return found == FOUND_YES && !hash_equal(&there, id) ? FOUND_NO : found;
+}
+
+static struct bytes_view index_key(const struct hash256 *id)
+{
+    return (struct bytes_view){id->bytes, sizeof(id->bytes)};
 }
 
 // The index may point to a height of another chain.
-bool old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height)
+enum found old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height)
 {
     uint8_t value[4];
     struct buffer buffer;
-    struct hash256 there;
     buffer_init_fixed(&buffer, value, sizeof(value));
-    if (chain->root == chain->genesis || chain->pool->version >= 3 ||
-        !store_get(chain->store, STORE_OLD_LINKS, id->bytes, sizeof(id->bytes), &buffer) ||
-        buffer.size != sizeof(value))
-        return false;
+    if (chain->root == chain->genesis || chain->pool->version >= 3)
+        return FOUND_NO;
+    enum found found = record_get(chain->store, RECORD_OLD_LINK, index_key(id), &buffer);
+    if (found != FOUND_YES)
+        return found;
+    if (buffer.size != sizeof(value))
+        return FOUND_NO;
     struct reader reader = reader_init(value, sizeof(value));
     *height = read_u32_be(&reader);
-    return old_id(chain, *height, &there) && hash_equal(&there, id);
+    return old_is_at(chain, *height, id);
 }
 
-bool sharechain_is_old_link(const struct sharechain *chain, const struct hash256 *id)
+enum found sharechain_is_old_link(const struct sharechain *chain, const struct hash256 *id)
 {
     uint32_t height;
     return old_height(chain, id, &height);
@@ -104,7 +125,6 @@ static void make_proof_key(uint32_t serial, uint8_t key[PROOF_KEY_SIZE])
 {
     struct buffer buffer;
     buffer_init_fixed(&buffer, key, PROOF_KEY_SIZE);
-    write_bytes(&buffer, proof_prefix, sizeof(proof_prefix) - 1);
     write_u32_be(&buffer, serial);
 }
 
@@ -112,7 +132,9 @@ static void mark(struct sharechain *chain, uint32_t serial)
 {
     uint8_t key[PROOF_KEY_SIZE];
     make_proof_key(serial, key);
-    chain->sequence = store_put(chain->store, STORE_META, key, sizeof(key), key, 1);
+    // The value has no meaning.
+    chain->sequence = record_put(chain->store, RECORD_PROOF, (struct bytes_view){key, sizeof(key)},
+                                 (struct bytes_view){(const uint8_t *)"p", 1});
 }
 
 uint32_t sharechain_proof_begin(struct sharechain *chain)
@@ -132,21 +154,22 @@ void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t he
     struct buffer buffer;
     make_key(serial, height, key);
     chain->sequence =
-        store_put(chain->store, STORE_OLD_LINKS, key, sizeof(key), skeleton->data, skeleton->size);
+        record_put(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)}, *skeleton);
     if (chain->pool->version >= 3)
         return;
     header_id(skeleton->data + SKELETON_ID_AT, &id);
     buffer_init_fixed(&buffer, value, sizeof(value));
     write_u32_be(&buffer, height);
-    chain->sequence =
-        store_put(chain->store, STORE_OLD_LINKS, id.bytes, sizeof(id.bytes), value, sizeof(value));
+    chain->sequence = record_put(chain->store, RECORD_OLD_LINK, index_key(&id),
+                                 (struct bytes_view){value, sizeof(value)});
 }
 
 void old_remove(struct sharechain *chain, uint32_t height)
 {
     uint8_t key[OLD_KEY_SIZE];
     make_key(old_serial(chain, height), height, key);
-    chain->sequence = store_remove(chain->store, STORE_OLD_LINKS, key, sizeof(key));
+    chain->sequence =
+        record_remove(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)});
 }
 
 static void serial_end(struct chain_home *home, uint32_t serial)
@@ -162,16 +185,13 @@ void sharechain_proof_end(struct sharechain *chain, uint32_t serial)
         serial_end(chain->home, serial);
 }
 
-static bool note_proof(void *context, const void *key, size_t key_size, const void *value,
-                       size_t value_size)
+static bool note_proof(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct chain_home *home = context;
     (void)value;
-    (void)value_size;
-    if (key_size != PROOF_KEY_SIZE || memcmp(key, proof_prefix, sizeof(proof_prefix) - 1) != 0)
-        return false;
-    struct reader reader = reader_init(key, key_size);
-    read_view(&reader, sizeof(proof_prefix) - 1);
+    if (key.size != PROOF_KEY_SIZE)
+        return true;
+    struct reader reader = reader_init(key.data, key.size);
     uint32_t serial = read_u32_be(&reader);
     if (serial > home->serial_last)
         home->serial_last = serial;
@@ -179,10 +199,11 @@ static bool note_proof(void *context, const void *key, size_t key_size, const vo
     return true;
 }
 
-void old_end_proofs(struct sharechain *chain)
+bool old_end_proofs(struct sharechain *chain)
 {
-    store_each(chain->store, STORE_META, proof_prefix, sizeof(proof_prefix) - 1, note_proof,
-               chain->home);
+    const struct record_walk walk = {
+        .kind = RECORD_PROOF, .visitor = note_proof, .context = chain->home};
+    return record_each(chain->store, &walk) != FOUND_LATER;
 }
 
 void old_release(struct sharechain *chain)
@@ -214,56 +235,57 @@ struct sweep {
     size_t count;
 };
 
-static bool note_skeleton(void *context, const void *key, size_t key_size, const void *value,
-                          size_t value_size)
+static bool note_skeleton(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct sweep *sweep = context;
-    struct reader reader = reader_init(key, key_size);
+    struct reader reader = reader_init(key.data, key.size);
     if (read_u32_be(&reader) != sweep->serial)
         return false;
     uint32_t height = read_u32_be(&reader);
     // An id may begin with the same bytes as a serial number and then appears among its keys.
-    if (key_size != OLD_KEY_SIZE || value_size < SKELETON_ID_AT + HEADER_SIZE)
+    if (key.size != OLD_KEY_SIZE || value.size < SKELETON_ID_AT + HEADER_SIZE)
         return true;
     if (height >= sweep->kept_from)
         return false;
     sweep->heights[sweep->count] = height;
-    header_id((const uint8_t *)value + SKELETON_ID_AT, &sweep->ids[sweep->count]);
+    header_id(value.data + SKELETON_ID_AT, &sweep->ids[sweep->count]);
     return ++sweep->count < SWEPT_AT_ONCE;
 }
 
-// True if the index may be needed for this link: a chain can have it under another serial number.
-static bool is_indexed(const struct chain_home *home, uint32_t height, const struct hash256 *id)
+// Whether the index is needed for this link: a chain can have it under another serial number.
+static enum found is_indexed(const struct chain_home *home, uint32_t height,
+                             const struct hash256 *id)
 {
-    const struct sharechain *chains[] = {home->own, home->other};
-    for (size_t i = 0; i < 2 && chains[i] != NULL; i++) {
-        struct hash256 there;
-        if (old_id(chains[i], height, &there) && hash_equal(&there, id))
-            return true;
-    }
-    return false;
+    enum found found = old_is_at(home->own, height, id);
+    return found == FOUND_NO && home->other != NULL ? old_is_at(home->other, height, id) : found;
 }
 
-// Returns false if more skeletons remain, or the disk did not respond in time.
+// Returns false if more skeletons remain, or a read was late.
 static bool sweep_some(struct sharechain *chain, struct sweep *sweep)
 {
     struct chain_home *home = chain->home;
-    uint64_t refused = store_reads_refused(chain->store);
     uint8_t key[OLD_KEY_SIZE];
     make_key(sweep->serial, home->swept_to, key);
-    store_each(chain->store, STORE_OLD_LINKS, key, sizeof(key), note_skeleton, sweep);
+    const struct record_walk walk = {.kind = RECORD_OLD_LINK,
+                                     .from = {key, sizeof(key)},
+                                     .visitor = note_skeleton,
+                                     .context = sweep};
+    bool is_read = record_each(chain->store, &walk) != FOUND_LATER;
     for (size_t i = 0; i < sweep->count; i++) {
         const struct hash256 *id = &sweep->ids[i];
-        bool drops_index = chain->pool->version < 3 && !is_indexed(home, sweep->heights[i], id);
-        if (store_reads_refused(chain->store) != refused)
-            return false;
-        if (drops_index)
-            store_remove(chain->store, STORE_OLD_LINKS, id->bytes, sizeof(id->bytes));
+        if (chain->pool->version < 3) {
+            enum found indexed = is_indexed(home, sweep->heights[i], id);
+            if (indexed == FOUND_LATER)
+                return false;
+            if (indexed == FOUND_NO)
+                record_remove(chain->store, RECORD_OLD_LINK, index_key(id));
+        }
         make_key(sweep->serial, sweep->heights[i], key);
-        chain->sequence = store_remove(chain->store, STORE_OLD_LINKS, key, sizeof(key));
+        chain->sequence =
+            record_remove(chain->store, RECORD_OLD_LINK, (struct bytes_view){key, sizeof(key)});
         home->swept_to = sweep->heights[i];
     }
-    return sweep->count < SWEPT_AT_ONCE && store_reads_refused(chain->store) == refused;
+    return is_read && sweep->count < SWEPT_AT_ONCE;
 }
 
 void old_sweep(struct sharechain *chain)
@@ -279,7 +301,8 @@ void old_sweep(struct sharechain *chain)
     uint8_t key[PROOF_KEY_SIZE];
     make_proof_key(sweep.serial, key);
     if (!is_open)
-        chain->sequence = store_remove(chain->store, STORE_META, key, sizeof(key));
+        chain->sequence =
+            record_remove(chain->store, RECORD_PROOF, (struct bytes_view){key, sizeof(key)});
     home->swept_to = 0;
     home->ended_serials[0] = home->ended_serials[--home->ended_count];
 }

@@ -4,6 +4,7 @@
 // therefore appends, and reading in this order finds every ancestor before its descendants.
 #include <string.h>
 #include "node/base/limits.h"
+#include "node/base/memory.h"
 #include "sharechain/state.h"
 
 void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])
@@ -12,24 +13,25 @@ void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE])
         key[i] = (uint8_t)(record >> (56 - 8 * i));
 }
 
-void persist_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
+void persist_put(struct sharechain *chain, enum record_kind kind, const struct entry *entry,
                  const void *bytes, size_t size)
 {
     if (chain->store == NULL || chain->is_loading)
         return;
     uint8_t key[RECORD_KEY_SIZE];
     persist_key(entry->record, key);
-    chain->sequence = store_put(chain->store, table, key, sizeof(key), bytes, size);
+    chain->sequence = record_put(chain->store, kind, (struct bytes_view){key, sizeof(key)},
+                                 (struct bytes_view){bytes, size});
 }
 
-bool persist_get(const struct sharechain *chain, enum store_table table, const struct entry *entry,
-                 struct buffer *out)
+enum found persist_get(const struct sharechain *chain, enum record_kind kind,
+                       const struct entry *entry, struct buffer *out)
 {
     if (chain->store == NULL || entry == NULL || entry->record == 0)
-        return false;
+        return FOUND_NO;
     uint8_t key[RECORD_KEY_SIZE];
     persist_key(entry->record, key);
-    return store_get(chain->store, table, key, sizeof(key), out);
+    return record_get(chain->store, kind, (struct bytes_view){key, sizeof(key)}, out);
 }
 
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry)
@@ -40,7 +42,7 @@ void persist_share(struct sharechain *chain, const struct copy *copy, struct ent
     uint8_t value[STORED_SHARE_SIZE_MAX];
     memcpy(value, copy->pow.bytes, 32);
     memcpy(value + 32, copy->bytes, copy->size);
-    persist_put(chain, STORE_SHARES, entry, value, 32 + copy->size);
+    persist_put(chain, RECORD_SHARE, entry, value, 32 + copy->size);
 }
 
 // Removes the share last. After a crash in between, the next start finds the share and removes the
@@ -48,12 +50,13 @@ void persist_share(struct sharechain *chain, const struct copy *copy, struct ent
 void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link)
 {
     uint8_t key[RECORD_KEY_SIZE];
+    const struct bytes_view view = {key, sizeof(key)};
     persist_key(record, key);
     if (is_link) {
-        store_remove(chain->store, STORE_BODIES, key, RECORD_KEY_SIZE);
-        store_remove(chain->store, STORE_SKELETONS, key, RECORD_KEY_SIZE);
+        record_remove(chain->store, RECORD_BODY, view);
+        record_remove(chain->store, RECORD_SKELETON, view);
     }
-    chain->sequence = store_remove(chain->store, STORE_SHARES, key, RECORD_KEY_SIZE);
+    chain->sequence = record_remove(chain->store, RECORD_SHARE, view);
 }
 
 // A share that waits to become a link may have been one before a record was lost.
@@ -63,37 +66,69 @@ void persist_drop(struct sharechain *chain, const struct entry *entry)
         persist_drop_record(chain, entry->record, !entry->misses_link);
 }
 
-bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
-                            struct buffer *out)
+// Reads pow || share into `value`. *share is the second part.
+static enum found share_read(const struct sharechain *chain, const struct hash256 *id,
+                             uint8_t value[STORED_SHARE_SIZE_MAX], struct bytes_view *share)
 {
-    uint8_t value[STORED_SHARE_SIZE_MAX];
     struct buffer buffer;
-    buffer_init_fixed(&buffer, value, sizeof(value));
-    if (!persist_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) ||
-        buffer.size < 32)
-        return false;
-    write_bytes(out, value + 32, buffer.size - 32);
-    return !out->failed;
+    buffer_init_fixed(&buffer, value, STORED_SHARE_SIZE_MAX);
+    enum found found = persist_get(chain, RECORD_SHARE, map_find(chain->entries, id), &buffer);
+    if (found != FOUND_YES)
+        return found;
+    if (buffer.size < 32)
+        return FOUND_NO;
+    *share = (struct bytes_view){value + 32, buffer.size - 32};
+    return FOUND_YES;
 }
 
-bool sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
-                             struct share *share, struct hash256 *pow)
+enum found sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
+                                  struct buffer *out)
 {
     uint8_t value[STORED_SHARE_SIZE_MAX];
-    struct buffer buffer;
-    buffer_init_fixed(&buffer, value, sizeof(value));
-    if (!persist_get(chain, STORE_SHARES, map_find(chain->entries, id), &buffer) ||
-        buffer.size < 32)
-        return false;
+    struct bytes_view bytes;
+    enum found found = share_read(chain, id, value, &bytes);
+    if (found != FOUND_YES)
+        return found;
+    write_bytes(out, bytes.data, bytes.size);
+    return out->failed ? FOUND_NO : FOUND_YES;
+}
+
+enum found sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
+                                   struct share *share, struct hash256 *pow)
+{
+    uint8_t value[STORED_SHARE_SIZE_MAX];
+    struct bytes_view bytes;
+    enum found found = share_read(chain, id, value, &bytes);
+    if (found != FOUND_YES)
+        return found;
     memcpy(pow->bytes, value, 32);
-    return share_decode(chain->pool, value + 32, buffer.size - 32, share);
+    return share_decode(chain->pool, bytes.data, bytes.size, share) ? FOUND_YES : FOUND_NO;
 }
 
-bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
-                           struct buffer *out)
+void candidate_set_share(struct candidate *candidate, const struct bytes_view *share)
+{
+    candidate->share = memory_copy(share->data, share->size);
+    candidate->share_size = share->size;
+}
+
+enum found candidate_read_share(const struct sharechain *chain, struct candidate *candidate)
+{
+    uint8_t value[STORED_SHARE_SIZE_MAX];
+    struct bytes_view bytes;
+    if (candidate->share != NULL)
+        return FOUND_YES;
+    enum found found = share_read(chain, &candidate->entry->id, value, &bytes);
+    if (found == FOUND_YES)
+        candidate_set_share(candidate, &bytes);
+    return found;
+}
+
+enum found sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
+                                 struct buffer *out)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    return entry != NULL && entry->link != NULL && persist_get(chain, STORE_BODIES, entry, out);
+    return entry != NULL && entry->link != NULL ? persist_get(chain, RECORD_BODY, entry, out)
+                                                : FOUND_NO;
 }
 
 uint64_t sharechain_sequence(const struct sharechain *chain)
@@ -107,48 +142,55 @@ uint64_t sharechain_sequence(const struct sharechain *chain)
 // available. Later, the window would have to move back for it. A skeleton missing after a disk
 // failure is built on request.
 
+// Stores the skeleton, and appends it to out (may be NULL).
 static bool skeleton_build(struct sharechain *chain, const struct entry *entry,
-                           struct skeleton *skeleton)
+                           const struct share *share, struct buffer *out)
 {
-    struct share share;
-    struct hash256 pow;
     struct buffer coinbase;
-    if (!sharechain_share_stored(chain, &entry->id, &share, &pow))
-        return false;
+    struct skeleton skeleton;
     buffer_init(&coinbase, coinbase_size(coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX)) +
                                COINBASE_EARLY_SIZE);
-    bool is_whole = coinbase_rebuild(chain, entry, &share, &coinbase);
+    bool is_whole = coinbase_rebuild(chain, entry, share, &coinbase);
     if (is_whole)
-        skeleton_make(&share, coinbase.data, coinbase.size, skeleton);
+        skeleton_make(share, coinbase.data, coinbase.size, &skeleton);
     buffer_clear(&coinbase);
-    return is_whole;
-}
-
-void persist_skeleton(struct sharechain *chain, const struct entry *entry)
-{
-    struct skeleton skeleton;
-    if (chain->store == NULL || entry->record == 0 || !skeleton_build(chain, entry, &skeleton))
-        return;
+    if (!is_whole)
+        return false;
     uint8_t bytes[SKELETON_SIZE_MAX];
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
     skeleton_encode(&skeleton, &buffer);
-    persist_put(chain, STORE_SKELETONS, entry, bytes, buffer.size);
+    persist_put(chain, RECORD_SKELETON, entry, bytes, buffer.size);
+    if (out != NULL)
+        write_bytes(out, bytes, buffer.size);
+    return true;
 }
 
-bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out)
+void persist_skeleton(struct sharechain *chain, const struct candidate *candidate)
 {
+    struct share share;
+    if (candidate->entry->record != 0 && candidate->share != NULL &&
+        share_decode(chain->pool, candidate->share, candidate->share_size, &share))
+        (void)skeleton_build(chain, candidate->entry, &share, NULL);
+}
+
+enum found skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out)
+{
+    struct share share;
+    struct hash256 pow;
+    enum found found = persist_get(chain, RECORD_SKELETON, entry, out);
     // A coinbase that was accepted on trust cannot be rebuilt. Its skeleton came with the proof.
-    if (persist_get(chain, STORE_SKELETONS, entry, out) || old_skeleton_of(chain, entry->link, out))
-        return true;
-    persist_skeleton(chain, entry);
-    return persist_get(chain, STORE_SKELETONS, entry, out);
+    if (found == FOUND_NO)
+        found = old_skeleton_of(chain, entry->link, out);
+    if (found != FOUND_NO)
+        return found;
+    found = sharechain_share_stored(chain, &entry->id, &share, &pow);
+    return found == FOUND_YES && !skeleton_build(chain, entry, &share, out) ? FOUND_NO : found;
 }
 
-static void note_loss(struct sharechain *chain, uint64_t reads_refused, const char *record)
+static void note_loss(struct sharechain *chain, const char *record)
 {
-    if (chain->is_damaged || chain->store == NULL ||
-        sharechain_reads_refused(chain) != reads_refused)
+    if (chain->is_damaged || chain->store == NULL)
         return;
     chain->is_damaged = true;
     log_event(chain->env->log, LOG_WARN, "sharechain",
@@ -156,30 +198,28 @@ static void note_loss(struct sharechain *chain, uint64_t reads_refused, const ch
               LOG_TEXT("record", record), LOG_TEXT("what_to_do", "check the disk"));
 }
 
-bool skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out)
+enum found skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out)
 {
-    uint64_t reads_refused = sharechain_reads_refused(chain);
-    bool is_found = height <= chain->root->height
-                        ? old_skeleton(chain, height, out)
-                        : skeleton_get(chain, best_at(chain, height)->entry, out);
-    if (!is_found)
-        note_loss(chain, reads_refused, "skeleton");
-    return is_found;
+    enum found found = height <= chain->root->height
+                           ? old_skeleton(chain, height, out)
+                           : skeleton_get(chain, best_at(chain, height)->entry, out);
+    if (found == FOUND_NO)
+        note_loss(chain, "skeleton");
+    return found;
 }
 
 void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    uint64_t reads_refused = sharechain_reads_refused(chain);
     uint8_t byte;
     struct buffer none;
     buffer_init_fixed(&none, &byte, 0);
     if (entry == NULL || entry->record == 0)
         return;
-    if (!persist_get(chain, STORE_SHARES, entry, &none))
-        note_loss(chain, reads_refused, "share");
-    else if (entry->link != NULL && !persist_get(chain, STORE_BODIES, entry, &none))
-        note_loss(chain, reads_refused, "body");
+    if (persist_get(chain, RECORD_SHARE, entry, &none) == FOUND_NO)
+        note_loss(chain, "share");
+    else if (entry->link != NULL && persist_get(chain, RECORD_BODY, entry, &none) == FOUND_NO)
+        note_loss(chain, "body");
 }
 
 bool sharechain_is_damaged(const struct sharechain *chain)

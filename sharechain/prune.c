@@ -202,22 +202,24 @@ static void caches_follow_root(struct sharechain *chain)
 }
 
 // Stores the skeletons that stay, up to that of the new root. Must happen before anything is
-// removed. Changes nothing if one is missing or the disk does not respond in time.
-static bool skeletons_put(struct sharechain *chain, uint32_t height)
+// removed. Changes nothing if one is missing or late.
+static enum found skeletons_put(struct sharechain *chain, uint32_t height)
 {
     uint32_t first = chain->pool->version >= 3 ? height : chain->root->height + 1;
     size_t count = height + 1 - first;
     struct buffer all;
     buffer_init(&all, count * (2 + SKELETON_SIZE_MAX));
-    bool is_whole = sharechain_skeletons_from(chain, first, count, &all) == count;
+    enum found found = sharechain_skeletons_from(chain, first, count, &all);
+    if (found == FOUND_YES && skeletons_count(&all) < count)
+        found = FOUND_NO;
     struct reader reader = reader_init(all.data, all.size);
-    for (uint32_t h = first; is_whole && h <= height; h++) {
+    for (uint32_t h = first; found == FOUND_YES && h <= height; h++) {
         struct bytes_view skeleton = {.size = read_u16(&reader)};
         skeleton.data = read_view(&reader, skeleton.size);
         sharechain_proof_put(chain, old_serial(chain, h), h, &skeleton);
     }
     buffer_clear(&all);
-    return is_whole;
+    return found;
 }
 
 // Copies that wait for links below the root would wait for ever.
@@ -233,11 +235,9 @@ static void copies_forget(struct sharechain *chain)
     }
 }
 
-// Makes the link at this height of the best chain the root. Returns false if a skeleton is missing.
-static bool root_move(struct sharechain *chain, uint32_t height)
+// Makes the link at this height of the best chain the root.
+static void root_move(struct sharechain *chain, uint32_t height)
 {
-    if (!skeletons_put(chain, height))
-        return false;
     struct link *old = chain->root;
     struct link *root = best_at(chain, height);
     uint32_t anchor_time = root->parent->time;
@@ -275,7 +275,6 @@ static bool root_move(struct sharechain *chain, uint32_t height)
             free(dead);
         dead = next;
     }
-    return true;
 }
 
 void sharechain_keep_root(struct sharechain *chain, bool is_kept)
@@ -287,10 +286,16 @@ size_t sharechain_prune(struct sharechain *chain, size_t links_max)
 {
     int64_t wanted = chain->store == NULL || chain->home->is_root_kept ? 0 : wanted_root(chain);
     uint32_t height = chain->root->height;
+    chain->home->wants_prune = false;
     if (wanted < (int64_t)height + PRUNE_LINKS_MIN)
         return 0;
     size_t count = (size_t)(wanted - height);
     if (count > links_max)
         count = links_max;
-    return root_move(chain, height + (uint32_t)count) ? count : 0;
+    enum found found = skeletons_put(chain, height + (uint32_t)count);
+    chain->home->wants_prune = found != FOUND_NO;
+    if (found != FOUND_YES)
+        return 0;
+    root_move(chain, height + (uint32_t)count);
+    return count;
 }

@@ -11,9 +11,6 @@
 #define ROOT_SIZE_MAX  (4 + 32 + 4 + 32 + UNUSED_SIZE + 4 + 4 + OLD_SEGMENTS_MAX * 8 + 4 + 4)
 #define OTHER_SIZE_MAX (32 + 4 + 32 + 4 + 8 + ROOT_SIZE_MAX)
 
-static const char root_key[] = "root";
-static const char other_key[] = "other";
-
 static void write_root(const struct sharechain *chain, struct buffer *out)
 {
     uint8_t work[32];
@@ -39,32 +36,53 @@ void root_save(struct sharechain *chain)
     struct buffer buffer;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
     write_root(chain, &buffer);
-    chain->sequence =
-        store_put(chain->store, STORE_META, root_key, sizeof(root_key) - 1, bytes, buffer.size);
+    chain->sequence = record_put(chain->store, RECORD_ROOT, RECORD_NO_KEY,
+                                 (struct bytes_view){bytes, buffer.size});
+}
+
+// What a root is made of, besides its spec.
+struct root_parts {
+    struct skeleton skeleton;
+    const struct header_node *tip, *prev;
+};
+
+static enum found root_read(struct sharechain *chain, const struct root_spec *spec,
+                            struct root_parts *parts)
+{
+    uint8_t bytes[SKELETON_SIZE_MAX];
+    struct buffer buffer;
+    struct header header;
+    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
+    enum found found = sharechain_proof_get(chain, spec->serial, spec->height, &buffer);
+    if (found != FOUND_YES)
+        return found;
+    if (!skeleton_decode(chain->pool, bytes, buffer.size, &parts->skeleton))
+        return FOUND_NO;
+    header_decode(parts->skeleton.header, &header);
+    found = header_chain_recall(chain->headers, &spec->tip, &parts->tip);
+    return found != FOUND_YES ? found
+                              : header_chain_recall(chain->headers, &header.prev, &parts->prev);
 }
 
 // Builds the root's entry and link from its skeleton.
-static bool root_fill(struct sharechain *chain, const struct root_spec *spec, struct link *link,
-                      struct entry *entry)
+static bool root_fill(struct sharechain *chain, const struct root_spec *spec,
+                      const struct root_parts *parts, struct link *link, struct entry *entry)
 {
-    struct header header;
-    const struct share_info *info = &spec->skeleton.info;
-    header_decode(spec->skeleton.header, &header);
-    header_id(spec->skeleton.header, &entry->id);
-    entry->prev = header_chain_recall(chain->headers, &header.prev);
+    const struct share_info *info = &parts->skeleton.info;
+    header_id(parts->skeleton.header, &entry->id);
+    entry->prev = parts->prev;
     entry->anchor = chain->below;
     entry->link = link;
     entry->grain_shift = info->grain_shift;
     entry->loose_index = LOOSE_NONE;
     link->entry = entry;
-    link->tip = spec->tip;
+    link->tip = parts->tip;
     link->height = info->link_height;
     link->time = info->time;
     link->bits = info->link_bits;
     link->work = spec->work;
     struct u256 target;
-    if (entry->prev == NULL || link->tip == NULL || link->height != spec->height ||
-        !target_expand(link->bits, &target))
+    if (link->height != spec->height || !target_expand(link->bits, &target))
         return false;
     link->child_bits = spec->anchor_time == 0 ? spec->child_bits
                                               : retarget_link_bits(chain->pool, info->link_bits,
@@ -83,17 +101,21 @@ void root_set_below(struct sharechain *chain, uint32_t anchor_time)
     };
 }
 
-bool root_make(struct sharechain *chain, const struct root_spec *spec)
+enum found root_make(struct sharechain *chain, const struct root_spec *spec)
 {
+    struct root_parts parts;
+    enum found found = root_read(chain, spec, &parts);
+    if (found != FOUND_YES)
+        return found;
     struct link *link = memory_new(1, sizeof(*link));
     struct entry *entry = memory_new(1, sizeof(*entry));
-    if (!root_fill(chain, spec, link, entry)) {
+    if (!root_fill(chain, spec, &parts, link, entry)) {
         free(link);
         free(entry);
-        return false;
+        return FOUND_NO;
     }
     links_append(chain, link);
-    entry_set_scripts(chain, entry, &spec->skeleton.info);
+    entry_set_scripts(chain, entry, &parts.skeleton.info);
     link->skip_tip_min = link->tip->height;
     map_set(chain->entries, &entry->id, entry);
     chain->root = link;
@@ -101,7 +123,7 @@ bool root_make(struct sharechain *chain, const struct root_spec *spec)
     root_set_below(chain, spec->anchor_time);
     chain->trust.whole_from = link->height + history_margin(chain->pool);
     chain->trust.early = map_new(chain->env);
-    return true;
+    return FOUND_YES;
 }
 
 static void raise_to(uint32_t *last, uint32_t number)
@@ -113,13 +135,11 @@ static void raise_to(uint32_t *last, uint32_t number)
 static bool read_root(struct sharechain *chain, struct reader *reader, struct root_spec *spec)
 {
     uint8_t work[32];
-    struct hash256 tip;
     spec->height = read_u32(reader);
     read_bytes(reader, work, sizeof(work));
     spec->work = u256_from_bytes_le(work);
     spec->anchor_time = read_u32(reader);
-    read_bytes(reader, tip.bytes, sizeof(tip.bytes));
-    spec->tip = header_chain_recall(chain->headers, &tip);
+    read_bytes(reader, spec->tip.bytes, sizeof(spec->tip.bytes));
     read_view(reader, UNUSED_SIZE);
     raise_to(&chain->home->serial_last, read_u32(reader));
     uint32_t count = read_u32(reader);
@@ -138,27 +158,23 @@ static bool read_root(struct sharechain *chain, struct reader *reader, struct ro
     return reader_is_done(reader);
 }
 
-static bool restore_root(struct sharechain *chain, struct reader *reader)
+static enum found restore_root(struct sharechain *chain, struct reader *reader)
 {
-    uint8_t skeleton[SKELETON_SIZE_MAX];
-    struct buffer old;
     struct root_spec spec = {0};
-    buffer_init_fixed(&old, skeleton, sizeof(skeleton));
     if (!read_root(chain, reader, &spec))
-        return false;
-    return spec.height == 0 ||
-           (sharechain_proof_get(chain, old_serial(chain, spec.height), spec.height, &old) &&
-            skeleton_decode(chain->pool, skeleton, old.size, &spec.skeleton) &&
-            root_make(chain, &spec));
+        return FOUND_NO;
+    spec.serial = old_serial(chain, spec.height);
+    return spec.height == 0 ? FOUND_YES : root_make(chain, &spec);
 }
 
-bool root_load(struct sharechain *chain)
+enum found root_load(struct sharechain *chain)
 {
     uint8_t bytes[ROOT_SIZE_MAX];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (!store_get(chain->store, STORE_META, root_key, sizeof(root_key) - 1, &value))
-        return true; // the chain starts at link 0
+    enum found found = record_get(chain->store, RECORD_ROOT, RECORD_NO_KEY, &value);
+    if (found != FOUND_YES) // without the record, the chain starts at link 0
+        return found == FOUND_NO ? FOUND_YES : FOUND_LATER;
     struct reader reader = reader_init(value.data, value.size);
     return restore_root(chain, &reader);
 }
@@ -169,7 +185,7 @@ void root_save_other(struct sharechain *own)
     uint8_t bytes[OTHER_SIZE_MAX];
     struct buffer buffer;
     if (home->other == NULL) {
-        own->sequence = store_remove(own->store, STORE_META, other_key, sizeof(other_key) - 1);
+        own->sequence = record_remove(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY);
         return;
     }
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
@@ -179,30 +195,33 @@ void root_save_other(struct sharechain *own)
     write_u32(&buffer, home->common_height);
     write_u64(&buffer, (uint64_t)home->other_used.ms);
     write_root(home->other, &buffer);
-    own->sequence =
-        store_put(own->store, STORE_META, other_key, sizeof(other_key) - 1, bytes, buffer.size);
+    own->sequence = record_put(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY,
+                               (struct bytes_view){bytes, buffer.size});
 }
 
 // An earlier release that has run meanwhile removes the chain but not its record. It removes the
 // skeletons from the lowest one up, and may use their serial number again.
-static bool has_its_skeletons(const struct sharechain *other, const struct hash256 *root)
+static enum found has_its_skeletons(const struct sharechain *other, const struct hash256 *root)
 {
     struct hash256 id;
     if (other->old_segments_count == 0 || !hash_equal(link_id(other, other->root), root))
-        return false;
+        return FOUND_NO;
     uint32_t first = other->old_segments[other->old_segments_count - 1].above + 1;
-    return other->pool->version >= 3 || first > other->root->height || old_id(other, first, &id);
+    return other->pool->version >= 3 || first > other->root->height ? FOUND_YES
+                                                                    : old_id(other, first, &id);
 }
 
-struct sharechain *root_load_other(struct sharechain *own)
+enum found root_load_other(struct sharechain *own, struct sharechain **result)
 {
     struct chain_home *home = own->home;
     uint8_t bytes[OTHER_SIZE_MAX];
     struct buffer value;
     struct hash256 root, common;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (!store_get(own->store, STORE_META, other_key, sizeof(other_key) - 1, &value))
-        return NULL;
+    *result = NULL;
+    enum found found = record_get(own->store, RECORD_OTHER_CHAIN, RECORD_NO_KEY, &value);
+    if (found != FOUND_YES)
+        return found;
     struct reader reader = reader_init(value.data, value.size);
     struct sharechain *other = chain_new_beside(own);
     read_bytes(&reader, root.bytes, sizeof(root.bytes));
@@ -210,15 +229,19 @@ struct sharechain *root_load_other(struct sharechain *own)
     read_bytes(&reader, common.bytes, sizeof(common.bytes));
     uint32_t common_height = read_u32(&reader);
     struct wall_time used = {(int64_t)read_u64(&reader)};
+    found = restore_root(other, &reader);
     // If the node stopped just after a replacement, this record describes the own chain.
-    if (!restore_root(other, &reader) || chain_generation(other) == chain_generation(own) ||
-        !has_its_skeletons(other, &root)) {
+    if (found == FOUND_YES)
+        found = chain_generation(other) == chain_generation(own) ? FOUND_NO
+                                                                 : has_its_skeletons(other, &root);
+    if (found != FOUND_YES) {
         sharechain_free_one(other);
-        return NULL;
+        return found;
     }
     home->common = common;
     home->common_height = common_height;
     home->handed_to = 0;
     home->other_used = used;
-    return other;
+    *result = other;
+    return FOUND_YES;
 }

@@ -20,40 +20,50 @@ size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, 
     return count;
 }
 
-bool sharechain_skeleton(struct sharechain *chain, const struct hash256 *id, struct buffer *out)
+enum found sharechain_skeleton(struct sharechain *chain, const struct hash256 *id,
+                               struct buffer *out)
 {
     const struct entry *entry = map_find(chain->entries, id);
-    return entry != NULL && entry->link != NULL && skeleton_get(chain, entry, out);
+    return entry != NULL && entry->link != NULL ? skeleton_get(chain, entry, out) : FOUND_NO;
 }
 
 // The root's anchor.
-static uint32_t below_root(struct sharechain *chain, struct hash256 *id)
+static enum found below_root(struct sharechain *chain, struct hash256 *id, uint32_t *height)
 {
     uint8_t bytes[SKELETON_SIZE_MAX];
     struct buffer buffer;
     struct skeleton skeleton;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (skeleton_at(chain, chain->root->height, &buffer) &&
-        skeleton_decode(chain->pool, bytes, buffer.size, &skeleton))
+    enum found found = skeleton_at(chain, chain->root->height, &buffer);
+    if (found == FOUND_YES && skeleton_decode(chain->pool, bytes, buffer.size, &skeleton))
         *id = skeleton.info.anchor;
-    return chain->root->height - 1;
+    *height = chain->root->height - 1;
+    return found == FOUND_LATER ? FOUND_LATER : FOUND_YES;
 }
 
-uint32_t sharechain_common_height(struct sharechain *chain, const struct locator *locator,
-                                  struct hash256 *id)
+enum found sharechain_common_height(struct sharechain *chain, const struct locator *locator,
+                                    struct hash256 *id, uint32_t *height)
 {
+    bool is_late = false;
     for (size_t i = 0; i < locator->count; i++) {
         *id = locator->ids[i];
-        const struct link *link = find_entry_link(chain, &locator->ids[i]);
+        const struct link *link = find_entry_link(chain, id);
+        enum found found = link == NULL ? old_height(chain, id, height) : FOUND_NO;
         if (link != NULL && link->height <= chain->best->height &&
-            best_at(chain, link->height) == link)
-            return link->height;
-        uint32_t height;
-        if (link == NULL && old_height(chain, &locator->ids[i], &height))
-            return height;
+            best_at(chain, link->height) == link) {
+            *height = link->height;
+            found = FOUND_YES;
+        }
+        // The search goes on after a late read, so that one attempt asks the disk for all ids.
+        is_late = is_late || found == FOUND_LATER;
+        if (found == FOUND_YES)
+            return is_late ? FOUND_LATER : FOUND_YES;
     }
     *id = chain->pool->id;
-    return chain->pool->version >= 3 && chain->root != chain->genesis ? below_root(chain, id) : 0;
+    *height = 0;
+    if (chain->pool->version >= 3 && chain->root != chain->genesis)
+        return below_root(chain, id, height);
+    return is_late ? FOUND_LATER : FOUND_YES;
 }
 
 uint32_t sharechain_fork_height(const struct sharechain *chain, const struct hash256 *id)
@@ -62,15 +72,18 @@ uint32_t sharechain_fork_height(const struct sharechain *chain, const struct has
     return link == NULL ? 0 : link_common_ancestor(link, chain->best)->height;
 }
 
-size_t sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size_t count_max,
-                                 struct buffer *out)
+enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size_t count_max,
+                                     struct buffer *out)
 {
     size_t count = 0;
     uint8_t bytes[SKELETON_SIZE_MAX];
     for (; count < count_max && height <= chain->best->height; height++) {
         struct buffer one;
         buffer_init_fixed(&one, bytes, sizeof(bytes));
-        if (!skeleton_at(chain, height, &one) || out->size + 2 + one.size > out->size_max)
+        enum found found = skeleton_at(chain, height, &one);
+        if (found == FOUND_LATER)
+            return found;
+        if (found == FOUND_NO || out->size + 2 + one.size > out->size_max)
             break;
         write_u16(out, (uint16_t)one.size);
         write_bytes(out, bytes, one.size);
@@ -78,7 +91,7 @@ size_t sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size
             break;
         count++;
     }
-    return count;
+    return count > 0 ? FOUND_YES : FOUND_NO;
 }
 
 bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *id,

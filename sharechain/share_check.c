@@ -376,64 +376,79 @@ enum verdict share_check(struct sharechain *chain, const struct copy *copy, stru
     header_decode(copy->share->header, &header);
     const struct hash256 *anchor_id = &copy->share->info.anchor;
     struct link *anchor = find_link(chain, anchor_id);
-    const struct header_node *prev = header_chain_find(chain->headers, &header.prev);
+    const struct header_node *prev;
     *made = NULL;
     // A grain on link 0 can build on an older header than any link does, which memory may lack.
-    if (anchor != NULL && prev == NULL && copy->is_proven)
-        prev = header_chain_recall(chain->headers, &header.prev);
-    if (anchor != NULL && prev != NULL)
+    enum found found = anchor != NULL && copy->is_proven
+                           ? header_chain_recall(chain->headers, &header.prev, &prev)
+                           : header_chain_read(chain->headers, &header.prev, &prev);
+    if (found == FOUND_LATER)
+        return VERDICT_LATER;
+    if (anchor != NULL && found == FOUND_YES)
         return check_in_context(chain, copy, anchor, prev, made);
     bool is_bad = link_verdict(chain, anchor_id) == VERDICT_INVALID ||
                   header_chain_verdict(chain->headers, &header.prev) == VERDICT_INVALID;
     return is_bad ? VERDICT_INVALID : VERDICT_UNKNOWN;
 }
 
-void share_wait(struct sharechain *chain, struct waiting_copy *waiting)
+void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum verdict verdict)
 {
     const struct share *share = waiting->copy.share;
     struct header header;
     header_decode(share->header, &header);
     hash_set_add(&chain->waiting_ids, &waiting->copy.id);
+    if (verdict == VERDICT_LATER) {
+        waiting_add_disk(chain, &waiting->waiter);
+        return;
+    }
     if (find_link(chain, &share->info.anchor) == NULL)
         waiting_add(chain, &waiting->waiter, WAIT_LINK, &share->info.anchor);
     if (header_chain_find(chain->headers, &header.prev) == NULL)
         waiting_add(chain, &waiting->waiter, WAIT_HEADER, &header.prev);
 }
 
-// A share of the store, and what its coinbases depend on. Returns false if one of them is missing.
-static bool find_share(struct sharechain *chain, const struct hash256 *id, struct share *share,
-                       struct coinbase_context *context)
+// A share of the store, and what its coinbases depend on. FOUND_NO: one of them is missing.
+static enum found find_share(struct sharechain *chain, const struct hash256 *id,
+                             struct share *share, struct coinbase_context *context)
 {
     struct entry *entry = map_find(chain->entries, id);
     struct hash256 pow;
-    if (entry == NULL || !sharechain_share_stored(chain, id, share, &pow))
-        return false;
+    enum found found = entry == NULL ? FOUND_NO : sharechain_share_stored(chain, id, share, &pow);
+    if (found != FOUND_YES)
+        return found;
     *context = context_of(chain, entry->anchor, entry->prev);
-    return !context->is_out_of_reach;
+    return context->is_out_of_reach ? FOUND_NO : FOUND_YES;
 }
 
-bool sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id, enum coin coin,
-                              struct coinbase_output *outputs, size_t *outputs_count)
+enum found sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
+                                    enum coin coin, struct coinbase_output *outputs,
+                                    size_t *outputs_count)
 {
     struct share share;
     struct coinbase_context context;
-    if (!find_share(chain, id, &share, &context) || (coin == COIN_AUX && !share.has_aux_work))
-        return false;
+    enum found found = find_share(chain, id, &share, &context);
+    if (found != FOUND_YES)
+        return found;
+    if (coin == COIN_AUX && !share.has_aux_work)
+        return FOUND_NO;
     *outputs_count = coin == COIN_AUX ? list_aux_outputs(chain, &share, &context)
                                       : list_outputs(chain, &share, &context);
     memcpy(outputs, chain->outputs, *outputs_count * sizeof(*outputs));
-    return true;
+    return FOUND_YES;
 }
 
-bool sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
-                          const struct aux_txs *txs, struct buffer *out)
+enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
+                                const struct aux_txs *txs, struct buffer *out)
 {
     struct share share;
     struct coinbase_context context;
     struct buffer parent;
     uint8_t header[HEADER_SIZE];
-    if (!find_share(chain, id, &share, &context) || !share.has_aux_work)
-        return false;
+    enum found found = find_share(chain, id, &share, &context);
+    if (found != FOUND_YES)
+        return found;
+    if (!share.has_aux_work)
+        return FOUND_NO;
     buffer_init(&parent, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX) + COINBASE_EARLY_SIZE +
                              COINBASE_TAIL_SIZE);
     bool is_made = coinbase_rebuild(chain, map_find(chain->entries, id), &share, &parent);
@@ -448,5 +463,5 @@ bool sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
         write_bytes(out, txs->bytes, txs->size);
     }
     buffer_clear(&parent);
-    return is_made && !out->failed;
+    return is_made && !out->failed ? FOUND_YES : FOUND_NO;
 }

@@ -192,19 +192,16 @@ static void announce_grain(const struct sharechain *chain, const struct copy *co
 void announce_candidate(const struct sharechain *chain, struct candidate *candidate,
                         const struct body_entry *body)
 {
-    uint8_t bytes[SHARE_SIZE_MAX];
-    struct buffer buffer;
     struct share share;
-    buffer_init_fixed(&buffer, bytes, sizeof(bytes));
     if (!is_announcing(chain) || (candidate->is_announced && body == NULL) ||
-        !sharechain_share_bytes(chain, &candidate->entry->id, &buffer) ||
-        !share_decode(chain->pool, bytes, buffer.size, &share))
+        candidate->share == NULL ||
+        !share_decode(chain->pool, candidate->share, candidate->share_size, &share))
         return;
     const struct new_share link = {
         .id = candidate->entry->id,
         .share = &share,
-        .bytes = bytes,
-        .size = buffer.size,
+        .bytes = candidate->share,
+        .size = candidate->share_size,
         .body = body == NULL ? NULL : body->bytes,
         .body_size = body == NULL ? 0 : body->size,
         .is_own = candidate->source == SHARECHAIN_OWN,
@@ -244,6 +241,8 @@ static void candidate_start(struct sharechain *chain, const struct copy *copy, s
     candidate->time = copy->share->info.time;
     candidate->source = copy->source;
     candidate->is_fetched = copy->is_proven;
+    if (!chain->is_loading)
+        candidate_set_share(candidate, &(struct bytes_view){copy->bytes, copy->size});
     entry->is_candidate = true;
     map_set(chain->candidates, &entry->id, candidate);
     // The body may be large. It is kept only if an object waits for it.
@@ -286,8 +285,9 @@ static void settle(struct sharechain *chain)
             continue;
         }
         struct waiting_copy *waiting = (struct waiting_copy *)(void *)waiter;
-        if (copy_check(chain, &waiting->copy) == VERDICT_UNKNOWN)
-            share_wait(chain, waiting);
+        enum verdict verdict = copy_check(chain, &waiting->copy);
+        if (verdict == VERDICT_UNKNOWN || verdict == VERDICT_LATER)
+            share_wait(chain, waiting, verdict);
         else
             waiting_copy_free(chain, waiting);
     }
@@ -354,7 +354,9 @@ static bool is_object_of(const struct sharechain *chain, struct entry *entry,
         struct buffer buffer;
         struct hash256 hash;
         buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-        entry->has_object = sharechain_share_bytes(chain, &entry->id, &buffer);
+        if (sharechain_share_bytes(chain, &entry->id, &buffer) != FOUND_YES)
+            return false; // the copy is then checked like a new one
+        entry->has_object = true;
         sha256_once(bytes, buffer.size, &hash);
         memcpy(&entry->object, hash.bytes, sizeof(entry->object));
     }
@@ -400,12 +402,12 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
         pow_hash(chain->pow_memory, copy->share->header, &copy->pow);
     enum verdict verdict = copy_check(chain, copy);
     // The store has every share behind those that it needs, so a stored one would wait for ever.
-    if (verdict != VERDICT_UNKNOWN || chain->is_loading)
+    if (verdict != VERDICT_LATER && (verdict != VERDICT_UNKNOWN || chain->is_loading))
         return verdict;
     copy_hash(copy);
     if (map_find(chain->copies, &copy->object) == NULL)
-        share_wait(chain, waiting_copy_new(chain, copy));
-    return verdict;
+        share_wait(chain, waiting_copy_new(chain, copy), verdict);
+    return VERDICT_UNKNOWN;
 }
 
 static enum verdict share_add(struct sharechain *chain, const struct share_arrival *arrival)
@@ -471,9 +473,7 @@ bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *
 
 uint64_t sharechain_reads_refused(const struct sharechain *chain)
 {
-    return chain->store == NULL
-               ? 0
-               : store_reads_refused(chain->store) + header_chain_gaps_met(chain->headers);
+    return chain->store == NULL ? 0 : store_reads_refused(chain->store);
 }
 
 uint64_t sharechain_pending_bytes(const struct sharechain *chain)

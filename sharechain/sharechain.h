@@ -5,6 +5,9 @@
 // no access to peers, files or clocks. An object that refers to a missing one waits; waiting bytes
 // are limited per source. Valid objects are written to the store, from which sharechain_load
 // rebuilds the state.
+//
+// A function that reads the store returns enum found. An object whose check needs a late read waits
+// like one that refers to a missing object, until sharechain_retry.
 #ifndef SHOAL_SHARECHAIN_SHARECHAIN_H
 #define SHOAL_SHARECHAIN_SHARECHAIN_H
 
@@ -23,7 +26,7 @@
 #include "sharechain/pool.h"
 #include "sharechain/share.h"
 #include "sharechain/skeleton.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 #include "sharechain/trail.h"
 
 struct sharechain;
@@ -65,8 +68,8 @@ enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes
 enum verdict sharechain_add_hashed_header(struct sharechain *chain,
                                           const uint8_t bytes[HEADER_SIZE],
                                           const struct hash256 *pow);
-// Adds consecutive headers from the node's own daemon, up to an invalid one, and returns the last
-// verdict. Of more than a few scrypt headers, it hashes only the last.
+// Adds consecutive headers from the node's own daemon, up to an invalid or late one, and returns
+// the last verdict. Of more than a few scrypt headers, it hashes only the last.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
 // True if a share with work waits for this header: one of a proven chain, or one that misses the
@@ -87,6 +90,11 @@ void sharechain_forget_proven(struct sharechain *chain);
 // Drops everything that waits on behalf of a disconnected source.
 void sharechain_forget_source(struct sharechain *chain, uint32_t number);
 
+// True while objects of the own or the other chain wait for the disk.
+bool sharechain_awaits_disk(const struct sharechain *chain);
+// Checks these objects again. Must not be called from a callback.
+void sharechain_retry(struct sharechain *chain);
+
 // The expected result for a peer's share, before its proof of work is computed.
 enum share_outlook {
     SHARE_DECIDABLE, // it will be kept, or is invalid
@@ -98,7 +106,8 @@ enum share_outlook sharechain_share_outlook(struct sharechain *chain,
                                             const struct share_arrival *arrival);
 
 // The verdict on exactly these bytes, which are a share with this id. There is no verdict on an id
-// alone, because a peer can alter a copy without changing the id.
+// alone, because a peer can alter a copy without changing the id. While the disk has not returned
+// the stored copy, it is VERDICT_UNKNOWN: adding the bytes checks them again.
 enum verdict sharechain_share_verdict(const struct sharechain *chain, const struct hash256 *id,
                                       const uint8_t *bytes, size_t size);
 // The verdict on an id as a link. *misses_link (may be NULL) is set if it is a valid share whose
@@ -107,11 +116,11 @@ enum verdict sharechain_link_verdict(const struct sharechain *chain, const struc
                                      bool *misses_link);
 // True if a valid share with this id is present.
 bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *id);
-// Append the bytes of a valid share, or of a valid link's body. Return false if it is not present.
-bool sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
-                            struct buffer *out);
-bool sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
-                           struct buffer *out);
+// Append the bytes of a valid share, or of a valid link's body.
+MUST_USE enum found sharechain_share_bytes(const struct sharechain *chain, const struct hash256 *id,
+                                           struct buffer *out);
+MUST_USE enum found sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
+                                          struct buffer *out);
 
 // As store_reads_refused, and also reads that met a damaged header of the best chain; 0 without a
 // store.
@@ -195,11 +204,11 @@ struct credited_share {
 };
 typedef void sharechain_credited_visitor(void *context, const struct credited_share *share);
 // Visits the link's own share first (not credited if it is detached), then its grains in body
-// order. Returns false if the id is not a valid link or if a share is not present: there is no
+// order. FOUND_NO if the id is not a valid link or if a share is not present: there is no
 // store, or only the link's work is known (height <= sharechain_whole_from). Some shares may have
-// been visited before that.
-bool sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
-                            sharechain_credited_visitor *visit, void *context);
+// been visited before that, or before FOUND_LATER.
+MUST_USE enum found sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
+                                           sharechain_credited_visitor *visit, void *context);
 // The credits of links on the best chain are known above this height; 0 if all are.
 uint32_t sharechain_whole_from(const struct sharechain *chain);
 // The last link of the proof by which the other chain's root was chosen; 0 for the own chain.
@@ -223,20 +232,21 @@ bool sharechain_window_weights(struct sharechain *chain, const struct hash256 *i
 // The window that pays a share. Returns false if the share is not present.
 bool sharechain_share_window(const struct sharechain *chain, const struct hash256 *id,
                              struct window_view *view);
-// The payout list of a share. outputs must hold COINBASE_OUTPUTS_MAX entries. Returns false if the
+// The payout list of a share. outputs must hold COINBASE_OUTPUTS_MAX entries. FOUND_NO if the
 // share is not present, or the pool has no such coin.
-bool sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id, enum coin coin,
-                              struct coinbase_output *outputs, size_t *outputs_count);
+MUST_USE enum found sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
+                                             enum coin coin, struct coinbase_output *outputs,
+                                             size_t *outputs_count);
 
 // Appends the whole auxiliary block that a share proves, for its daemon. txs: those behind the
-// coinbase, to which the share's aux_work must commit. Returns false if the share is not present,
+// coinbase, to which the share's aux_work must commit. FOUND_NO if the share is not present,
 // its window is out of reach, or the pool has no auxiliary chain.
 struct aux_txs {
     const uint8_t *bytes;
     size_t size, count;
 };
-bool sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
-                          const struct aux_txs *txs, struct buffer *out);
+MUST_USE enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *id,
+                                         const struct aux_txs *txs, struct buffer *out);
 
 // Browsing the chain (views.c).
 
@@ -246,14 +256,17 @@ struct share_browse {
     size_t count_max;
 };
 // Visits shares, newest first: loose ones, then those that the best chain credits, each link before
-// its grains. Returns the position of the first share that did not fit, or 0 at the end. Positions
+// its grains. *next is the position of the first share that did not fit, or 0 at the end. Positions
 // are below 2^49. The position of a loose share changes when the chain grows.
-uint64_t sharechain_browse(const struct sharechain *chain, const struct share_browse *wanted,
-                           share_visitor *visit, void *context);
+// FOUND_NO: the page is empty.
+MUST_USE enum found sharechain_browse(const struct sharechain *chain,
+                                      const struct share_browse *wanted, share_visitor *visit,
+                                      void *context, uint64_t *next);
 
-// Visits the shares in a valid link's body that are present. Returns false if the body is not.
-bool sharechain_each_included(const struct sharechain *chain, const struct hash256 *link,
-                              share_visitor *visit, void *context);
+// Visits the shares in a valid link's body that are present. FOUND_NO if the body is not.
+MUST_USE enum found sharechain_each_included(const struct sharechain *chain,
+                                             const struct hash256 *link, share_visitor *visit,
+                                             void *context);
 
 // Weights of one script: in the window of a link, in links of the best chain after it, and loose.
 struct script_weights {
@@ -265,12 +278,13 @@ struct script_weights {
 bool sharechain_script_weights(struct sharechain *chain, const struct script *script,
                                const struct hash256 *epoch, struct script_weights *weights);
 
-// Reads a share and its proof-of-work hash from the store. Returns false if it is not there.
-bool sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
-                             struct share *share, struct hash256 *pow);
+// Reads a share and its proof-of-work hash from the store.
+MUST_USE enum found sharechain_share_stored(const struct sharechain *chain,
+                                            const struct hash256 *id, struct share *share,
+                                            struct hash256 *pow);
 // Reads only its node_tag, with one read of the store.
-bool sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
-                          uint8_t tag[SHARE_NODE_TAG_SIZE]);
+MUST_USE enum found sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
+                                         uint8_t tag[SHARE_NODE_TAG_SIZE]);
 
 // Returns the valid shares that meet the target of this coin's block, credited or not, one by one
 // in the order in which they became valid. False if there is no further one yet. Start with cursor
@@ -301,24 +315,30 @@ size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 
                                  size_t ids_max);
 // Appends up to count_max headers, oldest first, of the branch that ends in `wanted` (NULL: the
 // best chain). They start after the last header that the locator shows to be common, or after the
-// anchor header, but not after `wanted`. Headers that do not fit into out are left out. Returns
-// their number; 0 if `wanted` is not present.
-size_t sharechain_headers_after(const struct sharechain *chain, const struct hash256 *wanted,
-                                const struct locator *locator, size_t count_max,
-                                struct buffer *out);
+// anchor header, but not after `wanted`. Headers that do not fit into out are left out.
+// FOUND_NO: there is none. After FOUND_LATER, out has the first ones; a damaged header gives that
+// result too, until it is repaired.
+MUST_USE enum found sharechain_headers_after(const struct sharechain *chain,
+                                             const struct hash256 *wanted,
+                                             const struct locator *locator, size_t count_max,
+                                             struct buffer *out);
 // The height of the first locator id on the best chain of links, which is stored in *id. If there
 // is none, the anchor of the oldest skeleton: link 0, except in a pruned chain of version 3.
-uint32_t sharechain_common_height(struct sharechain *chain, const struct locator *locator,
-                                  struct hash256 *id);
+// Never FOUND_NO.
+MUST_USE enum found sharechain_common_height(struct sharechain *chain,
+                                             const struct locator *locator, struct hash256 *id,
+                                             uint32_t *height);
 // The height of the last link that the branch of a valid link shares with the best chain; 0 if the
 // id is not a valid link.
 uint32_t sharechain_fork_height(const struct sharechain *chain, const struct hash256 *id);
 // Appends up to count_max skeletons of the best chain from this height on, each as u16 size ||
-// bytes. Those that do not fit into out are left out. Returns their number.
-size_t sharechain_skeletons_from(struct sharechain *chain, uint32_t height, size_t count_max,
-                                 struct buffer *out);
-// Appends the skeleton of a valid link. Returns false if it is not available.
-bool sharechain_skeleton(struct sharechain *chain, const struct hash256 *id, struct buffer *out);
+// bytes. Those that do not fit into out are left out. FOUND_NO: there is none. After FOUND_LATER,
+// out has the first ones.
+MUST_USE enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height,
+                                              size_t count_max, struct buffer *out);
+// Appends the skeleton of a valid link.
+MUST_USE enum found sharechain_skeleton(struct sharechain *chain, const struct hash256 *id,
+                                        struct buffer *out);
 // Starts a skeleton walk at a valid link or link 0. Returns false if the id is neither.
 bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *id,
                           struct skeleton_walk *walk);
@@ -354,7 +374,7 @@ struct sharechain_changes sharechain_changes(const struct sharechain *chain);
 // True if the store has lost a record of the best chain. The chain works, but cannot be served
 // whole, and should be fetched again.
 bool sharechain_is_damaged(const struct sharechain *chain);
-// Looks for this share and its body in the store, after a read of them has failed.
+// Looks for this share and its body in the store, after a read of them gave FOUND_NO.
 void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id);
 
 // Does a few milliseconds of pending work: pruning, freeing replaced chains and old headers,
@@ -364,23 +384,25 @@ void sharechain_tidy(struct sharechain *chain, int64_t header_height);
 bool sharechain_is_tidy(const struct sharechain *chain);
 
 // Removes the oldest links that section 9 no longer needs, at most links_max per call, and returns
-// their number. Needs a store. Must not be called from a callback.
+// their number. sharechain_tidy continues, also after a late read. Needs a store.
+// Must not be called from a callback.
 size_t sharechain_prune(struct sharechain *chain, size_t links_max);
 // While the root is kept, nothing is pruned or replaced: another process reads the store.
 void sharechain_keep_root(struct sharechain *chain, bool is_kept);
 // The oldest complete link; 0 if all are present. Versions 1 and 2 keep the skeletons of links
 // below it. Shares anchored on them are removed and not accepted again.
 uint32_t sharechain_root_height(const struct sharechain *chain);
-// True for a link of the best chain below the root.
-bool sharechain_is_old_link(const struct sharechain *chain, const struct hash256 *id);
+// Whether this is a link of the best chain below the root.
+MUST_USE enum found sharechain_is_old_link(const struct sharechain *chain,
+                                           const struct hash256 *id);
 
 // Skeletons of a chain that is being proven. They are stored under a serial number of their own (0:
 // there is no store). After sharechain_proof_end, those that no chain needs are removed.
 uint32_t sharechain_proof_begin(struct sharechain *chain);
 void sharechain_proof_put(struct sharechain *chain, uint32_t serial, uint32_t height,
                           const struct bytes_view *skeleton);
-bool sharechain_proof_get(const struct sharechain *chain, uint32_t serial, uint32_t height,
-                          struct buffer *out);
+MUST_USE enum found sharechain_proof_get(const struct sharechain *chain, uint32_t serial,
+                                         uint32_t height, struct buffer *out);
 void sharechain_proof_end(struct sharechain *chain, uint32_t serial);
 
 // Where it starts.
@@ -392,11 +414,11 @@ struct sharechain_start {
     struct hash256 from;
 };
 // Creates the other chain, in place of an earlier one. It takes shares and bodies like the own one,
-// shares its headers and store, reports no events, and is restored by sharechain_load. Returns NULL
-// if the store cannot be read, or has no room for another part of old links
+// shares its headers and store, reports no events, and is restored by sharechain_load. FOUND_NO
+// if the store lacks its root, or has no room for another part of old links
 // (sharechain_can_continue).
-struct sharechain *sharechain_other_begin(struct sharechain *chain,
-                                          const struct sharechain_start *start);
+MUST_USE enum found sharechain_other_begin(struct sharechain *chain,
+                                           const struct sharechain_start *start);
 // False if the skeletons of another chain must begin at link 1.
 bool sharechain_can_continue(const struct sharechain *chain);
 // NULL if there is none. The pointer is valid until the chain is discarded or replaces the own one.
@@ -445,7 +467,7 @@ struct mint_spec {
 
 enum mint_result {
     MINT_OK,
-    MINT_PREV_UNKNOWN, // prev is not a known valid header: fetch headers first
+    MINT_PREV_UNKNOWN, // prev is no valid header in memory: fetch or recall it first
     // The pool's genesis_time is more than 60 s ahead of the clock, or the median time of prev more
     // than two hours. No header could have a valid time.
     MINT_CLOCK_BEHIND,

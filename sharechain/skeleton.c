@@ -103,6 +103,15 @@ bool skeleton_decode(const struct pool *pool, const uint8_t *bytes, size_t size,
     return commits_to_info(skeleton) && hashes_to_merkle_root(skeleton);
 }
 
+size_t skeletons_count(const struct buffer *list)
+{
+    size_t count = 0;
+    for (struct reader reader = reader_init(list->data, list->size);
+         reader.left > 0 && !reader.failed; count++)
+        read_view(&reader, read_u16(&reader));
+    return count;
+}
+
 int64_t skeleton_height(const struct skeleton *skeleton)
 {
     struct reader reader = reader_init(tail_of(skeleton) + TAIL_LOCKTIME, 4);

@@ -32,6 +32,8 @@ void skeleton_encode(const struct skeleton *skeleton, struct buffer *out);
 // Checks form, commitment and merkle root.
 bool skeleton_decode(const struct pool *pool, const uint8_t *bytes, size_t size,
                      struct skeleton *skeleton);
+// The number of skeletons in a list, where each is u16 size || bytes.
+size_t skeletons_count(const struct buffer *list);
 // Block height: locktime + 1.
 int64_t skeleton_height(const struct skeleton *skeleton);
 
@@ -55,7 +57,7 @@ void skeleton_walk_init(struct skeleton_walk *walk, const struct pool *pool,
 void skeleton_walk_init_anywhere(struct skeleton_walk *walk, const struct pool *pool,
                                  struct header_chain *headers);
 // Checks the next skeleton and advances. Returns false and leaves the walk unchanged if it does not
-// follow the last one. pow is pow(header).
+// follow the last one. pow is pow(header). Its prev must be in memory (header_chain_recall).
 bool skeleton_walk_step(struct skeleton_walk *walk, const struct skeleton *skeleton,
                         const struct hash256 *pow);
 

@@ -100,7 +100,7 @@ struct entry {
 #define LOOSE_NONE         UINT32_MAX
 #define SCRIPT_NONE        UINT32_MAX
 
-enum wait_kind { WAIT_LINK, WAIT_SHARE, WAIT_HEADER, WAIT_BODY, WAIT_KINDS_COUNT };
+enum wait_kind { WAIT_LINK, WAIT_SHARE, WAIT_HEADER, WAIT_BODY, WAIT_DISK, WAIT_KINDS_COUNT };
 enum waiter_kind { WAITER_COPY, WAITER_CANDIDATE };
 
 // An object that cannot be checked yet.
@@ -197,6 +197,10 @@ struct candidate {
     bool is_announced;
     bool is_wanted; // its body is an own one, or one that a proven chain needs
     bool is_young;  // it is in the ring `young`
+    // The bytes of its share, so that a new link needs no read. NULL after a load, and once it is
+    // old.
+    uint8_t *share;
+    size_t share_size;
 };
 #define YOUNG_CANDIDATES_MAX 256
 
@@ -395,6 +399,8 @@ void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced);
 // waiting.c
 void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind kind,
                  const struct hash256 *key);
+// It waits until sharechain_retry.
+void waiting_add_disk(struct sharechain *chain, struct waiter *waiter);
 void waiting_cancel(struct sharechain *chain, struct waiter *waiter);
 // An awaited object was checked: queues the waiters that have nothing else to wait for, or all of
 // them if it is invalid.
@@ -455,9 +461,10 @@ void script_release(struct sharechain *chain, uint32_t index);
 
 // share_check.c
 // *made is the entry of a share that became valid in this call; NULL if its id was already present.
+// VERDICT_LATER: the check needs a late read.
 enum verdict share_check(struct sharechain *chain, const struct copy *copy, struct entry **made);
-// Registers the missing objects that an unknown copy waits for.
-void share_wait(struct sharechain *chain, struct waiting_copy *waiting);
+// Registers what a copy waits for, after share_check gave VERDICT_UNKNOWN or VERDICT_LATER.
+void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum verdict verdict);
 // Sets and holds the scripts that a new entry pays.
 void entry_set_scripts(struct sharechain *chain, struct entry *entry,
                        const struct share_info *info);
@@ -495,18 +502,22 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
 
 // persist.c
 void persist_share(struct sharechain *chain, const struct copy *copy, struct entry *entry);
-// Builds the skeleton of a link and writes it.
-void persist_skeleton(struct sharechain *chain, const struct entry *entry);
-// Appends the skeleton of a link. Returns false if it can neither be read nor built.
-bool skeleton_get(struct sharechain *chain, const struct entry *entry, struct buffer *out);
+// Gives a candidate the bytes of a new share, or those from the store.
+void candidate_set_share(struct candidate *candidate, const struct bytes_view *share);
+MUST_USE enum found candidate_read_share(const struct sharechain *chain,
+                                         struct candidate *candidate);
+// Builds the skeleton of a candidate that has become a link, and writes it.
+void persist_skeleton(struct sharechain *chain, const struct candidate *candidate);
+// Appends the skeleton of a link. FOUND_NO: it can neither be read nor built.
+MUST_USE enum found skeleton_get(struct sharechain *chain, const struct entry *entry,
+                                 struct buffer *out);
 // Write and read what the store keeps of a valid share, under its record number: proof-of-work hash
-// || share, and the body and skeleton of a link. record_get appends it and returns false if there
-// is none; entry may be NULL.
+// || share, and the body and skeleton of a link. persist_get appends it; entry may be NULL.
 #define STORED_SHARE_SIZE_MAX (32 + SHARE_SIZE_MAX)
-void persist_put(struct sharechain *chain, enum store_table table, const struct entry *entry,
+void persist_put(struct sharechain *chain, enum record_kind kind, const struct entry *entry,
                  const void *bytes, size_t size);
-bool persist_get(const struct sharechain *chain, enum store_table table, const struct entry *entry,
-                 struct buffer *out);
+MUST_USE enum found persist_get(const struct sharechain *chain, enum record_kind kind,
+                                const struct entry *entry, struct buffer *out);
 // Removes them.
 void persist_drop(struct sharechain *chain, const struct entry *entry);
 #define RECORD_KEY_SIZE 8
@@ -514,13 +525,12 @@ void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE]);
 void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link);
 // As skeleton_get, for a link of the best chain or an old one. Marks the chain as damaged if the
 // store has lost it.
-bool skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out);
+MUST_USE enum found skeleton_at(struct sharechain *chain, uint32_t height, struct buffer *out);
 
 // views.c
-// Reads the body of a valid link into `bytes`, which the caller clears. Returns false if it is not
-// present.
-bool link_body(const struct sharechain *chain, const struct hash256 *id, struct buffer *bytes,
-               struct body *body);
+// Reads the body of a valid link into `bytes`, which the caller clears.
+MUST_USE enum found link_body(const struct sharechain *chain, const struct hash256 *id,
+                              struct buffer *bytes, struct body *body);
 void share_view_fill(const struct sharechain *chain, const struct entry *entry,
                      struct share_view *view);
 
@@ -528,15 +538,20 @@ void share_view_fill(const struct sharechain *chain, const struct entry *entry,
 // The serial number under which the skeleton at this height is stored.
 uint32_t old_serial(const struct sharechain *chain, uint32_t height);
 // Appends a skeleton up to the root. The other chain also has those of its proof, up to trusted_to.
-bool old_skeleton(const struct sharechain *chain, uint32_t height, struct buffer *out);
+MUST_USE enum found old_skeleton(const struct sharechain *chain, uint32_t height,
+                                 struct buffer *out);
 // The skeleton of a present link, from the proof that it came with.
-bool old_skeleton_of(const struct sharechain *chain, const struct link *link, struct buffer *out);
-bool old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id);
-// The height of a link of the best chain below the root. Returns false for any other id.
-bool old_height(const struct sharechain *chain, const struct hash256 *id, uint32_t *height);
+MUST_USE enum found old_skeleton_of(const struct sharechain *chain, const struct link *link,
+                                    struct buffer *out);
+MUST_USE enum found old_id(const struct sharechain *chain, uint32_t height, struct hash256 *id);
+MUST_USE enum found old_is_at(const struct sharechain *chain, uint32_t height,
+                              const struct hash256 *id);
+// The height of a link of the best chain below the root.
+MUST_USE enum found old_height(const struct sharechain *chain, const struct hash256 *id,
+                               uint32_t *height);
 void old_remove(struct sharechain *chain, uint32_t height);
-// Ends the proofs that were interrupted by a stop of the program.
-void old_end_proofs(struct sharechain *chain);
+// Ends the proofs that were interrupted by a stop of the program. False: the store cannot be read.
+MUST_USE bool old_end_proofs(struct sharechain *chain);
 // The chain will not need its skeletons any more.
 void old_release(struct sharechain *chain);
 // Removes some skeletons of ended proofs that no chain needs.
@@ -550,24 +565,24 @@ bool beside_awaits_skeletons(const struct chain_home *home);
 // root.c
 // Saves the present root.
 void root_save(struct sharechain *chain);
-// Restores the saved root. Returns false if there is one and it cannot be restored: the chain then
-// begins at link 0.
-bool root_load(struct sharechain *chain);
+// Restores the saved root. FOUND_NO if there is one and it is damaged: the chain then begins at
+// link 0.
+MUST_USE enum found root_load(struct sharechain *chain);
 // Saves where the other chain begins, or that there is none.
 void root_save_other(struct sharechain *own);
-// The saved other chain, with its root only; NULL if there is none or it cannot be restored.
-struct sharechain *root_load_other(struct sharechain *own);
+// The saved other chain, with its root only; *result is NULL unless it is found and intact.
+MUST_USE enum found root_load_other(struct sharechain *own, struct sharechain **result);
 struct root_spec {
     uint32_t height;
     struct u256 work;
     uint32_t anchor_time; // 0: not known; all shares on the root then have child_bits
     uint32_t child_bits;
-    const struct header_node *tip;
-    struct skeleton skeleton;
+    struct hash256 tip;
+    uint32_t serial; // of its skeleton
 };
-// Creates a root from a link's skeleton, on an empty chain. Returns false if a header is
+// Creates a root from a link's stored skeleton, on an empty chain. FOUND_NO: it or a header is
 // missing.
-bool root_make(struct sharechain *chain, const struct root_spec *spec);
+MUST_USE enum found root_make(struct sharechain *chain, const struct root_spec *spec);
 void root_set_below(struct sharechain *chain, uint32_t anchor_time);
 
 // trust.c
@@ -576,7 +591,7 @@ void trust_clear(struct sharechain *chain);
 bool trusts_body(const struct sharechain *chain, const struct link *anchor);
 bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor);
 // VERDICT_INVALID if the share is a link of the proven chain and differs from its skeleton;
-// VERDICT_IGNORED if the disk did not respond in time.
+// VERDICT_LATER if the disk has not returned that yet.
 enum verdict trust_check_link(const struct sharechain *chain, const struct copy *copy);
 // Call after the root moved up and links below it were marked dead.
 void trust_follow_root(struct sharechain *chain);

@@ -3,9 +3,9 @@
 #define SHOAL_SHARECHAIN_STORED_POOL_H
 
 #include "node/base/hash.h"
-#include "sharechain/store/store.h"
+#include "sharechain/store/record.h"
 
-// False if no share-chain was loaded from this store yet.
-bool stored_pool_read(struct store *store, struct hash256 *id);
+// FOUND_NO if no share-chain was loaded from this store yet.
+MUST_USE enum found stored_pool_read(struct store *store, struct hash256 *id);
 
 #endif

@@ -81,7 +81,7 @@ bool sharechain_is_tidy(const struct sharechain *chain)
     return !home->wants_prune && home->retired == NULL && home->lost_count == 0 &&
            home->ended_count == 0 && !beside_awaits_skeletons(home) && !has_new_cut(chain) &&
            home->tidied_header == header_chain_best(chain->headers)->height &&
-           !header_chain_has_grown(chain->headers);
+           !header_chain_has_upkeep(chain->headers);
 }
 
 void sharechain_tidy(struct sharechain *chain, int64_t header_height)
@@ -92,7 +92,7 @@ void sharechain_tidy(struct sharechain *chain, int64_t header_height)
         best_update(chain, 0);
     }
     if (home->wants_prune)
-        home->wants_prune = sharechain_prune(chain, PRUNED_AT_ONCE) > 0;
+        sharechain_prune(chain, PRUNED_AT_ONCE);
     if (beside_awaits_skeletons(home))
         beside_hand_over(chain);
     else if (home->retired != NULL)

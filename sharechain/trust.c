@@ -45,10 +45,10 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
     struct hash256 hash, proven;
     if (chain->is_loading || !target_bits_are_met(&copy->pow, info->link_bits))
         return VERDICT_VALID;
-    uint64_t reads_refused = sharechain_reads_refused(chain);
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    if (!old_skeleton(chain, info->link_height, &buffer))
-        return sharechain_reads_refused(chain) == reads_refused ? VERDICT_VALID : VERDICT_IGNORED;
+    enum found found = old_skeleton(chain, info->link_height, &buffer);
+    if (found != FOUND_YES)
+        return found == FOUND_LATER ? VERDICT_LATER : VERDICT_VALID;
     if (!skeleton_decode(chain->pool, bytes, buffer.size, &skeleton) ||
         memcmp(skeleton.header, copy->share->header, HEADER_SIZE) != 0)
         return VERDICT_VALID; // a link that lost its race

@@ -85,13 +85,14 @@ static const struct link *crediting_link(const struct sharechain *chain, const s
     return NULL;
 }
 
-bool link_body(const struct sharechain *chain, const struct hash256 *id, struct buffer *bytes,
-               struct body *body)
+enum found link_body(const struct sharechain *chain, const struct hash256 *id, struct buffer *bytes,
+                     struct body *body)
 {
     size_t grains_max = chain->pool->body_grains_max;
     buffer_init(bytes, 16 + sizeof(struct hash256) * grains_max);
-    return sharechain_body_bytes(chain, id, bytes) &&
-           body_decode(bytes->data, bytes->size, grains_max, body);
+    enum found found = sharechain_body_bytes(chain, id, bytes);
+    return found == FOUND_YES && !body_decode(bytes->data, bytes->size, grains_max, body) ? FOUND_NO
+                                                                                          : found;
 }
 
 void share_view_fill(const struct sharechain *chain, const struct entry *entry,
@@ -285,55 +286,61 @@ static const struct credit *find_credit(const struct link *link, uint32_t script
     return i < link->credits_count && link->credits[i].script == script ? &link->credits[i] : NULL;
 }
 
-// Visits the link's own share and those in its body.
-static bool browse_link(struct browse *browse, const struct link *link)
+// Visits the link's own share and those in its body. FOUND_NO: the page is full.
+static enum found browse_link(struct browse *browse, const struct link *link)
 {
     const struct sharechain *chain = browse->chain;
     struct body body;
     struct buffer bytes;
     if (!visit_share(browse, link->entry, make_position(link->height, 0)))
-        return false;
+        return FOUND_NO;
     if (link->grains_count == 0)
-        return true;
+        return FOUND_YES;
     bool has_room = true;
-    bool is_here = link_body(chain, &link->entry->id, &bytes, &body);
-    for (size_t i = 0; is_here && i < body.count && has_room; i++) {
+    enum found found = link_body(chain, &link->entry->id, &bytes, &body);
+    for (size_t i = 0; found == FOUND_YES && i < body.count && has_room; i++) {
         struct hash256 id;
         body_id_at(&body, i, &id);
         const struct entry *entry = map_find(chain->entries, &id);
         has_room = entry == NULL || visit_share(browse, entry, make_position(link->height, i + 1));
     }
     buffer_clear(&bytes);
-    return has_room;
+    if (found == FOUND_LATER)
+        return found;
+    return has_room ? FOUND_YES : FOUND_NO;
 }
 
-uint64_t sharechain_browse(const struct sharechain *chain, const struct share_browse *wanted,
-                           share_visitor *visit, void *context)
+enum found sharechain_browse(const struct sharechain *chain, const struct share_browse *wanted,
+                             share_visitor *visit, void *context, uint64_t *next)
 {
     struct browse browse = {.chain = chain, .wanted = wanted, .visit = visit, .context = context};
+    *next = 0;
     if (wanted->script != NULL && !script_find(chain, wanted->script, false, &browse.script))
-        return 0;
-    bool has_room = browse_loose(&browse);
+        return FOUND_NO;
+    enum found room = browse_loose(&browse) ? FOUND_YES : FOUND_NO;
     uint64_t from_height = wanted->from >> POSITION_BITS;
     uint32_t height = chain->best->height;
     if (wanted->from != 0 && from_height < height)
         height = (uint32_t)from_height;
-    for (; height >= chain->root->height && height > 0 && has_room; height--) {
+    for (; height >= chain->root->height && height > 0 && room == FOUND_YES; height--) {
         const struct link *link = best_at(chain, height);
         if (wanted->script == NULL || link->entry->script == browse.script ||
             find_credit(link, browse.script) != NULL)
-            has_room = browse_link(&browse, link);
+            room = browse_link(&browse, link);
     }
-    return browse.next;
+    *next = browse.next;
+    if (room == FOUND_LATER)
+        return room;
+    return browse.count > 0 ? FOUND_YES : FOUND_NO;
 }
 
-bool sharechain_each_included(const struct sharechain *chain, const struct hash256 *link,
-                              share_visitor *visit, void *context)
+enum found sharechain_each_included(const struct sharechain *chain, const struct hash256 *link,
+                                    share_visitor *visit, void *context)
 {
     struct body body;
     struct buffer bytes;
-    bool is_here = link_body(chain, link, &bytes, &body);
-    for (size_t i = 0; is_here && i < body.count; i++) {
+    enum found found = link_body(chain, link, &bytes, &body);
+    for (size_t i = 0; found == FOUND_YES && i < body.count; i++) {
         struct hash256 id;
         struct share_view view;
         body_id_at(&body, i, &id);
@@ -341,7 +348,7 @@ bool sharechain_each_included(const struct sharechain *chain, const struct hash2
             visit(context, &view);
     }
     buffer_clear(&bytes);
-    return is_here;
+    return found;
 }
 
 bool sharechain_script_weights(struct sharechain *chain, const struct script *script,
@@ -374,31 +381,33 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
     return true;
 }
 
-bool sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
-                          uint8_t tag[SHARE_NODE_TAG_SIZE])
+enum found sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
+                                uint8_t tag[SHARE_NODE_TAG_SIZE])
 {
     struct share share;
     struct hash256 pow;
-    if (!sharechain_share_stored(chain, id, &share, &pow))
-        return false;
-    memcpy(tag, share.info.node_tag, SHARE_NODE_TAG_SIZE);
-    return true;
+    enum found found = sharechain_share_stored(chain, id, &share, &pow);
+    if (found == FOUND_YES)
+        memcpy(tag, share.info.node_tag, SHARE_NODE_TAG_SIZE);
+    return found;
 }
 
 // The shares that a link credits (protocol section 7).
 //
 // Read from the store, because memory has no copy of their bytes.
 
-// Returns false if the share is not in the store, as for the root.
-static bool read_share(const struct sharechain *chain, const struct hash256 *id,
-                       struct credited_share *credited)
+// FOUND_NO if the share is not in the store, as for the root.
+static enum found read_share(const struct sharechain *chain, const struct hash256 *id,
+                             struct credited_share *credited)
 {
     const struct entry *entry = map_find(chain->entries, id);
     struct share share;
     struct header header;
     memset(credited, 0, sizeof(*credited));
-    if (entry == NULL || !sharechain_share_stored(chain, id, &share, &credited->pow))
-        return false;
+    enum found found =
+        entry == NULL ? FOUND_NO : sharechain_share_stored(chain, id, &share, &credited->pow);
+    if (found != FOUND_YES)
+        return found;
     header_decode(share.header, &header);
     credited->id = *id;
     credited->payout_script = share.info.payout_script;
@@ -409,41 +418,49 @@ static bool read_share(const struct sharechain *chain, const struct hash256 *id,
     credited->link_height = share.info.link_height;
     entry_weight(chain, entry, &credited->weight);
     credited->is_block = target_bits_are_met(&credited->pow, header.bits);
-    return true;
+    return FOUND_YES;
 }
 
-static bool visit_grains(const struct sharechain *chain, const struct body *body,
-                         sharechain_credited_visitor *visit, void *context)
+// Reading goes on after a late grain, so that one attempt asks the disk for all of them.
+static enum found visit_grains(const struct sharechain *chain, const struct body *body,
+                               sharechain_credited_visitor *visit, void *context)
 {
+    bool is_late = false;
     for (size_t i = 0; i < body->count; i++) {
         struct credited_share credited;
         struct hash256 id;
         body_id_at(body, i, &id);
-        if (!read_share(chain, &id, &credited))
-            return false;
+        enum found found = read_share(chain, &id, &credited);
+        if (found == FOUND_NO)
+            return is_late ? FOUND_LATER : FOUND_NO;
+        is_late = is_late || found == FOUND_LATER;
+        if (is_late)
+            continue;
         credited.is_credited = true;
         credited.fee = inclusion_fee(chain->pool, &credited.weight);
         visit(context, &credited);
     }
-    return true;
+    return is_late ? FOUND_LATER : FOUND_YES;
 }
 
-bool sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
-                            sharechain_credited_visitor *visit, void *context)
+enum found sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
+                                  sharechain_credited_visitor *visit, void *context)
 {
     const struct entry *entry = map_find(chain->entries, id);
     struct credited_share own;
-    if (entry == NULL || entry->link == NULL || !read_share(chain, id, &own))
-        return false;
+    enum found found =
+        entry == NULL || entry->link == NULL ? FOUND_NO : read_share(chain, id, &own);
+    if (found != FOUND_YES)
+        return found;
     struct buffer bytes;
     struct body body;
-    bool is_here = link_body(chain, id, &bytes, &body);
-    if (is_here) {
+    found = link_body(chain, id, &bytes, &body);
+    if (found == FOUND_YES) {
         own.is_link = true;
         own.is_credited = !entry->is_detached;
         visit(context, &own);
-        is_here = visit_grains(chain, &body, visit, context);
+        found = visit_grains(chain, &body, visit, context);
     }
     buffer_clear(&bytes);
-    return is_here;
+    return found;
 }

@@ -49,6 +49,30 @@ void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind
     waiter->waits = wait;
 }
 
+// All objects that wait for the disk are in one list.
+static const struct hash256 disk_key = {{0}};
+
+void waiting_add_disk(struct sharechain *chain, struct waiter *waiter)
+{
+    waiting_add(chain, waiter, WAIT_DISK, &disk_key);
+}
+
+bool sharechain_awaits_disk(const struct sharechain *chain)
+{
+    const struct chain_home *home = chain->home;
+    return map_count(home->own->waits[WAIT_DISK]) > 0 ||
+           (home->other != NULL && map_count(home->other->waits[WAIT_DISK]) > 0);
+}
+
+void sharechain_retry(struct sharechain *chain)
+{
+    const struct chain_home *home = chain->home;
+    waiting_wake(home->own, WAIT_DISK, &disk_key, false);
+    if (home->other != NULL)
+        waiting_wake(home->other, WAIT_DISK, &disk_key, false);
+    sharechain_settle(home->own);
+}
+
 static void wait_unlink(struct wait *wait)
 {
     *wait->list_back = wait->list_next;

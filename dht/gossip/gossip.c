@@ -240,6 +240,7 @@ static enum verdict take_share(struct gossip *gossip, struct gossip_peer *peer,
         invalid(gossip, peer, now);
         break;
     case VERDICT_IGNORED:
+    case VERDICT_LATER:
         gossip->stats.ignored++;
         gossip_want_ignored(gossip, peer, id, now);
         break;

@@ -18,6 +18,7 @@ enum verdict {
     VERDICT_VALID,   // stored; announced to other peers
     VERDICT_INVALID, // breaks a rule: a fault of the sender
     VERDICT_IGNORED, // neither kept nor relayed, without penalty: node policy
+    VERDICT_LATER,   // of a header: not kept, because the disk has not answered yet; add it again
 };
 
 // Kinds of missing objects that waiting objects refer to.

@@ -113,7 +113,10 @@ static bool change_pool(struct data_store *data, const struct data_store_options
                         const struct store_lmdb_options *lmdb, char error[NODE_ERROR_SIZE])
 {
     struct hash256 stored = {{0}};
-    bool has_pool = stored_pool_read(data->store, &stored);
+    enum found found = stored_pool_read(data->store, &stored);
+    if (found == FOUND_LATER)
+        return true; // sharechain_load reads it again, and refuses the start
+    bool has_pool = found == FOUND_YES;
     if (has_pool ? !is_changed(options, &stored)
                  : !pool_earlier_has_store(options->folder, options->pool_id))
         return true;

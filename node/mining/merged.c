@@ -159,7 +159,7 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
     txs.size = reader.left;
     struct buffer whole;
     buffer_init(&whole, LIMIT_RPC_REPLY_SIZE);
-    if (sharechain_aux_block(merged->core->sharechain, share, &txs, &whole)) {
+    if (sharechain_aux_block(merged->core->sharechain, share, &txs, &whole) == FOUND_YES) {
         struct hash256 id;
         char hash[65];
         header_id(whole.data, &id);

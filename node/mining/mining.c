@@ -237,6 +237,7 @@ void mining_store_woken(struct mining *mining)
     const struct node_core *core = mining->core;
     stopwatch_store_woken(&mining->stopwatch, core->store);
     stratum_release(mining->miners.stratum, store_durable(core->store), net_loop_now(core->loop));
+    swarm_store_woken(mining->swarm);
     if (mining->work.is_paused_for_store)
         work_want(&mining->work);
 }

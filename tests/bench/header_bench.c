@@ -89,7 +89,8 @@ static double serve_ms(struct scene *scene)
     buffer_init(&out, SIZE_MAX);
     double begin = process_cpu_ns(getpid());
     if (header_chain_after(scene->chain, NULL, &(struct locator){ids, LOCATOR_IDS}, BATCH, &out) !=
-        BATCH)
+            FOUND_YES ||
+        out.size != (size_t)BATCH * HEADER_SIZE)
         process_fail("old headers are not served");
     double passed_ns = process_cpu_ns(getpid()) - begin;
     buffer_clear(&out);

@@ -1,5 +1,6 @@
 // Catching up with a pool that has weeks of history, in each version of the protocol: nodes return
 // or join, among slow and hostile peers.
+#include <stdlib.h>
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 
@@ -88,7 +89,8 @@ static double skeleton_bytes(const struct full_node *node)
     struct buffer skeleton;
     buffer_init(&skeleton, CHAIN_SKELETON_MAX);
     sharechain_tip(node->chain, &tip);
-    sharechain_skeleton(node->chain, &tip.id, &skeleton);
+    if (sharechain_skeleton(node->chain, &tip.id, &skeleton) == FOUND_LATER)
+        abort();
     uint32_t oldest = node->pool->version < 3 ? 0 : sharechain_root_height(node->chain);
     double bytes = (double)skeleton.size * (tip.height - oldest);
     buffer_clear(&skeleton);
@@ -154,7 +156,7 @@ static bool alter_grain(void *context, const struct hash256 *id, struct buffer *
     struct hash256 pow;
     if (!sharechain_share(node->chain, id, &view) || view.is_link ||
         view.link_height < altering->from || view.link_height > altering->to ||
-        !sharechain_share_stored(node->chain, id, &share, &pow))
+        sharechain_share_stored(node->chain, id, &share, &pow) != FOUND_YES)
         return node->honest.share_bytes(context, id, out);
     share.info.payout_script = maker_script(FORGER);
     share_encode(&share, out);

@@ -72,8 +72,11 @@ static struct delivery *collect(const struct full_net *net)
     for (size_t i = 0; i < net->made_count; i++) {
         buffer_init(&deliveries[i].share, CHAIN_SHARE_MAX);
         buffer_init(&deliveries[i].body, CHAIN_BODY_MAX);
-        sharechain_share_bytes(net->nodes[0]->chain, &net->made[i].id, &deliveries[i].share);
-        sharechain_body_bytes(net->nodes[0]->chain, &net->made[i].id, &deliveries[i].body);
+        if (sharechain_share_bytes(net->nodes[0]->chain, &net->made[i].id, &deliveries[i].share) ==
+                FOUND_LATER ||
+            sharechain_body_bytes(net->nodes[0]->chain, &net->made[i].id, &deliveries[i].body) ==
+                FOUND_LATER)
+            abort();
     }
     return deliveries;
 }

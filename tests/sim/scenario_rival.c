@@ -327,7 +327,7 @@ static bool serve_share(void *context, const struct hash256 *id, struct buffer *
     const struct full_node *node = full_node_of_port(context);
     const struct full_node *accomplice = node->twist_data;
     return node->honest.share_bytes(context, id, out) ||
-           sharechain_share_bytes(accomplice->chain, id, out);
+           sharechain_share_bytes(accomplice->chain, id, out) == FOUND_YES;
 }
 
 static bool serve_body(void *context, const struct hash256 *id, struct buffer *out)
@@ -335,7 +335,7 @@ static bool serve_body(void *context, const struct hash256 *id, struct buffer *o
     const struct full_node *node = full_node_of_port(context);
     const struct full_node *accomplice = node->twist_data;
     return node->honest.body_bytes(context, id, out) ||
-           sharechain_body_bytes(accomplice->chain, id, out);
+           sharechain_body_bytes(accomplice->chain, id, out) == FOUND_YES;
 }
 
 static void twist_serves_both(struct full_node *node, struct network_chain *table)
@@ -356,8 +356,10 @@ static void find_and_send(struct full_node *finder, struct full_node *sender, en
     if (!miner_find(finder, want))
         abort();
     struct new_share share = {.id = net->made[net->made_count - 1].id, .is_own = true};
-    sharechain_share_bytes(finder->chain, &share.id, &bytes);
-    share.body = sharechain_body_bytes(finder->chain, &share.id, &body) ? body.data : NULL;
+    if (sharechain_share_bytes(finder->chain, &share.id, &bytes) != FOUND_YES)
+        abort();
+    share.body =
+        sharechain_body_bytes(finder->chain, &share.id, &body) == FOUND_YES ? body.data : NULL;
     share.body_size = body.size;
     share.bytes = bytes.data;
     share.size = bytes.size;

@@ -223,7 +223,7 @@ static void check_payout(const struct chain_run *run, const struct hash256 *id, 
     static struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t count = 0;
     struct hash256 hash;
-    if (!sharechain_share_outputs(run->chain, id, coin, outputs, &count)) {
+    if (sharechain_share_outputs(run->chain, id, coin, outputs, &count) != FOUND_YES) {
         vector_mismatch(run->c, "payout", "none", "a list");
         return;
     }
@@ -248,7 +248,7 @@ static void check_aux(const struct chain_run *run, const struct hash256 *id,
     struct hash256 pow;
     struct u256 sum = u256_from_u64(0);
     if (!json_exists(json_get(expect, "flags")) ||
-        !sharechain_share_stored(run->chain, id, &share, &pow))
+        sharechain_share_stored(run->chain, id, &share, &pow) != FOUND_YES)
         return;
     vector_check_u64(run->c, expect, "flags",
                      (share.has_witness ? 1u : 0u) | (share.is_early ? 2u : 0u));

@@ -22,6 +22,7 @@ const char *verdict_text(enum verdict verdict)
     case VERDICT_INVALID:
         return "invalid";
     case VERDICT_IGNORED:
+    case VERDICT_LATER:
         break;
     }
     abort();

@@ -90,7 +90,8 @@ static void put_included(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     const struct credited_link *link = parent;
     struct counting_sink list = {sink, link->credits_count};
-    sharechain_each_included(sources->sharechain, &link->view.id, put_share, &list);
+    sink_found(sink,
+               sharechain_each_included(sources->sharechain, &link->view.id, put_share, &list));
 }
 
 static void put_link_credits(struct sink *sink, const void *parent)

@@ -103,7 +103,7 @@ static const struct schema grain_schema = SCHEMA(grain_row, grain_columns);
 static void put_grain(void *context, const struct share_view *view)
 {
     struct sink *sink = context;
-    struct grain_row row = {*view, report_share_team(sink->context, &view->id)};
+    struct grain_row row = {*view, report_share_team(sink, &view->id)};
     SINK_PUT(sink, &row);
 }
 
@@ -111,7 +111,8 @@ static void put_grains(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     const struct link_page *page = parent;
-    sharechain_each_included(sources->sharechain, &page->link.view.id, put_grain, sink);
+    sink_found(sink,
+               sharechain_each_included(sources->sharechain, &page->link.view.id, put_grain, sink));
 }
 
 static const struct column credit_columns[] = {
@@ -163,7 +164,7 @@ static void put_link(const struct report_sources *sources, struct report_call *c
         .link = make_link(sources, &link),
         .is_on_best_chain = sharechain_link_at(sources->sharechain, link.height, &there) &&
                             hash_equal(&there.id, &link.id),
-        .team = report_share_team(sources, &id),
+        .team = report_share_team(sink, &id),
     };
     SINK_PUT(sink, &page);
 }

@@ -283,7 +283,7 @@ void report_put_beside(struct sink *sink, const struct report_beside *beside,
 const struct chain_params *report_chain_params(const struct report_sources *sources,
                                                enum coin coin);
 // The team in the node_tag of a stored share; its name is empty if there is none.
-struct team report_share_team(const struct report_sources *sources, const struct hash256 *id);
+struct team report_share_team(struct sink *sink, const struct hash256 *id);
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.
 bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
                    struct script *script);

@@ -176,7 +176,7 @@ void report_put_share_outputs(struct sink *sink, enum coin coin, const struct ha
     const struct report_sources *sources = sink->context;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t count;
-    if (sharechain_share_outputs(sources->sharechain, id, coin, outputs, &count))
+    if (sink_found(sink, sharechain_share_outputs(sources->sharechain, id, coin, outputs, &count)))
         report_put_outputs(sink, coin, outputs, count);
 }
 

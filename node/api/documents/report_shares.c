@@ -14,10 +14,12 @@ static struct team team_of(const uint8_t tag[SHARE_NODE_TAG_SIZE])
     return tag != NULL && team_from_tag(tag, &team) ? team : (struct team){.name = ""};
 }
 
-struct team report_share_team(const struct report_sources *sources, const struct hash256 *id)
+struct team report_share_team(struct sink *sink, const struct hash256 *id)
 {
+    const struct report_sources *sources = sink->context;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
-    return team_of(sharechain_share_tag(sources->sharechain, id, tag) ? tag : NULL);
+    return team_of(sink_found(sink, sharechain_share_tag(sources->sharechain, id, tag)) ? tag
+                                                                                        : NULL);
 }
 
 static const struct column work_columns[] = {
@@ -61,7 +63,8 @@ static void put_row(void *context, const struct share_view *view)
     const struct report_sources *sources = sink->context;
     struct share share;
     struct hash256 pow;
-    bool is_stored = sharechain_share_stored(sources->sharechain, &view->id, &share, &pow);
+    bool is_stored =
+        sink_found(sink, sharechain_share_stored(sources->sharechain, &view->id, &share, &pow));
     struct share_row row = {*view, is_stored ? share.info.time : 0,
                             team_of(is_stored ? share.info.node_tag : NULL)};
     SINK_PUT(sink, &row);
@@ -77,7 +80,8 @@ static void put_rows(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     const struct shares_page *page = parent;
-    page->next->from = sharechain_browse(sources->sharechain, &page->browse, put_row, sink);
+    sink_found(sink, sharechain_browse(sources->sharechain, &page->browse, put_row, sink,
+                                       &page->next->from));
 }
 
 static const struct column shares_columns[] = {
@@ -303,7 +307,8 @@ static void put_share(const struct report_sources *sources, struct report_call *
     struct hash256 id = {{0}};
     report_hash(call, "id", false, &id);
     if (!sharechain_share(sources->sharechain, &id, &page.view) ||
-        !sharechain_share_stored(sources->sharechain, &id, &page.share, &page.pow)) {
+        !report_found(call,
+                      sharechain_share_stored(sources->sharechain, &id, &page.share, &page.pow))) {
         report_fail(call, 404, "id",
                     "unknown share id: use the wire order, as in the document \"shares\"; shares "
                     "are deleted after two payout windows");
@@ -327,7 +332,7 @@ static void put_share(const struct report_sources *sources, struct report_call *
     uint8_t bytes[SHARE_SIZE_MAX];
     struct buffer raw;
     buffer_init_fixed(&raw, bytes, sizeof(bytes));
-    if (sharechain_share_bytes(sources->sharechain, &id, &raw))
+    if (report_found(call, sharechain_share_bytes(sources->sharechain, &id, &raw)))
         page.raw = (struct column_bytes){raw.data, raw.size};
     SINK_PUT(sink, &page);
 }

@@ -151,7 +151,6 @@ static void link_free(struct aux_book *book, struct aux_link *link)
 // NULL if there is no such link, or if the disk does not respond in time.
 static struct aux_link *link_read(struct aux_book *book, uint32_t height)
 {
-    uint64_t reads_refused = sharechain_reads_refused(book->chain);
     struct link_view view;
     if (!sharechain_link_at(book->chain, height, &view))
         return NULL;
@@ -159,8 +158,7 @@ static struct aux_link *link_read(struct aux_book *book, uint32_t height)
     link->id = view.id;
     link->height = height;
     struct link_read reading = {.book = book, .link = link};
-    sharechain_link_shares(book->chain, &view.id, read_share, &reading);
-    if (sharechain_reads_refused(book->chain) == reads_refused)
+    if (sharechain_link_shares(book->chain, &view.id, read_share, &reading) != FOUND_LATER)
         return link;
     link_free(book, link);
     return NULL;

@@ -19,7 +19,7 @@ static bool is_on_best_headers(const struct ledger *ledger, const struct ledger_
 {
     const struct header_chain *headers = sharechain_headers(ledger->chain);
     return header_chain_is_on_branch(headers, header_chain_best(headers), block->height,
-                                     &block->id);
+                                     &block->id) == FOUND_YES;
 }
 
 // What the pool had been credited before this share. False if the share is not present.
@@ -112,13 +112,13 @@ static bool add_share(struct ledger *ledger, struct coin_book *book, const struc
     struct ledger_block facts = {.coin = book->coin, .share = *id, .outputs = outputs};
     struct share share;
     struct hash256 pow;
-    if (!sharechain_share_stored(ledger->chain, id, &share, &pow) ||
+    if (sharechain_share_stored(ledger->chain, id, &share, &pow) != FOUND_YES ||
         !describe(ledger, &share, &facts) || is_known(book, &facts))
         return false;
     // The window of one of a new node's first shares lies below the root. The daemon's chain
     // supplies such outputs.
-    bool has_outputs =
-        sharechain_share_outputs(ledger->chain, id, book->coin, outputs, &facts.outputs_count);
+    bool has_outputs = sharechain_share_outputs(ledger->chain, id, book->coin, outputs,
+                                                &facts.outputs_count) == FOUND_YES;
     bool has_header = book->coin == COIN_OWN && is_on_best_headers(ledger, &facts);
     if (sharechain_reads_refused(ledger->chain) != reads_refused ||
         (book->coin == COIN_AUX && !has_outputs))

@@ -83,7 +83,7 @@ static const struct counted_link *link_read(struct standings *standings, uint32_
         return *cached;
     struct counted_link *link = memory_new(1, sizeof(*link));
     *link = (struct counted_link){.id = view.id, .height = view.height, .time = view.time};
-    if (!sharechain_link_shares(standings->chain, &view.id, note_share, link)) {
+    if (sharechain_link_shares(standings->chain, &view.id, note_share, link) != FOUND_YES) {
         counted_link_free(link);
         return NULL;
     }

@@ -7,6 +7,8 @@
 #include "node/coin/pow/target.h"
 
 #define TIDY_MS 5 // between two steps of sharechain_tidy
+// Late reads are repeated when the disk answers. A read that has failed gets no answer.
+#define RETRY_MS 1000
 // Sync and tidying wait while this much is not on disk.
 #define PENDING_BYTES_MAX (8u << 20)
 
@@ -44,6 +46,7 @@ struct chain_port *chain_port_new(const struct env *env, struct sharechain *chai
     struct chain_port *port = port_new(env, sharechain_pool(chain), hashes);
     port->chain = chain;
     port->tidy_at = (struct mono_time){INT64_MIN};
+    port->retry_at = (struct mono_time){INT64_MIN};
     port->whole_proof_at = (struct mono_time){INT64_MIN};
     port->beside = port_new(env, port->pool, hashes);
     chain_port_table(port->beside, &port->beside_table);
@@ -71,9 +74,10 @@ void chain_port_free(struct chain_port *port)
 // The daemon may report a block before its header is here.
 static void follow_daemon(struct chain_port *port)
 {
-    const struct header_node *tip =
-        header_chain_find(sharechain_headers(port->chain), &port->daemon_tip);
-    if (tip != NULL)
+    const struct header_node *tip;
+    enum found found = header_chain_read(sharechain_headers(port->chain), &port->daemon_tip, &tip);
+    port->is_daemon_tip_late = found == FOUND_LATER;
+    if (found == FOUND_YES)
         sharechain_set_daemon_height(port->chain, tip->height);
 }
 
@@ -134,7 +138,7 @@ static bool port_has_link(void *context, const struct hash256 *id)
     const struct chain_port *port = context;
     return hash_equal(id, &port->pool->id) ||
            sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID ||
-           sharechain_is_old_link(port->chain, id);
+           sharechain_is_old_link(port->chain, id) == FOUND_YES;
 }
 
 static bool port_has_header(void *context, const struct hash256 *id)
@@ -146,7 +150,7 @@ static bool port_has_header(void *context, const struct hash256 *id)
 static bool port_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct chain_port *port = context;
-    bool is_found = sharechain_share_bytes(port->chain, id, out);
+    bool is_found = sharechain_share_bytes(port->chain, id, out) == FOUND_YES;
     if (!is_found)
         sharechain_check_stored(port->chain, id);
     return is_found;
@@ -155,7 +159,7 @@ static bool port_share_bytes(void *context, const struct hash256 *id, struct buf
 static bool port_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct chain_port *port = context;
-    bool is_found = sharechain_body_bytes(port->chain, id, out);
+    bool is_found = sharechain_body_bytes(port->chain, id, out) == FOUND_YES;
     if (!is_found)
         sharechain_check_stored(port->chain, id);
     return is_found;
@@ -166,7 +170,8 @@ static bool port_proves_work(void *context, const struct hash256 *id, const uint
     const struct chain_port *port = context;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
     return sharechain_is_credited(port->chain, id, CHAIN_PORT_WORK_LINKS) &&
-           sharechain_share_tag(port->chain, id, tag) && memcmp(tag, node_tag, sizeof(tag)) == 0;
+           sharechain_share_tag(port->chain, id, tag) == FOUND_YES &&
+           memcmp(tag, node_tag, sizeof(tag)) == 0;
 }
 
 static bool port_is_plausible(void *context, const struct hash256 *id)
@@ -327,6 +332,7 @@ static enum verdict port_add_share(void *context, const struct share_arrival *ar
         return add_known(port, &decoded);
     case VERDICT_UNKNOWN:
     case VERDICT_IGNORED:
+    case VERDICT_LATER:
         break;
     }
     return add_new(port, &decoded, now);
@@ -342,16 +348,22 @@ static size_t port_headers_after(void *context, const struct hash256 *wanted,
                                  const struct locator *locator, size_t count_max,
                                  struct buffer *out)
 {
-    const struct chain_port *port = context;
-    return sharechain_headers_after(port->chain, wanted, locator, count_max, out);
+    struct chain_port *port = context;
+    size_t before = out->size;
+    port->late_answers +=
+        sharechain_headers_after(port->chain, wanted, locator, count_max, out) == FOUND_LATER;
+    return (out->size - before) / HEADER_SIZE;
 }
 
 static size_t port_links_after(void *context, const struct locator *locator, size_t count_max,
                                struct hash256 *from, struct buffer *out)
 {
     struct chain_port *port = context;
-    uint32_t height = sharechain_common_height(port->chain, locator, from);
-    return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
+    uint32_t height;
+    if (sharechain_common_height(port->chain, locator, from, &height) != FOUND_YES ||
+        sharechain_skeletons_from(port->chain, height + 1, count_max, out) != FOUND_YES)
+        return 0;
+    return skeletons_count(out);
 }
 
 static size_t port_loose(void *context, struct hash256 *ids, size_t count_max)
@@ -387,7 +399,7 @@ static bool port_is_confirmed(void *context)
 static uint64_t port_reads_refused(void *context)
 {
     const struct chain_port *port = context;
-    return sharechain_reads_refused(port->chain);
+    return sharechain_reads_refused(port->chain) + port->late_answers;
 }
 
 static void port_forget_source(void *context, uint32_t source)
@@ -417,7 +429,8 @@ static bool disk_lags(const struct chain_port *port)
 static bool port_is_ready(void *context, uint64_t hashes)
 {
     const struct chain_port *port = context;
-    return port->hashes->done >= hashes && !disk_lags(port) && !sharechain_frees_room(port->chain);
+    return port->hashes->done >= hashes && !disk_lags(port) &&
+           !sharechain_awaits_disk(port->chain) && !sharechain_frees_room(port->chain);
 }
 
 void chain_port_table(struct chain_port *port, struct network_chain *table)
@@ -464,8 +477,23 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
     };
 }
 
+static bool awaits_disk(const struct chain_port *port)
+{
+    return port->is_daemon_tip_late || sharechain_awaits_disk(port->chain);
+}
+
+void chain_port_disk_answered(struct chain_port *port)
+{
+    port->retry_at = (struct mono_time){INT64_MIN};
+}
+
 void chain_port_tick(struct chain_port *port, struct now now)
 {
+    if (mono_is_due(port->retry_at, now) && awaits_disk(port)) {
+        port->retry_at = mono_after(now.mono, RETRY_MS);
+        follow_daemon(port);
+        sharechain_retry(port->chain);
+    }
     if (mono_is_due(port->tidy_at, now) && !sharechain_is_tidy(port->chain)) {
         port->tidy_at = mono_after(now.mono, TIDY_MS);
         follow_daemon(port);
@@ -484,5 +512,7 @@ struct mono_time chain_port_next_deadline(const struct chain_port *port)
     struct mono_time next = mono_min(port_held_deadline(port), port_held_deadline(port->beside));
     if (port->beside->chain != NULL)
         next = mono_min(next, port->other_until);
+    if (awaits_disk(port))
+        next = mono_min(next, port->retry_at);
     return sharechain_is_tidy(port->chain) ? next : mono_min(next, port->tidy_at);
 }

@@ -49,6 +49,8 @@ void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id
 // Auxiliary blocks of other nodes are accepted on the newest CHAIN_PORT_AUX_TIPS ones.
 void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits);
 
+// Late reads of the store have arrived: the next tick repeats what has waited for them.
+void chain_port_disk_answered(struct chain_port *port);
 // Adds held links whose time has come, and does a step of sharechain_tidy.
 void chain_port_tick(struct chain_port *port, struct now now);
 struct mono_time chain_port_next_deadline(const struct chain_port *port);

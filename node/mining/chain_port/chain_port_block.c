@@ -208,7 +208,7 @@ bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin 
 {
     const struct chain_port *port = context;
     struct block_share found;
-    return sharechain_share_stored(port->chain, share_id, &found.share, &found.pow) &&
+    return sharechain_share_stored(port->chain, share_id, &found.share, &found.pow) == FOUND_YES &&
            (coin == COIN_AUX ? awaits_aux_block(port, &found) : awaits_own_block(port, &found));
 }
 
@@ -217,7 +217,7 @@ enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
 {
     const struct chain_port *port = context;
     struct block_share found;
-    if (!sharechain_share_stored(port->chain, share_id, &found.share, &found.pow))
+    if (sharechain_share_stored(port->chain, share_id, &found.share, &found.pow) != FOUND_YES)
         return CHAIN_COPY_WRONG;
     if (block->coin == COIN_OWN)
         return check_own_block(port, &found, block);

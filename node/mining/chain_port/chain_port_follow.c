@@ -27,13 +27,15 @@ static uint32_t last_here(const struct chain_proof *proof, const struct sharecha
 }
 
 // A deep fork is followed only if its tip builds on the local daemon's best chain.
-static bool daemon_agrees(const struct chain_proof *proof)
+static enum found daemon_agrees(const struct chain_proof *proof)
 {
     const struct chain_port *port = proof->port;
     struct header_chain *headers = sharechain_headers(port->chain);
     const struct header_node *tip = proof->walk.tip;
-    const struct header_node *daemon = header_chain_find(headers, &port->daemon_tip);
-    return daemon != NULL && header_chain_is_on_branch(headers, daemon, tip->height, &tip->id);
+    const struct header_node *daemon;
+    enum found found = header_chain_read(headers, &port->daemon_tip, &daemon);
+    return found != FOUND_YES ? found
+                              : header_chain_is_on_branch(headers, daemon, tip->height, &tip->id);
 }
 
 static bool may_log(struct chain_port *port, struct now now)
@@ -55,14 +57,15 @@ static void refuse_deep_fork(const struct chain_proof *proof, uint32_t depth, st
                                      "that the daemon is synced and has peers"));
 }
 
-static bool is_allowed(const struct chain_proof *proof, const struct hash256 *here, struct now now)
+static enum found is_allowed(const struct chain_proof *proof, const struct hash256 *here,
+                             struct now now)
 {
     const struct sharechain *chain = proof->port->chain;
     uint32_t depth = sharechain_tip_height(chain) - sharechain_fork_height(chain, here);
-    if (depth <= CHAIN_PORT_FORK_MAX || daemon_agrees(proof))
-        return true;
-    refuse_deep_fork(proof, depth, now);
-    return false;
+    enum found agrees = depth <= CHAIN_PORT_FORK_MAX ? FOUND_YES : daemon_agrees(proof);
+    if (agrees == FOUND_NO)
+        refuse_deep_fork(proof, depth, now);
+    return agrees;
 }
 
 // Only once it has happened: no peer may serve the links of a proven chain.
@@ -107,8 +110,8 @@ static void other_end(struct chain_port *port)
     sharechain_other_discard(port->chain);
 }
 
-static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_plan *plan,
-                         struct now now)
+static enum found begin_beside(struct chain_proof *proof, int64_t base, struct chain_plan *plan,
+                               struct now now)
 {
     struct chain_port *port = proof->port;
     // A root at link 1 would make `oldest` say that nothing is pruned.
@@ -117,14 +120,15 @@ static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_p
     if (port->pool->version < 3 && proof->from_height > 0 &&
         !sharechain_can_continue(port->chain)) {
         port->wants_whole_proof = true;
-        return false;
+        return FOUND_NO;
     }
     if (base < 0 || !proof_move_to_store(proof))
-        return false;
+        return FOUND_NO;
     start.serial = proof->serial;
     other_end(port);
-    if (sharechain_other_begin(port->chain, &start) == NULL)
-        return false;
+    enum found found = sharechain_other_begin(port->chain, &start);
+    if (found != FOUND_YES)
+        return found;
     port->wants_whole_proof = false;
     if (may_log(port, now))
         log_event(port->env->log, LOG_INFO, "sharechain",
@@ -132,7 +136,7 @@ static bool begin_beside(struct chain_proof *proof, int64_t base, struct chain_p
                   LOG_U64("oldest_height", start.height),
                   LOG_U64("proven_height", proof->walk.height));
     plan_beside(proof, start.height, plan, now);
-    return true;
+    return FOUND_YES;
 }
 
 bool port_proof_accept(void *context, const struct chain_proof *proven, struct chain_plan *plan,
@@ -155,14 +159,17 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
             plan_beside(proof, last_here(proof, other, &id), plan, now);
         return is_there;
     }
+    int64_t start = -1;
+    if ((!proof->is_from_own || port->pool->version < 3) &&
+        proof_start(proof, &start) == FOUND_LATER)
+        return false;
     if (!proof->is_from_own)
-        return begin_beside(proof, proof_start(proof), plan, now);
+        return begin_beside(proof, start, plan, now) == FOUND_YES;
     uint32_t here = last_here(proof, port->chain, &id);
-    int64_t start = port->pool->version < 3 ? proof_start(proof) : -1;
     if (start >= (int64_t)here + SAVED_LINKS_MIN || (start > here && here < proof->served_from))
-        return begin_beside(proof, start, plan, now);
+        return begin_beside(proof, start, plan, now) == FOUND_YES;
     *plan = (struct chain_plan){.height = here + 1};
-    return is_allowed(proof, &id, now);
+    return is_allowed(proof, &id, now) == FOUND_YES;
 }
 
 static enum chain_fetch fail(struct chain_port *port, const char *reason, struct now now)
@@ -204,8 +211,9 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     if (!proof->is_complete)
         proof->daemon_until = mono_after(now.mono, DAEMON_WAIT_MS);
     proof->is_complete = true;
-    if (needs_daemon(port, depth) && !daemon_agrees(proof)) {
-        if (!mono_is_due(proof->daemon_until, now))
+    enum found agrees = needs_daemon(port, depth) ? daemon_agrees(proof) : FOUND_YES;
+    if (agrees != FOUND_YES) {
+        if (agrees == FOUND_LATER || !mono_is_due(proof->daemon_until, now))
             return CHAIN_FETCH_WAITS;
         refuse_deep_fork(proof, depth, now);
         return CHAIN_FETCH_REFUSED;
@@ -231,8 +239,9 @@ static void make_room(const struct chain_proof *proof)
         return;
     sharechain_tip(port->chain, &own);
     int64_t blocks_behind = proof->walk.tip->height - own.tip_height;
-    if (blocks_behind < 2 * (int64_t)port->pool->window_blocks || !daemon_agrees(proof) ||
-        !proof_has_more_work(proof) || !sharechain_drop_own(port->chain))
+    if (blocks_behind < 2 * (int64_t)port->pool->window_blocks ||
+        daemon_agrees(proof) != FOUND_YES || !proof_has_more_work(proof) ||
+        !sharechain_drop_own(port->chain))
         return;
     log_event(port->env->log, LOG_WARN, "sharechain",
               "disk is nearly full: deleting the outdated share-chain before its replacement",

@@ -188,44 +188,53 @@ static void keep(struct chain_proof *proof, const uint8_t *bytes, size_t size)
 // Versions 1 and 2: the height after which that many quarters of a window of work remain up to the
 // epoch of a share on this link. Doubles after each start that was too late. 0: the whole proof is
 // needed, and perhaps more.
-static int64_t windows_behind(const struct chain_proof *proof, int64_t height, uint64_t quarters)
+static enum found windows_behind(const struct chain_proof *proof, int64_t height, uint64_t quarters,
+                                 int64_t *behind)
 {
     const struct chain_port *port = proof->port;
     const struct trail *trail = &proof->trail;
+    *behind = 0;
     if (height <= trail->first)
-        return 0;
+        return FOUND_NO;
     height = trail_below(trail, height, trail_find(trail, height)->tip_height - 6);
     const struct trail_link *epoch = trail_find(trail, height);
-    const struct header_node *tip =
-        header_chain_recall(sharechain_headers(port->chain), &epoch->tip);
-    if (tip == NULL)
-        return 0;
+    const struct header_node *tip;
+    enum found found = header_chain_recall(sharechain_headers(port->chain), &epoch->tip, &tip);
+    if (found != FOUND_YES)
+        return found;
     struct u256 wanted = sharechain_window_wanted(port->chain, tip);
     bool overflowed = false;
     wanted = u256_multiply_u64(&wanted, quarters << port->failures, &overflowed);
     wanted = u256_divide_u64(&wanted, 4);
     for (; height > trail->first && !overflowed; height--) {
         struct u256 sum = u256_subtract(&epoch->work, &trail_find(trail, height)->work);
-        if (u256_compare(&sum, &wanted) >= 0)
-            return height;
+        if (u256_compare(&sum, &wanted) >= 0) {
+            *behind = height;
+            return FOUND_YES;
+        }
     }
-    return 0;
+    return FOUND_NO;
 }
 
 // In versions 1 and 2, two windows by work suffice if that is less than the base. Skeletons show
 // work, not credits; these differ by luck and by shares left out: a quarter of a window and
 // LUCK_LINKS. Shares may still be credited for a horizon, and stale links may credit equally old
 // ones, whose windows reach further back: half a window.
-int64_t proof_start(const struct chain_proof *proof)
+enum found proof_start(const struct chain_proof *proof, int64_t *start)
 {
     const struct pool *pool = proof->port->pool;
-    int64_t base = trail_base(&proof->trail, pool);
-    if (pool->version >= 3)
-        return base;
-    int64_t height = windows_behind(proof, proof->walk.height, 9);
-    int64_t late = windows_behind(proof, proof->walk.height - 2 * (int64_t)pool->horizon, 6);
-    height = (late < height ? late : height) - LUCK_LINKS - history_margin(pool) - 1;
-    return height > base && height > proof->trail.first ? height : base;
+    int64_t height, late;
+    *start = trail_base(&proof->trail, pool);
+    if (pool->version < 3) {
+        if (windows_behind(proof, proof->walk.height, 9, &height) == FOUND_LATER ||
+            windows_behind(proof, proof->walk.height - 2 * (int64_t)pool->horizon, 6, &late) ==
+                FOUND_LATER)
+            return FOUND_LATER;
+        height = (late < height ? late : height) - LUCK_LINKS - history_margin(pool) - 1;
+        if (height > *start && height > proof->trail.first)
+            *start = height;
+    }
+    return *start < 0 ? FOUND_NO : FOUND_YES;
 }
 
 // Proofs of versions 1 and 2 have no limit, so they forget links below their start.
@@ -234,9 +243,9 @@ static void trim(struct chain_proof *proof)
     if (proof->port->pool->version >= 3 || proof->is_from_other ||
         (proof->walk.height - proof->from_height) % TRIMMED_AT_ONCE != 0)
         return;
-    int64_t kept = proof_start(proof) - TRIMMED_AT_ONCE;
-    if (kept > proof->trail.first)
-        trail_trim(&proof->trail, (uint32_t)kept);
+    int64_t start;
+    if (proof_start(proof, &start) == FOUND_YES && start - TRIMMED_AT_ONCE > proof->trail.first)
+        trail_trim(&proof->trail, (uint32_t)(start - TRIMMED_AT_ONCE));
 }
 
 // Checks the result in advance, before a header is requested: a skeleton that does not follow the
@@ -294,9 +303,11 @@ static enum chain_proof_result add_link(struct chain_proof *proof, const struct 
     struct header_chain *headers = sharechain_headers(port->chain);
     struct header header;
     header_decode(skeleton->header, &header);
-    if (header_chain_recall(headers, &header.prev) == NULL) {
-        if (header_chain_has(headers, &header.prev))
-            return CHAIN_PROOF_AGAIN;
+    const struct header_node *prev;
+    enum found found = header_chain_recall(headers, &header.prev, &prev);
+    if (found == FOUND_LATER)
+        return CHAIN_PROOF_AGAIN;
+    if (found == FOUND_NO) {
         state->header = header.prev;
         return header_chain_verdict(headers, &header.prev) == VERDICT_INVALID
                    ? CHAIN_PROOF_BAD

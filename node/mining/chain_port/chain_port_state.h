@@ -70,6 +70,8 @@ struct chain_port {
     size_t held_count, held_bytes;
     struct port_hashes *hashes; // of both ports
     struct mono_time tidy_at;
+    struct mono_time retry_at; // of what waits for the disk
+    uint64_t late_answers;
     struct chain_proof *proofs;      // all open proofs
     uint32_t locator_lowest;         // of the last locator: it has no own link below this height
     uint32_t locator_served;         // and as served_from of a proof
@@ -85,6 +87,7 @@ struct chain_port {
     struct mono_time other_until; // then the other chain is discarded, if it is abandoned
     bool is_contradicted;         // of that port: what it has taken on trust is wrong
     struct hash256 daemon_tip;    // zeros: not known
+    bool is_daemon_tip_late;      // its header is being read
     struct aux_tip {
         struct hash256 id;
         uint32_t bits; // of the next block; 0: none
@@ -142,8 +145,8 @@ bool port_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now
 size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids);
 // Whether the proven chain is better than the own one.
 bool proof_has_more_work(const struct chain_proof *proof);
-// The height of the root for a new node; -1 if the proof does not reach it.
-int64_t proof_start(const struct chain_proof *proof);
+// The height of the root for a new node. FOUND_NO, and -1, if the proof does not reach it.
+MUST_USE enum found proof_start(const struct chain_proof *proof, int64_t *start);
 // False without a store.
 bool proof_move_to_store(struct chain_proof *proof);
 // The lowest header that an open proof needs; INT64_MAX if there is none.

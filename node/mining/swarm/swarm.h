@@ -112,6 +112,8 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
 bool swarm_wants_proof(const struct swarm *swarm);
 void swarm_tip_changed(struct swarm *swarm);
 void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id);
+// Continues what has waited for reads of the store.
+void swarm_store_woken(struct swarm *swarm);
 // The same for the auxiliary chain, with the bits that its next block needs.
 void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits);
 // A miner of this node found a block. Its share is valid and already added.

@@ -47,6 +47,12 @@ void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id)
         chain_port_set_daemon_tip(swarm->port, id);
 }
 
+void swarm_store_woken(struct swarm *swarm)
+{
+    if (swarm->port != NULL)
+        chain_port_disk_answered(swarm->port);
+}
+
 void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
 {
     if (swarm->port != NULL)
@@ -59,7 +65,8 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
     uint8_t bytes[SHARE_SIZE_MAX];
     struct buffer share;
     buffer_init_fixed(&share, bytes, sizeof(bytes));
-    if (swarm->network == NULL || !sharechain_share_bytes(swarm->core->sharechain, id, &share))
+    if (swarm->network == NULL ||
+        sharechain_share_bytes(swarm->core->sharechain, id, &share) != FOUND_YES)
         return;
     struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
     network_block_found(swarm->network, &found, block, net_loop_now(swarm->core->loop));

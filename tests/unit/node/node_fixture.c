@@ -212,8 +212,8 @@ static bool answer_by_headers(struct idle_node *node)
     size_t count = ledger_questions(node->books.ledger, COIN_OWN, questions, WATCH_QUESTIONS_MAX);
     for (size_t i = 0; i < count; i++) {
         struct hash256 id;
-        bool has_id =
-            header_chain_id_at(headers, header_chain_best(headers), questions[i].height, &id);
+        bool has_id = header_chain_id_at(headers, header_chain_best(headers), questions[i].height,
+                                         &id) == FOUND_YES;
         blocks_answered(&node->mining.blocks, &questions[i], has_id ? &id : NULL);
     }
     return count > 0;

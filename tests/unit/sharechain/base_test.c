@@ -196,8 +196,8 @@ static void give_links(struct port_node *from, struct port_node *to, uint32_t co
         buffer_init_fixed(&share, made.bytes, sizeof(made.bytes));
         buffer_init(&body, CHAIN_BODY_MAX);
         assert_true(sharechain_link_at(from->chain, height, &link));
-        assert_true(sharechain_share_bytes(from->chain, &link.id, &share));
-        assert_true(sharechain_body_bytes(from->chain, &link.id, &body));
+        assert_true(sharechain_share_bytes(from->chain, &link.id, &share) == FOUND_YES);
+        assert_true(sharechain_body_bytes(from->chain, &link.id, &body) == FOUND_YES);
         made.size = share.size;
         made.body = body.data;
         made.body_size = body.size;

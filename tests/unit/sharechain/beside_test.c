@@ -66,7 +66,7 @@ static void fill_segments(struct sharechain *chain)
         uint32_t end = i + 1 < OLD_SEGMENTS_MAX ? 3 * i + 3 : chain->best->height;
         for (uint32_t height = 3 * i + 1; height <= end; height++) {
             buffer_reset(&skeleton);
-            assert_true(sharechain_proof_get(chain, serial, height, &skeleton));
+            assert_true(sharechain_proof_get(chain, serial, height, &skeleton) == FOUND_YES);
             struct bytes_view view = {bytes, skeleton.size};
             sharechain_proof_put(chain, 1000 + i, height, &view);
         }
@@ -201,7 +201,7 @@ static void restart_keeps_an_unfinished_chain_and_the_fetch_goes_on(void **state
         assert_non_null(other);
         assert_int_equal(sharechain_tip_height(other), sharechain_root_height(other) + fetched);
         buffer_init_fixed(&skeleton, bytes, sizeof(bytes));
-        assert_true(old_skeleton(other, sharechain_tip_height(other) + 1, &skeleton));
+        assert_true(old_skeleton(other, sharechain_tip_height(other) + 1, &skeleton) == FOUND_YES);
         assert_tip(&pair.b, &own);
         pair_grow(&pair, &pair.a, 5);
     }

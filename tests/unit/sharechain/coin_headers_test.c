@@ -96,14 +96,13 @@ static void damaged_old_header_delays_answers_and_is_requested(void **state)
     const struct locator none = {NULL, 0};
     struct buffer out;
     buffer_init(&out, SIZE_MAX);
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), 0);
-    assert_int_equal(sharechain_reads_refused(scene.chain), 1); // so the answer is not sent
+    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), FOUND_LATER);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 1);
     assert_true(hash_equal(&id, &first.id));
     assert_int_equal(sharechain_add_header(scene.chain, first.bytes), VERDICT_VALID);
     assert_int_equal(sharechain_lacking(scene.chain, MISSING_HEADER, &id, &source, 1), 0);
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), 10);
-    assert_int_equal(sharechain_reads_refused(scene.chain), 1);
+    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 10, &out), FOUND_YES);
+    assert_int_equal(out.size, 10 * HEADER_SIZE);
     buffer_clear(&out);
     scene_close(&scene);
 }

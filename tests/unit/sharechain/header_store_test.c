@@ -70,11 +70,18 @@ static void rewrite(struct scene *scene, size_t i, size_t size)
         store_put(scene->store, STORE_HEADERS, key, sizeof(key), scene->nodes[i].bytes, size);
 }
 
+static const struct header_node *recall(struct header_chain *chain, const struct hash256 *id)
+{
+    const struct header_node *node;
+    assert_int_not_equal(header_chain_recall(chain, id, &node), FOUND_LATER);
+    return node;
+}
+
 static void assert_recalled(struct scene *scene, size_t i)
 {
     struct header_chain *chain = scene->f.chain;
     const struct header_node *expected = &scene->nodes[i];
-    const struct header_node *node = header_chain_recall(chain, &expected->id);
+    const struct header_node *node = recall(chain, &expected->id);
     assert_non_null(node);
     assert_int_equal(node->height, expected->height);
     assert_int_equal(node->median_time, expected->median_time);
@@ -90,9 +97,10 @@ static size_t serve(struct scene *scene, const struct hash256 *wanted, size_t ha
     struct hash256 ids[2] = {{{9}}, scene->nodes[has].id};
     struct buffer out;
     buffer_init(&out, SIZE_MAX);
-    size_t count =
+    enum found found =
         header_chain_after(scene->f.chain, wanted, &(struct locator){ids, 2}, 2000, &out);
-    assert_int_equal(out.size, count * HEADER_SIZE);
+    size_t count = out.size / HEADER_SIZE;
+    assert_true(found == FOUND_LATER || (found == FOUND_YES) == (count > 0));
     for (size_t i = 0; i < count; i++)
         assert_memory_equal(out.data + i * HEADER_SIZE, scene->nodes[first + i].bytes, HEADER_SIZE);
     buffer_clear(&out);
@@ -120,14 +128,16 @@ static void old_header_returns_only_on_demand(void **state)
     assert_int_equal(header_chain_add(chain, scene->nodes[100].bytes, NULL), VERDICT_VALID);
     for (size_t i = 1; i < LENGTH; i++)
         assert_recalled(scene, i);
-    assert_true(header_chain_has_grown(chain));
+    assert_true(header_chain_has_upkeep(chain));
     const struct header_node *kept = header_chain_find(chain, &scene->nodes[3000].id);
     header_chain_keep_from(chain, kept->height);
-    assert_false(header_chain_has_grown(chain));
+    assert_false(header_chain_has_upkeep(chain));
     assert_ptr_equal(header_chain_find(chain, &scene->nodes[3000].id), kept);
-    assert_null(header_chain_find(chain, old));
+    assert_int_equal(header_chain_read(chain, old, &kept), FOUND_NO);
     header_chain_keep_from(chain, ANCHOR + 100);
-    assert_non_null(header_chain_find(chain, old));
+    assert_null(header_chain_find(chain, old));
+    assert_int_equal(header_chain_read(chain, old, &kept), FOUND_YES);
+    assert_ptr_equal(header_chain_find(chain, old), kept);
     header_chain_keep_from(chain, INT64_MAX);
     assert_in_range(header_chain_memory_count(chain), 1, MEMORY_MAX);
     scene_free(scene);
@@ -140,7 +150,7 @@ static void id_that_resembles_an_old_one_is_no_damage(void **state)
     struct hash256 id = scene->nodes[100].id;
     id.bytes[20] ^= 1;
     assert_false(header_chain_has(scene->f.chain, &id));
-    assert_null(header_chain_recall(scene->f.chain, &id));
+    assert_null(recall(scene->f.chain, &id));
     assert_false(header_chain_lost(scene->f.chain, &id));
     scene_free(scene);
 }
@@ -155,8 +165,10 @@ static void restart_reads_only_recent_headers_and_serves_all(void **state)
     assert_in_range(scene->f.good_count, HEADER_CHAIN_RECENT, 2 * HEADER_CHAIN_RECENT + 1);
     assert_int_equal(header_chain_count(chain), LENGTH + 1);
     assert_whole(scene);
-    assert_true(header_chain_is_on_branch(chain, best, ANCHOR + 7, &scene->nodes[7].id));
-    assert_false(header_chain_is_on_branch(chain, best, ANCHOR + 7, &scene->nodes[8].id));
+    assert_int_equal(header_chain_is_on_branch(chain, best, ANCHOR + 7, &scene->nodes[7].id),
+                     FOUND_YES);
+    assert_int_equal(header_chain_is_on_branch(chain, best, ANCHOR + 7, &scene->nodes[8].id),
+                     FOUND_NO);
     struct hash256 ids[64];
     size_t count = header_chain_locator(chain, ids, 64);
     assert_memory_equal(&ids[count - 2], &scene->nodes[LENGTH - 8199].id, 32);
@@ -249,14 +261,15 @@ static void stale_header_that_arrives_late_is_kept_and_served(void **state)
 {
     (void)state;
     struct scene *scene = scene_new();
-    const struct header_node *parent = header_chain_recall(scene->f.chain, &scene->nodes[50].id);
+    const struct header_node *parent = recall(scene->f.chain, &scene->nodes[50].id);
     struct header_node stale = *extend(&scene->f, parent, parent->time + 7);
     assert_int_equal(stale.median_time, scene->nodes[51].median_time);
     assert_whole(scene);
     extend_by(&scene->f, header_chain_best(scene->f.chain), 1, 150);
     restart(scene);
     const struct header_node *best = header_chain_best(scene->f.chain);
-    assert_false(header_chain_is_on_branch(scene->f.chain, best, stale.height, &stale.id));
+    assert_int_equal(header_chain_is_on_branch(scene->f.chain, best, stale.height, &stale.id),
+                     FOUND_NO);
     scene->nodes[51] = stale;
     assert_int_equal(serve(scene, &stale.id, LENGTH, 51), 1);
     assert_int_equal(serve(scene, &stale.id, 40, 41), 11);
@@ -270,7 +283,7 @@ static void fork_far_below_the_memory_becomes_the_best_chain(void **state)
     struct header_chain *chain = scene->f.chain;
     struct hash256 old_id = scene->nodes[200].id;
     for (size_t i = 101; i <= LENGTH; i++) { // faster blocks, so higher difficulty
-        const struct header_node *parent = header_chain_recall(chain, &scene->nodes[i - 1].id);
+        const struct header_node *parent = recall(chain, &scene->nodes[i - 1].id);
         scene->nodes[i] = *extend(&scene->f, parent, parent->time + 60);
         header_chain_keep_from(chain, INT64_MAX);
     }
@@ -278,7 +291,8 @@ static void fork_far_below_the_memory_becomes_the_best_chain(void **state)
     restart(scene);
     assert_whole(scene);
     const struct header_node *best = header_chain_best(scene->f.chain);
-    assert_false(header_chain_is_on_branch(scene->f.chain, best, ANCHOR + 200, &old_id));
+    assert_int_equal(header_chain_is_on_branch(scene->f.chain, best, ANCHOR + 200, &old_id),
+                     FOUND_NO);
     assert_true(header_chain_has(scene->f.chain, &old_id));
     scene_free(scene);
 }

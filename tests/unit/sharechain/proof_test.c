@@ -44,8 +44,11 @@ static size_t links_from_the_oldest(void *context, const struct locator *locator
     bool continues = sharechain_link(port->chain, &locator->ids[0], &first) &&
                      first.height + 2 < sharechain_tip_height(port->chain);
     const struct locator used = {locator->ids, continues};
-    uint32_t height = sharechain_common_height(port->chain, &used, from);
-    return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
+    uint32_t height;
+    assert_int_equal(sharechain_common_height(port->chain, &used, from, &height), FOUND_YES);
+    return sharechain_skeletons_from(port->chain, height + 1, count_max, out) == FOUND_YES
+               ? skeletons_count(out)
+               : 0;
 }
 
 static void lighter_chain_is_not_written_to_the_store(void **state)
@@ -110,7 +113,9 @@ static size_t last_links_only(void *context, const struct locator *locator, size
     (void)locator;
     assert_true(sharechain_link_at(port->chain, sharechain_tip_height(port->chain) - 5, &link));
     *from = link.id;
-    return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out);
+    return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out) == FOUND_YES
+               ? skeletons_count(out)
+               : 0;
 }
 
 static void proof_that_is_too_short_does_not_bar_its_tip(void **state)
@@ -224,7 +229,7 @@ static void start_from_the_base_is_called_off_when_gossip_brings_the_link(void *
     struct made_share link = pair_make(&pair, &pair.a, MAKER_LINK);
     assert_int_equal(pair_relay(&pair, &pair.a, &link), VERDICT_VALID);
     buffer_init(&skeleton, 2 + SKELETON_SIZE_MAX);
-    assert_int_equal(sharechain_skeletons_from(pair.a.chain, height, 1, &skeleton), 1);
+    assert_int_equal(sharechain_skeletons_from(pair.a.chain, height, 1, &skeleton), FOUND_YES);
     struct chain_proof *proof = table->proof_new(table->context, &own);
     assert_int_equal(table->proof_step(proof, skeleton.data + 2, skeleton.size - 2, &proven),
                      CHAIN_PROOF_OK);

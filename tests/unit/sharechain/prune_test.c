@@ -269,7 +269,7 @@ static void interrupted_removal_is_finished_at_the_next_start(void **state)
     assert_true(sharechain_link_at(node->chain, 20, &view));
     buffer_init(&share, CHAIN_SHARE_MAX + 32);
     write_bytes(&share, view.id.bytes, 32);
-    assert_true(sharechain_share_bytes(node->chain, &view.id, &share));
+    assert_true(sharechain_share_bytes(node->chain, &view.id, &share) == FOUND_YES);
     prune_all(node);
     assert_true(sharechain_root_height(node->chain) > 20);
     size_t count = port_node_entries(node, STORE_SHARES);
@@ -362,7 +362,7 @@ static void copies_that_wait_for_what_is_gone_are_dropped(void **state)
     struct buffer out;
     buffer_init_fixed(&out, bytes, sizeof(bytes));
     assert_true(sharechain_link_at(node->chain, 20, &link));
-    assert_true(sharechain_share_bytes(node->chain, &link.id, &out));
+    assert_true(sharechain_share_bytes(node->chain, &link.id, &out) == FOUND_YES);
     assert_true(share_decode(&pair.pool, bytes, out.size, &share));
     memset(share.info.anchor.bytes, 0x11, 32); // an unknown link on a losing branch
     buffer_reset(&out);

@@ -212,7 +212,8 @@ static struct hash256 skeletons_hash(struct sharechain *chain)
     struct link_view tip;
     sharechain_tip(chain, &tip);
     buffer_init(&skeletons, (size_t)(tip.height + 1) * (2 + SKELETON_SIZE_MAX));
-    assert_int_equal(sharechain_skeletons_from(chain, 1, tip.height, &skeletons), tip.height);
+    assert_int_equal(sharechain_skeletons_from(chain, 1, tip.height, &skeletons), FOUND_YES);
+    assert_int_equal(skeletons_count(&skeletons), tip.height);
     sha256_once(skeletons.data, skeletons.size, &hash);
     buffer_clear(&skeletons);
     return hash;

@@ -18,6 +18,25 @@ struct scene {
     int64_t clock_s;
 };
 
+// Both return the number of items that were appended.
+static size_t headers_after(const struct sharechain *chain, const struct hash256 *wanted,
+                            const struct locator *locator, size_t count_max, struct buffer *out)
+{
+    size_t before = out->size;
+    enum found found = sharechain_headers_after(chain, wanted, locator, count_max, out);
+    assert_int_equal(found, out->size > before ? FOUND_YES : FOUND_NO);
+    return (out->size - before) / HEADER_SIZE;
+}
+
+static size_t skeletons_from(struct sharechain *chain, uint32_t height, size_t count_max,
+                             struct buffer *out)
+{
+    size_t before = skeletons_count(out);
+    enum found found = sharechain_skeletons_from(chain, height, count_max, out);
+    assert_int_equal(found, skeletons_count(out) > before ? FOUND_YES : FOUND_NO);
+    return skeletons_count(out) - before;
+}
+
 static void scene_open(struct scene *scene, uint64_t seed)
 {
     maker_pool(&scene->pool, 30, 4);
@@ -118,19 +137,19 @@ static void headers_come_after_the_newest_that_is_known(void **state)
     struct locator locator = {ids, 2};
     struct buffer out;
     buffer_init(&out, 10 * HEADER_SIZE);
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &locator, 4, &out), 4);
+    assert_int_equal(headers_after(scene.chain, NULL, &locator, 4, &out), 4);
     for (size_t i = 0; i < 4; i++)
         assert_memory_equal(out.data + i * HEADER_SIZE, nodes[13 + i]->bytes, HEADER_SIZE);
     // Writes what fits and leaves the rest unchanged.
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &locator, 100, &out), 6);
+    assert_int_equal(headers_after(scene.chain, NULL, &locator, 100, &out), 6);
     assert_memory_equal(out.data + 9 * HEADER_SIZE, nodes[18]->bytes, HEADER_SIZE);
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &locator, 100, &out), 0);
+    assert_int_equal(headers_after(scene.chain, NULL, &locator, 100, &out), 0);
     buffer_reset(&out);
     struct locator none = {NULL, 0};
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &none, 1, &out), 1);
+    assert_int_equal(headers_after(scene.chain, NULL, &none, 1, &out), 1);
     assert_memory_equal(out.data, nodes[1]->bytes, HEADER_SIZE);
     ids[1] = nodes[30]->id;
-    assert_int_equal(sharechain_headers_after(scene.chain, NULL, &locator, 1, &out), 0);
+    assert_int_equal(headers_after(scene.chain, NULL, &locator, 1, &out), 0);
     buffer_clear(&out);
     scene_close(&scene);
 }
@@ -148,14 +167,14 @@ static void headers_of_a_branch_that_lost_are_served(void **state)
     struct locator locator = {&won->id, 1}; // the requesting node has only the other branch
     struct buffer out;
     buffer_init(&out, 10 * HEADER_SIZE);
-    assert_int_equal(sharechain_headers_after(scene.chain, &lost->id, &locator, 9, &out), 1);
+    assert_int_equal(headers_after(scene.chain, &lost->id, &locator, 9, &out), 1);
     assert_memory_equal(out.data, lost->bytes, HEADER_SIZE);
     locator = (struct locator){NULL, 0};
     buffer_reset(&out);
-    assert_int_equal(sharechain_headers_after(scene.chain, &lost->id, &locator, 9, &out), 2);
+    assert_int_equal(headers_after(scene.chain, &lost->id, &locator, 9, &out), 2);
     assert_memory_equal(out.data + HEADER_SIZE, lost->bytes, HEADER_SIZE);
     struct hash256 unknown = {{9}};
-    assert_int_equal(sharechain_headers_after(scene.chain, &unknown, &locator, 9, &out), 0);
+    assert_int_equal(headers_after(scene.chain, &unknown, &locator, 9, &out), 0);
     buffer_clear(&out);
     scene_close(&scene);
 }
@@ -165,7 +184,7 @@ static void walk_skeletons(struct scene *scene, struct skeleton_walk *walk, uint
 {
     struct buffer out;
     buffer_init(&out, 1 << 20);
-    size_t count = sharechain_skeletons_from(scene->chain, height, 10000, &out);
+    size_t count = skeletons_from(scene->chain, height, 10000, &out);
     struct reader reader = reader_init(out.data, out.size);
     for (size_t i = 0; i < count; i++) {
         struct skeleton skeleton;
@@ -259,13 +278,13 @@ static void skeletons_stop_where_the_room_ends(void **state)
     add_links(&scene, 20);
     struct buffer out;
     buffer_init(&out, 2000);
-    size_t count = sharechain_skeletons_from(scene.chain, 1, 100, &out);
+    size_t count = skeletons_from(scene.chain, 1, 100, &out);
     assert_in_range(count, 3, 7);
     assert_false(out.failed);
     buffer_reset(&out);
-    assert_int_equal(sharechain_skeletons_from(scene.chain, 1, 2, &out), 2);
+    assert_int_equal(skeletons_from(scene.chain, 1, 2, &out), 2);
     buffer_reset(&out);
-    assert_int_equal(sharechain_skeletons_from(scene.chain, 21, 2, &out), 0);
+    assert_int_equal(skeletons_from(scene.chain, 21, 2, &out), 0);
     assert_int_equal(out.size, 0);
     buffer_clear(&out);
     scene_close(&scene);

@@ -29,15 +29,15 @@ static bool share_on_endless_anchors(void *context, const struct hash256 *id, st
     struct share share;
     struct hash256 pow;
     bool is_altered = sharechain_link(port->chain, id, &link) && link.height % 32 == 14;
-    if (!is_altered && sharechain_share_bytes(port->chain, id, out))
+    if (!is_altered && sharechain_share_bytes(port->chain, id, out) == FOUND_YES)
         return true;
     struct hash256 served = *id;
     assert_true(sharechain_link_at(port->chain, 14, &link));
     if (!is_altered)
         served = link.id;
     struct share next;
-    assert_true(sharechain_share_stored(port->chain, &link.id, &next, &pow));
-    assert_true(sharechain_share_stored(port->chain, &served, &share, &pow));
+    assert_true(sharechain_share_stored(port->chain, &link.id, &next, &pow) == FOUND_YES);
+    assert_true(sharechain_share_stored(port->chain, &served, &share, &pow) == FOUND_YES);
     for (uint32_t i = 0; i < INVENTED_MAX; i++) {
         const struct hash256 anchor = invented_id(&next, i);
         if (hash_equal(id, &served)) {

@@ -239,7 +239,7 @@ static bool is_kept(struct idle_node *node, uint8_t salt, bool is_block, bool is
     struct share share;
     struct hash256 pow;
     const struct hash256 id = find_link(node, salt, is_block, is_aux_block);
-    return sharechain_share_stored(node->sharechain, &id, &share, &pow);
+    return sharechain_share_stored(node->sharechain, &id, &share, &pow) == FOUND_YES;
 }
 
 static void surge_keeps_the_share_of_a_block_of_either_chain(void **state)
@@ -452,7 +452,7 @@ static void block_of_a_peer_is_made_from_its_share(void **state)
     const struct aux_txs txs = {.count = 0};
     const struct hash256 pow = {{0}};
     buffer_init(&whole, 100000);
-    assert_true(sharechain_aux_block(node->sharechain, &share, &txs, &whole));
+    assert_true(sharechain_aux_block(node->sharechain, &share, &txs, &whole) == FOUND_YES);
     assert_null(aux_block_fault(whole.data, whole.size, &pow));
     struct hash256 id;
     header_id(whole.data, &id);

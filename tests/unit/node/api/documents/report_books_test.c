@@ -95,7 +95,7 @@ static void expect_all(const struct sharechain *chain, struct ids *ids)
         buffer_init(&bytes, 1 << 20);
         assert_true(sharechain_link_at(chain, height, &link));
         ids_add(ids, &link.id, height);
-        assert_true(sharechain_body_bytes(chain, &link.id, &bytes));
+        assert_true(sharechain_body_bytes(chain, &link.id, &bytes) == FOUND_YES);
         assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
         for (size_t i = 0; i < body.count; i++) {
             struct hash256 id;
@@ -162,7 +162,7 @@ static void share_is_told_as_its_bytes_say(void **state)
     struct ids *all = gather(fixture, 500, NULL);
     id = all->items[all->count / 2];
     free(all);
-    assert_true(sharechain_share_stored(fixture->node.sharechain, &id, &share, &pow));
+    assert_true(sharechain_share_stored(fixture->node.sharechain, &id, &share, &pow) == FOUND_YES);
     hash_to_hex(&id, hex);
     snprintf(request, sizeof(request), "{\"command\":\"share\",\"id\":\"%s\"}", hex);
     ask(&fixture->node, &answer, request);

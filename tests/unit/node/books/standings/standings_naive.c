@@ -43,7 +43,7 @@ static struct naive_credit *read_share(struct naive *naive, const struct sharech
     struct share_view view;
     struct u256 target;
     buffer_init_fixed(&buffer, bytes, sizeof(bytes));
-    assert_true(sharechain_share_bytes(chain, id, &buffer));
+    assert_true(sharechain_share_bytes(chain, id, &buffer) == FOUND_YES);
     assert_true(share_decode(sharechain_pool(chain), bytes, buffer.size, &share));
     assert_true(sharechain_share(chain, id, &view));
     struct naive_credit *credit = append(naive);
@@ -66,7 +66,7 @@ static void read_link(struct naive *naive, const struct sharechain *chain,
     struct buffer bytes;
     struct body body;
     buffer_init(&bytes, 1 << 20);
-    assert_true(sharechain_body_bytes(chain, &link->id, &bytes));
+    assert_true(sharechain_body_bytes(chain, &link->id, &bytes) == FOUND_YES);
     assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
     struct naive_credit fees = *read_share(naive, chain, &link->id, link);
     naive->count -= link->is_detached ? 1 : 0;

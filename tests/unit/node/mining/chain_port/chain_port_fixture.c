@@ -278,7 +278,7 @@ static void assert_equal_payout(struct port_node *a, struct port_node *b, const 
         outputs[i] = calloc(COINBASE_OUTPUTS_MAX, sizeof(struct coinbase_output));
         assert_non_null(outputs[i]);
         struct sharechain *chain = i == 0 ? a->chain : b->chain;
-        assert_true(sharechain_share_outputs(chain, id, coin, outputs[i], &counts[i]));
+        assert_true(sharechain_share_outputs(chain, id, coin, outputs[i], &counts[i]) == FOUND_YES);
     }
     assert_int_equal(counts[0], counts[1]);
     for (size_t i = 0; i < counts[0]; i++) {

@@ -358,7 +358,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
         struct body body;
         buffer_init(&bytes, 1 << 16);
         assert_true(sharechain_link_at(chain, height, &link));
-        assert_true(sharechain_body_bytes(chain, &link.id, &bytes));
+        assert_true(sharechain_body_bytes(chain, &link.id, &bytes) == FOUND_YES);
         assert_true(body_decode(bytes.data, bytes.size, 4000, &body));
         for (size_t i = 0; !is_grain && i < body.count; i++) {
             body_id_at(&body, i, &id);
@@ -368,7 +368,7 @@ static struct hash256 grain_with_tag(struct test *test, const uint8_t tag[SHARE_
     }
     assert_true(is_grain);
     buffer_init(&bytes, SHARE_SIZE_MAX);
-    assert_true(sharechain_share_bytes(chain, &id, &bytes));
+    assert_true(sharechain_share_bytes(chain, &id, &bytes) == FOUND_YES);
     assert_true(share_decode(&test->fixture.pool, bytes.data, bytes.size, &share));
     memcpy(share.info.node_tag, tag, SHARE_NODE_TAG_SIZE);
     share_encode(&share, out);
