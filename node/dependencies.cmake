@@ -32,6 +32,16 @@ shoal_needs(SECP256K1 libsecp256k1 0.2 libsecp256k1-dev)
 shoal_needs(SODIUM libsodium 1.0.18 libsodium-dev)
 shoal_needs(UV libuv 1.44 libuv1-dev)
 
+# LMDB 1.0 has another file format, and so have its previews, which call themselves 0.9.90. The
+# version is not taken from the cache, which survives an update of the library.
+set(SHOAL_LMDB_BELOW 0.9.90 CACHE INTERNAL "The first LMDB that shoal refuses")
+execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --modversion lmdb
+  OUTPUT_VARIABLE lmdb_version OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
+if(lmdb_version VERSION_GREATER_EQUAL SHOAL_LMDB_BELOW)
+  string(APPEND missing " shoal needs lmdb 0.9, but this system has ${lmdb_version}, which has the "
+    "file format of LMDB 1.0. Install 0.9 beside it, and name its folder in PKG_CONFIG_PATH.\n")
+endif()
+
 # The pkg-config file of version 6.0.1 (Debian 13) names a wrong path.
 find_library(MSGPACK_LIBRARY NAMES msgpack-c msgpackc)
 if(NOT MSGPACK_LIBRARY)

@@ -79,6 +79,8 @@ set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, ca-certificates, init-system-helpers (>= 1.52), tzdata")
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+# An update of the system must not bring a library with which the node refuses to start.
+string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", liblmdb0 (<< ${SHOAL_LMDB_BELOW})")
 file(WRITE ${made}/conffiles "/etc/shoal/shoal.conf\n")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${made}/conffiles
   ${CMAKE_CURRENT_SOURCE_DIR}/postinst ${CMAKE_CURRENT_SOURCE_DIR}/prerm

@@ -151,7 +151,7 @@ bool store_lmdb_is_intact(int file)
 {
     struct lmdb_snapshot snapshot = {.pages.fd = file};
     struct lmdb_scan scan = {.rescue = NULL};
-    if (lmdb_snapshot_renew(&snapshot) != 0 || lmdb_scan(&snapshot, &scan) != 0)
+    if (lmdb_snapshot_renew(&snapshot) != 0 || lmdb_scan_first(&snapshot, &scan) != 0)
         return false;
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
         if (scan.damaged[i] > 0)

@@ -23,7 +23,7 @@ static int open_snapshot(struct lmdb_disk *disk)
     int fd = open(disk->folder.data_path, O_RDONLY | O_CLOEXEC);
     if (fd < 0)
         return errno;
-    disk->snapshot = (struct lmdb_snapshot){.pages.fd = fd};
+    disk->snapshot = (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = disk->snapshot.is_sealed};
     return lmdb_snapshot_renew(&disk->snapshot);
 }
 
@@ -59,7 +59,7 @@ static int adopt_copy(struct lmdb_disk *disk)
         close(fd);
         return result;
     }
-    disk->snapshot = (struct lmdb_snapshot){.pages.fd = fd};
+    disk->snapshot = (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = true};
     disk->has_pass = disk->is_broken = disk->has_damaged_records = false;
     disk->is_name_synced = false;
     (void)lmdb_snapshot_renew(&disk->snapshot); // the next commit retries a failure
@@ -109,8 +109,9 @@ static struct store_notice *add_notice(struct lmdb_disk *disk, enum store_notice
 
 // Damage is reported when it has left the file, so the next start does not report it again. Puts
 // may have replaced damaged records before a pass reached them.
-static void report_loss(struct lmdb_disk *disk, uint64_t lost[STORE_TABLES_COUNT], bool was_broken)
+static void report_loss(struct lmdb_disk *disk, struct lmdb_loss *loss, bool was_broken)
 {
+    uint64_t *lost = loss->records;
     bool was_damaged = was_broken;
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
         lost[i] = lost[i] > disk->found[i] ? lost[i] : disk->found[i];
@@ -118,7 +119,7 @@ static void report_loss(struct lmdb_disk *disk, uint64_t lost[STORE_TABLES_COUNT
         was_damaged = was_damaged || lost[i] > 0;
     }
     if (was_damaged)
-        lmdb_pass_describe_loss(lost, add_notice(disk, STORE_REPAIRED));
+        lmdb_pass_describe_loss(loss, add_notice(disk, STORE_REPAIRED));
 }
 
 // Damage may have arrived since the start. A put first tries the end of its table.
@@ -165,7 +166,7 @@ static int write_checked(struct lmdb_disk *disk, const struct store_entry *first
 
 static int rescue(struct lmdb_disk *disk)
 {
-    uint64_t lost[STORE_TABLES_COUNT] = {0};
+    struct lmdb_loss loss = {.may_include_commit = false};
     end_pass(disk);
     int result = lmdb_snapshot_renew(&disk->snapshot);
     if (result == 0 &&
@@ -174,11 +175,11 @@ static int rescue(struct lmdb_disk *disk)
     if (result == 0)
         result = begin_copy(disk);
     if (result == 0)
-        result = lmdb_pass_rescue(&disk->snapshot, &disk->copy, lost);
+        result = lmdb_pass_rescue(&disk->snapshot, &disk->copy, &loss);
     if (result == 0)
         result = adopt_copy(disk);
     if (result == 0)
-        report_loss(disk, lost, true);
+        report_loss(disk, &loss, true);
     else
         result = find_real_reason(disk->folder.new_path, result);
     end_pass(disk);
@@ -247,7 +248,7 @@ bool lmdb_disk_has_chore(const struct lmdb_disk *disk)
 static int check_data(struct lmdb_disk *disk)
 {
     struct lmdb_scan scan = {.rescue = NULL};
-    int result = lmdb_scan(&disk->snapshot, &scan);
+    int result = lmdb_scan_first(&disk->snapshot, &scan);
     if (result != 0)
         return result;
     disk->is_broken = scan.is_broken;
@@ -277,7 +278,7 @@ static int finish_pass(struct lmdb_disk *disk, bool was_sealed)
     if (result != 0)
         return result;
     disk->has_pass = disk->has_damaged_records = false;
-    report_loss(disk, disk->pass.lost, false);
+    report_loss(disk, &disk->pass.loss, false);
     if (!was_sealed)
         add_notice(disk, STORE_MIGRATED);
     if (disk->pass.is_copy)
@@ -332,6 +333,8 @@ static int create_data(struct lmdb_disk *disk)
 static bool is_supported(const struct lmdb_disk *disk, char *error, size_t error_capacity)
 {
     const struct lmdb_snapshot *snapshot = &disk->snapshot;
+    if (lmdb_snapshot_has_other_format(snapshot, disk->folder.data_path, error, error_capacity))
+        return false;
     if (!snapshot->has_schema)
         return true;
     if (snapshot->schema > STORE_SCHEMA)
@@ -353,13 +356,14 @@ bool lmdb_disk_open(struct lmdb_disk *disk, const char *path, int lock, char *er
                     size_t error_capacity)
 {
     disk->snapshot.pages.fd = -1;
-    if (!lmdb_folder_open(&disk->folder, path, lock, error, error_capacity))
+    if (!lmdb_env_check_library(error, error_capacity) ||
+        !lmdb_folder_open(&disk->folder, path, lock, error, error_capacity))
         return false;
     int result = lmdb_folder_has_data(&disk->folder) ? open_snapshot(disk) : create_data(disk);
-    if (result == 0 && !is_supported(disk, error, error_capacity))
-        return false;
     if (result == 0)
         result = check_data(disk);
+    if (result == 0 && !is_supported(disk, error, error_capacity))
+        return false;
     if (result == 0 && lock == 0 && !disk->is_broken)
         result = open_env(disk);
     if (result != 0)

@@ -28,6 +28,24 @@
 #define TOUCHED_COMMIT  (256u << 10) // besides the entries: the system maps neighbouring pages
 #define TOUCHED_REMOVAL 1024u
 
+// LMDB 1.0 has another file format, and so have its previews, which call themselves 0.9.90.
+// node/dependencies.cmake has the same limit.
+#define PATCH_OF_PREVIEWS 90
+
+bool lmdb_env_check_library(char *error, size_t error_capacity)
+{
+    int major = 0, minor = 0, patch = 0;
+    (void)mdb_version(&major, &minor, &patch);
+    if (major == 0 && minor == 9 && patch < PATCH_OF_PREVIEWS)
+        return true;
+    snprintf(error, error_capacity,
+             "this system has the library LMDB %d.%d.%d, whose file format shoal does not support: "
+             "install LMDB 0.9 (below 0.9.%d), or use shoal's release archive, which contains it; "
+             "the store is unchanged",
+             major, minor, patch, PATCH_OF_PREVIEWS);
+    return false;
+}
+
 static MDB_val borrow(const void *data, size_t size)
 {
     // LMDB uses one type for input and output, so it has no const.
@@ -90,7 +108,7 @@ static int finish(MDB_txn *txn, int result)
 
 static int open_tables(struct lmdb_env *env, bool is_new)
 {
-    const struct lmdb_item seal = {(const uint8_t *)LMDB_SEAL_KEY, strlen(LMDB_SEAL_KEY), NULL, 0};
+    const struct lmdb_item seal = LMDB_SEAL;
     MDB_txn *txn;
     int result = mdb_txn_begin(env->env, NULL, is_new ? 0 : MDB_RDONLY, &txn);
     if (result != 0)

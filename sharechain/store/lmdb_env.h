@@ -16,6 +16,8 @@ struct lmdb_env {
     bool keeps_values;   // a put does not replace a value
 };
 
+// False, with a message, if the loaded LMDB has another file format than lmdb_page.h reads.
+bool lmdb_env_check_library(char *error, size_t error_capacity);
 // Creates and opens a complete, sealed store file. After an error out is closed.
 int lmdb_env_create(struct lmdb_env *out, const char *path);
 // Opens an intact store file. The map doubles when it is full. After an error out is closed.

@@ -30,7 +30,7 @@ static bool take_record(void *context, struct lmdb_item *item)
     step->bytes += sizeof(struct store_entry) + item->key_size + item->value_size;
     enum lmdb_record record = lmdb_record_open(pass->table, step->is_sealed, item);
     if (record == LMDB_RECORD_DAMAGED)
-        pass->lost[pass->table]++;
+        pass->loss.records[pass->table]++;
     if (record == LMDB_RECORD_OLD ||
         record == (pass->is_copy ? LMDB_RECORD_INTACT : LMDB_RECORD_DAMAGED))
         lmdb_batch_add(step->batch, pass->table, item, record == LMDB_RECORD_DAMAGED);
@@ -50,7 +50,7 @@ int lmdb_pass_step(struct lmdb_pass *pass, const struct lmdb_snapshot *snapshot,
         if (result != 0 || step.is_full)
             return result;
     }
-    const struct lmdb_item seal = {(const uint8_t *)LMDB_SEAL_KEY, strlen(LMDB_SEAL_KEY), NULL, 0};
+    const struct lmdb_item seal = LMDB_SEAL;
     if (!pass->is_copy && !snapshot->is_sealed)
         lmdb_batch_add(batch, STORE_META, &seal, false);
     return 0;
@@ -102,7 +102,7 @@ static uint64_t count_lost(const struct lmdb_snapshot *snapshot, enum store_tabl
 }
 
 int lmdb_pass_rescue(const struct lmdb_snapshot *snapshot, struct lmdb_env *copy,
-                     uint64_t lost[STORE_TABLES_COUNT])
+                     struct lmdb_loss *loss)
 {
     struct rescue rescue = {.copy = copy};
     struct lmdb_scan scan = {.rescue = rescue_record, .context = &rescue};
@@ -114,13 +114,14 @@ int lmdb_pass_rescue(const struct lmdb_snapshot *snapshot, struct lmdb_env *copy
     if (result != 0)
         return result;
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++)
-        lost[table] = scan.is_table_broken[table]
-                          ? count_lost(snapshot, table, lmdb_env_count(copy, table))
-                          : scan.damaged[table];
+        loss->records[table] = scan.is_table_broken[table]
+                                   ? count_lost(snapshot, table, lmdb_env_count(copy, table))
+                                   : scan.damaged[table];
+    loss->may_include_commit = snapshot->may_lack_commit || scan.has_stale_page;
     return rescue.has_records || snapshot->has_schema ? 0 : LMDB_DAMAGED;
 }
 
-void lmdb_pass_describe_loss(const uint64_t lost[STORE_TABLES_COUNT], struct store_notice *notice)
+void lmdb_pass_describe_loss(const struct lmdb_loss *loss, struct store_notice *notice)
 {
     static const char *const names[STORE_TABLES_COUNT] = {
         [STORE_META] = "payments and other records",
@@ -132,9 +133,12 @@ void lmdb_pass_describe_loss(const uint64_t lost[STORE_TABLES_COUNT], struct sto
         [STORE_SKELETONS] = "link skeletons",
         [STORE_OLD_LINKS] = "old links",
     };
+    const uint64_t *lost = loss->records;
     struct buffer text;
     memset(notice->lost, 0, sizeof notice->lost);
     buffer_init_fixed(&text, notice->lost, sizeof notice->lost - 1);
+    if (loss->may_include_commit)
+        write_text(&text, "possibly the last commit with own records such as payments");
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         const char *comma = text.size > 0 ? ", " : "";
         if (lost[table] == LMDB_LOSS_UNKNOWN)
@@ -144,6 +148,6 @@ void lmdb_pass_describe_loss(const uint64_t lost[STORE_TABLES_COUNT], struct sto
     }
     if (text.size == 0)
         write_text(&text, "no known record");
-    notice->may_lack_own =
-        lost[STORE_META] > 0 || lost[STORE_BLOCKS] > 0 || lost[STORE_WORKERS] > 0;
+    notice->may_lack_own = loss->may_include_commit || lost[STORE_META] > 0 ||
+                           lost[STORE_BLOCKS] > 0 || lost[STORE_WORKERS] > 0;
 }

@@ -8,12 +8,17 @@
 
 #define LMDB_LOSS_UNKNOWN UINT64_MAX
 
+struct lmdb_loss {
+    uint64_t records[STORE_TABLES_COUNT];
+    bool may_include_commit; // whose puts and removals, in any table, are not counted
+};
+
 struct lmdb_pass {
     bool is_copy;           // else a sweep
     enum store_table table; // of the next record; STORE_TABLES_COUNT at the end
     uint8_t key[STORE_KEY_SIZE_MAX];
     size_t key_size;
-    uint64_t lost[STORE_TABLES_COUNT]; // damaged records so far
+    struct lmdb_loss loss; // damaged records so far
 };
 
 // Reads the next megabyte. A copy adds the intact records to the batch. A sweep adds puts for
@@ -27,8 +32,8 @@ void lmdb_pass_select(const struct lmdb_pass *pass, const struct store_entry *fi
 // Writes all intact records to a new file, and counts the lost ones. Returns LMDB_DAMAGED if
 // nothing shows that the file was a store.
 int lmdb_pass_rescue(const struct lmdb_snapshot *snapshot, struct lmdb_env *copy,
-                     uint64_t lost[STORE_TABLES_COUNT]);
+                     struct lmdb_loss *loss);
 // Sets the members of the notice that describe the loss.
-void lmdb_pass_describe_loss(const uint64_t lost[STORE_TABLES_COUNT], struct store_notice *notice);
+void lmdb_pass_describe_loss(const struct lmdb_loss *loss, struct store_notice *notice);
 
 #endif

@@ -3,6 +3,9 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 
+// So many wrong checksums do not yet show that a file has records of schema 1.
+#define ACCIDENTS_MAX 2
+
 struct file_scanner {
     const struct lmdb_snapshot *snapshot;
     struct lmdb_scan *scan;
@@ -11,6 +14,11 @@ struct file_scanner {
     uint64_t entries; // of this tree so far
     int result;
 };
+
+static bool is_marked(const struct file_scanner *scanner, uint64_t number)
+{
+    return (scanner->marks[number / 8] >> number % 8 & 1) != 0;
+}
 
 // The value is a count and that many page numbers.
 static void mark_free(struct file_scanner *scanner, const struct lmdb_item *item)
@@ -21,6 +29,8 @@ static void mark_free(struct file_scanner *scanner, const struct lmdb_item *item
         scanner->scan->is_broken = true;
     for (size_t i = 1; i <= count && i < slots; i++) {
         uint64_t number = lmdb_number_at(item->value + i * sizeof(uint64_t), 8);
+        if (number < scanner->snapshot->pages.count && is_marked(scanner, number))
+            scanner->scan->has_stale_page = true;
         if (!lmdb_tree_mark(&scanner->snapshot->pages, scanner->marks, number, 1))
             scanner->scan->is_broken = true;
     }
@@ -37,8 +47,10 @@ static bool visit(void *context, struct lmdb_item *item)
         return true;
     enum store_table table = (enum store_table)scanner->tree;
     enum lmdb_record record = lmdb_record_open(table, scanner->snapshot->is_sealed, item);
-    if (record == LMDB_RECORD_DAMAGED)
-        scan->damaged[table]++;
+    scan->damaged[table] += record == LMDB_RECORD_DAMAGED;
+    scan->intact[table] += record == LMDB_RECORD_INTACT;
+    scan->old[table] += record == LMDB_RECORD_OLD;
+    scan->has_seal = scan->has_seal || record == LMDB_RECORD_SEAL;
     if (scan->rescue != NULL && (record == LMDB_RECORD_INTACT || record == LMDB_RECORD_OLD))
         scanner->result = scan->rescue(scan->context, table, item);
     return scanner->result == 0;
@@ -58,11 +70,6 @@ static void scan_tree(struct file_scanner *scanner, unsigned tree)
     scanner->scan->is_broken = true;
     if (tree < STORE_TABLES_COUNT)
         scanner->scan->is_table_broken[tree] = true;
-}
-
-static bool is_marked(const struct file_scanner *scanner, uint64_t number)
-{
-    return (scanner->marks[number / 8] >> number % 8 & 1) != 0;
 }
 
 // LMDB takes new pages from the free ones, and from behind the last one.
@@ -130,4 +137,30 @@ int lmdb_scan(const struct lmdb_snapshot *snapshot, struct lmdb_scan *scan)
         rescue_unmarked(&scanner);
     free(scanner.marks);
     return scanner.result;
+}
+
+// Only a whole STORE_META shows that there is no seal. Otherwise the majority of the records
+// decides. Those of a broken table may belong to another one, so their wrong checksums count only
+// if the file has no right one.
+static bool has_lost_seal(const struct lmdb_scan *scan)
+{
+    if (scan->has_seal || !scan->is_table_broken[STORE_META])
+        return scan->has_seal;
+    uint64_t intact = 0, old = 0;
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
+        intact += scan->intact[i];
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++)
+        old += intact == 0 || !scan->is_table_broken[i] ? scan->old[i] : 0;
+    return old <= intact + ACCIDENTS_MAX;
+}
+
+int lmdb_scan_first(struct lmdb_snapshot *snapshot, struct lmdb_scan *scan)
+{
+    *scan = (struct lmdb_scan){.rescue = NULL};
+    int result = lmdb_scan(snapshot, scan);
+    if (result != 0 || snapshot->is_sealed || !has_lost_seal(scan))
+        return result;
+    snapshot->is_sealed = snapshot->is_damaged = true;
+    *scan = (struct lmdb_scan){.rescue = NULL};
+    return lmdb_scan(snapshot, scan);
 }

@@ -1,6 +1,8 @@
 #include "sharechain/store/lmdb_snapshot.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -15,6 +17,9 @@
 #define META_SIZE      152
 #define IS_META        8
 #define MAGIC          0xbeefc0deu
+// In other formats.
+#define META_MAGIC_OF_32_BITS 12
+#define META_MAGIC_OF_1_0     24
 // The description of a tree (MDB_db).
 #define TREE_FLAGS   4
 #define TREE_HEIGHT  6
@@ -100,14 +105,23 @@ static bool has_valid_header(const uint8_t *meta, uint64_t number, size_t page_s
            lmdb_number_at(meta + META_FREE, 4) == page_size;
 }
 
-// Sets *commit to the number of the commit that wrote this meta page. The page states it, and it is
-// also the highest key in the tree of free pages.
-static int decode_meta(struct lmdb_snapshot *snapshot, const uint8_t *meta, uint64_t *commit)
+// What one meta page says. It has no checksum, but the number of its commit is also the highest key
+// in its tree of free pages.
+struct meta {
+    struct lmdb_snapshot snapshot;
+    bool has_header;
+    uint64_t stated; // the commit by the page itself
+    uint64_t commit; // by the tree, or else as stated
+    bool is_in_tree;
+};
+
+static int decode_meta(struct meta *meta, const uint8_t *bytes)
 {
+    struct lmdb_snapshot *snapshot = &meta->snapshot;
     struct lmdb_pages *pages = &snapshot->pages;
     struct lmdb_span span = {.is_set = false};
     pages->count = snapshot->file_size / pages->size;
-    snapshot->last_page = lmdb_number_at(meta + META_LAST_PAGE, 8);
+    snapshot->last_page = lmdb_number_at(bytes + META_LAST_PAGE, 8);
     if (snapshot->last_page < LMDB_META_PAGES ||
         snapshot->last_page > 2 * pages->count + UNWRITTEN_PAGES_MAX) {
         snapshot->is_damaged = true;
@@ -115,40 +129,94 @@ static int decode_meta(struct lmdb_snapshot *snapshot, const uint8_t *meta, uint
     }
     if (pages->count <= snapshot->last_page)
         pages->count = snapshot->last_page + 1;
-    decode_tree(snapshot, LMDB_TREE_FREE, meta + META_FREE);
-    decode_tree(snapshot, LMDB_TREE_NAMES, meta + META_NAMES);
-    *commit = lmdb_number_at(meta + META_COMMIT, 8);
+    decode_tree(snapshot, LMDB_TREE_FREE, bytes + META_FREE);
+    decode_tree(snapshot, LMDB_TREE_NAMES, bytes + META_NAMES);
     int result = lmdb_tree_check_path(snapshot, LMDB_TREE_FREE, (struct lmdb_key){NULL, 0}, &span);
-    if (result == 0 && span.last_size > 0 && lmdb_number_at(span.last, 8) != *commit) {
-        *commit = lmdb_number_at(span.last, 8);
-        result = LMDB_DAMAGED;
-    }
-    return note(snapshot, result);
+    meta->stated = lmdb_number_at(bytes + META_COMMIT, 8);
+    meta->is_in_tree = result == 0 && span.last_size > 0;
+    meta->commit = meta->is_in_tree ? lmdb_number_at(span.last, 8) : meta->stated;
+    return note(snapshot, result == 0 && meta->commit != meta->stated ? LMDB_DAMAGED : result);
 }
 
-// LMDB uses the meta page that states the higher commit.
+struct page_search {
+    uint64_t number;
+    bool is_free;
+};
+
+// The value is a count and that many page numbers.
+static bool search_free_pages(void *context, struct lmdb_item *item)
+{
+    struct page_search *search = context;
+    size_t slots = item->value_size / sizeof(uint64_t);
+    for (size_t i = 1; i < slots && i <= lmdb_number_at(item->value, 8) && !search->is_free; i++)
+        search->is_free = lmdb_number_at(item->value + i * sizeof(uint64_t), 8) == search->number;
+    return !search->is_free;
+}
+
+// A power cut can leave a meta page that is partly new, and partly that of two commits before. Its
+// tables are then on pages that it lists as free. Returns LMDB_DAMAGED for such a page, and for one
+// that leads to no tables.
+static int check_meta(const struct meta *meta)
+{
+    if (meta->is_in_tree && meta->commit == meta->stated)
+        return 0;
+    struct page_search search = {.number = meta->snapshot.trees[LMDB_TREE_NAMES].root};
+    const struct lmdb_walk walk = {
+        .tree = LMDB_TREE_FREE, .visitor = search_free_pages, .context = &search};
+    struct lmdb_span span = {.is_set = false};
+    int result = lmdb_tree_walk(&meta->snapshot, &walk);
+    if (result == 0 || result == LMDB_DAMAGED)
+        result = lmdb_tree_check_path(&meta->snapshot, LMDB_TREE_NAMES, (struct lmdb_key){NULL, 0},
+                                      &span);
+    return result == 0 && (search.is_free || span.last_size == 0) ? LMDB_DAMAGED : result;
+}
+
+// Nothing shows whether a zeroed meta page was the older or the newer one.
+static bool is_surely_older(const struct meta *meta, uint64_t commit)
+{
+    return (meta->has_header || meta->is_in_tree) && meta->commit == commit - 1 &&
+           meta->stated != commit + 1;
+}
+
+// Takes the newest commit whose meta page can be used.
+static int choose_among_damaged(struct lmdb_snapshot *snapshot, const struct meta *newer,
+                                const struct meta *older)
+{
+    int of_newer = check_meta(newer), of_older = check_meta(older);
+    bool is_newer = of_newer == 0 || of_older != 0;
+    const struct meta *chosen = is_newer ? newer : older, *other = is_newer ? older : newer;
+    *snapshot = chosen->snapshot;
+    snapshot->is_damaged = true;
+    snapshot->may_lack_commit =
+        chosen->commit < snapshot->commit || !is_surely_older(other, chosen->commit);
+    return note(snapshot, of_newer) != 0 ? of_newer : note(snapshot, of_older);
+}
+
+// LMDB uses the meta page that states the higher commit, and checks neither.
 static int choose_meta(struct lmdb_snapshot *snapshot)
 {
-    uint8_t metas[LMDB_META_PAGES][META_SIZE];
-    uint64_t commits[LMDB_META_PAGES];
-    int result = read_metas(&snapshot->pages, metas);
+    uint8_t bytes[LMDB_META_PAGES][META_SIZE];
+    struct meta metas[LMDB_META_PAGES];
+    bool is_intact = true;
+    int result = read_metas(&snapshot->pages, bytes);
+    for (size_t i = 0; i < LMDB_META_PAGES && result == 0; i++) {
+        metas[i] = (struct meta){.snapshot = *snapshot,
+                                 .has_header = has_valid_header(bytes[i], i, snapshot->pages.size)};
+        result = decode_meta(&metas[i], bytes[i]);
+        is_intact = is_intact && metas[i].has_header && metas[i].stated % 2 == i;
+    }
     if (result != 0)
         return result;
-    for (size_t i = 0; i < LMDB_META_PAGES; i++) {
-        commits[i] = lmdb_number_at(metas[i] + META_COMMIT, 8);
-        if (!has_valid_header(metas[i], i, snapshot->pages.size) || commits[i] % 2 != i)
-            snapshot->is_damaged = true;
-    }
-    size_t newer = commits[1] > commits[0] ? 1 : 0, older = 1 - newer;
-    if (commits[newer] - commits[older] != 1)
-        snapshot->is_damaged = true;
-    result = decode_meta(snapshot, metas[newer], &commits[newer]);
-    if (result != 0 || !snapshot->is_damaged)
-        return result;
-    result = decode_meta(snapshot, metas[older], &commits[older]);
-    if (result != 0 || commits[older] > commits[newer])
-        return result;
-    return decode_meta(snapshot, metas[newer], &commits[newer]);
+    size_t index = metas[1].stated > metas[0].stated ? 1 : 0;
+    const struct meta *newer = &metas[index], *older = &metas[1 - index];
+    if (older->commit > newer->commit)
+        return choose_among_damaged(snapshot, &metas[1 - index], &metas[index]);
+    if (!is_intact || newer->snapshot.is_damaged || newer->stated - older->stated != 1 ||
+        newer->commit < snapshot->commit)
+        return choose_among_damaged(snapshot, newer, older);
+    *snapshot = newer->snapshot;
+    snapshot->commit = newer->commit;
+    return 0;
 }
 
 static bool note_table(void *context, struct lmdb_item *item)
@@ -162,49 +230,57 @@ static bool note_table(void *context, struct lmdb_item *item)
     return true;
 }
 
+struct own_records {
+    struct lmdb_snapshot *snapshot;
+    bool has_seal;
+};
+
 static bool note_own_record(void *context, struct lmdb_item *item)
 {
-    struct lmdb_snapshot *snapshot = context;
+    struct own_records *own = context;
     enum lmdb_record record = lmdb_record_open(STORE_META, true, item);
-    if (record == LMDB_RECORD_SEAL)
-        snapshot->is_sealed = true;
+    if (record == LMDB_RECORD_SEAL && memcmp(item->key, LMDB_SEAL_KEY, item->key_size) == 0)
+        own->has_seal = own->snapshot->is_sealed = true;
     if (record == LMDB_RECORD_SCHEMA) {
         struct reader value = reader_init(item->value, item->value_size);
-        snapshot->schema = read_u32(&value);
-        snapshot->has_schema = reader_is_done(&value);
+        own->snapshot->schema = read_u32(&value);
+        own->snapshot->has_schema = reader_is_done(&value);
     }
     return false;
 }
 
-static int find_own_record(struct lmdb_snapshot *snapshot, const char *key)
+static int find_own_record(struct own_records *own, const char *key)
 {
     const struct lmdb_walk walk = {.tree = STORE_META,
                                    .from = {(const uint8_t *)key, strlen(key)},
                                    .visitor = note_own_record,
-                                   .context = snapshot};
-    return note(snapshot, lmdb_tree_walk(snapshot, &walk));
+                                   .context = own};
+    return note(own->snapshot, lmdb_tree_walk(own->snapshot, &walk));
 }
 
 int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot)
 {
     const struct lmdb_walk names = {
         .tree = LMDB_TREE_NAMES, .visitor = note_table, .context = snapshot};
+    struct own_records own = {.snapshot = snapshot};
     struct stat file = {.st_size = 0};
     int result = fstat(snapshot->pages.fd, &file) == 0 ? 0 : errno;
     *snapshot = (struct lmdb_snapshot){.pages.fd = snapshot->pages.fd,
                                        .file_size = (uint64_t)file.st_size,
+                                       .commit = snapshot->commit,
                                        .is_sealed = snapshot->is_sealed};
     if (result == 0)
         result = choose_meta(snapshot);
     if (result == 0)
         result = note(snapshot, lmdb_tree_walk(snapshot, &names));
-    if (result == 0 && !snapshot->is_sealed)
-        result = find_own_record(snapshot, LMDB_SEAL_KEY);
     if (result == 0)
-        result = find_own_record(snapshot, STORE_SCHEMA_KEY);
+        result = find_own_record(&own, LMDB_SEAL_KEY);
+    if (result == 0)
+        result = find_own_record(&own, STORE_SCHEMA_KEY);
     for (size_t i = 0; i < LMDB_TREES_COUNT; i++)
         snapshot->is_damaged = snapshot->is_damaged || !snapshot->trees[i].is_known;
-    if (!snapshot->has_schema || (snapshot->is_sealed && snapshot->schema < STORE_SCHEMA))
+    if (!snapshot->has_schema ||
+        (snapshot->is_sealed && (!own.has_seal || snapshot->schema < STORE_SCHEMA)))
         snapshot->is_damaged = true;
     snapshot->error = result;
     return result;
@@ -217,4 +293,38 @@ uint64_t lmdb_snapshot_used_bytes(const struct lmdb_snapshot *snapshot)
         pages += snapshot->trees[i].pages;
     return pages < snapshot->file_size / snapshot->pages.size ? pages * snapshot->pages.size
                                                               : snapshot->file_size;
+}
+
+// A meta page of LMDB 1.0 has a longer header, and one of a 32-bit program a shorter one.
+static size_t find_magic(const uint8_t meta[META_SIZE])
+{
+    size_t offset = META_MAGIC_OF_32_BITS;
+    while (offset <= META_MAGIC_OF_1_0 && lmdb_number_at(meta + offset, 4) != MAGIC)
+        offset += 4;
+    return offset;
+}
+
+bool lmdb_snapshot_has_other_format(const struct lmdb_snapshot *snapshot, const char *path,
+                                    char *error, size_t error_capacity)
+{
+    uint8_t metas[LMDB_META_PAGES][META_SIZE];
+    struct lmdb_pages pages = snapshot->pages;
+    if (read_metas(&pages, metas) != 0)
+        return false;
+    size_t offset = find_magic(metas[0]);
+    uint64_t version = lmdb_number_at(metas[0] + offset + 4, 4);
+    // Only damage makes the two meta pages differ in their format, or leaves the schema readable.
+    if (offset > META_MAGIC_OF_1_0 || (offset == META_MAGIC && version == 1) ||
+        has_valid_header(metas[1], 1, pages.size) || snapshot->has_schema)
+        return false;
+    snprintf(error, error_capacity,
+             "%s has the file format of %s (data version %" PRIu64 "), but shoal reads that of "
+             "LMDB 0.9 with 64 bits: convert it with \"mdb_dump -n -a\" of that LMDB and "
+             "\"mdb_load -n\" of 0.9",
+             path,
+             offset == META_MAGIC_OF_1_0       ? "LMDB 1.0 or later"
+             : offset == META_MAGIC_OF_32_BITS ? "an LMDB with 32 bits"
+                                               : "another LMDB",
+             version);
+    return true;
 }

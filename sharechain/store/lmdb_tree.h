@@ -22,8 +22,10 @@ struct lmdb_snapshot {
     uint64_t file_size;
     uint64_t last_page;
     struct lmdb_tree trees[LMDB_TREES_COUNT];
-    int error;       // an errno: nothing can be read
-    bool is_damaged; // LMDB must not open the file
+    int error;            // an errno: nothing can be read
+    bool is_damaged;      // LMDB must not open the file
+    uint64_t commit;      // the highest number that the file has had
+    bool may_lack_commit; // the trees may be those of an earlier one
     bool has_schema;
     uint32_t schema;
     bool is_sealed; // see lmdb_record.h

@@ -5,6 +5,9 @@ shoal_test(store_damage_test SOURCES damage_test.c sample.c
   LINKS shoal_store PkgConfig::LMDB)
 shoal_test(store_chore_test SOURCES chore_test.c sample.c
   LINKS shoal_store PkgConfig::LMDB)
+foreach(name format lost_commit seal)
+  shoal_test(store_${name}_test SOURCES ${name}_test.c sample.c LINKS shoal_store PkgConfig::LMDB)
+endforeach()
 shoal_test(store_fault_test SOURCES fault_test.c LINKS shoal_store)
 shoal_test(store_hang_test SOURCES hang_test.c LINKS shoal_store)
 shoal_test(store_successor_test SOURCES successor_test.c LINKS shoal_store)

@@ -1,0 +1,116 @@
+// The store with a library or a file of another LMDB format. This file replaces the function that
+// reports the library's version.
+#include "sharechain/store/store.h"
+
+#include <stdarg.h>
+#include <setjmp.h>
+#include <cmocka.h>
+#include <lmdb.h>
+#include <string.h>
+#include "tests/unit/sharechain/store/sample.h"
+
+#define END  40
+#define PAGE ((size_t)sysconf(_SC_PAGESIZE))
+
+struct version {
+    int major, minor, patch;
+};
+
+static struct version *version(void)
+{
+    static struct version shared = {0, 9, 24};
+    return &shared;
+}
+
+char *mdb_version(int *major, int *minor, int *patch)
+{
+    static char text[] = "LMDB";
+    *major = version()->major;
+    *minor = version()->minor;
+    *patch = version()->patch;
+    return text;
+}
+
+static struct buffer make_file(struct sample *sample)
+{
+    sample_open(sample);
+    sample_put(sample->store, 0, END);
+    sample_close(sample);
+    return sample_read_file(sample);
+}
+
+static void assert_refused(struct sample *sample, const struct buffer *file, const char *cause)
+{
+    sample_write_file(sample, file->data, file->size);
+    assert_false(sample_try_to_open(sample, 0));
+    assert_non_null(strstr(sample->error, cause));
+    assert_null(strstr(sample->error, "damaged"));
+    assert_null(strstr(sample->error, "move it away"));
+    struct buffer after = sample_read_file(sample);
+    assert_int_equal(after.size, file->size);
+    assert_memory_equal(after.data, file->data, file->size);
+    buffer_clear(&after);
+}
+
+static void library_1_0_and_its_previews_are_refused_and_change_nothing(void **state)
+{
+    struct sample *sample = *state;
+    *version() = (struct version){1, 0, 0};
+    assert_false(sample_try_to_open(sample, 0));
+    assert_int_not_equal(access(sample->path, F_OK), 0);
+    *version() = (struct version){0, 9, 70}; // the development branch of 0.9
+    struct buffer file = make_file(sample);
+    *version() = (struct version){1, 0, 2};
+    assert_refused(sample, &file, "the library LMDB 1.0.2");
+    *version() = (struct version){0, 9, 90};
+    assert_refused(sample, &file, "the library LMDB 0.9.90");
+    *version() = (struct version){0, 9, 33};
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+    buffer_clear(&file);
+}
+
+static void file_of_another_format_is_refused_with_its_name(void **state)
+{
+    static const struct {
+        size_t header_size; // of a page
+        uint32_t version;
+        const char *name;
+    } formats[] = {{24, 3, "format of LMDB 1.0 or later (data version 3)"},
+                   {12, 1, "format of an LMDB with 32 bits (data version 1)"},
+                   {16, 999, "format of another LMDB (data version 999)"}};
+    struct buffer file = make_file(*state);
+    for (size_t i = 0; i < sizeof formats / sizeof formats[0]; i++) {
+        const uint32_t begin[] = {0xbeefc0de, formats[i].version};
+        memset(file.data, 0, file.size);
+        memcpy(file.data + formats[i].header_size, begin, sizeof begin);
+        memcpy(file.data + PAGE + formats[i].header_size, begin, sizeof begin);
+        assert_refused(*state, &file, formats[i].name);
+    }
+    buffer_clear(&file);
+}
+
+static void flipped_bits_in_both_data_versions_are_damage(void **state)
+{
+    struct sample *sample = *state;
+    struct buffer file = make_file(sample);
+    file.data[20] ^= 2;
+    file.data[PAGE + 20] ^= 2;
+    sample_write_file(sample, file.data, file.size);
+    sample_open(sample);
+    sample_await_notice(sample, STORE_REPAIRED);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+    buffer_clear(&file);
+}
+
+#define WITH_SAMPLE(name) cmocka_unit_test_setup_teardown(name, sample_set_up, sample_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        WITH_SAMPLE(library_1_0_and_its_previews_are_refused_and_change_nothing),
+        WITH_SAMPLE(file_of_another_format_is_refused_with_its_name),
+        WITH_SAMPLE(flipped_bits_in_both_data_versions_are_damage),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
