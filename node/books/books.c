@@ -9,6 +9,11 @@
 // Between two steps of books that have many links to read.
 #define STEP_MS 5
 
+static struct now now_of(const struct books *books)
+{
+    return book_clock_now(&books->clock, net_loop_now(books->loop));
+}
+
 static bool refuse(const char *records, char error[NODE_ERROR_SIZE])
 {
     snprintf(error, NODE_ERROR_SIZE, "%s" RECORD_UNREADABLE, records);
@@ -38,11 +43,12 @@ bool books_open(struct books *books, char error[NODE_ERROR_SIZE])
     const struct miner_book_options options = {
         .env = books->env,
         .store = books->store,
+        .clock = &books->clock,
         .hashes_per_difficulty = u256_to_double(&work),
         .addresses_max = ADDRESSES_MAX,
         .workers_max = WORKERS_MAX,
     };
-    books->miner_book = miner_book_new(&options, net_loop_now(books->loop));
+    books->miner_book = miner_book_new(&options, now_of(books));
     if (books->miner_book == NULL)
         return refuse("the statistics of miners", error);
     books->work_days = work_days_new(books->env, books->store);
@@ -58,7 +64,7 @@ bool books_open(struct books *books, char error[NODE_ERROR_SIZE])
 void books_close(struct books *books)
 {
     if (books->miner_book != NULL)
-        miner_book_free(books->miner_book, net_loop_now(books->loop));
+        miner_book_free(books->miner_book, now_of(books));
     work_days_free(books->work_days);
     ledger_free(books->ledger);
     aux_book_free(books->aux_book);
@@ -68,13 +74,13 @@ void books_close(struct books *books)
 
 void books_save(struct books *books)
 {
-    miner_book_save(books->miner_book, net_loop_now(books->loop));
+    miner_book_save(books->miner_book, now_of(books));
     work_days_save(books->work_days);
 }
 
 static void count_share(struct books *books, const struct stratum_checked_share *share)
 {
-    struct now now = net_loop_now(books->loop);
+    struct now now = now_of(books);
     miner_book_checked(books->miner_book, share, now);
     // Another pool pays for its own work.
     if (share->verdict == STRATUM_ACCEPTED && share->payout != NULL && share->is_own)
@@ -94,15 +100,17 @@ void books_apply(struct books *books, const struct event *event)
     else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
         note_pair(books, &event->grain->share->info);
     else if (event->kind == EVENT_MINER_UP)
-        miner_book_connected(books->miner_book, event->miner, net_loop_now(books->loop));
+        miner_book_connected(books->miner_book, event->miner, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)
-        miner_book_gone(books->miner_book, event->miner->session, net_loop_now(books->loop));
+        miner_book_gone(books->miner_book, event->miner->session, now_of(books));
 }
 
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
-    miner_book_tick(books->miner_book, now);
-    work_days_tick(books->work_days, now);
+    book_clock_follow(&books->clock, tips->block_s, now);
+    miner_book_tick(books->miner_book, book_clock_now(&books->clock, now));
+    work_days_tick(books->work_days,
+                   (struct now){now.mono, book_clock_reached(&books->clock, now)});
     struct mono_time next = MONO_NEVER;
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);

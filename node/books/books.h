@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_BOOKS_BOOKS_H
 #define SHOAL_NODE_BOOKS_BOOKS_H
 
+#include "node/books/book_clock.h"
 #include "node/books/event.h"
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_days.h"
@@ -25,6 +26,7 @@ struct books {
     struct ledger *ledger;
     struct aux_book *aux_book;
     // State
+    struct book_clock clock;
     struct net_timer *timer; // causes a turn of the loop while a book has more to read
 };
 
@@ -43,6 +45,7 @@ void books_apply(struct books *books, const struct event *event);
 struct books_tips {
     bool is_behind;                 // the node catches up with its pool
     const struct hash256 *aux_prev; // the auxiliary block that its work builds on; NULL: none
+    int64_t block_s;                // Unix time of the daemon's newest block; 0: unknown
 };
 // At the end of a turn of the loop: each book takes one short step.
 void books_follow(struct books *books, const struct books_tips *tips, struct now now);

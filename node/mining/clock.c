@@ -120,6 +120,16 @@ static void find_blocks(const struct node_clock *clock, const struct block_templ
     }
 }
 
+int64_t clock_block_time(const struct node_clock *clock, const struct block_template *newest)
+{
+    struct clock_evidence evidence = {.block_time = 0};
+    find_blocks(clock, newest, &evidence);
+    if (evidence.block_time != 0 || evidence.median_time == 0)
+        return evidence.block_time;
+    // The median of eleven blocks is the time of the sixth newest.
+    return evidence.median_time + 5 * (int64_t)clock->core->pool->chain->spacing;
+}
+
 void clock_view(struct node_clock *clock, const struct block_template *newest,
                 struct clock_view *view)
 {

@@ -58,6 +58,8 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
                 struct clock_view *view);
 // Reason why this clock allows no work; NULL if it does. The text is valid as long as the node.
 const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest);
+// Unix time of the block that this template builds on; 0 if it is unknown.
+int64_t clock_block_time(const struct node_clock *clock, const struct block_template *newest);
 // Advice to the operator about a wrong clock.
 const char *clock_advice(const struct clock_view *view);
 

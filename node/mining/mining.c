@@ -205,11 +205,15 @@ void mining_configure(struct mining *mining)
 static void follow_books(struct mining *mining, struct now now)
 {
     const struct block_template *aux = mining->merged.block_template;
-    const struct books_tips tips = {.is_behind = mining->chain_watch.seen.is_behind,
-                                    .aux_prev = aux == NULL ? NULL : &aux->prev};
+    const struct books_tips tips = {
+        .is_behind = mining->chain_watch.seen.is_behind,
+        .aux_prev = aux == NULL ? NULL : &aux->prev,
+        .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
     books_follow(mining->books, &tips, now);
-    if (!mining->has_tidied_bans)
-        mining->has_tidied_bans = bans_remove_ended(mining->core->store, now.wall);
+    const struct book_clock *clock = &mining->books->clock;
+    if (!mining->has_tidied_bans && book_clock_is_confirmed(clock))
+        mining->has_tidied_bans =
+            bans_remove_ended(mining->core->store, book_clock_reached(clock, now));
 }
 
 void mining_turn_ended(struct mining *mining, struct now now)

@@ -77,7 +77,7 @@ static void ban(struct operation *operation, struct sink *answer)
     bool is_for_miners = operation->action->is_for_miners;
     struct now now = net_loop_now(operate->core->loop);
     int64_t ms = (int64_t)operation->values[BAN_SECONDS].number * 1000;
-    int64_t until_s = (now.wall.ms + ms) / 1000;
+    int64_t until_s = (book_clock_now(&operate->mining->books->clock, now).wall.ms + ms) / 1000;
     struct ip address;
     read_address(operation, &address);
     bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);

@@ -25,6 +25,7 @@ struct report_sources {
     // Engines and books
     struct store *store;
     struct sharechain *sharechain;
+    const struct book_clock *book_clock;
     struct standings *standings;
     struct stratum *stratum;
     struct feeds *feeds;

@@ -12,11 +12,16 @@
 // A block of this age without an answer from a daemon does not hold back the next ones.
 #define UNDECIDED_S 3600
 
+static struct now now_of(const struct report_sources *sources)
+{
+    return book_clock_now(sources->book_clock, net_loop_now(sources->loop));
+}
+
 static bool is_serving(void *context)
 {
     const struct report_sources *sources = context;
     struct stratum_totals totals;
-    stratum_totals(sources->stratum, net_loop_now(sources->loop), &totals);
+    stratum_totals(sources->stratum, now_of(sources), &totals);
     return !totals.is_paused && !sources->core->is_stopping &&
            work_drain_reason(sources->work) == NULL;
 }
@@ -39,8 +44,7 @@ static void add_device(const struct worker_visit *visit, struct notify_worker *w
     const struct devices *devices = sources->miners->devices;
     struct device_figures figures;
     worker->device = devices_address(devices, worker->payout, worker->name);
-    if (!devices_find(devices, worker->payout, worker->name, net_loop_now(sources->loop),
-                      &figures) ||
+    if (!devices_find(devices, worker->payout, worker->name, now_of(sources), &figures) ||
         isnan(figures.watts))
         return;
     worker->watts = figures.watts;
@@ -74,15 +78,14 @@ static void see_workers(void *context, const struct miner_view *view)
 {
     struct worker_visit *visit = context;
     visit->payout = &view->payout;
-    miner_book_each_worker(visit->sources->miner_book, &view->payout,
-                           net_loop_now(visit->sources->loop), see_worker, visit);
+    miner_book_each_worker(visit->sources->miner_book, &view->payout, now_of(visit->sources),
+                           see_worker, visit);
 }
 
 static void each_worker(void *context, notify_worker_seen *seen, void *visitor)
 {
     struct worker_visit visit = {context, seen, visitor, NULL};
-    miner_book_each(visit.sources->miner_book, net_loop_now(visit.sources->loop), see_workers,
-                    &visit);
+    miner_book_each(visit.sources->miner_book, now_of(visit.sources), see_workers, &visit);
 }
 
 struct miner_visit {
@@ -100,8 +103,8 @@ static void see_miner(void *context, const struct miner_view *view)
         .best_difficulty = view->figures.best_difficulty,
         .best_at = view->figures.best_at,
     };
-    struct worker_counts counts = miner_book_count_workers(
-        visit->sources->miner_book, &view->payout, net_loop_now(visit->sources->loop));
+    struct worker_counts counts =
+        miner_book_count_workers(visit->sources->miner_book, &view->payout, now_of(visit->sources));
     miner.mining = counts.of[WORKER_MINING] + counts.of[WORKER_LOW];
     miner.workers = miner.mining + counts.of[WORKER_SILENT] + counts.of[WORKER_AWAY];
     visit->seen(visit->visitor, &miner);
@@ -110,8 +113,7 @@ static void see_miner(void *context, const struct miner_view *view)
 static void each_miner(void *context, notify_miner_seen *seen, void *visitor)
 {
     struct miner_visit visit = {context, seen, visitor};
-    miner_book_each(visit.sources->miner_book, net_loop_now(visit.sources->loop), see_miner,
-                    &visit);
+    miner_book_each(visit.sources->miner_book, now_of(visit.sources), see_miner, &visit);
 }
 
 static bool write_on_chain(const struct chain_params *chain, const struct script *script,
@@ -172,7 +174,7 @@ static const char *coin_name(const struct report_sources *sources, enum coin coi
 static bool mines_here(const struct report_sources *sources, const struct script *payout)
 {
     struct miner_view view;
-    return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view);
+    return miner_book_find(sources->miner_book, payout, now_of(sources), &view);
 }
 
 // Each miner of this node that names the auxiliary address gets the payment.
@@ -246,7 +248,7 @@ static uint64_t each_block(void *context, enum coin coin, uint64_t after, notify
 {
     const struct report_sources *sources = context;
     struct ledger_list found = ledger_found(sources->ledger, coin);
-    int64_t now_s = wall_seconds(net_loop_now(sources->loop).wall);
+    int64_t now_s = wall_seconds(now_of(sources).wall);
     if (after == UINT64_MAX)
         return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
     for (size_t i = 0; i < found.count; i++) {
@@ -285,6 +287,7 @@ struct notify_source report_notify_source(struct report_sources *sources)
 {
     return (struct notify_source){
         .context = sources,
+        .clock = sources->book_clock,
         .is_serving = is_serving,
         .each_worker = each_worker,
         .each_problem = each_problem,

@@ -12,6 +12,7 @@ struct report_sources report_sources_of(struct mining *mining, const struct node
         .core = core,
         .store = core->store,
         .sharechain = core->sharechain,
+        .book_clock = &books->clock,
         .standings = books->standings,
         .miner_book = books->miner_book,
         .work_days = books->work_days,

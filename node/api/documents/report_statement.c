@@ -186,7 +186,7 @@ static bool make_statement(const struct report_sources *sources, struct report_c
         return false;
     if (call->role == API_PUBLIC &&
         !work_days_may_read(sources->work_days, net_loop_now(sources->loop))) {
-        report_fail(call, 503, NULL,
+        report_fail(call, 429, NULL,
                     "the node is busy with other statements: try again in a few seconds");
         return false;
     }

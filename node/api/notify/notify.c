@@ -45,7 +45,7 @@ struct owners_visit {
 
 static struct now now_of(const struct notify *notify)
 {
-    return net_loop_now(notify->options.loop);
+    return book_clock_now(notify->options.source.clock, net_loop_now(notify->options.loop));
 }
 
 // False if the store cannot be read. A new secret would end the subscriptions of all owners.
@@ -259,7 +259,7 @@ static void on_timer(void *context, struct now now)
     if (mono_is_due(notify->look_at, now)) {
         notify->look_at = mono_after(now.mono, look_ms < LOOK_MS_MAX ? look_ms : LOOK_MS_MAX);
         update_roster(notify);
-        look(notify, now);
+        look(notify, now_of(notify));
     }
     for (size_t i = 0; i < notify->to_count; i++)
         delivery_send(notify->to[i], now);
@@ -452,7 +452,7 @@ static bool load(struct notify *notify)
     notify->means.outbox = outbox_new(store);
     if (notify->means.outbox == NULL)
         return false;
-    notify->roster = roster_new(store, notify->means.outbox);
+    notify->roster = roster_new(store, notify->means.outbox, notify->options.source.clock);
     notify->history = history_new(store);
     return notify->roster != NULL && notify->history != NULL && open_secret(notify) &&
            load_state(notify) && record_each(store, &receivers) != FOUND_LATER;

@@ -7,6 +7,8 @@
 #define VERSION         1
 #define ENTRIES_MAX     65536
 #define RECORD_SIZE_MAX (4u << 20)
+// As gone_at: the week of a removed receiver begins when the clock is confirmed.
+#define UNDATED_MS 1
 
 struct roster_entry {
     struct receiver_id id, group, place;
@@ -18,6 +20,7 @@ struct roster_entry {
 struct roster {
     struct store *store;
     struct outbox *outbox;
+    const struct book_clock *clock;
     struct roster_entry *entries; // in the order of their addition
     size_t count, capacity;
     bool has_changed;
@@ -73,11 +76,12 @@ static void load(struct roster *roster, const struct buffer *saved)
     }
 }
 
-struct roster *roster_new(struct store *store, struct outbox *outbox)
+struct roster *roster_new(struct store *store, struct outbox *outbox,
+                          const struct book_clock *clock)
 {
     struct roster *roster = memory_new(1, sizeof(*roster));
     struct buffer saved;
-    *roster = (struct roster){.store = store, .outbox = outbox};
+    *roster = (struct roster){.store = store, .outbox = outbox, .clock = clock};
     buffer_init(&saved, RECORD_SIZE_MAX);
     enum found found = record_get(store, RECORD_NOTIFY_ROSTER, RECORD_NO_KEY, &saved);
     if (found == FOUND_YES)
@@ -142,15 +146,17 @@ static struct roster_change forget(struct roster *roster, struct now now)
     struct roster_change change = {.dropped = 0};
     struct receiver_id *ids = memory_new(roster->count + 1, sizeof(*ids));
     size_t kept = 0;
+    int64_t now_ms = book_clock_is_confirmed(roster->clock) ? now.wall.ms : UNDATED_MS;
+    int64_t limit_ms = book_clock_reached(roster->clock, now).ms - ROSTER_KEEP_MS;
     for (size_t i = 0; i < roster->count; i++) {
         struct roster_entry entry = roster->entries[i];
         bool is_gone = entry.queue == NULL, was_gone = entry.gone_at.ms != 0;
-        if (is_gone != was_gone) {
-            entry.gone_at.ms = is_gone ? now.wall.ms : 0;
+        if (is_gone != was_gone || (entry.gone_at.ms == UNDATED_MS && now_ms != UNDATED_MS)) {
+            entry.gone_at.ms = is_gone ? now_ms : 0;
             roster->has_changed = true;
         }
-        if (is_gone && (now.wall.ms - entry.gone_at.ms >= ROSTER_KEEP_MS ||
-                        outbox_oldest_number(roster->outbox, entry.id) == 0)) {
+        bool is_over = entry.gone_at.ms != UNDATED_MS && entry.gone_at.ms <= limit_ms;
+        if (is_gone && (is_over || outbox_oldest_number(roster->outbox, entry.id) == 0)) {
             roster->has_changed = true;
             continue;
         }

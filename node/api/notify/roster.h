@@ -20,8 +20,9 @@ struct roster_member {
 
 struct roster;
 
-// Both are borrowed. NULL if the store cannot be read.
-struct roster *roster_new(struct store *store, struct outbox *outbox);
+// All are borrowed. NULL if the store cannot be read.
+struct roster *roster_new(struct store *store, struct outbox *outbox,
+                          const struct book_clock *clock);
 void roster_free(struct roster *roster); // NULL is allowed
 
 struct roster_change {

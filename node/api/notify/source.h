@@ -6,6 +6,7 @@
 #include "node/base/coin.h"
 #include "node/base/ip.h"
 #include "node/base/time.h"
+#include "node/books/book_clock.h"
 #include "node/coin/script.h"
 
 struct notify_worker {
@@ -65,6 +66,7 @@ struct notify_market {
 
 struct notify_source {
     void *context;
+    const struct book_clock *clock; // all times of notifications are those of this clock
     // False while the node itself keeps miners away: no work, drained, or stopping.
     bool (*is_serving)(void *context);
     void (*each_worker)(void *context, notify_worker_seen *seen, void *visitor);

@@ -212,12 +212,14 @@ static void look_for_summary(struct money_check *look, const struct notify_sourc
 {
     struct watch_money *watch = look->watch;
     int64_t day = (wall_seconds(look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
-    if (day == watch->summary_day)
+    // A clock that was set back over the hour of the summary must not repeat it.
+    if (!book_clock_is_confirmed(source->clock) || day == watch->summary_day ||
+        day + 1 == watch->summary_day)
         return;
-    bool is_first = watch->summary_day == 0;
+    bool is_news = watch->summary_day != 0 && day > watch->summary_day;
     watch->summary_day = day;
     watch->has_changed = true;
-    if (is_first)
+    if (!is_news)
         return;
     source->each_miner(source->context, see_day, look);
     notify(look, "summary");

@@ -61,6 +61,7 @@ struct workers_check {
     struct watch_workers *watch;
     int64_t away_ms;
     struct now now;
+    const struct book_clock *clock;
 };
 
 struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
@@ -227,7 +228,7 @@ static bool outlasts_worker(const struct workers_check *look, const struct watch
     for (size_t i = 0; i < look->watch->kinds_count; i++) {
         const struct watched_trouble *trouble = &watched->troubles[i];
         if (look->watch->kinds[i]->outlasts_worker && is_reported(trouble) &&
-            look->now.wall.ms - trouble->began_at.ms < ABSENT_MS_MAX)
+            book_clock_reached(look->clock, look->now).ms - trouble->began_at.ms < ABSENT_MS_MAX)
             return true;
     }
     return false;
@@ -241,7 +242,13 @@ static void see_forgotten(const struct workers_check *look)
     void *at;
     while (map_next(look->watch->watched, &cursor, &key, &at)) {
         struct watched *watched = at;
-        if (watched->look == look->watch->look || !outlasts_worker(look, watched))
+        if (watched->look == look->watch->look)
+            continue;
+        // By a clock that is ahead, all absent workers are inactive. Their troubles still get an
+        // end.
+        if (!book_clock_is_confirmed(look->clock) && has_reported(look->watch, watched))
+            watched->look = look->watch->look;
+        if (!outlasts_worker(look, watched))
             continue;
         watched->look = look->watch->look;
         const struct notify_worker absent = {.payout = &watched->payout, .name = watched->name};
@@ -339,13 +346,17 @@ static void drop_quiet(struct watch_workers *watch)
 void watch_workers_look(struct watch_workers *watch, const struct notify_source *source,
                         int64_t away_ms, struct now now)
 {
-    struct workers_check look = {watch, away_ms, now};
+    struct workers_check look = {watch, away_ms, now, source->clock};
     bool was_serving = watch->is_serving;
     watch->is_serving = source->is_serving(source->context);
     if (!watch->is_serving)
         return;
     if (!was_serving)
         watch->serving_since = now.mono;
+    if (book_clock_is_confirmed(source->clock) && watch->began_at.ms > now.wall.ms) {
+        watch->began_at = now.wall; // the clock was ahead at the first start
+        watch->has_changed = true;
+    }
     watch->look++;
     struct notify_market market = source->market(source->context);
     market_average_add(&watch->market, &market, now.mono);

@@ -58,29 +58,51 @@ void histories_settle(struct history histories[2])
         history_settle(&histories[i]);
 }
 
+void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now)
+{
+    if (now.wall.ms > seen_at->ms || book_clock_is_confirmed(book->options.clock))
+        *seen_at = now.wall;
+}
+
+// A new bucket replaces the oldest one. With an unconfirmed clock, histories therefore advance only
+// as far as the blocks, or by the time since they were loaded.
+static int64_t history_seconds(const struct miner_book *book, struct now now)
+{
+    if (book_clock_is_confirmed(book->options.clock))
+        return wall_seconds(now.wall);
+    struct wall_time sure = book_clock_reached(book->options.clock, now);
+    int64_t continued_ms = book->loaded.wall.ms + now.mono.ms - book->loaded.mono.ms;
+    if (book->loaded.wall.ms != 0 && continued_ms > sure.ms)
+        sure.ms = continued_ms;
+    return wall_seconds(sure.ms != 0 && sure.ms < now.wall.ms ? sure : now.wall);
+}
+
 // Begins the bucket of this number. After the clock was set back the newest one stays, unless the
-// whole history is in the future: it then begins anew.
-static void history_move(struct history *history, int64_t number)
+// whole history is in the future of a confirmed clock: it then begins anew.
+static void history_move(const struct miner_book *book, struct history *history, int64_t number)
 {
     int64_t skipped = number - history->number;
-    if (skipped > history->count || skipped < -history->count)
+    if (skipped > history->count ||
+        (skipped < -history->count && book_clock_is_confirmed(book->options.clock)))
         skipped = history->count;
     history_settle(history);
     for (int64_t i = 0; i < skipped; i++)
-        history->buckets[(number - i) % history->count] = (struct bucket){0};
+        history->buckets[(number + history->count - i) % history->count] = (struct bucket){0};
     if (skipped > 0)
         history->number = number;
 }
 
 // Counts a share. hashes: its work; 0 if it was rejected.
-static void histories_add(struct history histories[2], double hashes, struct now now)
+static void histories_add(const struct miner_book *book, struct history histories[2], double hashes,
+                          struct now now)
 {
+    int64_t seconds = history_seconds(book, now);
     for (size_t i = 0; i < 2; i++) {
         struct history *history = &histories[i];
-        int64_t number = wall_seconds(now.wall) / history->length_s;
+        int64_t number = seconds / history->length_s;
         history_open(history);
         if (number != history->number)
-            history_move(history, number);
+            history_move(book, history, number);
         history->latest.hashes += (float)hashes;
         history->latest.accepted += hashes > 0 ? 1 : 0;
         history->latest.rejected += hashes > 0 ? 0 : 1;
@@ -182,7 +204,7 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
     map_set_number(book->sessions, session->session, owner);
     if (group->connections++ == 0)
         TAILQ_REMOVE(&book->idle_groups, group, entry);
-    group->seen_at = now.wall;
+    miner_book_see(book, &group->seen_at, now);
     group->is_changed = true;
     if (worker == NULL)
         return;
@@ -205,7 +227,7 @@ void miner_book_gone(struct miner_book *book, uint64_t session, struct now now)
         return;
     if (--owner->group->connections == 0)
         TAILQ_INSERT_TAIL(&book->idle_groups, owner->group, entry);
-    owner->group->seen_at = now.wall;
+    miner_book_see(book, &owner->group->seen_at, now);
     owner->group->is_changed = true;
     if (owner->worker != NULL)
         worker_leave(book, owner->worker, now);
@@ -256,15 +278,15 @@ bool worker_is_silent(const struct worker *worker, struct now now)
     return (double)silence_ms >= SILENT_SHARES * share_ms;
 }
 
-static void worker_add(struct worker *worker, const struct stratum_checked_share *checked,
-                       double hashes, struct now now)
+static void worker_add(const struct miner_book *book, struct worker *worker,
+                       const struct stratum_checked_share *checked, double hashes, struct now now)
 {
     bool is_good = checked->verdict == STRATUM_ACCEPTED;
     if (is_good && worker_is_silent(worker, now))
         worker_begin(worker, now);
     tally_add(&worker->tally, checked, hashes, now);
     set_ignored_options(worker, checked->ignored_options); // further workers of a proxy add some
-    histories_add(worker->histories, is_good ? hashes : 0, now);
+    histories_add(book, worker->histories, is_good ? hashes : 0, now);
     worker->is_changed = worker->has_new_history = true;
     if (checked->verdict != STRATUM_BUSY) // the fault of this node
         worker_pace_add(&worker->pace, &worker->tally.rate, is_good ? hashes : 0, now);
@@ -289,7 +311,7 @@ static struct worker *worker_of_share(struct miner_book *book, const struct sess
         return NULL;
     worker->proxy = checked->session;
     worker->facts.solo_percent = own == NULL ? 0 : own->facts.solo_percent;
-    worker_touch(worker, now);
+    worker_touch(book, worker, now);
     if (worker->facts.device[0] == '\0' && own != NULL)
         memcpy(worker->facts.device, own->facts.device, sizeof(worker->facts.device));
     return worker;
@@ -310,10 +332,10 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     tally_add(&group->tally, checked, hashes, now);
     struct worker *worker = worker_of_share(book, owner, checked, now);
     if (worker != NULL)
-        worker_add(worker, checked, hashes, now);
+        worker_add(book, worker, checked, hashes, now);
     if (owner->worker != NULL && is_good)
         owner->worker->silent_since = now.mono; // a proxy may not mine itself
-    histories_add(group->histories, is_good ? hashes : 0, now);
+    histories_add(book, group->histories, is_good ? hashes : 0, now);
     group->is_changed = true;
 }
 
@@ -344,7 +366,7 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
     book->by_name = map_new(options->env);
     book->hosts = map_new(options->env);
     book->sessions = map_new(options->env);
-    book->left_out_until = now.mono;
+    book->left_out_until = book->loaded.mono = now.mono;
     book->turn_at = mono_after(now.mono, TURN_MS);
     book->groups_round.at = book->workers_round.at = book->histories_round.at = now.mono;
     TAILQ_INIT(&book->idle_groups);
@@ -365,12 +387,30 @@ static size_t round_take(struct round *round, size_t count, int64_t period_ms, s
     return part < 1 ? (size_t)ceil(part * (double)count) : count;
 }
 
+// A clock that was ahead has left times in the future, with which a worker would never be away or
+// forgotten. True if one was set to the present.
+static bool correct_times(const struct miner_book *book, struct wall_time *seen_at,
+                          struct tally *tally, struct now now)
+{
+    struct wall_time *times[] = {seen_at, &tally->share_at, &tally->best_at};
+    bool is_corrected = false;
+    if (!book_clock_is_confirmed(book->options.clock))
+        return false;
+    for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
+        if (times[i]->ms <= now.wall.ms)
+            continue;
+        *times[i] = now.wall;
+        is_corrected = true;
+    }
+    return is_corrected;
+}
+
 static void keep_groups(struct miner_book *book, size_t visits, struct now now)
 {
     for (; visits > 0; visits--) {
-        size_t i = book->groups_round.next++ % book->groups_count;
-        if (book->groups[i]->is_changed)
-            miner_book_keep_group(book, book->groups[i], now);
+        struct payout_group *group = book->groups[book->groups_round.next++ % book->groups_count];
+        if (correct_times(book, &group->seen_at, &group->tally, now) || group->is_changed)
+            miner_book_keep_group(book, group, now);
     }
 }
 
@@ -379,18 +419,18 @@ static void keep_workers(struct miner_book *book, size_t visits, struct now now)
     for (; visits > 0; visits--) {
         struct worker *worker =
             book->workers.items[book->workers_round.next++ % book->workers.count];
-        if (worker->is_changed)
+        if (correct_times(book, &worker->seen_at, &worker->tally, now) || worker->is_changed)
             miner_book_keep_worker(book, worker, now);
     }
 }
 
-// Saves histories that were last saved before this hour.
+// Saves histories that were last saved in another hour.
 static void keep_histories(struct miner_book *book, int64_t hour, size_t visits, struct now now)
 {
     for (; visits > 0; visits--) {
         struct worker *worker =
             book->workers.items[book->histories_round.next++ % book->workers.count];
-        if (worker->has_new_history && worker->history_hour < hour)
+        if (worker->has_new_history && worker->history_hour != hour)
             miner_book_keep_history(book, worker, now);
     }
 }

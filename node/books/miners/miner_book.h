@@ -11,6 +11,7 @@
 
 #include "node/base/limits.h"
 #include "node/base/team.h"
+#include "node/books/book_clock.h"
 #include "node/books/miners/worker_pace.h"
 #include "sharechain/store/record.h"
 #include "stratum/rate.h"
@@ -23,13 +24,14 @@ struct miner_book;
 
 struct miner_book_options {
     const struct env *env;
-    struct store *store;          // may be NULL: nothing is saved
-    double hashes_per_difficulty; // work of a share of difficulty 1
+    struct store *store;            // may be NULL: nothing is saved
+    const struct book_clock *clock; // the one whose time the caller passes in
+    double hashes_per_difficulty;   // work of a share of difficulty 1
     size_t addresses_max;
     size_t workers_max; // in total; at the limit the address with most workers loses its idlest
 };
 
-// Loads the saved book. env and store are borrowed. NULL if the store cannot be read.
+// Loads the saved book. env, store and clock are borrowed. NULL if the store cannot be read.
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now);
 // Saves all changes. NULL is allowed.
 void miner_book_free(struct miner_book *book, struct now now);

@@ -112,6 +112,8 @@ struct miner_book {
     struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
     struct mono_time turn_at;        // the next step of the rounds
+    // The beginning of the newest bucket that was loaded (0: none), and when that happened.
+    struct now loaded;
     struct round groups_round, workers_round, histories_round;
 };
 
@@ -129,6 +131,9 @@ struct payout_group *miner_book_group(const struct miner_book *book, const struc
 // At the limit a worker or address had to go, last seen then, or found no room. Reported to the
 // operator unless it is inactive.
 void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);
+// Sets the time at which a worker or an address was last seen. An unconfirmed clock cannot make it
+// older.
+void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now);
 // For a connected worker: no accepted share for a long time.
 bool worker_is_silent(const struct worker *worker, struct now now);
 // Histories: a day and a week, by enum miner_history.
@@ -152,9 +157,9 @@ void worker_arrive(struct miner_book *book, struct worker *worker, const char *a
                    struct now now);
 void worker_leave(struct miner_book *book, struct worker *worker, struct now now);
 // A worker without a connection has work: it becomes the last to be forgotten.
-void worker_touch(struct worker *worker, struct now now);
+void worker_touch(const struct miner_book *book, struct worker *worker, struct now now);
 void worker_forget(struct miner_book *book, struct worker *worker);
-// Removes workers that have been away for a month.
+// Removes some of the workers that have been away for a month.
 void miner_book_forget_inactive(struct miner_book *book, struct now now);
 // For loading: adds a worker beyond the limit, if need be. Call miner_book_settle after the last.
 struct worker *group_load_worker(struct miner_book *book, struct payout_group *group,

@@ -280,6 +280,10 @@ static bool load_group(void *context, struct bytes_view key, struct bytes_view v
         return false;
     struct payout_group *group = miner_book_add_group(load->book, &payout, load->now);
     uint32_t workers = address_fields(&codec, group, shape, load->now);
+    const struct history *day = &group->histories[MINER_DAY];
+    struct wall_time *newest = &load->book->loaded.wall;
+    if (day->number > newest->ms / 1000 / day->length_s && day->number < INT32_MAX)
+        newest->ms = day->number * day->length_s * 1000;
     load_old_workers(&codec, load, group, workers, shape);
     return true;
 }

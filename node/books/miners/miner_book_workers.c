@@ -9,6 +9,9 @@
 #include "node/coin/script.h"
 #include "node/books/miners/miner_book_parts.h"
 
+// Each removal moves the lists of all workers, and all may be due after a long stop.
+#define FORGOTTEN_AT_ONCE 256
+
 // Numbers in names are compared as numbers: "s19-9" comes before "s19-10".
 static int compare_workers(const struct worker *a, const struct worker *b)
 {
@@ -216,9 +219,11 @@ static void forget_renamed(struct miner_book *book, const struct worker_host *ho
 
 void miner_book_forget_inactive(struct miner_book *book, struct now now)
 {
+    int64_t limit_ms = book_clock_reached(book->options.clock, now).ms - WORKER_FORGOTTEN_MS;
+    size_t left = FORGOTTEN_AT_ONCE;
     for (size_t i = 0; i < book->groups_count; i++) {
         struct worker *idlest = book->groups[i]->idle.first;
-        while (idlest != NULL && now.wall.ms - idlest->seen_at.ms >= WORKER_FORGOTTEN_MS) {
+        for (; left > 0 && idlest != NULL && idlest->seen_at.ms <= limit_ms; left--) {
             worker_forget(book, idlest);
             idlest = book->groups[i]->idle.first;
         }
@@ -233,7 +238,7 @@ void worker_arrive(struct miner_book *book, struct worker *worker, const char *a
         idle_remove(worker);
     neighbor_remove(worker);
     worker->connections++;
-    worker->seen_at = now.wall;
+    miner_book_see(book, &worker->seen_at, now);
     worker->is_changed = true;
     worker->host = get_host(book, worker, address);
     neighbor_add(worker);
@@ -246,7 +251,7 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
 {
     neighbor_remove(worker);
     worker->connections--;
-    worker->seen_at = now.wall;
+    miner_book_see(book, &worker->seen_at, now);
     worker->is_changed = true;
     neighbor_add(worker);
     if (worker->connections == 0)
@@ -258,9 +263,9 @@ void worker_leave(struct miner_book *book, struct worker *worker, struct now now
         forget_renamed(book, worker->host, now);
 }
 
-void worker_touch(struct worker *worker, struct now now)
+void worker_touch(const struct miner_book *book, struct worker *worker, struct now now)
 {
-    worker->seen_at = now.wall;
+    miner_book_see(book, &worker->seen_at, now);
     if (worker->connections > 0)
         return;
     idle_remove(worker);

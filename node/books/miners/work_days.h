@@ -26,7 +26,8 @@ void work_days_free(struct work_days *days);
 void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
                    struct now now);
 void work_days_save(struct work_days *days); // all changes at once
-// Saves changes and removes old days. Call it regularly.
+// Saves changes and removes old days. Call it regularly. now.wall must be a time that has surely
+// been reached (book_clock_reached).
 void work_days_tick(struct work_days *days, struct now now);
 // Fills the list with the work of an address on a day.
 MUST_USE enum found work_days_read(struct work_days *days, const struct script *payout, int64_t day,

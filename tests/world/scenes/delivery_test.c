@@ -455,6 +455,10 @@ WORLD_TEST(messages_of_a_receiver_without_a_replacement_are_dropped_loudly)
     shoal_stop(node);
     world_advance(world, 7 * DAY);
     shoal_start(node);
+    world_advance(world, MINUTE); // no block confirms that a week has passed
+    assert_int_equal(shoal_logged(node, "dropping its notifications"), 0);
+    coin_daemon_mine(stage.scene.daemon, 1);
+    world_advance(world, MINUTE);
     assert_int_equal(shoal_logged(node, "dropping its notifications"), 1);
     assert_true(client_metric(stage.visitor, "shoal_notify_messages_dropped_total") == 1);
 }

@@ -1,0 +1,33 @@
+// The time of the books and of notifications. They delete and overwrite records by age, so they
+// follow the machine's clock only as far as the blocks of the own coin daemon confirm it.
+//
+// After a start the clock is unconfirmed. The time is then the machine's, and records must not age
+// by it. A block within two hours of the clock confirms it. From then on the time runs with the
+// monotonic clock, and follows a jump of the machine's clock only if a new block is nearer to the
+// new time than to the old one.
+//
+// Shares, links and peers use the machine's clock (node/mining/clock.h). No I/O.
+#ifndef SHOAL_NODE_BOOKS_BOOK_CLOCK_H
+#define SHOAL_NODE_BOOKS_BOOK_CLOCK_H
+
+#include <stdbool.h>
+#include "node/base/time.h"
+
+// Zeroed at the start. For the functions that only read it, NULL is a clock that is always right.
+struct book_clock {
+    bool is_confirmed;
+    int64_t offset_ms;         // wall time minus monotonic time, once it is confirmed
+    struct wall_time block_at; // time of the newest block; 0: none was seen
+};
+
+// Call it at each turn of the loop. block_s: Unix time of the daemon's newest block; 0: unknown.
+void book_clock_follow(struct book_clock *clock, int64_t block_s, struct now now);
+
+// Converts a reading of the machine's clocks.
+struct now book_clock_now(const struct book_clock *clock, struct now now);
+bool book_clock_is_confirmed(const struct book_clock *clock);
+// The time by which records age: that of book_clock_now, as far as the blocks have come. 0 until a
+// block was seen.
+struct wall_time book_clock_reached(const struct book_clock *clock, struct now now);
+
+#endif
