@@ -34,7 +34,7 @@ struct disk {
     uint64_t answers;       // each is for all reads that waited
     uint64_t random;        // 0: only a held disk is late
     struct store *fetched;  // the keys that were late
-    unsigned late_in_a_row; // during the start
+    unsigned since_late;    // reads, during the start
 };
 
 static LIST_HEAD(, disk) disks;
@@ -140,10 +140,10 @@ static bool is_late(struct disk *disk, enum store_table table, struct bytes_view
     struct buffer value;
     if (disk->random == 0)
         return false;
-    if (!disk->store->has_started) { // the store repeats a read only a few times
-        disk->late_in_a_row =
-            disk->late_in_a_row < 2 && draw(disk, odds) == 0 ? disk->late_in_a_row + 1 : 0;
-        return disk->late_in_a_row > 0;
+    if (!disk->store->has_started) { // the store repeats a read only a few times without progress
+        bool is_due = ++disk->since_late > 2 && draw(disk, odds) == 0;
+        disk->since_late = is_due ? 0 : disk->since_late;
+        return is_due;
     }
     uint8_t name[STORE_KEY_SIZE_MAX] = {0}; // behind a zero, to be neither empty nor the schema's
     size_t size = key.size < sizeof(name) ? key.size + 1 : sizeof(name);
