@@ -24,7 +24,7 @@
 // A signal sent to a process group may arrive twice, once directly and once forwarded by the group
 // leader. A repeat within this time is not a second request to stop.
 #define STOP_AGAIN_MS 200
-// A disk that hangs wakes no one, so the node looks at the store this often while a read waits.
+// A disk that hangs or keeps failing wakes no one, so a timer does that while a read waits.
 #define READ_CHECK_MS 500
 
 // In the order in which they are made.
@@ -71,7 +71,7 @@ static void on_turn_ended(void *context, struct now now)
     struct node *node = context;
     data_store_log_health(&node->data);
     mining_turn_ended(&node->mining, now);
-    if (!node->is_read_timed && store_reading(node->core.store) == STORE_WAITING) {
+    if (!node->is_read_timed && store_reading(node->core.store) != STORE_IDLE) {
         node->is_read_timed = true;
         net_timer_start(node->read_timer, mono_after(now.mono, READ_CHECK_MS));
     }
@@ -91,8 +91,7 @@ static void on_read_timer(void *context, struct now now)
     (void)now;
     struct node *node = context;
     node->is_read_timed = false;
-    if (store_is_silent(node->core.store))
-        on_store_woken(node);
+    on_store_woken(node);
 }
 
 static int accounts_lock(void *context)

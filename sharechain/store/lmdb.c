@@ -37,7 +37,6 @@ struct store_lmdb {
     struct store_entry *recent_first, *recent_last; // on disk, oldest first
     uint64_t recent_bytes;
     unsigned walks; // store_each calls in progress
-    bool has_read;  // since the reader was last found idle
 };
 
 static struct store_lmdb *lmdb_of(struct store *store)
@@ -60,7 +59,7 @@ static void leave_to_file(struct store_lmdb *lmdb, struct store_entry *entry)
 {
     if (is_newest(lmdb, entry)) {
         sorted_map_remove(lmdb->puts[entry->table], entry->bytes, entry->key_size);
-        lmdb_reader_forget(lmdb->reader, entry->table, entry->bytes, entry->key_size);
+        lmdb_reader_forget(lmdb->reader, entry);
     }
     free(entry);
 }
@@ -89,12 +88,12 @@ static void retire(struct store_lmdb *lmdb, struct store_entry *entry)
         leave_to_file(lmdb, take_oldest_recent(lmdb));
 }
 
-// A read in progress may have begun before the latest commits, so their entries stay until its end.
+// A walk borrows puts and fetched ranges, so both stay until its end.
 static void prune(struct store_lmdb *lmdb)
 {
-    if (lmdb->walks > 0 || (lmdb->has_read && lmdb_reader_is_busy(lmdb->reader)))
+    if (lmdb->walks > 0)
         return;
-    lmdb->has_read = false;
+    lmdb_reader_collect(lmdb->reader);
     for (unsigned i = 0; i < PRUNED_PER_CALL; i++) {
         struct store_entry *entry = lmdb_writer_take_done(lmdb->writer);
         if (entry == NULL)
@@ -126,13 +125,9 @@ static enum found lmdb_get(struct store *store, enum store_table table, const vo
     prune(lmdb);
     const struct store_entry *entry = sorted_map_find(lmdb->puts[table], key, key_size);
     if (entry == NULL) {
-        lmdb->has_read = true;
-        uint64_t refused = lmdb_reader_refused(lmdb->reader);
-        bool is_found = lmdb_reader_get(lmdb->reader, table, key, key_size, out);
+        enum found found = lmdb_reader_get(lmdb->reader, table, key, key_size, out);
         pass_on_damage(lmdb);
-        if (lmdb_reader_refused(lmdb->reader) != refused)
-            return FOUND_LATER;
-        return is_found ? FOUND_YES : FOUND_NO;
+        return found;
     }
     if (entry->is_removal)
         return FOUND_NO;
@@ -142,93 +137,69 @@ static enum found lmdb_get(struct store *store, enum store_table table, const vo
 
 struct merge {
     const struct store_range *range;
-    const struct sorted_node *put; // NULL: no more puts
-    struct lmdb_reader *reader;
-    struct lmdb_range *read; // of the file; NULL: it could not be read
-    struct reader entries;   // those not visited yet
-    struct lmdb_item item;   // the next one
-    bool has_item;
+    const struct sorted_node *put; // the next one; NULL: the table has no more
+    struct lmdb_cursor file;
+    enum found in_file; // FOUND_YES: the cursor has the next entry of the file
 };
 
-static void read_from(struct merge *merge, const void *from, size_t from_size)
-{
-    struct lmdb_range *before = merge->read; // may contain `from`
-    merge->read = lmdb_reader_walk(merge->reader, merge->range->table, from, from_size);
-    lmdb_range_free(before);
-    merge->has_item = false;
-    if (merge->read == NULL)
-        return;
-    merge->entries = reader_init(merge->read->entries.data, merge->read->entries.size);
-    merge->has_item = lmdb_range_next(&merge->entries, &merge->item);
-}
-
-static void next_item(struct merge *merge)
-{
-    uint8_t following[STORE_KEY_SIZE_MAX + 1] = {0}; // the lowest key above the last one
-    size_t size = merge->item.key_size;
-    memcpy(following, merge->item.key, size);
-    merge->has_item = lmdb_range_next(&merge->entries, &merge->item);
-    if (!merge->has_item && merge->read->has_more)
-        read_from(merge, following, size + 1);
-}
-
-// Compares the next keys of puts and file. Negative: the put is first; positive: the file's entry;
-// 0: same key.
-static int compare_sides(const struct merge *merge)
+// NULL if the range has no more puts.
+static const struct store_entry *next_put(const struct merge *merge)
 {
     if (merge->put == NULL)
-        return 1;
-    if (!merge->has_item)
-        return -1;
+        return NULL;
     const struct store_entry *entry = sorted_node_item(merge->put);
-    return sorted_map_compare(entry->bytes, entry->key_size, merge->item.key, merge->item.key_size);
+    return lmdb_cursor_ends_before(&merge->file, entry->bytes, entry->key_size) ? NULL : entry;
 }
 
-// Visits the next key. A put hides the file's older value of the same key. Returns false if the
-// visitor stops the walk.
+// Visits the next key. A put hides the file's older value of the same key. Returns false at the end
+// of the walk.
 static bool merge_step(struct merge *merge)
 {
     const struct store_range *range = merge->range;
-    const struct lmdb_item *item = &merge->item;
-    int order = compare_sides(merge);
-    bool goes_on = true;
-    if (order > 0) {
-        goes_on = range->visitor(range->context, item->key, item->key_size, item->value,
-                                 item->value_size);
-    } else {
-        const struct store_entry *entry = sorted_node_item(merge->put);
-        if (!entry->is_removal)
-            goes_on = range->visitor(range->context, entry->bytes, entry->key_size,
-                                     store_entry_value(entry), entry->value_size);
+    const struct store_entry *put = next_put(merge);
+    struct lmdb_item item = merge->file.item;
+    if (merge->in_file == FOUND_LATER || (put == NULL && merge->in_file == FOUND_NO))
+        return false;
+    int order = put == NULL ? 1 : -1; // negative: the put is first
+    if (put != NULL && merge->in_file == FOUND_YES)
+        order = sorted_map_compare(put->bytes, put->key_size, item.key, item.key_size);
+    if (order <= 0) {
+        item = lmdb_item_of(put);
         merge->put = sorted_node_next(merge->put);
     }
+    if ((order > 0 || !put->is_removal) &&
+        !range->visitor(range->context, item.key, item.key_size, item.value, item.value_size))
+        return false;
     if (order >= 0)
-        next_item(merge);
-    return goes_on;
+        merge->in_file = lmdb_cursor_next(&merge->file);
+    return true;
 }
 
 static enum found lmdb_each(struct store *store, const struct store_range *range)
 {
     struct store_lmdb *lmdb = lmdb_of(store);
-    struct merge merge = {.range = range, .reader = lmdb->reader};
+    struct merge merge = {.range = range};
+    prune(lmdb);
     lmdb->walks++;
-    lmdb->has_read = true;
-    // Puts first, as in lmdb_get.
     merge.put = sorted_map_seek(lmdb->puts[range->table], range->from, range->from_size);
-    read_from(&merge, range->from, range->from_size);
-    bool goes_on = true;
-    while (goes_on && merge.read != NULL && (merge.put != NULL || merge.has_item))
-        goes_on = merge_step(&merge);
-    enum found found = merge.read != NULL ? FOUND_YES : FOUND_LATER;
-    lmdb_range_free(merge.read);
+    lmdb_cursor_init(&merge.file, lmdb->reader, range);
+    merge.in_file = lmdb_cursor_next(&merge.file);
+    while (merge_step(&merge))
+        continue;
+    lmdb_cursor_clear(&merge.file);
     lmdb->walks--;
     pass_on_damage(lmdb);
-    return found;
+    return merge.in_file == FOUND_LATER ? FOUND_LATER : FOUND_YES;
 }
 
 static void lmdb_limit_reads(struct store *store)
 {
     lmdb_reader_limit(lmdb_of(store)->reader);
+}
+
+static enum store_reading lmdb_reading(const struct store *store)
+{
+    return lmdb_reader_state(const_lmdb_of(store)->reader);
 }
 
 static uint64_t lmdb_durable(const struct store *store)
@@ -321,7 +292,8 @@ static bool lmdb_settle(struct store *store, unsigned timeout_ms)
 // Leaves everything as it is if the disk does not respond: the threads still use it.
 static void free_lmdb(struct store_lmdb *lmdb)
 {
-    bool hangs = lmdb->writer != NULL && lmdb_writer_trouble(lmdb->writer) == ETIMEDOUT;
+    bool hangs = (lmdb->writer != NULL && lmdb_writer_trouble(lmdb->writer) == ETIMEDOUT) ||
+                 (lmdb->reader != NULL && lmdb_reader_state(lmdb->reader) == STORE_SILENT);
     unsigned wait_ms = hangs ? CLOSE_HANG_MS : CLOSE_THREAD_MS;
     bool has_read = lmdb_reader_stop(lmdb->reader, wait_ms);
     if (!lmdb_writer_stop(lmdb->writer, wait_ms) || !has_read)
@@ -368,6 +340,7 @@ static const struct store_kind lmdb_kind = {
     .get = lmdb_get,
     .each = lmdb_each,
     .limit_reads = lmdb_limit_reads,
+    .reading = lmdb_reading,
     .durable = lmdb_durable,
     .health = lmdb_health,
     .describe_health = lmdb_describe_health,
@@ -406,7 +379,12 @@ struct store *store_lmdb_open(const struct store_lmdb_options *options, char *er
         .wake = options->wake,
         .context = options->context,
     });
-    lmdb->reader = lmdb_reader_start(file);
+    lmdb->reader = lmdb_reader_start(&(struct lmdb_reader_options){
+        .file = file,
+        .silent_ms = options->silent_ms > 0 ? options->silent_ms : STORE_SILENT_MS,
+        .wake = options->wake,
+        .context = options->context,
+    });
     if (lmdb->writer != NULL && options->lock != 0)
         (void)store_hold(&lmdb->base, true);
     if (lmdb->writer != NULL && lmdb->reader != NULL)

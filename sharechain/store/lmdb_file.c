@@ -9,15 +9,19 @@
 #include <time.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "sharechain/store/sorted_map.h"
 #include "sharechain/store/lmdb_disk.h"
 #include "sharechain/store/lmdb_snapshot.h"
 
 #define CLOSE_WAIT_S  2
 #define COMMIT_WAIT_S 2
 
-// Without a last key, a range ends after about this many bytes.
-#define RANGE_BYTES (256u << 10)
+// The last commit, as a reader sees it. LMDB reuses the pages that a commit replaced from the next
+// but one on, so the writer renews the view in between.
+struct view {
+    struct lmdb_snapshot snapshot;
+    struct lmdb_cache cache;
+    uint64_t committed; // sequence number of the last put in the snapshot
+};
 
 struct lmdb_file {
     struct lmdb_disk disk; // used by the writer only
@@ -28,12 +32,11 @@ struct lmdb_file {
     pthread_mutex_t news_mutex; // protects the next two; never held while the disk works
     unsigned news;
     struct store_notice notices[STORE_NOTICE_KINDS];
-    // Held by the reader while it reads, and by the writer after each commit. Protects the rest.
+    pthread_mutex_t loop_mutex; // protects the next one; never held while the disk works
+    struct view loop_view;
+    // Held during a read that may wait, and by the writer after each commit. Protects the rest.
     pthread_mutex_t mutex;
-    // The last commit, as the reader sees it. LMDB reuses the pages that a commit replaced from the
-    // next but one on, so the writer renews the snapshot in between.
-    struct lmdb_snapshot snapshot;
-    uint64_t committed; // sequence number of the last put in the snapshot
+    struct view view;
     pthread_cond_t has_committed;
     struct buffer log;
     bool has_log;
@@ -68,21 +71,35 @@ static void pass_notices(struct lmdb_file *file)
     pthread_mutex_unlock(&file->news_mutex);
 }
 
+static void renew_view(struct view *view, const struct lmdb_snapshot *snapshot,
+                       const struct store_entry *newest)
+{
+    view->snapshot = *snapshot;
+    view->snapshot.pages.cache = &view->cache;
+    lmdb_cache_reset(&view->cache);
+    if (newest != NULL)
+        view->committed = newest->sequence;
+}
+
 // Follows each step of the writer, with the entries that it has committed, or NULL. The log grows
 // together with the snapshot, so that it has all that later reads find.
 static void show_to_reader(struct lmdb_file *file, const struct store_entry *first,
                            const struct store_entry *last)
 {
     const struct lmdb_disk *disk = &file->disk;
+    const struct store_entry *newest = first == NULL ? NULL : last;
+    pthread_mutex_lock(&file->loop_mutex);
+    renew_view(&file->loop_view, &disk->snapshot, newest);
+    file->loop_view.snapshot.pages.must_not_wait = true;
+    pthread_mutex_unlock(&file->loop_mutex);
     pthread_mutex_lock(&file->mutex);
-    int fd = file->snapshot.pages.fd;
+    int fd = file->view.snapshot.pages.fd;
     bool is_replaced = fd >= 0 && fd != disk->snapshot.pages.fd;
-    file->snapshot = disk->snapshot;
+    renew_view(&file->view, &disk->snapshot, newest);
     if (is_replaced) // that was damage of the old file
         file->has_found_broken = false;
     if (first != NULL) {
         log_entries(file, first, last);
-        file->committed = last->sequence;
         pthread_cond_broadcast(&file->has_committed);
     }
     pthread_mutex_unlock(&file->mutex);
@@ -126,9 +143,10 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
 {
     struct lmdb_file *file = memory_new(1, sizeof *file);
     pthread_mutex_init(&file->mutex, NULL);
+    pthread_mutex_init(&file->loop_mutex, NULL);
     pthread_mutex_init(&file->news_mutex, NULL);
     pthread_cond_init(&file->has_committed, NULL);
-    file->snapshot.pages.fd = -1;
+    file->view.snapshot.pages.fd = -1;
     file->disk.map_size_first = options->map_size_first;
     if (lmdb_disk_open(&file->disk, options->path, options->lock, error, error_capacity) &&
         repair(file, options->lock != 0, error, error_capacity))
@@ -141,7 +159,10 @@ static void free_file(struct lmdb_file *file)
 {
     pthread_cond_destroy(&file->has_committed);
     pthread_mutex_destroy(&file->news_mutex);
+    pthread_mutex_destroy(&file->loop_mutex);
     pthread_mutex_destroy(&file->mutex);
+    lmdb_cache_clear(&file->view.cache);
+    lmdb_cache_clear(&file->loop_view.cache);
     free(file);
 }
 
@@ -155,7 +176,7 @@ void lmdb_file_close(struct lmdb_file *file)
     if (pthread_mutex_timedlock(&file->mutex, &until) != 0)
         return; // a copy waits for a disk that does not respond
     lmdb_disk_close(&file->disk);
-    file->snapshot.error = EBADF;
+    file->view.snapshot.error = EBADF;
     file->is_closed = true;
     bool has_log = file->has_log;
     pthread_mutex_unlock(&file->mutex);
@@ -252,40 +273,55 @@ static void write_item(const struct lmdb_item *item, struct buffer *out)
 
 struct range_read {
     struct lmdb_file *file;
+    const struct view *view;
     struct lmdb_range *range;
+    size_t count;
 };
 
 static bool read_record(void *context, struct lmdb_item *item)
 {
-    const struct range_read *read = context;
+    struct range_read *read = context;
     struct lmdb_range *range = read->range;
-    int order = range->last_size == 0
-                    ? -1
-                    : sorted_map_compare(item->key, item->key_size, range->last, range->last_size);
-    size_t bytes_max = range->bytes_max > 0 ? range->bytes_max : RANGE_BYTES;
-    range->has_more = range->last_size == 0 && range->entries.size >= bytes_max;
-    if (order > 0 || range->has_more)
-        return false;
-    enum lmdb_record record = lmdb_record_open(range->table, read->file->snapshot.is_sealed, item);
+    enum lmdb_record record = lmdb_record_open(range->table, read->view->snapshot.is_sealed, item);
     if (record == LMDB_RECORD_DAMAGED)
         read->file->has_found_damaged_record = true;
-    else if (record != LMDB_RECORD_SEAL)
-        write_item(item, &range->entries);
-    return order < 0;
+    if (record == LMDB_RECORD_DAMAGED || record == LMDB_RECORD_SEAL)
+        return true;
+    write_item(item, &range->entries);
+    range->has_more = ++read->count == range->count_max ||
+                      (range->bytes_max > 0 && range->entries.size >= range->bytes_max);
+    return !range->has_more;
+}
+
+static int read_range(struct lmdb_file *file, const struct view *view, struct lmdb_range *range)
+{
+    struct range_read read = {file, view, range, 0};
+    const struct lmdb_walk walk = {.tree = range->table,
+                                   .from = {range->first, range->first_size},
+                                   .end = {range->end, range->end_size},
+                                   .visitor = read_record,
+                                   .context = &read};
+    range->has_more = false;
+    range->sequence = view->committed;
+    return lmdb_tree_walk(&view->snapshot, &walk);
 }
 
 bool lmdb_file_read(struct lmdb_file *file, struct lmdb_range *range)
 {
-    struct range_read read = {file, range};
-    const struct lmdb_walk walk = {.tree = range->table,
-                                   .from = {range->first, range->first_size},
-                                   .visitor = read_record,
-                                   .context = &read};
     pthread_mutex_lock(&file->mutex);
-    int result = lmdb_tree_walk(&file->snapshot, &walk);
+    int result = read_range(file, &file->view, range);
     if (result == LMDB_DAMAGED)
         file->has_found_broken = true;
     pthread_mutex_unlock(&file->mutex);
+    return result == 0 && !range->entries.failed;
+}
+
+// The read that follows a failure reports damaged pages.
+bool lmdb_file_read_at_once(struct lmdb_file *file, struct lmdb_range *range)
+{
+    pthread_mutex_lock(&file->loop_mutex);
+    int result = read_range(file, &file->loop_view, range);
+    pthread_mutex_unlock(&file->loop_mutex);
     return result == 0 && !range->entries.failed;
 }
 
@@ -325,10 +361,10 @@ bool lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
     clock_gettime(CLOCK_REALTIME, &until);
     until.tv_sec += COMMIT_WAIT_S;
     pthread_mutex_lock(&file->mutex);
-    while (file->committed < sequence &&
+    while (file->view.committed < sequence &&
            pthread_cond_timedwait(&file->has_committed, &file->mutex, &until) != ETIMEDOUT)
         continue;
-    bool is_committed = file->committed >= sequence;
+    bool is_committed = file->view.committed >= sequence;
     buffer_clear(&file->log);
     file->has_lost = false;
     pthread_mutex_unlock(&file->mutex);

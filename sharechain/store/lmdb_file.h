@@ -1,6 +1,6 @@
-// The data file of an LMDB store. The reader thread reads while the writer thread writes. At the
-// end of each commit the writer waits for the read in progress, and then shows the commit to the
-// reader. Results as in lmdb_env.h.
+// The data file of an LMDB store. The reader thread and the event loop read while the writer thread
+// writes. At the end of each commit the writer waits for the reads in progress, and then shows the
+// commit to both. Results as in lmdb_env.h.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_FILE_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_FILE_H
 
@@ -48,16 +48,22 @@ struct lmdb_range {
     enum store_table table;
     uint8_t first[STORE_KEY_SIZE_MAX + 1]; // the lowest key; size 0: that of the table
     size_t first_size;
-    uint8_t last[STORE_KEY_SIZE_MAX]; // the highest key; size 0: the range ends after some entries
-    size_t last_size;
-    size_t bytes_max;      // without a last key: ends after about this many bytes; 0: 256 KiB
+    uint8_t end[STORE_KEY_SIZE_MAX + 1]; // all keys are below it; size 0: no limit
+    size_t end_size;
+    size_t bytes_max; // the range ends with the entry that reaches this size; 0: no limit
+    size_t count_max; // 0: no limit
+    // The result:
     struct buffer entries; // for lmdb_range_next
-    bool has_more;         // without a last key: entries follow
+    bool has_more;         // a maximum was reached, so further entries may follow
+    uint64_t sequence;     // the entries include all puts up to this one
 };
 
-// Reader thread: appends the entries of the range, all from the same snapshot. Leaves out those
-// with a wrong checksum. Returns false if they cannot be read, also before a rescue.
+// Any thread: appends the entries of the range, all from the same snapshot. Leaves out those with a
+// wrong checksum. Returns false if they cannot be read, also before a rescue.
 bool lmdb_file_read(struct lmdb_file *file, struct lmdb_range *range);
+// The same for the event loop. It waits neither for the disk nor for a thread that does, and also
+// returns false if the kernel does not have the pages at hand.
+bool lmdb_file_read_at_once(struct lmdb_file *file, struct lmdb_range *range);
 
 // Reads the next entry of a range in key order. Returns false at the end.
 bool lmdb_range_next(struct reader *entries, struct lmdb_item *item);

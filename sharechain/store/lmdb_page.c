@@ -2,8 +2,11 @@
 
 #include <errno.h>
 #include <lmdb.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/uio.h>
 #include <unistd.h>
+#include "node/base/memory.h"
 #include "sharechain/store/sorted_map.h"
 
 // The header repeats this number, as it cannot include lmdb.h.
@@ -54,8 +57,18 @@ int lmdb_key_compare(enum lmdb_content content, struct lmdb_key a, struct lmdb_k
     return (x > y) - (x < y);
 }
 
+// A short result proves no damage: the rest may not be cached, and Linux 5.9 and 5.10 may return 0
+// before the end of a file. File systems without the flag refuse every such read.
+static int read_at_once(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size)
+{
+    const struct iovec part = {out, size};
+    return preadv2(pages->fd, &part, 1, (off_t)offset, RWF_NOWAIT) == (ssize_t)size ? 0 : EAGAIN;
+}
+
 int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size)
 {
+    if (pages->must_not_wait)
+        return read_at_once(pages, offset, out, size);
     for (size_t done = 0; done < size;) {
         ssize_t count = pread(pages->fd, (char *)out + done, size - done, (off_t)(offset + done));
         if (count == 0)
@@ -173,15 +186,65 @@ static bool has_valid_keys(const uint8_t *page, const struct lmdb_page_ref *ref)
            lmdb_key_compare(ref->content, before, ref->high) < 0;
 }
 
+// Of a page whose keys are in order.
+static bool is_within_bounds(const uint8_t *page, const struct lmdb_page_ref *ref)
+{
+    size_t first = ref->height == 1 ? 0 : 1, count = lmdb_page_count(page);
+    if (first == count)
+        return true;
+    return (ref->low.size == 0 ||
+            lmdb_key_compare(ref->content, ref->low, key_of(page, first)) <= 0) &&
+           (ref->high.size == 0 ||
+            lmdb_key_compare(ref->content, key_of(page, count - 1), ref->high) < 0);
+}
+
+void lmdb_cache_reset(struct lmdb_cache *cache)
+{
+    memset(cache->numbers, 0, sizeof cache->numbers);
+}
+
+void lmdb_cache_clear(struct lmdb_cache *cache)
+{
+    free(cache->bytes);
+    *cache = (struct lmdb_cache){.bytes = NULL};
+}
+
+// A damaged branch may claim a page that another one has loaded, so the claim is checked each time.
+static bool load_cached(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref,
+                        uint8_t *page)
+{
+    size_t slot = ref->number % LMDB_CACHE_PAGES;
+    if (pages->cache == NULL || pages->cache->numbers[slot] != ref->number)
+        return false;
+    memcpy(page, pages->cache->bytes + slot * pages->size, pages->size);
+    return has_valid_header(page, pages->size, ref) && is_within_bounds(page, ref);
+}
+
+static void add_to_cache(const struct lmdb_pages *pages, uint64_t number, const uint8_t *page)
+{
+    struct lmdb_cache *cache = pages->cache;
+    if (cache->page_size != pages->size) {
+        lmdb_cache_clear(cache);
+        cache->bytes = memory_resize(NULL, LMDB_CACHE_PAGES, pages->size);
+        cache->page_size = pages->size;
+    }
+    cache->numbers[number % LMDB_CACHE_PAGES] = number;
+    memcpy(cache->bytes + number % LMDB_CACHE_PAGES * pages->size, page, pages->size);
+}
+
 int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref, uint8_t *page)
 {
     if (ref->number < LMDB_META_PAGES || ref->number >= pages->count)
         return LMDB_DAMAGED;
+    if (load_cached(pages, ref, page))
+        return 0;
     int result = lmdb_pages_read(pages, ref->number * pages->size, page, pages->size);
     if (result != 0)
         return result;
     bool is_valid = has_valid_header(page, pages->size, ref) &&
                     has_valid_nodes(page, pages->size, ref) && has_valid_keys(page, ref);
+    if (is_valid && pages->cache != NULL)
+        add_to_cache(pages, ref->number, page);
     return is_valid ? 0 : LMDB_DAMAGED;
 }
 

@@ -11,10 +11,21 @@
 #define LMDB_HEADER_SIZE 16u      // of a page
 #define LMDB_META_PAGES  2u       // the first pages of the file; commits write them in turn
 
+// Pages of one snapshot that have passed their checks. Seeks share most of their path, which is
+// then read once. A zeroed struct is empty.
+#define LMDB_CACHE_PAGES 128
+struct lmdb_cache {
+    uint64_t numbers[LMDB_CACHE_PAGES]; // 0: the slot is free
+    uint8_t *bytes;
+    size_t page_size;
+};
+
 struct lmdb_pages {
     int fd;
-    size_t size;    // of one page
-    uint64_t count; // no valid page number is this high
+    size_t size;              // of one page
+    uint64_t count;           // no valid page number is this high
+    struct lmdb_cache *cache; // may be NULL; for pages of records only
+    bool must_not_wait;       // a read fails with EAGAIN unless the kernel has its bytes at hand
 };
 
 struct lmdb_key { // borrowed; size 0: none
@@ -48,6 +59,10 @@ uint64_t lmdb_number_at(const uint8_t *bytes, size_t size);
 int lmdb_key_compare(enum lmdb_content content, struct lmdb_key a, struct lmdb_key b);
 // Reads `size` bytes. A file that ends before them is damaged.
 int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size);
+
+// Empties the cache, for another snapshot. `clear` also frees its memory.
+void lmdb_cache_reset(struct lmdb_cache *cache);
+void lmdb_cache_clear(struct lmdb_cache *cache);
 
 // Reads a page, and checks its header, the layout of its nodes and the order of its keys.
 int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref, uint8_t *page);

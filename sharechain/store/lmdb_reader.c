@@ -1,248 +1,333 @@
 #include "sharechain/store/lmdb_reader.h"
 
-#include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include "node/base/memory.h"
-#include "node/base/token_bucket.h"
+#include "sharechain/store/lmdb_kept.h"
 #include "sharechain/store/lmdb_thread.h"
+#include "sharechain/store/sorted_map.h"
 
-// The event loop waits for the disk 200 ms at once, and for a tenth of its time in all. Reads
-// that end sooner than WAIT_FREE_US are not counted.
-static const struct token_limit wait_us_allowed = {.count = 100, .per_ms = 1, .burst = 200000};
-#define WAIT_FREE_US 1000
+// A read that finds the queue full is requested again after the next wake-up.
+#define REQUESTS_MAX 256u
+// Each wake-up makes the callers repeat their reads, so answers in quick succession share one.
+#define WAKE_GAP_US 10000
+// The parts of a walk of unknown length grow from the first size to the last.
+#define PART_BYTES_FIRST 1024u
+#define PART_BYTES_MAX   (256u << 10)
+#define PART_GROWTH      4
 
-#define KEPT_MAX   256u
-#define KEPT_BYTES (128u << 10) // larger ranges are dropped once they have been used
-
-struct lmdb_reader {
-    struct lmdb_file *file;
-    struct lmdb_thread thread;
-    bool is_reading; // protected by the thread's mutex
-    // Used by the event loop's thread only, except that the thread fills `requested` while
-    // is_reading.
-    struct lmdb_range *requested; // the range last given to the thread; NULL: its result was taken
-    bool has_failed;              // written by the thread: `requested` could not be read
-    struct lmdb_range *kept[KEPT_MAX];
-    bool is_limited;
-    struct token_bucket wait_us; // for which the event loop may wait
-    uint64_t refused;
+struct request {
+    struct lmdb_range range; // the thread writes only its result
+    bool is_read;
 };
 
-void lmdb_range_free(struct lmdb_range *range)
+struct lmdb_reader {
+    struct lmdb_reader_options options;
+    struct lmdb_kept *kept;
+    bool is_limited;
+    // A ring. The three counts only grow: collected <= answered <= requested.
+    struct request *requests[REQUESTS_MAX];
+    uint64_t collected;
+    struct lmdb_thread thread; // its mutex protects the rest, and is never held during a read
+    uint64_t answered, requested;
+    uint64_t waiting_since_us; // for the oldest request without an answer
+    uint64_t failing_until_us;
+};
+
+static void wake(const struct lmdb_reader *reader)
 {
-    if (range != NULL)
-        buffer_clear(&range->entries);
-    free(range);
+    if (reader->options.wake != NULL && !reader->thread.is_stopping)
+        reader->options.wake(reader->options.context);
 }
 
-// The keys that are read together with one key: records of numbered tables have neighbours that are
-// wanted next. The number is a power of two.
-static unsigned neighbours(enum store_table table, size_t key_size)
-{
-    static const uint8_t counts[STORE_TABLES_COUNT] = {
-        [STORE_SHARES] = 64, [STORE_SKELETONS] = 64, [STORE_OLD_LINKS] = 64, [STORE_BODIES] = 8};
-    return key_size == sizeof(uint64_t) && counts[table] > 0 ? counts[table] : 1;
-}
-
-// Each key belongs to one range.
-static void range_around(struct lmdb_range *range, enum store_table table, const void *key,
-                         size_t key_size)
-{
-    uint8_t mask = (uint8_t)(neighbours(table, key_size) - 1);
-    range->table = table;
-    range->first_size = range->last_size = key_size;
-    memcpy(range->first, key, key_size);
-    memcpy(range->last, key, key_size);
-    range->first[key_size - 1] &= (uint8_t)~mask;
-    range->last[key_size - 1] |= mask;
-}
-
-static bool is_same(const struct lmdb_range *a, const struct lmdb_range *b)
-{
-    return a->table == b->table && a->first_size == b->first_size &&
-           memcmp(a->first, b->first, a->first_size) == 0;
-}
-
-static struct lmdb_range **slot_of(struct lmdb_reader *reader, const struct lmdb_range *range)
-{
-    size_t last = range->first_size - 1;
-    uint32_t number = (uint32_t)range->table * 37;
-    for (size_t i = 0; i < last; i++)
-        number = number * 31 + range->first[i];
-    number = number * 31 + range->first[last] / neighbours(range->table, range->first_size);
-    return &reader->kept[number % KEPT_MAX];
-}
-
-static void keep(struct lmdb_reader *reader, struct lmdb_range *range)
-{
-    struct lmdb_range **slot = slot_of(reader, range);
-    lmdb_range_free(*slot);
-    *slot = range;
-}
-
-void lmdb_reader_forget(struct lmdb_reader *reader, enum store_table table, const void *key,
-                        size_t key_size)
-{
-    struct lmdb_range range;
-    range_around(&range, table, key, key_size);
-    struct lmdb_range **slot = slot_of(reader, &range);
-    if (*slot == NULL || !is_same(*slot, &range))
-        return;
-    lmdb_range_free(*slot);
-    *slot = NULL;
-}
-
+// Only the first of several failures wakes the loop. Its callers would otherwise repeat a failing
+// read without a pause.
 static void *run(void *context)
 {
     struct lmdb_reader *reader = context;
+    uint64_t woken_us = 0;
+    bool has_news = false;
     pthread_mutex_lock(&reader->thread.mutex);
     while (!reader->thread.is_stopping) {
-        if (!reader->is_reading) {
+        if (reader->answered == reader->requested) {
             pthread_cond_wait(&reader->thread.changed, &reader->thread.mutex);
             continue;
         }
+        struct request *request = reader->requests[reader->answered % REQUESTS_MAX];
         pthread_mutex_unlock(&reader->thread.mutex);
-        bool is_read = lmdb_file_read(reader->file, reader->requested);
+        request->is_read = lmdb_file_read(reader->options.file, &request->range);
         pthread_mutex_lock(&reader->thread.mutex);
-        reader->has_failed = !is_read;
-        reader->is_reading = false;
-        pthread_cond_signal(&reader->thread.done);
+        uint64_t now_us = thread_clock_us();
+        has_news = has_news || request->is_read || now_us >= reader->failing_until_us;
+        if (!request->is_read)
+            reader->failing_until_us = now_us + reader->options.silent_ms * UINT64_C(1000);
+        reader->waiting_since_us = now_us;
+        reader->answered++;
+        if (has_news &&
+            (reader->answered == reader->requested || now_us - woken_us >= WAKE_GAP_US)) {
+            wake(reader);
+            woken_us = now_us;
+            has_news = false;
+        }
     }
     lmdb_thread_end(&reader->thread);
     return NULL;
 }
 
-bool lmdb_reader_is_busy(struct lmdb_reader *reader)
+static bool is_requested(const struct lmdb_reader *reader, const struct lmdb_range *wanted)
 {
-    struct lmdb_range *range = reader->requested;
-    if (range == NULL)
-        return false;
-    pthread_mutex_lock(&reader->thread.mutex);
-    bool is_reading = reader->is_reading;
-    pthread_mutex_unlock(&reader->thread.mutex);
-    if (is_reading)
-        return true;
-    reader->requested = NULL;
-    if (reader->has_failed || range->last_size == 0)
-        lmdb_range_free(range);
-    else
-        keep(reader, range);
+    for (uint64_t i = reader->collected; i < reader->requested; i++) {
+        const struct lmdb_range *range = &reader->requests[i % REQUESTS_MAX]->range;
+        if (range->table == wanted->table && range->first_size == wanted->first_size &&
+            memcmp(range->first, wanted->first, range->first_size) == 0)
+            return true;
+    }
     return false;
+}
+
+static void request_range(struct lmdb_reader *reader, const struct lmdb_range *wanted)
+{
+    if (reader->requested - reader->collected == REQUESTS_MAX || is_requested(reader, wanted))
+        return;
+    struct request *request = memory_new(1, sizeof *request);
+    request->range = *wanted;
+    buffer_init(&request->range.entries, SIZE_MAX);
+    pthread_mutex_lock(&reader->thread.mutex);
+    if (reader->answered == reader->requested)
+        reader->waiting_since_us = thread_clock_us();
+    reader->requests[reader->requested++ % REQUESTS_MAX] = request;
+    pthread_cond_signal(&reader->thread.changed);
+    pthread_mutex_unlock(&reader->thread.mutex);
+}
+
+// Writes the lowest key above this one, and returns its size.
+static size_t write_following(const void *key, size_t key_size, uint8_t *out)
+{
+    memcpy(out, key, key_size);
+    out[key_size] = 0;
+    return key_size + 1;
+}
+
+// A range that reached a maximum says nothing about the keys behind its last entry.
+static void keep(struct lmdb_reader *reader, struct lmdb_range *range)
+{
+    struct reader entries = reader_init(range->entries.data, range->entries.size);
+    struct lmdb_item item;
+    while (range->has_more && lmdb_range_next(&entries, &item)) {
+        if (entries.left == 0)
+            range->end_size = write_following(item.key, item.key_size, range->end);
+    }
+    lmdb_kept_add(reader->kept, range);
+}
+
+static void collect_until(struct lmdb_reader *reader, uint64_t count)
+{
+    for (; reader->collected < count; reader->collected++) {
+        struct request *request = reader->requests[reader->collected % REQUESTS_MAX];
+        if (request->is_read)
+            keep(reader, &request->range);
+        else
+            buffer_clear(&request->range.entries);
+        free(request);
+    }
+}
+
+void lmdb_reader_collect(struct lmdb_reader *reader)
+{
+    if (reader->collected < reader->requested) {
+        pthread_mutex_lock(&reader->thread.mutex);
+        uint64_t answered = reader->answered;
+        pthread_mutex_unlock(&reader->thread.mutex);
+        collect_until(reader, answered);
+    }
+    lmdb_kept_trim(reader->kept);
+}
+
+void lmdb_reader_forget(struct lmdb_reader *reader, const struct store_entry *entry)
+{
+    lmdb_kept_forget(reader->kept, entry);
 }
 
 void lmdb_reader_limit(struct lmdb_reader *reader)
 {
     reader->is_limited = true;
-    reader->wait_us = (struct token_bucket){0};
 }
 
-uint64_t lmdb_reader_refused(const struct lmdb_reader *reader)
+enum store_reading lmdb_reader_state(struct lmdb_reader *reader)
 {
-    return reader->refused;
-}
-
-// Gives `requested` to the thread and waits for it. False if it is not read in time.
-static bool await(struct lmdb_reader *reader)
-{
-    if (!reader->is_limited) { // no other work waits
-        reader->has_failed = !lmdb_file_read(reader->file, reader->requested);
-        return true;
-    }
-    uint64_t begun_us = thread_clock_us();
-    struct mono_time begun = {(int64_t)(begun_us / 1000)};
-    double left_us = token_bucket_fill(&reader->wait_us, &wait_us_allowed, begun);
-    struct timespec until = thread_after_us(left_us > 0 ? (uint64_t)left_us : 0);
+    if (reader->requested == 0)
+        return STORE_IDLE;
     pthread_mutex_lock(&reader->thread.mutex);
-    reader->is_reading = true;
-    pthread_cond_signal(&reader->thread.changed);
-    while (reader->is_reading &&
-           pthread_cond_timedwait(&reader->thread.done, &reader->thread.mutex, &until) != ETIMEDOUT)
-        continue;
-    bool is_done = !reader->is_reading;
+    uint64_t now_us = thread_clock_us();
+    bool is_waiting = reader->answered < reader->requested;
+    bool is_silent = now_us < reader->failing_until_us ||
+                     (is_waiting && now_us - reader->waiting_since_us >=
+                                        reader->options.silent_ms * UINT64_C(1000));
     pthread_mutex_unlock(&reader->thread.mutex);
-    uint64_t waited_us = thread_clock_us() - begun_us;
-    if (waited_us > WAIT_FREE_US)
-        token_bucket_charge(&reader->wait_us, &wait_us_allowed, (double)waited_us);
-    return is_done;
+    if (is_silent)
+        return STORE_SILENT;
+    return is_waiting ? STORE_WAITING : STORE_IDLE;
 }
 
-// Reads a copy of this range, which has no entries yet. Returns NULL if it cannot be read in time.
-static struct lmdb_range *read_range(struct lmdb_reader *reader, const struct lmdb_range *wanted)
+// Records of numbered tables have neighbours that are wanted next. The thread fetches them too, or
+// each of them would cost a turn of the loop. The counts are powers of two.
+static void add_neighbours(struct lmdb_range *range)
 {
-    if (lmdb_reader_is_busy(reader)) {
-        reader->refused++;
-        return NULL;
-    }
-    struct lmdb_range *range = memory_copy(wanted, sizeof *wanted);
-    buffer_init(&range->entries, SIZE_MAX);
-    reader->requested = range;
-    if (!await(reader)) {
-        reader->refused++;
-        return NULL;
-    }
-    reader->requested = NULL;
-    if (!reader->has_failed)
-        return range;
-    reader->refused++;
-    lmdb_range_free(range);
-    return NULL;
+    static const uint8_t counts[STORE_TABLES_COUNT] = {
+        [STORE_SHARES] = 64, [STORE_SKELETONS] = 64, [STORE_OLD_LINKS] = 64, [STORE_BODIES] = 8};
+    if (range->first_size != sizeof(uint64_t) || counts[range->table] == 0)
+        return;
+    uint8_t mask = (uint8_t)(counts[range->table] - 1);
+    range->first[range->first_size - 1] &= (uint8_t)~mask;
+    range->end[range->first_size - 1] |= mask;
+    range->count_max = 0;
+    range->bytes_max = 0;
 }
 
-static bool find(const struct lmdb_range *range, const void *key, size_t key_size,
-                 struct buffer *out)
+// Returns false if the part is late.
+static bool read_part(struct lmdb_cursor *cursor)
 {
-    struct reader entries = reader_init(range->entries.data, range->entries.size);
-    struct lmdb_item item;
-    while (lmdb_range_next(&entries, &item)) {
-        if (item.key_size != key_size || memcmp(item.key, key, key_size) != 0)
-            continue;
-        write_bytes(out, item.value, item.value_size);
+    struct lmdb_reader *reader = cursor->reader;
+    struct lmdb_range *rest = &cursor->rest;
+    // Removals that are not on disk yet hide entries, so a walk may need more than its count.
+    if (cursor->count_max > 0)
+        rest->count_max =
+            cursor->count < cursor->count_max ? cursor->count_max - cursor->count : cursor->count;
+    buffer_reset(&rest->entries);
+    if (!reader->is_limited) // no other work waits
+        return lmdb_file_read(reader->options.file, rest);
+    if (lmdb_file_read_at_once(reader->options.file, rest))
         return true;
+    if (cursor->is_get)
+        add_neighbours(rest);
+    request_range(reader, rest);
+    return false;
+}
+
+static bool begin_part(struct lmdb_cursor *cursor)
+{
+    struct lmdb_range *rest = &cursor->rest;
+    cursor->kept = lmdb_kept_find(cursor->reader->kept, rest->table, rest->first, rest->first_size);
+    if (cursor->kept == NULL && !read_part(cursor))
+        return false;
+    const struct buffer *entries = cursor->kept != NULL ? &cursor->kept->entries : &rest->entries;
+    cursor->entries = reader_init(entries->data, entries->size);
+    if (rest->bytes_max < PART_BYTES_MAX)
+        rest->bytes_max *= PART_GROWTH;
+    return true;
+}
+
+// Moves the beginning of the rest behind the present part. Returns false if nothing follows.
+static bool end_part(struct lmdb_cursor *cursor)
+{
+    struct lmdb_range *rest = &cursor->rest;
+    if (cursor->kept != NULL) {
+        rest->first_size = cursor->kept->end_size;
+        memcpy(rest->first, cursor->kept->end, rest->first_size);
+    } else if (!rest->has_more) {
+        return false;
+    } else if (cursor->count > 0) {
+        rest->first_size = write_following(cursor->item.key, cursor->item.key_size, rest->first);
+    }
+    return !lmdb_cursor_ends_before(cursor, rest->first, rest->first_size);
+}
+
+static bool next_in_part(struct lmdb_cursor *cursor)
+{
+    const struct lmdb_range *rest = &cursor->rest, *kept = cursor->kept;
+    struct lmdb_item *item = &cursor->item;
+    while (lmdb_range_next(&cursor->entries, item)) {
+        if (kept == NULL)
+            return true;
+        if (sorted_map_compare(item->key, item->key_size, rest->first, rest->first_size) >= 0)
+            return sorted_map_compare(item->key, item->key_size, kept->end, kept->end_size) < 0 &&
+                   !lmdb_cursor_ends_before(cursor, item->key, item->key_size);
     }
     return false;
 }
 
-bool lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, const void *key,
-                     size_t key_size, struct buffer *out)
+enum found lmdb_cursor_next(struct lmdb_cursor *cursor)
 {
-    struct lmdb_range wanted = {.has_more = false};
-    range_around(&wanted, table, key, key_size);
-    struct lmdb_range **slot = slot_of(reader, &wanted);
-    (void)lmdb_reader_is_busy(reader); // takes what has arrived late
-    struct lmdb_range *range = *slot;
-    if (range == NULL || !is_same(range, &wanted)) {
-        range = read_range(reader, &wanted);
-        if (range == NULL)
-            return false;
-        keep(reader, range);
+    while (!next_in_part(cursor)) {
+        if (!end_part(cursor))
+            return FOUND_NO;
+        if (!begin_part(cursor))
+            return FOUND_LATER;
     }
-    bool is_found = find(range, key, key_size, out);
-    if (range->entries.size > KEPT_BYTES)
-        lmdb_reader_forget(reader, table, key, key_size);
-    return is_found;
+    cursor->count++;
+    return FOUND_YES;
 }
 
-struct lmdb_range *lmdb_reader_walk(struct lmdb_reader *reader, enum store_table table,
-                                    const void *from, size_t from_size)
+bool lmdb_cursor_ends_before(const struct lmdb_cursor *cursor, const void *key, size_t key_size)
 {
-    struct lmdb_range wanted = {.table = table, .first_size = from_size};
-    if (from_size > 0)
-        memcpy(wanted.first, from, from_size);
-    return read_range(reader, &wanted);
+    return sorted_map_compare(cursor->rest.end, cursor->rest.end_size, key, key_size) <= 0;
+}
+
+// Sets the end to the lowest key above all that begin with the prefix.
+static void end_behind_prefix(struct lmdb_range *range, size_t prefix_size)
+{
+    while (prefix_size > 0 && range->first[prefix_size - 1] == UINT8_MAX)
+        prefix_size--;
+    if (prefix_size == 0) { // longer than any key
+        range->end_size = sizeof range->end;
+        memset(range->end, UINT8_MAX, range->end_size);
+        return;
+    }
+    range->end_size = prefix_size;
+    memcpy(range->end, range->first, prefix_size);
+    range->end[prefix_size - 1]++;
+}
+
+// The cursor begins with an empty part, behind which more follows.
+void lmdb_cursor_init(struct lmdb_cursor *cursor, struct lmdb_reader *reader,
+                      const struct store_range *range)
+{
+    *cursor = (struct lmdb_cursor){
+        .reader = reader,
+        .rest = {.table = range->table,
+                 .first_size = range->from_size,
+                 .bytes_max = range->count_max > 0 ? PART_BYTES_MAX : PART_BYTES_FIRST,
+                 .has_more = true},
+        .count_max = range->count_max};
+    if (range->from_size > 0)
+        memcpy(cursor->rest.first, range->from, range->from_size);
+    end_behind_prefix(&cursor->rest, range->prefix_size);
+    buffer_init(&cursor->rest.entries, SIZE_MAX);
+}
+
+void lmdb_cursor_clear(struct lmdb_cursor *cursor)
+{
+    buffer_clear(&cursor->rest.entries);
+}
+
+enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, const void *key,
+                           size_t key_size, struct buffer *out)
+{
+    const struct store_range range = {
+        .table = table, .from = key, .from_size = key_size, .count_max = 1};
+    struct lmdb_cursor cursor;
+    lmdb_cursor_init(&cursor, reader, &range);
+    cursor.is_get = true;
+    cursor.rest.end_size = write_following(key, key_size, cursor.rest.end);
+    enum found found = lmdb_cursor_next(&cursor);
+    if (found == FOUND_YES)
+        write_bytes(out, cursor.item.value, cursor.item.value_size);
+    lmdb_cursor_clear(&cursor);
+    return found;
 }
 
 static void free_reader(struct lmdb_reader *reader)
 {
-    for (size_t i = 0; i < KEPT_MAX; i++)
-        lmdb_range_free(reader->kept[i]);
-    lmdb_range_free(reader->requested);
+    collect_until(reader, reader->requested);
+    lmdb_kept_free(reader->kept);
     free(reader);
 }
 
-struct lmdb_reader *lmdb_reader_start(struct lmdb_file *file)
+struct lmdb_reader *lmdb_reader_start(const struct lmdb_reader_options *options)
 {
     struct lmdb_reader *reader = memory_new(1, sizeof *reader);
-    reader->file = file;
+    reader->options = *options;
+    reader->kept = lmdb_kept_new();
     if (lmdb_thread_start(&reader->thread, run, reader))
         return reader;
     free_reader(reader);

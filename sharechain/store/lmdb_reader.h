@@ -1,7 +1,6 @@
-// The reader thread of an LMDB store, and the ranges of tables that were read last. Reading a page
-// that is not in memory takes as long as the disk: the event loop waits for it only for a limited
-// time. What arrives later is kept for the next attempt. Only the event loop's thread calls these
-// functions.
+// Reads the committed records of an LMDB store for the event loop, without waiting for the disk.
+// What the kernel has at hand is read at once. The reader thread fetches the rest, which is kept
+// for the next attempt (lmdb_kept.h). Only the event loop's thread calls these functions.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_READER_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_READER_H
 
@@ -9,30 +8,51 @@
 
 struct lmdb_reader;
 
-// The file is borrowed. Returns NULL if no thread can be created.
-struct lmdb_reader *lmdb_reader_start(struct lmdb_file *file);
+struct lmdb_reader_options {
+    struct lmdb_file *file; // borrowed
+    unsigned silent_ms;
+    void (*wake)(void *context); // as in store_lmdb_options; may be NULL
+    void *context;
+};
+
+// Reads wait for the disk until lmdb_reader_limit. Returns NULL if no thread can be created.
+struct lmdb_reader *lmdb_reader_start(const struct lmdb_reader_options *options);
 // False if the disk does not respond within timeout_ms: the thread then still uses the reader and
 // its file. Accepts NULL.
 bool lmdb_reader_stop(struct lmdb_reader *reader, unsigned timeout_ms);
 
-// See store_limit_reads and store_reads_refused.
+// See store_limit_reads and store_reading.
 void lmdb_reader_limit(struct lmdb_reader *reader);
-uint64_t lmdb_reader_refused(const struct lmdb_reader *reader);
+enum store_reading lmdb_reader_state(struct lmdb_reader *reader);
 
-// Appends the committed value to out. Returns false if the key does not exist, or if it cannot be
-// read or not in time.
-bool lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, const void *key,
-                     size_t key_size, struct buffer *out);
-// Reads the next entries of a table, from this key on. The caller frees them with lmdb_range_free.
-// Returns NULL if they cannot be read or not in time.
-struct lmdb_range *lmdb_reader_walk(struct lmdb_reader *reader, enum store_table table,
-                                    const void *from, size_t from_size);
-void lmdb_range_free(struct lmdb_range *range); // accepts NULL
+// No cursor may be open during these two. The first takes what the thread has fetched. The second
+// drops what is older than a put that is on disk and leaves memory.
+void lmdb_reader_collect(struct lmdb_reader *reader);
+void lmdb_reader_forget(struct lmdb_reader *reader, const struct store_entry *entry);
 
-// Whether a read is in progress. Its result may lack the latest commits.
-bool lmdb_reader_is_busy(struct lmdb_reader *reader);
-// Drops what was read about this key, because a newer value is on disk.
-void lmdb_reader_forget(struct lmdb_reader *reader, enum store_table table, const void *key,
-                        size_t key_size);
+// Appends the committed value to out.
+MUST_USE enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table,
+                                    const void *key, size_t key_size, struct buffer *out);
+
+// A walk over committed entries. It reads them in parts of growing size.
+struct lmdb_cursor {
+    struct lmdb_reader *reader;
+    struct lmdb_range rest; // from the present part on; owns the entries of a part read at once
+    size_t count_max;       // that the caller expects to need; 0: unknown
+    size_t count;
+    bool is_get;
+    const struct lmdb_range *kept; // the present part; NULL: it is in `rest`
+    struct reader entries;
+    struct lmdb_item item; // the last result of lmdb_cursor_next
+};
+
+// Ignores the visitor of the range.
+void lmdb_cursor_init(struct lmdb_cursor *cursor, struct lmdb_reader *reader,
+                      const struct store_range *range);
+void lmdb_cursor_clear(struct lmdb_cursor *cursor);
+// Sets `item`. No call may follow another result than FOUND_YES.
+MUST_USE enum found lmdb_cursor_next(struct lmdb_cursor *cursor);
+// True if the key is above all keys of the range.
+bool lmdb_cursor_ends_before(const struct lmdb_cursor *cursor, const void *key, size_t key_size);
 
 #endif

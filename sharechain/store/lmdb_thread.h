@@ -1,7 +1,7 @@
 // What the two threads of an LMDB store have in common: start, stop and the conditions on which
 // they and the event loop wait. They are no lanes (node/io/net/lane.h): the writer forms its
-// batches by its own clock and repeats a commit that failed, and the event loop waits for the
-// reader.
+// batches by its own clock and repeats a commit that failed, and the store is an engine,
+// below that layer.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_THREAD_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_THREAD_H
 

@@ -84,6 +84,16 @@ static void visit(struct walker *walker, struct lmdb_node node)
     walker->is_over = !walker->walk->visitor(walker->walk->context, &node.item);
 }
 
+static bool is_behind_end(const struct walker *walker, const uint8_t *page,
+                          const struct lmdb_page_ref *ref, size_t index)
+{
+    if (walker->walk->end.size == 0 || (index == 0 && ref->height > 1)) // that key has no meaning
+        return false;
+    struct lmdb_item item = lmdb_page_node(page, index).item;
+    const struct lmdb_key key = {item.key, item.key_size};
+    return lmdb_key_compare(ref->content, key, walker->walk->end) >= 0;
+}
+
 // Each call is one height lower. NOLINTNEXTLINE(misc-no-recursion)
 static void walk_page(struct walker *walker, const struct lmdb_page_ref *ref, struct lmdb_key from)
 {
@@ -93,7 +103,9 @@ static void walk_page(struct walker *walker, const struct lmdb_page_ref *ref, st
     mark(walker, ref->number, 1);
     size_t count = lmdb_page_count(page);
     for (size_t i = from.size > 0 ? seek(page, ref, from) : 0; i < count && !walker->is_over; i++) {
-        if (ref->height == 1) {
+        if (is_behind_end(walker, page, ref, i)) {
+            walker->is_over = true;
+        } else if (ref->height == 1) {
             visit(walker, lmdb_page_node(page, i));
         } else {
             struct lmdb_page_ref child = lmdb_page_child(page, ref, i);

@@ -34,6 +34,7 @@ struct lmdb_snapshot {
 struct lmdb_walk {
     unsigned tree;
     struct lmdb_key from;
+    struct lmdb_key end; // no page or value is read for this key and higher ones
     // Receives the records as the file has them, in key order. Returns false to stop the walk.
     bool (*visitor)(void *context, struct lmdb_item *item);
     void *context;

@@ -10,13 +10,14 @@
 // exists without all earlier ones. If the disk is full or fails, the batch stays in memory and is
 // retried every second; store_health reports it.
 //
-// A reader thread reads the disk. The latest puts are read from memory, so that work for miners
-// never waits for it. Other reads wait for a limited time once the node serves miners
-// (store_limit_reads), because a disk or network mount may hang.
+// While the node starts, reads wait for the disk. Afterwards (store_limit_reads) none does, because
+// a disk or network mount may hang: what neither the latest puts nor the kernel's cache contain is
+// FOUND_LATER. A reader thread fetches it and wakes the event loop, and the same read then gets
+// further.
 //
 // Records have checksums. A damaged record is absent. The store removes it, or moves all intact
 // records to a new file, and reports that once (store_next_notice). Until then, reads of damaged
-// pages count as refused.
+// pages fail.
 //
 // Shares are keyed by ascending record numbers, so that a commit appends to the file. With hashes
 // as keys, almost every share would rewrite a page of its own.
@@ -179,8 +180,8 @@ MUST_USE enum found store_walk(struct store *store, const struct store_range *ra
 enum store_reading store_reading(const struct store *store);
 // True if waiting for late reads is of no use at present.
 bool store_is_silent(const struct store *store);
-// From now on, reads of the disk wait 200 ms at most, and a tenth of the time in all. What arrives
-// later is found by the next attempt.
+// Ends the start: from now on no read waits for the disk. What arrives later is kept for the next
+// attempt, for a minute and up to 32 MB.
 void store_limit_reads(struct store *store);
 // The number of reads that failed or were given up for lack of time. If it grows during a call,
 // something may exist that the call did not find.
@@ -230,8 +231,9 @@ struct store_lmdb_options {
     // reads have arrived or failed. It must only wake the event loop.
     void (*wake)(void *context);
     void *context;
-    unsigned delay_ms; // for which a put waits for others without store_flush. 0: 30 s
-    unsigned retry_ms; // between attempts to write to a full or failing disk. 0: one second
+    unsigned delay_ms;  // for which a put waits for others without store_flush. 0: 30 s
+    unsigned retry_ms;  // between attempts to write to a full or failing disk. 0: one second
+    unsigned silent_ms; // 0: STORE_SILENT_MS
     // The lock of a store that another process has opened (store_lmdb_lock); 0: none. The store is
     // then held until store_hold(store, false), and the other process must not write any more.
     int lock;

@@ -1,103 +1,197 @@
-// The LMDB store on a disk that hangs: every read of the file waits until the disk responds
-// again. This file replaces the C library function for that. What the event loop needs for miners
-// must be there meanwhile, and nothing may be outdated afterwards.
+// The LMDB store after the start, on a disk that is slow, hangs or fails. This file replaces the
+// two functions of the C library that read the file. No read may hold its caller, every repeated
+// read must get further, and nothing may be outdated afterwards.
 #include "sharechain/store/store.h"
 
+#include <errno.h>
 #include <pthread.h>
+#include <sched.h>
+#include <semaphore.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
 #include <sys/syscall.h>
-#include "tests/support/count_entry.h"
+#include <sys/uio.h>
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS  30000
 #define VALUE_SIZE 600
+#define COUNT      4000 // records, in a tree of three levels
+#define PAGE       ((size_t)sysconf(_SC_PAGESIZE))
 
 struct disk {
     struct store_folder folder;
     struct store *store;
+    sem_t wakes;
 };
 
-// Locked while the disk hangs.
-static pthread_mutex_t *gate(void)
+struct kernel {
+    pthread_mutex_t gate; // locked while the disk hangs
+    atomic_int error;
+    unsigned cached_of_8; // this many reads of eight succeed without waiting
+    unsigned attempts;
+    atomic_size_t bytes, waiting;
+};
+
+static struct kernel *kernel(void)
 {
-    static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-    return &mutex;
+    static struct kernel state = {.gate = PTHREAD_MUTEX_INITIALIZER};
+    return &state;
 }
 
-// The parameters' names in the system header are reserved.
+// The parameters' names in the system headers are reserved.
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 ssize_t pread(int fd, void *data, size_t size, off_t offset)
 {
-    pthread_mutex_lock(gate());
-    pthread_mutex_unlock(gate());
-    return syscall(SYS_pread64, fd, data, size, offset);
+    kernel()->waiting++;
+    pthread_mutex_lock(&kernel()->gate);
+    pthread_mutex_unlock(&kernel()->gate);
+    kernel()->waiting--;
+    kernel()->bytes += size;
+    errno = kernel()->error;
+    return errno != 0 ? -1 : syscall(SYS_pread64, fd, data, size, offset);
+}
+
+// NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
+ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t offset, int flags)
+{
+    assert_true(count == 1 && flags == RWF_NOWAIT);
+    unsigned attempt = kernel()->attempts++;
+    errno = EOPNOTSUPP;
+    if (attempt % 8 >= kernel()->cached_of_8)
+        return attempt % 3 == 0 ? 0 : -1; // see BUGS in readv(2)
+    kernel()->bytes += parts->iov_len;
+    return syscall(SYS_pread64, fd, parts->iov_base, parts->iov_len, offset);
 }
 
 static void hang(void)
 {
-    pthread_mutex_lock(gate());
+    pthread_mutex_lock(&kernel()->gate);
 }
 
 static void respond(void)
 {
-    pthread_mutex_unlock(gate());
+    pthread_mutex_unlock(&kernel()->gate);
 }
 
-static void open_store(struct disk *disk)
+static void note_wake(void *context)
+{
+    sem_post(context);
+}
+
+static void await_wake(struct disk *disk)
+{
+    assert_int_equal(sem_wait(&disk->wakes), 0);
+}
+
+// A test that has seen FOUND_LATER hangs here if the store does not wake it.
+static void await_answers(struct disk *disk)
+{
+    do
+        await_wake(disk);
+    while (store_reading(disk->store) == STORE_WAITING);
+    while (sem_trywait(&disk->wakes) == 0)
+        continue;
+}
+
+static void open_store(struct disk *disk, unsigned silent_ms)
 {
     char error[400] = "";
-    disk->store = store_lmdb_open(&(struct store_lmdb_options){.path = disk->folder.path}, error,
-                                  sizeof error);
-    if (disk->store == NULL)
-        print_error("%s\n", error);
-    assert_non_null(disk->store);
+    const struct store_lmdb_options options = {.path = disk->folder.path,
+                                               .wake = note_wake,
+                                               .context = &disk->wakes,
+                                               .silent_ms = silent_ms};
+    assert_true(store_close(disk->store));
+    while (sem_trywait(&disk->wakes) == 0)
+        continue;
+    disk->store = store_lmdb_open(&options, error, sizeof error);
+    assert_string_equal(error, "");
+    assert_true(store_hold(disk->store, true)); // only the reader wakes the test
+    store_limit_reads(disk->store);
 }
 
-static void put(struct disk *disk, uint8_t number, uint8_t value)
+static void commit(struct disk *disk)
 {
-    uint8_t key[8] = {0}, bytes[VALUE_SIZE];
-    key[7] = number;
-    memset(bytes, value, sizeof bytes);
-    store_put(disk->store, STORE_SHARES, key, sizeof key, bytes, sizeof bytes);
+    store_hold(disk->store, false);
+    assert_true(store_settle(disk->store, SETTLE_MS));
 }
 
-// The value of this record; 0 if it was not found.
-static uint8_t get(struct disk *disk, uint8_t number)
+struct key {
+    uint8_t bytes[8];
+};
+
+static struct key key_of(unsigned number)
 {
-    uint8_t key[8] = {0}, bytes[VALUE_SIZE];
+    return (struct key){{0, 0, 0, 0, 0, 0, (uint8_t)(number >> 8), (uint8_t)number}};
+}
+
+static void put(struct store *store, unsigned number, uint8_t value, size_t size)
+{
+    static uint8_t bytes[70000];
+    memset(bytes, value, size);
+    store_put(store, STORE_SHARES, key_of(number).bytes, sizeof(struct key), bytes, size);
+}
+
+#define LATE   (-1)
+#define ABSENT (-2)
+
+// The last byte of this record.
+static int get(struct store *store, unsigned number)
+{
     struct buffer out;
-    key[7] = number;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
-    if (!store_get(disk->store, STORE_SHARES, key, sizeof key, &out))
-        return 0;
-    assert_int_equal(out.size, VALUE_SIZE);
-    return bytes[VALUE_SIZE - 1];
+    buffer_init(&out, SIZE_MAX);
+    enum found found =
+        store_find(store, STORE_SHARES, key_of(number).bytes, sizeof(struct key), &out);
+    int value = found == FOUND_YES ? out.data[out.size - 1] : ABSENT;
+    buffer_clear(&out);
+    return found == FOUND_LATER ? LATE : value;
 }
 
-// The first reads after the disk responds may still be refused.
-static uint8_t get_again(struct disk *disk, uint8_t number)
+static bool add_to_digest(void *context, const void *key, size_t key_size, const void *value,
+                          size_t value_size)
 {
-    uint8_t value;
-    do
-        value = get(disk, number);
-    while (value == 0);
-    return value;
+    int64_t *digest = context;
+    const uint8_t *number = (const uint8_t *)key + key_size - 2;
+    *digest = (*digest * 31 + (number[0] << 8) + number[1] + ((const uint8_t *)value)[0] +
+               (int64_t)value_size) %
+              1000000007;
+    return true;
 }
 
-// Records 1 to 200 were written before the last start.
+// A digest of the visited records, or LATE.
+static int64_t walk(struct store *store, unsigned from, size_t prefix_size, size_t count_max)
+{
+    int64_t digest = 0;
+    const struct key key = key_of(from);
+    const struct store_range range = {.table = STORE_SHARES,
+                                      .from = key.bytes,
+                                      .from_size = sizeof key,
+                                      .prefix_size = prefix_size,
+                                      .count_max = count_max,
+                                      .visitor = add_to_digest,
+                                      .context = &digest};
+    return store_walk(store, &range) == FOUND_LATER ? LATE : digest;
+}
+
+static void fill(struct store *store)
+{
+    for (unsigned i = 1; i <= COUNT; i++)
+        put(store, i, (uint8_t)i, VALUE_SIZE);
+}
+
+// The records were written before the last start. The file system never answers without waiting.
 static int set_up(void **state)
 {
     struct disk *disk = test_calloc(1, sizeof *disk);
+    kernel()->cached_of_8 = 0;
     disk->folder = store_folder_new();
-    open_store(disk);
-    for (uint8_t i = 1; i <= 200; i++)
-        put(disk, i, i);
-    store_close(disk->store);
-    open_store(disk);
-    store_limit_reads(disk->store);
+    sem_init(&disk->wakes, 0, 0);
+    open_store(disk, 0);
+    fill(disk->store);
+    commit(disk);
+    open_store(disk, 10 * SETTLE_MS);
     *state = disk;
     return 0;
 }
@@ -107,6 +201,7 @@ static int tear_down(void **state)
     struct disk *disk = *state;
     assert_true(store_close(disk->store));
     store_folder_remove(&disk->folder);
+    sem_destroy(&disk->wakes);
     test_free(disk);
     return 0;
 }
@@ -114,63 +209,171 @@ static int tear_down(void **state)
 static void latest_puts_are_read_while_the_disk_hangs(void **state)
 {
     struct disk *disk = *state;
-    put(disk, 201, 201);
-    assert_true(store_settle(disk->store, SETTLE_MS));
+    put(disk->store, 5001, 1, VALUE_SIZE);
+    commit(disk);
     hang();
-    put(disk, 202, 202);
-    assert_int_equal(get(disk, 201), 201);
-    assert_int_equal(get(disk, 202), 202);
-    assert_int_equal(store_reads_refused(disk->store), 0);
+    put(disk->store, 5002, 2, VALUE_SIZE);
+    assert_int_equal(get(disk->store, 5001), 1);
+    assert_int_equal(get(disk->store, 5002), 2);
+    assert_int_equal(store_reading(disk->store), STORE_IDLE);
     respond();
 }
 
-static void other_reads_are_refused_until_the_disk_responds(void **state)
+static void other_reads_are_late_and_all_arrive_when_the_disk_responds(void **state)
 {
     struct disk *disk = *state;
-    size_t visited = 0;
     hang();
-    assert_int_equal(get(disk, 100), 0);
-    assert_int_equal(store_reads_refused(disk->store), 1);
-    assert_int_equal(get(disk, 1), 0);
-    assert_false(store_each(disk->store, STORE_SHARES, NULL, 0, count_entry, &visited));
-    assert_int_equal(store_reads_refused(disk->store), 3);
+    assert_int_equal(get(disk->store, 100), LATE);
+    assert_int_equal(get(disk->store, 1), LATE);
+    assert_int_equal(get(disk->store, 5000), LATE);
+    assert_int_equal(walk(disk->store, 300, 0, 10), LATE);
+    assert_int_equal(store_reading(disk->store), STORE_WAITING);
     respond();
-    assert_int_equal(get_again(disk, 100), 100);
-    assert_int_equal(get_again(disk, 1), 1);
-    while (!store_each(disk->store, STORE_SHARES, NULL, 0, count_entry, &visited))
-        visited = 0;
-    assert_int_equal(visited, 200);
-    assert_int_equal(get(disk, 250), 0); // does not exist
+    await_answers(disk);
+    hang();
+    assert_int_equal(get(disk->store, 1), 1);
+    assert_int_equal(get(disk->store, 5000), ABSENT);
+    assert_true(walk(disk->store, 300, 0, 10) > 0);
+    for (unsigned i = 64; i < 128; i++) // the neighbours too
+        assert_int_equal(get(disk->store, i), i);
+    assert_int_equal(store_reading(disk->store), STORE_IDLE);
+    respond();
 }
 
-static void neighbours_of_a_record_are_read_with_it(void **state)
+static void cached_pages_are_read_at_once_while_another_read_hangs(void **state)
 {
     struct disk *disk = *state;
-    assert_int_equal(get(disk, 130), 130);
     hang();
-    for (uint8_t i = 128; i < 192; i++)
-        assert_int_equal(get(disk, i), i);
-    assert_int_equal(store_reads_refused(disk->store), 0);
+    assert_int_equal(get(disk->store, 100), LATE);
+    while (kernel()->waiting == 0)
+        sched_yield();
+    kernel()->cached_of_8 = 8;
+    for (unsigned i = 1; i <= COUNT; i++)
+        assert_int_equal(get(disk->store, i), (uint8_t)i);
+    assert_true(walk(disk->store, 0, 0, 0) > 0);
     respond();
+}
+
+static void store_is_silent_while_a_read_has_no_answer(void **state)
+{
+    struct disk *disk = *state;
+    open_store(disk, 1);
+    hang();
+    assert_false(store_is_silent(disk->store));
+    assert_int_equal(get(disk->store, 100), LATE);
+    while (!store_is_silent(disk->store))
+        sched_yield();
+    respond();
+    await_wake(disk);
+    assert_false(store_is_silent(disk->store));
+    assert_int_equal(get(disk->store, 100), 100);
+}
+
+static void failing_reads_make_the_store_silent_and_wake_only_once(void **state)
+{
+    struct disk *disk = *state;
+    kernel()->error = EIO;
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_wake(disk);
+    assert_true(store_is_silent(disk->store));
+    for (size_t until = kernel()->bytes + 3 * PAGE; kernel()->bytes < until;)
+        assert_int_equal(get(disk->store, 100), LATE);
+    assert_int_equal(sem_trywait(&disk->wakes), -1);
+    kernel()->error = 0;
+    while (get(disk->store, 100) == LATE)
+        sched_yield();
+    assert_int_equal(get(disk->store, 100), 100);
+}
+
+// Each caller begins anew after a late read, as a document does.
+static void callers_with_many_seeks_and_long_walks_all_get_further(void **state)
+{
+    struct disk *disk = *state;
+    for (unsigned attempts = 0;; attempts++) {
+        unsigned seeks = 0, late_gets = 0;
+        while (seeks < 300 && walk(disk->store, COUNT - 13 * seeks, 0, 1) != LATE)
+            seeks++;
+        for (unsigned i = 0; i < 1000; i++) // more than the queue holds
+            late_gets += get(disk->store, 5000 + 60 * i) == LATE ? 1 : 0;
+        if (walk(disk->store, 0, 0, 0) != LATE && seeks == 300 && late_gets == 0)
+            return;
+        assert_in_range(attempts, 0, 300);
+        await_answers(disk);
+    }
+}
+
+static void seek_reads_only_its_leaf(void **state)
+{
+    struct disk *disk = *state;
+    for (unsigned cached = 0; cached <= 8; cached += 8) {
+        open_store(disk, 0);
+        kernel()->cached_of_8 = cached;
+        kernel()->bytes = 0;
+        for (unsigned i = 1; i < COUNT; i += 40) {
+            while (walk(disk->store, i, i % 80 == 1 ? 0 : 8, i % 80 == 1 ? 1 : 0) == LATE)
+                await_answers(disk);
+        }
+        assert_in_range(kernel()->bytes, 1, 115 * PAGE);
+    }
 }
 
 // A read that began before a put must not hide it, even when memory has dropped the put.
 static void late_read_does_not_hide_a_newer_value(void **state)
 {
     struct disk *disk = *state;
-    static const uint8_t other[60000] = {0};
-    hang();
-    assert_int_equal(get(disk, 100), 0);
-    put(disk, 100, 77);
-    assert_int_equal(get(disk, 100), 77);
-    respond();
-    assert_true(store_settle(disk->store, SETTLE_MS));
-    assert_int_equal(get_again(disk, 101), 101);
-    for (uint8_t i = 0; i < 200; i++) { // 12 MB, more than memory keeps
-        store_put(disk->store, STORE_META, &i, 1, other, sizeof other);
-        assert_true(store_settle(disk->store, SETTLE_MS));
-        assert_int_equal(get_again(disk, 100), 77);
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_answers(disk);
+    put(disk->store, 100, 77, 70000); // too large to stay in memory
+    commit(disk);
+    while (get(disk->store, 100) == LATE)
+        sched_yield();
+    assert_int_equal(get(disk->store, 100), 77);
+}
+
+static unsigned draw(uint64_t *random, unsigned count)
+{
+    *random = *random * UINT64_C(6364136223846793005) + 1;
+    return (unsigned)(*random >> 33) % count;
+}
+
+static void change_both(struct store *stores[2], uint64_t *random)
+{
+    unsigned number = draw(random, 1000), kind = draw(random, 4);
+    uint8_t value = (uint8_t)draw(random, 256);
+    for (size_t i = 0; i < 2; i++) {
+        if (kind > 1)
+            put(stores[i], number, value, kind == 2 ? 70000 : 50000);
+        for (unsigned k = number; kind <= 1 && k <= number + kind * 20; k++)
+            store_remove(stores[i], STORE_SHARES, key_of(k).bytes, sizeof(struct key));
     }
+}
+
+// Some late reads are not repeated, so their answers arrive among later changes.
+static void any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store(void **state)
+{
+    struct disk *disk = *state;
+    struct store *stores[2] = {disk->store, store_memory_new()};
+    uint64_t random = 1;
+    fill(stores[1]);
+    for (unsigned step = 0; step < 1500; step++) {
+        unsigned number = draw(&random, 1000), count = draw(&random, 4) * draw(&random, 20);
+        size_t prefix_size = count == 0 ? 7 : 0;
+        kernel()->cached_of_8 = step / 100 % 3 * 3;
+        if (step % 4 == 0)
+            change_both(stores, &random);
+        if (step % 100 == 0)
+            commit(disk);
+        (void)walk(stores[0], draw(&random, 1000), 0, 1 + draw(&random, 30));
+        int64_t result;
+        while ((result = get(stores[0], number)) == LATE)
+            sched_yield();
+        assert_int_equal(result, get(stores[1], number));
+        while (step % 3 == 0 && (result = walk(stores[0], number, prefix_size, count)) == LATE)
+            sched_yield();
+        if (step % 3 == 0)
+            assert_int_equal(result, walk(stores[1], number, prefix_size, count));
+    }
+    store_close(stores[1]);
 }
 
 #define WITH_DISK(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -179,9 +382,14 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         WITH_DISK(latest_puts_are_read_while_the_disk_hangs),
-        WITH_DISK(other_reads_are_refused_until_the_disk_responds),
-        WITH_DISK(neighbours_of_a_record_are_read_with_it),
+        WITH_DISK(other_reads_are_late_and_all_arrive_when_the_disk_responds),
+        WITH_DISK(cached_pages_are_read_at_once_while_another_read_hangs),
+        WITH_DISK(store_is_silent_while_a_read_has_no_answer),
+        WITH_DISK(failing_reads_make_the_store_silent_and_wake_only_once),
+        WITH_DISK(callers_with_many_seeks_and_long_walks_all_get_further),
+        WITH_DISK(seek_reads_only_its_leaf),
         WITH_DISK(late_read_does_not_hide_a_newer_value),
+        WITH_DISK(any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
