@@ -216,8 +216,20 @@ static void follow_books(struct mining *mining, struct now now)
             bans_remove_ended(mining->core->store, book_clock_reached(clock, now));
 }
 
+// The work behind statements becomes durable with the shares that earn credit, and so needs no
+// commit of its own.
+static void commit_shares(struct mining *mining, struct now now)
+{
+    if (!mining->own_shares.wants_commit)
+        return;
+    mining->own_shares.wants_commit = false;
+    work_days_join_commit(mining->books->work_days, now);
+    store_flush(mining->core->store);
+}
+
 void mining_turn_ended(struct mining *mining, struct now now)
 {
+    commit_shares(mining, now);
     if (mining->merged.block_template != NULL && daemons_adopt(&mining->aux_daemons))
         blocks_resume(&mining->aux_blocks);
     if (mining->work.is_wanted && !mining->core->is_stopping)

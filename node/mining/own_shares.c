@@ -269,9 +269,10 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     if (block.size > 0 && !wanted_work)
         work_leave_to_next_block(own->work);
     buffer_clear(&block);
-    uint64_t newest = store_flush(own->core->store);
-    // A solo block has its record, but no share in the chain.
-    uint64_t sequence =
-        found->is_block || is_new_aux_block ? newest : sharechain_sequence(own->core->sharechain);
+    own->wants_commit = true;
+    // A block is committed at once. A solo block has its record, but no share in the chain.
+    uint64_t sequence = found->is_block || is_new_aux_block
+                            ? store_flush(own->core->store)
+                            : sharechain_sequence(own->core->sharechain);
     return store_will_commit(own->core->store, sequence) ? sequence : 0;
 }

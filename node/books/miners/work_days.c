@@ -3,6 +3,7 @@
 #include <string.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/base/token_bucket.h"
 #include "node/books/miners/work_records.h"
 
 #define DAY_S 86400
@@ -15,6 +16,15 @@
 #define WORKERS_PER_READ 64
 #define READS_PER_MS     2
 #define READS_MAX        (4 * WORK_DAYS_KEPT) // at once
+
+// What a save adds to a commit: the record, with about WORKER_BYTES for each worker, and the pages
+// that lead to it.
+#define WORKER_BYTES 24
+#define PAGES_BYTES  8192
+
+// Bytes for saves with the commits of shares: a tenth of what a node may write in a day.
+static const struct token_limit commit_limit = {
+    .count = 100e6, .per_ms = 1000.0 * DAY_S, .burst = 512e3};
 
 // The work of a worker since the last save.
 struct unsaved {
@@ -43,7 +53,9 @@ struct work_days {
     struct map *by_name;      // worker_key -> struct unsaved
     struct mono_time save_at; // the next time
     size_t unsaved;           // items below this index are still to be saved
-    int64_t reads;            // since reads_at, and those before that time has not made up for
+    struct token_bucket commit_budget;
+    size_t commit_turn; // counts the items that commits have visited
+    int64_t reads;      // since reads_at, and those before that time has not made up for
     struct mono_time reads_at;
     // The worker of each session's last share, which saves the cache misses of by_name.
     struct unsaved *hints[HINTS];
@@ -206,6 +218,22 @@ void work_days_save(struct work_days *days)
 {
     for (size_t i = 0; i < days->count; i++)
         save(days, days->items[i]);
+}
+
+void work_days_join_commit(struct work_days *days, struct now now)
+{
+    double left = token_bucket_fill(&days->commit_budget, &commit_limit, now.mono);
+    for (size_t i = 0; i < days->count; i++, days->commit_turn++) {
+        struct work_day *day = days->items[days->commit_turn % days->count];
+        double expected = (double)(PAGES_BYTES + WORKER_BYTES * day->count);
+        if (!day->has_unsaved || expected > commit_limit.burst)
+            continue;
+        if (expected > left)
+            return;
+        double bytes = (double)(PAGES_BYTES + save(days, day));
+        token_bucket_charge(&days->commit_budget, &commit_limit, bytes);
+        left -= bytes;
+    }
 }
 
 void work_days_tick(struct work_days *days, struct now now)

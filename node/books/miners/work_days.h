@@ -1,7 +1,8 @@
 // Accepted work per worker and day, for statements of sites that mine for several owners under one
 // address. Days are those of UTC, and are kept for three years (work_records.h).
 //
-// Work is counted in shares of difficulty 1. The current day is saved once a minute and at the end.
+// Work is counted in shares of difficulty 1. The current day is saved once a minute, at the end,
+// and with the commits of credited shares as far as a budget of disk writes allows.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
 
@@ -26,6 +27,8 @@ void work_days_free(struct work_days *days);
 void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
                    struct now now);
 void work_days_save(struct work_days *days); // all changes at once
+// Saves changes for a commit that begins anyway. Addresses take turns while the budget is short.
+void work_days_join_commit(struct work_days *days, struct now now);
 // Saves changes and removes old days. Call it regularly. now.wall must be a time that has surely
 // been reached (book_clock_reached).
 void work_days_tick(struct work_days *days, struct now now);

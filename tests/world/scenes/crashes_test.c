@@ -1,5 +1,6 @@
 // Nodes and daemons are killed while blocks are found, and clocks jump. No block and no credited
 // share is lost.
+#include "tests/world/client.h"
 #include "tests/world/scenes/cluster.h"
 
 static size_t blocks_at(struct shoal *node, const char *place)
@@ -44,6 +45,26 @@ WORLD_TEST(node_that_is_killed_again_and_again_keeps_all_answered_shares_and_blo
         assert_true(node_holds(node, ids[i / 3][i % 3]));
     assert_int_equal(coin_daemon_height(cluster.scene.daemon), 8);
     world_until(world, blocks_at(node, "in_chain") == 8, MINUTE);
+}
+
+static double work_in_statement(const struct scene *scene)
+{
+    return number_at(client_read(client_with_role(scene->node, "viewer"), "addresses/%s/statement",
+                                 rig_address(scene->rig)),
+                     "workers.0.shares");
+}
+
+WORLD_TEST(killed_node_keeps_the_work_of_statements_up_to_its_last_credited_share)
+{
+    struct scene scene = scene_begin(world);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    rig_submit(scene.rig, SHARE_GRAIN);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    rig_submit(scene.rig, SHARE_GRAIN);
+    double work = work_in_statement(&scene);
+    shoal_kill(scene.node);
+    shoal_start(scene.node);
+    assert_true(work > 0 && work_in_statement(&scene) > 0.99 * work);
 }
 
 WORLD_TEST(blocks_that_a_restarted_daemon_has_replaced_are_orphaned)

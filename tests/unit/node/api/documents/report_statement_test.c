@@ -133,6 +133,28 @@ static void work_is_saved_at_a_stop_while_reads_are_late(void **state)
     }
 }
 
+// Commits come every ten seconds for an hour, and each address has new work at each of them.
+static void commits_of_a_farm_save_work_in_turns_within_their_budget(void **state)
+{
+    enum { ADDRESSES = 200, COMMITS = 360 };
+    struct node_fixture *fixture = *state;
+    struct store *store = fixture->node.store;
+    struct work_days *days = work_days_new(&fixture->node.env, store);
+    uint64_t before = store_durable(store);
+    for (int64_t commit = 0; commit < COMMITS; commit++) {
+        for (uint32_t i = 1; i <= ADDRESSES; i++)
+            add(days, i, "a", 1, time_of(20000, 10 * commit));
+        work_days_join_commit(days, time_of(20000, 10 * commit));
+    }
+    // Each put costs two pages, of 100 MB a day and a burst of half a megabyte.
+    assert_in_range((store_durable(store) - before) * 8192, 4000000, 4700000);
+    struct work_days *after_crash = work_days_new(&fixture->node.env, store);
+    for (uint32_t i = 1; i <= ADDRESSES; i++)
+        assert_true(read_shares(after_crash, i, 20000, "a") > COMMITS / 2);
+    work_days_free(after_crash);
+    work_days_free(days);
+}
+
 static void days_older_than_three_years_are_removed(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -445,6 +467,7 @@ int main(void)
         NODE_TEST(invented_names_share_one_row),
         NODE_TEST(work_at_midnight_survives_a_disk_that_hangs),
         NODE_TEST(work_is_saved_at_a_stop_while_reads_are_late),
+        NODE_TEST(commits_of_a_farm_save_work_in_turns_within_their_budget),
         NODE_TEST(days_older_than_three_years_are_removed),
         cmocka_unit_test(parts_add_up_to_the_sum),
         cmocka_unit_test(equal_work_differs_by_one_unit_at_most),
