@@ -1,7 +1,10 @@
 #include "node/api/documents/report_notify.h"
 #include <math.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include "node/base/memory.h"
+#include "node/base/sorted.h"
 #include "node/coin/address_typed.h"
 #include "node/api/notify/notify.h"
 #include "node/api/documents/report_parts.h"
@@ -9,6 +12,8 @@
 
 // Confirmations after which a payment is reported; hardly any block is replaced then.
 #define PAYMENT_DEPTH 6
+// A backlog is reported in parts. Each ends with the block that reaches this number of payments.
+#define PAYMENTS_AT_ONCE 4096
 // A block of this age without an answer from a daemon does not hold back the next ones.
 #define UNDECIDED_S 3600
 
@@ -177,23 +182,65 @@ static bool mines_here(const struct report_sources *sources, const struct script
     return miner_book_find(sources->miner_book, payout, now_of(sources), &view);
 }
 
-// Each miner of this node that names the auxiliary address gets the payment.
-static void see_aux_payment(const struct report_sources *sources, struct notify_payment *payment,
-                            notify_payment_seen *seen, void *visitor)
+struct payment_visit {
+    const struct report_sources *sources;
+    notify_payment_seen *seen;
+    void *visitor;
+    size_t count; // of payments so far
+    // Those of this node's miners, by their auxiliary address.
+    const struct aux_pair **pairs;
+    size_t pairs_count, pairs_capacity;
+};
+
+static int compare_pairs(const void *a, const void *b)
 {
+    const struct aux_pair *left = *(const struct aux_pair *const *)a;
+    const struct aux_pair *right = *(const struct aux_pair *const *)b;
+    int order = script_compare(&left->aux, &right->aux);
+    return order != 0 ? order : script_compare(&left->payout, &right->payout);
+}
+
+static bool is_pair_before(const void *item, const void *aux_script)
+{
+    return script_compare(&(*(const struct aux_pair *const *)item)->aux, aux_script) < 0;
+}
+
+static void list_pairs(struct payment_visit *visit)
+{
+    const size_t size = sizeof(const struct aux_pair *);
     const struct aux_pair *pair;
-    for (size_t cursor = 0; (pair = aux_book_next(sources->aux_book, &cursor)) != NULL;) {
-        payment->payout = &pair->payout;
-        if (!script_equal(&pair->aux, payment->aux_script) || !mines_here(sources, &pair->payout))
+    for (size_t cursor = 0; (pair = aux_book_next(visit->sources->aux_book, &cursor)) != NULL;) {
+        if (!mines_here(visit->sources, &pair->payout))
             continue;
-        seen(visitor, payment);
+        visit->pairs = memory_grow(visit->pairs, visit->pairs_count, &visit->pairs_capacity, size);
+        visit->pairs[visit->pairs_count++] = pair;
+    }
+    if (visit->pairs_count > 0)
+        qsort(visit->pairs, visit->pairs_count, size, compare_pairs);
+}
+
+static void see_payment(struct payment_visit *visit, const struct notify_payment *payment)
+{
+    visit->count++;
+    visit->seen(visit->visitor, payment);
+}
+
+// Each miner of this node that names the auxiliary address gets the payment.
+static void see_aux_payment(struct payment_visit *visit, struct notify_payment *payment)
+{
+    size_t i = sorted_index(payment->aux_script, visit->pairs, visit->pairs_count,
+                            sizeof(const struct aux_pair *), is_pair_before);
+    for (; i < visit->pairs_count && script_equal(&visit->pairs[i]->aux, payment->aux_script);
+         i++) {
+        payment->payout = &visit->pairs[i]->payout;
+        see_payment(visit, payment);
         payment->is_repeated = true;
     }
 }
 
-static void see_outputs(const struct report_sources *sources, const struct ledger_block *block,
-                        notify_payment_seen *seen, void *visitor)
+static void see_outputs(struct payment_visit *visit, const struct ledger_block *block)
 {
+    const struct report_sources *sources = visit->sources;
     for (size_t i = 0; i < block->outputs_count; i++) {
         const struct script *script = &block->outputs[i].script;
         struct notify_payment payment = {
@@ -208,9 +255,9 @@ static void see_outputs(const struct report_sources *sources, const struct ledge
         if (script_kind(script->bytes, script->size) == SCRIPT_OTHER)
             continue; // the finder has declined these coins
         if (block->coin == COIN_AUX && !block->is_solo)
-            see_aux_payment(sources, &payment, seen, visitor);
+            see_aux_payment(visit, &payment);
         else if (block->is_solo || mines_here(sources, script))
-            seen(visitor, &payment);
+            see_payment(visit, &payment);
     }
 }
 
@@ -229,10 +276,16 @@ static int64_t each_payment(void *context, enum coin coin, int64_t above, notify
     if (deep <= above)
         return above;
     struct ledger_list blocks = ledger_blocks(sources->ledger, coin);
+    struct payment_visit visit = {.sources = sources, .seen = seen, .visitor = visitor};
+    if (coin == COIN_AUX)
+        list_pairs(&visit);
     for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
         if (blocks.items[i]->height > above && block_is_paying(blocks.items[i]))
-            see_outputs(sources, blocks.items[i], seen, visitor);
+            see_outputs(&visit, blocks.items[i]);
+        if (visit.count >= PAYMENTS_AT_ONCE)
+            deep = blocks.items[i]->height;
     }
+    free(visit.pairs);
     return deep;
 }
 

@@ -3,8 +3,10 @@
 #include "node/api/notify/kinds.h"
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/api/notify/draft.h"
+#include "node/base/memory.h"
 
 // A worker whose power costs more than it earns is profitable again from this margin on.
 #define PROFIT_FACTOR 1.1
@@ -248,17 +250,29 @@ static const struct script *paid_script(const struct notify_fact *fact)
     return fact->aux_script.size > 0 ? &fact->aux_script : &fact->payout;
 }
 
+static int compare_scripts(const void *a, const void *b)
+{
+    return script_compare(*(const struct script *const *)a, *(const struct script *const *)b);
+}
+
+static size_t count_payees(const struct draft *draft)
+{
+    const struct script **paid = memory_new(draft->count, sizeof(const struct script *));
+    size_t payees = 0;
+    for (size_t i = 0; i < draft->count; i++)
+        paid[i] = paid_script(draft->facts[i]);
+    qsort(paid, draft->count, sizeof(const struct script *), compare_scripts);
+    for (size_t i = 0; i < draft->count; i++)
+        payees += i == 0 || !script_equal(paid[i - 1], paid[i]) ? 1 : 0;
+    free(paid);
+    return payees;
+}
+
 static void write_payment(const struct draft *draft)
 {
     char amount[UNITS_TEXT_SIZE + 12], address[32];
     const struct notify_fact *last = draft->facts[draft->count - 1];
-    size_t payees = 0;
-    for (size_t i = 0; i < draft->count; i++) {
-        size_t j = 0;
-        while (j < i && !script_equal(paid_script(draft->facts[j]), paid_script(draft->facts[i])))
-            j++;
-        payees += j == i ? 1 : 0;
-    }
+    size_t payees = count_payees(draft);
     draft_paid_address(draft, last, address);
     write_coins(draft_sats(draft), last->coin, amount);
     draft_title(draft, "Payment received: %s", amount);

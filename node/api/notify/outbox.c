@@ -7,6 +7,7 @@
 #include "node/base/backoff.h"
 #include "node/base/codec.h"
 #include "node/base/memory.h"
+#include "node/base/sorted.h"
 
 #define KEY_SIZE        8 // be64 number
 #define RECORD_VERSION  3
@@ -213,17 +214,39 @@ void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue)
         queue->waiting += is_same(&outbox->items[i]->receiver, &queue->id) ? 1 : 0;
 }
 
-// The message being sent stays until its answer.
+static bool is_before(const void *item, const void *number)
+{
+    return (*(struct waiting_message *const *)item)->number < *(const uint64_t *)number;
+}
+
+// The index of the oldest message of this rank, or outbox->count. The message being sent stays
+// until its answer. Each search continues the last one, because an event can add thousands of
+// messages to a full queue.
+static size_t find_oldest(const struct outbox *outbox, struct outbox_queue *queue, int rank)
+{
+    uint64_t *from = &queue->rank_from[rank];
+    size_t i = sorted_index(from, outbox->items, outbox->count, sizeof(struct waiting_message *),
+                            is_before);
+    bool has_passed_one = false;
+    for (; i < outbox->count; i++) {
+        const struct waiting_message *waiting = outbox->items[i];
+        if (!has_passed_one)
+            *from = waiting->number;
+        if (!is_of(outbox, i, queue) || rank_of(waiting, queue) != rank)
+            continue;
+        if (waiting->number != queue->sending)
+            break;
+        has_passed_one = true;
+    }
+    return i;
+}
+
 static void trim(struct outbox *outbox, struct outbox_queue *queue)
 {
     while (queue->waiting > queue->waiting_max) {
         size_t last = outbox->count;
-        for (size_t i = 0; i < outbox->count; i++) {
-            if (is_of(outbox, i, queue) && outbox->items[i]->number != queue->sending &&
-                (last == outbox->count ||
-                 rank_of(outbox->items[i], queue) > rank_of(outbox->items[last], queue)))
-                last = i;
-        }
+        for (int rank = OUTBOX_RANKS - 1; rank >= 0 && last == outbox->count; rank--)
+            last = find_oldest(outbox, queue, rank);
         assert(last < outbox->count);
         drop(outbox, last);
         queue->waiting--;
@@ -353,6 +376,7 @@ void outbox_pass(struct outbox *outbox, struct receiver_id id, uint64_t number_m
         heir->waiting++;
         save(outbox, waiting);
     }
+    memset(heir->rank_from, 0, sizeof(heir->rank_from));
     trim(outbox, heir);
 }
 

@@ -12,9 +12,13 @@
 #include "sharechain/store/record.h"
 
 // Messages for one receiver. At the limit, the oldest one of the last rank is dropped.
-#define OUTBOX_QUEUE_MAX   256
-#define OUTBOX_TOPICS_MAX  4096  // the same for a server with a topic for each address of the node
+#define OUTBOX_QUEUE_MAX 256
+// The same for a server with a topic for each address of the node: each may have a payment of both
+// coins, a summary and an alarm at once.
+#define OUTBOX_TOPICS_MAX  16384
 #define OUTBOX_PROGRAM_MAX 16384 // the same for a program, which gets one for each worker
+
+#define OUTBOX_RANKS 4
 
 // Identifies a receiver over a restart.
 struct receiver_id {
@@ -56,9 +60,10 @@ struct outbox_queue {
     bool keeps_order; // all messages but tests have one rank
 
     size_t waiting;
-    uint64_t dropped;  // messages since the start
-    uint64_t sending;  // number of the message that awaits its answer; 0: none
-    unsigned failures; // in a row
+    uint64_t rank_from[OUTBOX_RANKS]; // no message of that rank has a lower number
+    uint64_t dropped;                 // messages since the start
+    uint64_t sending;                 // number of the message that awaits its answer; 0: none
+    unsigned failures;                // in a row
     struct mono_time next_at;
     bool is_stopped;
     struct outbox_answer answer;

@@ -74,7 +74,7 @@ struct notify_source {
     void (*each_problem)(void *context, notify_problem_seen *seen, void *visitor);
     void (*each_miner)(void *context, notify_miner_seen *seen, void *visitor);
     // Payments of blocks that are deep enough to stay, above this height. Returns the height up to
-    // which all are reported; INT64_MAX reports none.
+    // which all are reported, so that a long backlog takes several calls. INT64_MAX reports none.
     // Below 0: not known yet.
     int64_t (*each_payment)(void *context, enum coin coin, int64_t above, notify_payment_seen *seen,
                             void *visitor);

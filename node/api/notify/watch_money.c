@@ -11,8 +11,10 @@
 // A miner beats its best share often in its first days; a later record is rare.
 #define RECORD_MS (INT64_C(3) * DAY_S * 1000)
 // Blocks in quick succession, as on a test chain, are one event.
-#define PAUSE_MS  (INT64_C(10) * 60 * 1000)
-#define FACTS_MAX 2048
+#define PAUSE_MS (INT64_C(10) * 60 * 1000)
+// Each address costs about 10 us for its messages. After this many, further payments and the
+// summary wait for the next look, so that they do not add up in one turn of the loop.
+#define FACTS_PER_LOOK 1000
 
 // One payout address.
 struct payee_day {
@@ -52,6 +54,7 @@ struct watch_money {
 struct money_check {
     struct watch_money *watch;
     struct facts facts;
+    size_t reported; // facts of earlier events of this look
     struct now now;
 };
 
@@ -92,8 +95,6 @@ static struct payee_day *payee_of(struct watch_money *watch, const struct script
 
 static struct notify_fact *add_fact(struct facts *facts, const struct script *payout)
 {
-    if (facts->count >= FACTS_MAX)
-        return NULL;
     facts->items = memory_grow(facts->items, facts->count, &facts->capacity, sizeof(*facts->items));
     struct notify_fact *fact = &facts->items[facts->count++];
     *fact = (struct notify_fact){.payout = *payout};
@@ -107,6 +108,7 @@ static void notify(struct money_check *look, const char *kind)
         .kind = kind, .at = look->now.wall, .facts = look->facts.items, .count = look->facts.count};
     if (event.count > 0)
         look->watch->happened(look->watch->context, &event);
+    look->reported += event.count;
     free(look->facts.items);
     look->facts = (struct facts){.items = NULL};
 }
@@ -115,8 +117,6 @@ static void see_payment(void *visitor, const struct notify_payment *payment)
 {
     struct money_check *look = visitor;
     struct notify_fact *fact = add_fact(&look->facts, payment->payout);
-    if (fact == NULL)
-        return;
     fact->sats = payment->sats;
     fact->height = payment->height;
     fact->is_solo = payment->is_solo;
@@ -131,7 +131,7 @@ static void look_for_payments(struct money_check *look, const struct notify_sour
                               enum coin coin)
 {
     struct coin_progress *progress = &look->watch->progress[coin];
-    if (!mono_is_due(progress->payments_from, look->now))
+    if (!mono_is_due(progress->payments_from, look->now) || look->reported >= FACTS_PER_LOOK)
         return;
     int64_t height =
         source->each_payment(source->context, coin, progress->paid_height, see_payment, look);
@@ -194,8 +194,6 @@ static void see_day(void *visitor, const struct notify_miner *miner)
     if (miner->workers == 0 && payee->payments == 0)
         return;
     struct notify_fact *fact = add_fact(&look->facts, miner->payout);
-    if (fact == NULL)
-        return;
     fact->workers = miner->workers;
     fact->mining = miner->mining;
     fact->value = miner->hashrate_day;
@@ -251,7 +249,8 @@ void watch_money_look(struct watch_money *watch, const struct notify_source *sou
     for (size_t i = 0; i < look.facts.count; i++)
         look.facts.items[i].usual = difficulty;
     notify(&look, "best_share");
-    look_for_summary(&look, source, zone_s);
+    if (look.reported < FACTS_PER_LOOK)
+        look_for_summary(&look, source, zone_s);
     // Remove addresses that the node has forgotten: strangers can invent any number.
     size_t cursor = 0;
     struct hash256 key;

@@ -172,14 +172,14 @@ static void full_queue_drops_the_oldest_but_not_the_one_being_sent(void **state)
     expect(fixture, &fixture->queue, "4", OUTBOX_DELIVERED, 0);
 }
 
-static void a_message_for_each_address_of_the_node_fits(void **state)
+static void payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit(void **state)
 {
     struct fixture *fixture = *state;
     fixture->queue.waiting_max = OUTBOX_TOPICS_MAX;
     add(fixture, &fixture->queue, "first");
-    for (size_t i = 1; i < 4096; i++)
+    for (size_t i = 1; i < (size_t)3 * 4096; i++)
         add(fixture, &fixture->queue, "next");
-    assert_int_equal(fixture->queue.waiting, 4096);
+    assert_int_equal(fixture->queue.dropped, 0);
     expect(fixture, &fixture->queue, "first", OUTBOX_DELIVERED, 0);
 }
 
@@ -264,7 +264,7 @@ int main(void)
         OUTBOX_TEST(restart_keeps_what_was_not_delivered),
         OUTBOX_TEST(restart_keeps_the_longest_message),
         OUTBOX_TEST(full_queue_drops_the_oldest_but_not_the_one_being_sent),
-        OUTBOX_TEST(a_message_for_each_address_of_the_node_fits),
+        OUTBOX_TEST(payments_of_two_coins_and_a_summary_for_each_address_of_the_node_fit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,6 @@
 // Blocks, payments, records and the daily summary.
 #include "node/api/notify/watch_money.h"
+#include "node/api/notify/message.h"
 #include "tests/unit/node/api/notify/small_farm.h"
 
 struct fixture {
@@ -145,6 +146,67 @@ static void summary_comes_at_eight_and_sums_up_payments(void **state)
 
 #define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+#define SITE_ADDRESSES 4096 // as many as the book of miners holds
+
+static void site_each_miner(void *context, notify_miner_seen *seen, void *visitor)
+{
+    (void)context;
+    for (uint32_t i = 1; i <= SITE_ADDRESSES; i++) {
+        struct script payout = maker_script(i);
+        seen(visitor, &(struct notify_miner){.payout = &payout, .workers = 1, .mining = 1});
+    }
+}
+
+// The blocks 1 and 2 pay each address.
+static int64_t site_each_payment(void *context, enum coin coin, int64_t above,
+                                 notify_payment_seen *seen, void *visitor)
+{
+    (void)context;
+    if (coin != COIN_OWN || above == INT64_MAX)
+        return 0;
+    for (uint32_t i = 0; above == 0 && i < 2 * SITE_ADDRESSES; i++) {
+        struct script payout = maker_script(1 + i % SITE_ADDRESSES);
+        seen(visitor,
+             &(struct notify_payment){
+                 .payout = &payout, .coin = "BTC", .height = 1 + i / SITE_ADDRESSES, .sats = 1000});
+    }
+    return 2;
+}
+
+// The last messages for the operator.
+struct site_news {
+    struct notify_source source;
+    struct notify_message payment, summary;
+};
+
+static void site_happened(void *context, const struct notify_event *event)
+{
+    struct site_news *news = context;
+    bool is_summary = strcmp(event->kind, "summary") == 0;
+    assert_true(
+        message_make(event, &news->source, NULL, is_summary ? &news->summary : &news->payment));
+}
+
+static void payments_and_summary_have_all_addresses_of_a_full_book(void **state)
+{
+    struct farm *farm = &((struct fixture *)*state)->farm;
+    static struct site_news news;
+    news.source = farm_source(farm);
+    news.source.each_miner = site_each_miner;
+    news.source.each_payment = site_each_payment;
+    struct watch_money *watch = watch_money_new(&farm->env, site_happened, &news);
+    for (int i = 0; i < 3; i++) {
+        assert_null(news.summary.kind); // it is due with the payments, and waits for the next look
+        watch_money_look(watch, &news.source, 0, farm->now);
+        farm_pass(farm, 12 * HOUR_MS);
+    }
+    assert_non_null(strstr(news.payment.text, "To 4096 addresses, from blocks 1 to 2."));
+    assert_int_equal(news.payment.sats, 8192000);
+    assert_string_equal(news.summary.title, "4096 of 4096 workers mining");
+    assert_non_null(strstr(news.summary.text, "0.08192 BTC in 8192 payments"));
+    watch_money_free(watch);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -152,6 +214,8 @@ int main(void)
         FARM_TEST(coins_are_reported_apart),
         FARM_TEST(best_share_is_news_if_the_last_record_stood_for_days),
         FARM_TEST(summary_comes_at_eight_and_sums_up_payments),
+        cmocka_unit_test_setup_teardown(payments_and_summary_have_all_addresses_of_a_full_book,
+                                        set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
