@@ -146,27 +146,26 @@ static bool is_known_here(const struct report_sources *sources, const struct scr
            has_found_here(sources->ledger, COIN_AUX, payout);
 }
 
-// False if a read is late.
-static bool find_miner(const struct report_sources *sources, struct paid_payee_row *row)
+static void find_miner(const struct report_sources *sources, struct report_call *call,
+                       struct paid_payee_row *row)
 {
     struct payments_scripts payouts = {.has_more = true};
     struct script last = {.size = 0};
     if (row->payee.coin == COIN_OWN) {
         row->has_miner = true;
         row->is_known_here = is_known_here(sources, row->payee.script);
-        return true;
+        return;
     }
     while (payouts.has_more && !row->is_known_here) {
-        if (payments_read_payouts(sources->store, row->payee.script, &last, &payouts) ==
-            FOUND_LATER)
-            return false;
+        if (!report_found(
+                call, payments_read_payouts(sources->store, row->payee.script, &last, &payouts)))
+            return;
         for (size_t i = 0; i < payouts.count && !row->is_known_here; i++) {
             last = payouts.items[i];
             row->has_miner = true;
             row->is_known_here = is_known_here(sources, &last);
         }
     }
-    return true;
 }
 
 static void put_page_payees(struct sink *sink, const void *parent)
@@ -209,16 +208,15 @@ static void put_payees(const struct report_sources *sources, struct report_call 
     if (!report_coin(sources, call, &page.coin) || !read_after(sources, call, page.coin, &after) ||
         !report_period_read(call, &page.period))
         return;
-    bool is_read =
-        payments_read_payees(sources->store, page.coin, &after, &page.scripts) != FOUND_LATER;
-    for (size_t i = 0; i < page.scripts.count && is_read; i++) {
+    report_found(call, payments_read_payees(sources->store, page.coin, &after, &page.scripts));
+    if (call->status == REPORT_LATE)
+        return;
+    // The loop goes on after a late read, so that the store fetches those of all rows at once.
+    for (size_t i = 0; i < page.scripts.count; i++) {
         page.rows[i] = (struct paid_payee_row){.payee = {page.coin, &page.scripts.items[i]}};
-        is_read = find_miner(sources, &page.rows[i]);
+        find_miner(sources, call, &page.rows[i]);
     }
-    if (is_read)
-        SINK_PUT(sink, &page);
-    else
-        report_found(call, FOUND_LATER);
+    SINK_PUT(sink, &page);
 }
 
 static const struct api_parameter payees_parameters[] = {

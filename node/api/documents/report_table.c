@@ -90,13 +90,10 @@ enum found report_write(const struct report_sources *sources, struct report_call
         call->status = 200;
     if (call->status != 200 || !has_path_parameter(call))
         return FOUND_NO;
-    uint64_t reads_refused = sharechain_reads_refused(sources->sharechain);
     if (call->document->write_csv != NULL)
         call->document->write_csv(sources, call, out);
     else
         write_json(sources, call, out);
-    if (sharechain_reads_refused(sources->sharechain) != reads_refused)
-        call->status = REPORT_LATE;
     if (call->status == 200 && out->failed)
         report_fail(call, 500, NULL, "the document is too large");
     if (call->status == 200)

@@ -40,6 +40,7 @@ static void on_long_turn(void *node, struct now now)
 {
     (void)now;
     host_skip_time(shoal_host(node), 40 * SECOND);
+    host_skip_time(world_host(shoal_world(node), "operator"), 40 * SECOND); // where commands run
 }
 
 static void free_timer(void *timer)
@@ -91,6 +92,7 @@ WORLD_TEST(late_documents_and_files_arrive_whole)
         assert_true(request_is_answered(requests[i]));
 
     shoal_stop(node);
+    shoal_delay_reads(node, 7);
     scene_start(&stored.scene);
     for (size_t i = 0; i < COUNT; i++) {
         struct answer first = request_answer(requests[i]), second = client_get(client, paths[i]);
@@ -216,6 +218,7 @@ WORLD_TEST(upgrade_does_not_wait_for_requests_and_the_new_process_answers)
     struct shoal *node = stored_begin(world).scene.node;
     struct client *client = client_new(node, "visitor");
     shoal_stop(node);
+    shoal_delay_reads(node, 7);
     shoal_start(node);
     scene_await_work(node);
     struct request *request = client_begin_get(client, "shares");
