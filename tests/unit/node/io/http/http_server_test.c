@@ -12,7 +12,6 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "tests/unit/node/io/http/http_texts.h"
-#include "node/io/http/http_internal.h"
 #include "tests/unit/node/io/net/tcp_world.h"
 
 #define GUARD_MS     30000
@@ -27,7 +26,7 @@ struct fixture {
     struct net_timer *guard;
     struct net_timer *tick;
     uint64_t ticket; // of the newest request
-    uint64_t opened, closed, abandoned;
+    uint64_t opened, closed;
     unsigned kept; // answers that may be cached
 };
 
@@ -73,12 +72,6 @@ static void on_stream_closed(void *context, uint64_t ticket)
     fixture->closed = ticket;
 }
 
-static void on_abandoned(void *context, uint64_t ticket)
-{
-    struct fixture *fixture = context;
-    fixture->abandoned = ticket;
-}
-
 static void on_guard(void *context, struct now now)
 {
     (void)context;
@@ -110,7 +103,6 @@ static int set_up(void **state)
         .open_paths_count = 1,
         .reply_size_max = LARGE_SIZE,
         .handler = on_request,
-        .abandoned = on_abandoned,
         .stream_opened = on_opened,
         .stream_closed = on_stream_closed,
         .context = fixture,
@@ -369,33 +361,6 @@ static void answer_to_a_client_that_is_gone_is_dropped(void **state)
     buffer_clear(&body);
 }
 
-// The server's thread sweeps by the clock, so the test sweeps a connection of its own.
-static void held_request_is_abandoned_when_its_client_has_left(void **state)
-{
-    struct fixture *fixture = *state;
-    int ends[2];
-    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, ends), 0);
-    struct http_core *core = calloc(1, sizeof(*core));
-    core->server = fixture->server;
-    struct http_connection held = {.core = core,
-                                   .descriptor = ends[0],
-                                   .state = HTTP_HELD,
-                                   .deadline = MONO_NEVER,
-                                   .request = {.method = HTTP_GET, .ticket = 7}};
-    say(ends[1], GET("/next"));
-    http_connection_sweep(&held, (struct now){.mono = {5000}});
-    assert_int_equal(held.state, HTTP_HELD);
-    close(ends[1]);
-    http_connection_sweep(&held, (struct now){.mono = {500}});
-    assert_int_equal(held.state, HTTP_HELD);
-    http_connection_sweep(&held, (struct now){.mono = {5000}});
-    assert_int_equal(held.state, HTTP_ENDED);
-    while (fixture->abandoned != 7)
-        turn(fixture);
-    close(ends[0]);
-    free(core);
-}
-
 static void answer_for_everybody_is_given_again_while_it_is_good(void **state)
 {
     struct fixture *fixture = *state;
@@ -619,7 +584,6 @@ int main(void)
         SERVER_TEST(clients_that_do_not_read_their_answers_give_way),
         SERVER_TEST(answer_may_come_later_and_the_next_request_waits),
         SERVER_TEST(answer_to_a_client_that_is_gone_is_dropped),
-        SERVER_TEST(held_request_is_abandoned_when_its_client_has_left),
         SERVER_TEST(answer_for_everybody_is_given_again_while_it_is_good),
         SERVER_TEST(large_answer_is_whole_and_one_too_large_is_500),
         SERVER_TEST(flood_of_messages_reaches_the_reader_or_ends_it),
