@@ -103,7 +103,7 @@ uint64_t report_number(const struct report_call *call, const char *name);
 // For a writer that has read the disk: true for FOUND_YES. FOUND_LATER sets the status REPORT_LATE;
 // the writer may then return at once. Functions of columns use sink_found instead.
 bool report_found(struct report_call *call, enum found found);
-// Fails the call, unless it is late: 404 not found, 409 outdated, 503 not available now. The
+// Fails the call, unless it is late: 404 not found, 409 outdated, 429 too often. The
 // sentence says what is wrong and what would be valid. parameter may be NULL.
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));
