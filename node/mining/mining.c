@@ -220,9 +220,8 @@ static void follow_books(struct mining *mining, struct now now)
 // commit of its own.
 static void commit_shares(struct mining *mining, struct now now)
 {
-    if (!mining->own_shares.wants_commit)
+    if (!own_shares_take_commit(&mining->own_shares))
         return;
-    mining->own_shares.wants_commit = false;
     work_days_join_commit(mining->books->work_days, now);
     store_flush(mining->core->store);
 }

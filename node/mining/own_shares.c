@@ -276,3 +276,10 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
                             : sharechain_sequence(own->core->sharechain);
     return store_will_commit(own->core->store, sequence) ? sequence : 0;
 }
+
+bool own_shares_take_commit(struct node_own_shares *own)
+{
+    bool wants_commit = own->wants_commit;
+    own->wants_commit = false;
+    return wants_commit;
+}

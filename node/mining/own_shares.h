@@ -29,5 +29,7 @@ struct node_own_shares {
 
 // The event share_found of stratum.h.
 uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share *found);
+// True once after shares that need a commit. The caller then flushes the store.
+bool own_shares_take_commit(struct node_own_shares *own);
 
 #endif
