@@ -442,6 +442,17 @@ void network_chain_moved(struct network *network)
     network->is_deadline_old = true;
 }
 
+void network_disk_answered(struct network *network, struct now now)
+{
+    if (network->is_stopped)
+        return;
+    begin(network, now);
+    gossip_disk_answered(network->gossip);
+    network_check_late_work(network);
+    network_answers_resume(network);
+    settle(network, now);
+}
+
 void network_add_seed(struct network *network, const struct network_seed *seed, struct now now)
 {
     if (network->is_stopped)

@@ -151,6 +151,8 @@ void network_block_found(struct network *network, const struct new_share *share,
 // The best link or the waiting objects changed. May be called at any time, like
 // network_share_became_valid.
 void network_chain_moved(struct network *network);
+// Late reads of the share-chain have arrived: continues the answers that wait for them.
+void network_disk_answered(struct network *network, struct now now);
 // A seed that was not in the configuration, or whose address changed. It is queried at once.
 void network_add_seed(struct network *network, const struct network_seed *seed, struct now now);
 // What came from the address of a seed lately. Valid if the seed was queried in the last half

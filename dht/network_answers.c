@@ -17,6 +17,7 @@
 #define PAUSE_MS 2000 // after a pause this long, old pings do not count
 #define LATE_MS  60   // a ping this much slower than the fastest of its connection is late
 #define BURST_MS 50   // of the rate, available at once
+#define DISK_MS  1000 // without network_disk_answered, as while a damaged header is fetched
 #define RATE_MIN (64 << 10)
 #define RATE_MAX (128 << 20)
 
@@ -113,6 +114,7 @@ static bool may_answer(struct network *network, struct now now)
 static void remove_first(struct stream *stream)
 {
     struct stored_request *request = stream->requests;
+    serve_drop_draft(&stream->serve);
     stream->requests = request->next;
     stream->network->requests_count--;
     stream->requests_count--;
@@ -160,7 +162,9 @@ static bool is_ready(struct stream *stream, struct now now)
     if (stream->requests == NULL || stream->phase != STREAM_OPEN || stream->end.reason != NULL ||
         transport_has_output(stream->transport) || stream->queued >= NETWORK_WRITE_QUEUED)
         return false;
-    if (serve_is_allowed(&stream->serve, now, &when))
+    if (stream->serve.draft != NULL && !mono_is_due(stream->disk_until, now))
+        when = stream->disk_until;
+    else if (serve_is_allowed(&stream->serve, now, &when))
         return true;
     stream->network->wake_at = mono_min(stream->network->wake_at, when);
     return false;
@@ -181,7 +185,7 @@ static void send_answer(struct stream *stream, enum peer_message_type type,
     network_count_sent(stream->network, type, out->size);
 }
 
-// The request stays first if the disk did not respond in time.
+// The request stays first while a read is late.
 static void answer(struct stream *stream, struct now now)
 {
     const struct stored_request *request = stream->requests;
@@ -193,9 +197,12 @@ static void answer(struct stream *stream, struct now now)
     buffer_init(&out, PEER_ANSWER_BYTES_MAX + FRAME_PAYLOAD_MAX);
     bool is_request = peer_message_decode(request->type, request->data, request->size, &message);
     assert(is_request); // requests are decoded on arrival
-    if (serve_answer(stream->network->config.chain, &message, &stream->serve, &type, &out)) {
+    if (serve_answer(stream->network->config.chain, &message, &stream->serve, &type, &out) ==
+        FOUND_YES) {
         send_answer(stream, type, &out);
         remove_first(stream);
+    } else {
+        stream->disk_until = mono_after(now.mono, DISK_MS);
     }
     buffer_clear(&out);
 }
@@ -211,6 +218,12 @@ static struct stream *next_ready(struct network *network, struct now now)
             next = stream;
     }
     return next;
+}
+
+void network_answers_resume(struct network *network)
+{
+    for (size_t i = 0; i < network->streams_count && network->requests_count > 0; i++)
+        network->summaries[i].stream->disk_until = network->now.mono;
 }
 
 void network_answer_all(struct network *network, struct now now)

@@ -36,14 +36,32 @@ void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct n
     stream->end.is_banned = true;
 }
 
-static bool proves_work(const struct network *network, const struct node_record *record)
+static bool check_work(struct stream *stream)
 {
-    const struct network_chain *chain = network->config.chain;
-    uint8_t node_tag[16];
-    if ((record->flags & RECORD_HAS_WORK) == 0 || chain->proves_work == NULL)
+    const struct network_chain *chain = stream->network->config.chain;
+    struct work_claim *claim = &stream->work_claim;
+    enum found found = chain->proves_work(chain->context, &claim->share, claim->node_tag);
+    claim->is_late = found == FOUND_LATER;
+    return found == FOUND_YES;
+}
+
+static bool proves_work(struct stream *stream, const struct node_record *record)
+{
+    if ((record->flags & RECORD_HAS_WORK) == 0 ||
+        stream->network->config.chain->proves_work == NULL)
         return false;
-    record_node_tag(&record->sign_key, record->work_salt, node_tag);
-    return chain->proves_work(chain->context, &record->work_share, node_tag);
+    stream->work_claim.share = record->work_share;
+    record_node_tag(&record->sign_key, record->work_salt, stream->work_claim.node_tag);
+    return check_work(stream);
+}
+
+void network_check_late_work(struct network *network)
+{
+    for (size_t i = 0; i < network->streams_count; i++) {
+        struct stream *stream = network->summaries[i].stream;
+        if (stream->work_claim.is_late && stream->is_admitted && check_work(stream))
+            peers_proved_work(network->peers, stream->number);
+    }
 }
 
 void network_add_record_bytes(void *context, const struct node_record *record, const uint8_t *bytes,
@@ -81,7 +99,7 @@ static struct peers_connection describe(struct stream *stream, const struct node
     record_node_id(record, &connection.id);
     connection.sign_key = record->sign_key;
     connection.key = record->transport_key;
-    connection.has_work = proves_work(network, record);
+    connection.has_work = proves_work(stream, record);
     return connection;
 }
 
@@ -208,7 +226,7 @@ static void identify(struct stream *stream, const struct node_record *record, st
     if (memcmp(record->transport_key.bytes, transport_peer(stream->transport)->bytes,
                sizeof record->transport_key.bytes) != 0)
         return;
-    if (peers_identify(network->peers, stream->number, record) && proves_work(network, record))
+    if (peers_identify(network->peers, stream->number, record) && proves_work(stream, record))
         peers_proved_work(network->peers, stream->number);
     stream->record_seq = record->seq;
     stream->has_address = (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0;

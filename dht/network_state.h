@@ -122,7 +122,13 @@ struct stream {
     struct stored_request *requests; // owned, oldest first
     size_t requests_count;
     size_t requests_bytes;
-    struct token_bucket serve;
+    struct serve serve;
+    struct mono_time disk_until; // the first request waits for the disk, at most until then
+    struct work_claim {
+        bool is_late; // it is checked again when the disk answers
+        struct hash256 share;
+        uint8_t node_tag[16];
+    } work_claim;                                   // of the record that the peer sent about itself
     unsigned expected[PEER_TYPES_END - PEER_HELLO]; // outstanding answers to our requests, by type
     struct chain_tip tip;                           // from the peer's last HELLO
     int64_t ahead_ms;       // how far our clock was ahead of the peer's at its last HELLO
@@ -315,6 +321,8 @@ void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct n
 // Starts the exchange after the handshake. `record` is that of the initiator; NULL if we dialled.
 void network_greet(struct stream *stream, const struct node_record *record, struct now now);
 void network_send_hello(struct stream *stream, struct now now);
+// Repeats the checks of work whose share was late.
+void network_check_late_work(struct network *network);
 // Opens the peer after its first HELLO.
 void network_open_peer(struct stream *stream, struct now now);
 void network_receive_records(struct stream *stream, const struct peer_message *message,
@@ -345,6 +353,8 @@ void network_make_sync(struct network *network);
 // Queues a GET_ request that has been decoded once.
 void network_receive_request(struct stream *stream, uint8_t type, const uint8_t *data, size_t size);
 void network_answer_all(struct network *network, struct now now);
+// Lets the requests that wait for the disk continue.
+void network_answers_resume(struct network *network);
 void network_requests_free(struct stream *stream);
 
 // network_dht.c.

@@ -4,6 +4,8 @@
 //
 // These functions must not call back into the network, except network_share_became_valid and
 // network_chain_moved. Ids are header ids (docs/protocol.md, section 2).
+//
+// After FOUND_LATER the network repeats the call, at the latest on network_disk_answered.
 #ifndef SHOAL_DHT_GOSSIP_CHAIN_H
 #define SHOAL_DHT_GOSSIP_CHAIN_H
 
@@ -12,6 +14,7 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/coin.h"
+#include "node/base/found.h"
 #include "node/base/hash.h"
 #include "node/base/time.h"
 #include "node/base/u256.h"
@@ -60,6 +63,7 @@ enum chain_copy {
     CHAIN_COPY_ALTERED, // the same, but in a part that earlier releases relay unchecked: no fault
     CHAIN_COPY_LIKELY,  // only a daemon can check some parts, so another copy may be the true one
     CHAIN_COPY_FINAL,   // no other copy is needed: this one is the true one, or the daemon has it
+    CHAIN_COPY_LATER,   // the disk has not returned the share yet
 };
 
 // A chain of skeletons being verified; created and freed by the functions below.
@@ -69,7 +73,7 @@ enum chain_proof_result {
     CHAIN_PROOF_OK,
     CHAIN_PROOF_BAD,          // invalid: a fault of the sender
     CHAIN_PROOF_LACKS_HEADER, // repeat the call once `header` has arrived
-    CHAIN_PROOF_AGAIN,        // repeat the call: the disk did not respond in time
+    CHAIN_PROOF_AGAIN,        // repeat the call: the disk has not answered yet
 };
 
 // State of a proof.
@@ -106,10 +110,12 @@ struct network_chain {
     void (*tip)(void *context, struct chain_tip *tip);
     bool (*has_share)(void *context, const struct hash256 *id); // valid
     bool (*has_link)(void *context, const struct hash256 *id);  // valid as a link, or the pool id
+    // Whether it is a link of the best chain below `oldest`. NULL: none is known.
+    MUST_USE enum found (*is_old_link)(void *context, const struct hash256 *id);
     bool (*has_header)(void *context, const struct hash256 *id);
-    // Append the bytes of a valid stored object, or return false. Only links have a body.
-    bool (*share_bytes)(void *context, const struct hash256 *id, struct buffer *out);
-    bool (*body_bytes)(void *context, const struct hash256 *id, struct buffer *out);
+    // Append the bytes of a valid stored object. Only links have a body.
+    MUST_USE enum found (*share_bytes)(void *context, const struct hash256 *id, struct buffer *out);
+    MUST_USE enum found (*body_bytes)(void *context, const struct hash256 *id, struct buffer *out);
     // Quick check whether an announced id can be a share of this pool. Always true with scrypt,
     // where the id does not depend on the work.
     bool (*is_plausible)(void *context, const struct hash256 *id);
@@ -121,14 +127,16 @@ struct network_chain {
                                    const struct chain_block *block);
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
     // received.
-    bool (*awaits_block)(void *context, const struct hash256 *share_id, enum coin coin);
+    MUST_USE enum found (*awaits_block)(void *context, const struct hash256 *share_id,
+                                        enum coin coin);
     // A body without its share, charged to the source until a share uses it. is_sync: as in struct
     // share_arrival.
     void (*add_body)(void *context, uint32_t source, const uint8_t *bytes, size_t size,
                      bool is_sync);
     // `count` headers of CHAIN_HEADER_SIZE bytes, oldest first. VERDICT_INVALID if one breaks the
     // coin's rules, VERDICT_UNKNOWN if the first one does not connect. VERDICT_IGNORED if one is
-    // over a limit of the chain, which is no fault of the peer.
+    // over a limit of the chain, which is no fault of the peer. VERDICT_LATER if one waits for the
+    // disk.
     enum verdict (*add_headers)(void *context, uint32_t source, const uint8_t *headers,
                                 size_t count, struct now now);
     void (*forget_source)(void *context, uint32_t source);
@@ -141,14 +149,17 @@ struct network_chain {
     size_t (*link_locator)(void *context, uint32_t oldest, struct hash256 *ids);
     size_t (*header_locator)(void *context, struct hash256 *ids);
     // Headers after the newest locator id on the branch that ends in `wanted`, or on the best chain
-    // if it is NULL, oldest first; returns their number. Without a common header, they begin at the
-    // anchor. None if `wanted` is unknown; it may be stale, as shares on it are still credited.
-    size_t (*headers_after)(void *context, const struct hash256 *wanted,
-                            const struct locator *locator, size_t count_max, struct buffer *out);
+    // if it is NULL, oldest first. Without a common header, they begin at the anchor. None if
+    // `wanted` is unknown; it may be stale, as shares on it are still credited. After FOUND_LATER,
+    // out has the first ones.
+    MUST_USE enum found (*headers_after)(void *context, const struct hash256 *wanted,
+                                         const struct locator *locator, size_t count_max,
+                                         struct buffer *out);
     // Skeletons of the best chain after the newest locator link on it, each as u16 size || bytes,
-    // oldest first; returns their number. *from is that link, or the anchor of the oldest one.
-    size_t (*links_after)(void *context, const struct locator *locator, size_t count_max,
-                          struct hash256 *from, struct buffer *out);
+    // oldest first, as many as fit into out. *from is that link, or the anchor of the oldest one.
+    // After FOUND_LATER, out has the first ones; without any, *from means nothing.
+    MUST_USE enum found (*links_after)(void *context, const struct locator *locator,
+                                       size_t count_max, struct hash256 *from, struct buffer *out);
 
     // Ids of valid shares that no link of the best chain credits, but one still may, each after
     // those that it refers to; returns their number. NULL: there are none.
@@ -160,9 +171,9 @@ struct network_chain {
                                           size_t size, struct chain_proof_state *state);
     void (*proof_free)(struct chain_proof *proof);
     // Accepts a proven chain as the one to follow, if the rules allow it (docs/protocol.md, section
-    // 9). False: do not follow it.
-    bool (*proof_accept)(void *context, const struct chain_proof *proof, struct chain_plan *plan,
-                         struct now now);
+    // 9). FOUND_NO: do not follow it.
+    MUST_USE enum found (*proof_accept)(void *context, const struct chain_proof *proof,
+                                        struct chain_plan *plan, struct now now);
     // The state of an accepted chain. One that is fetched beside the own chain replaces it in this
     // call. NULL: it is done when the own tip has its work.
     enum chain_fetch (*proof_fetched)(struct chain_proof *proof, struct now now);
@@ -190,12 +201,14 @@ struct network_chain {
     // Starts to compute the proof of work of a header that will be added soon. Returns a number for
     // is_ready. NULL: neither is needed.
     uint64_t (*hash_ahead)(void *context, const uint8_t *header);
-    // Whether the hashes up to this number are computed, and the disk keeps up with more data.
+    // Whether the hashes up to this number are computed, the disk keeps up with more data, and no
+    // added object waits for it.
     bool (*is_ready)(void *context, uint64_t hashes);
 
     // Whether the share was credited recently and carries this node_tag, which proves that the node
     // mines (docs/wire.md, Node record). NULL: never.
-    bool (*proves_work)(void *context, const struct hash256 *id, const uint8_t node_tag[16]);
+    MUST_USE enum found (*proves_work)(void *context, const struct hash256 *id,
+                                       const uint8_t node_tag[16]);
 
     // Returns up to count_max, at most CHAIN_LACKING_MAX, ids of missing objects, each with the
     // source of an object that waits for it. For bodies these are the ids of their shares. No
@@ -206,16 +219,6 @@ struct network_chain {
     // NULL: nothing waits.
     size_t (*link_lacking)(void *context, const struct link_lack *wanted, struct hash256 *ids,
                            uint32_t *sources, size_t count_max);
-
-    // The number of reads that failed, or were given up because the disk did not respond in time.
-    // If it grows during a call, something may exist that the call did not find. NULL: memory has
-    // everything.
-    uint64_t (*reads_refused)(void *context);
 };
-
-static inline uint64_t chain_reads_refused(const struct network_chain *chain)
-{
-    return chain->reads_refused == NULL ? 0 : chain->reads_refused(chain->context);
-}
 
 #endif

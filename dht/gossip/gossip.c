@@ -297,7 +297,9 @@ bool gossip_awaits_block(struct gossip *gossip, uint32_t number, const struct ha
                          enum coin coin)
 {
     const struct gossip_peer *peer = find_peer(gossip, number);
-    return peer != NULL && !gossip->is_quiet && gossip_block_is_awaited(gossip, peer, id, coin);
+    // A late read of the share has time to arrive while the block does.
+    return peer != NULL && !gossip->is_quiet &&
+           gossip_block_is_awaited(gossip, peer, id, coin) != FOUND_NO;
 }
 
 void gossip_set_quiet(struct gossip *gossip, bool is_quiet)

@@ -98,6 +98,8 @@ void gossip_set_quiet(struct gossip *gossip, bool is_quiet);
 void gossip_set_population(struct gossip *gossip, size_t nodes);
 
 void gossip_tick(struct gossip *gossip, struct now now);
+// Answers the WANTs whose shares the disk had not returned.
+void gossip_disk_answered(struct gossip *gossip);
 struct mono_time gossip_next_deadline(const struct gossip *gossip);
 
 struct gossip_peer_view {

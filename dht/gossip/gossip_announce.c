@@ -110,8 +110,14 @@ static void answer(struct gossip *gossip, const struct gossip_peer *peer, const 
     buffer_init(&share, CHAIN_SHARE_MAX);
     buffer_init(&body, CHAIN_BODY_MAX);
     peer_set_remove(&entry->offered, peer->slot);
-    if (chain->share_bytes(chain->context, id, &share) && !share.failed) {
-        bool has_body = chain->body_bytes(chain->context, id, &body) && !body.failed;
+    enum found found = chain->share_bytes(chain->context, id, &share);
+    enum found of_body =
+        found == FOUND_NO ? FOUND_NO : chain->body_bytes(chain->context, id, &body);
+    if (found == FOUND_LATER || of_body == FOUND_LATER) {
+        if (gossip->late_count < GOSSIP_LATE_MAX)
+            gossip->late[gossip->late_count++] = (struct late_want){*id, peer->number, peer->slot};
+    } else if (found == FOUND_YES && !share.failed) {
+        bool has_body = of_body == FOUND_YES && !body.failed;
         struct peer_message message = {
             .type = has_body ? PEER_LINK : PEER_SHARE,
             .share = {share.data, share.size},
@@ -135,6 +141,19 @@ void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *
         struct seen_entry *entry = gossip_seen_find(gossip->seen, &id);
         if (entry != NULL && peer_set_has(&entry->offered, peer->slot))
             answer(gossip, peer, &id, entry);
+    }
+}
+
+void gossip_disk_answered(struct gossip *gossip)
+{
+    // An answer that is late again takes a place in the list that was passed already.
+    size_t count = gossip->late_count;
+    gossip->late_count = 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct late_want want = gossip->late[i];
+        struct seen_entry *entry = gossip_seen_find(gossip->seen, &want.id);
+        if (entry != NULL && gossip->numbers[want.slot] == want.peer)
+            answer(gossip, gossip->slots[want.slot], &want.id, entry);
     }
 }
 

@@ -89,19 +89,19 @@ static void relay(struct gossip *gossip, struct gossip_block *entry,
     gossip_due(gossip, now.mono);
 }
 
-bool gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
-                             const struct hash256 *id, enum coin coin)
+enum found gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
+                                   const struct hash256 *id, enum coin coin)
 {
     struct gossip_block *entry = find_block(gossip, id, coin);
     if (entry != NULL && entry->is_final) {
         // With several copies it is not known which one the peer has.
         if (entry->relayed_count == 1)
             peer_set_add(&entry->relayed[0].has, peer->slot);
-        return false;
+        return FOUND_NO;
     }
     if (entry != NULL && (entry->received[peer->slot] == RELAYED_MAX ||
                           entry->submitted_count >= SUBMITTED_MAX / (peer->we_choke ? 2 : 1)))
-        return false;
+        return FOUND_NO;
     // An old block, or one on another tip of the auxiliary chain, is no fault: daemons differ.
     return gossip->chain->awaits_block(gossip->chain->context, id, coin);
 }
@@ -147,12 +147,13 @@ bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
     const struct network_chain *chain = gossip->chain;
     const struct chain_block block = {peer_block_coin(message->type), message->body.data,
                                       message->body.size};
-    if (!gossip_block_is_awaited(gossip, peer, id, block.coin))
+    // Megabytes do not wait for the disk. Other peers send them too, and so does the coin's
+    // network.
+    if (gossip_block_is_awaited(gossip, peer, id, block.coin) != FOUND_YES)
         return true;
-    uint64_t reads_refused = chain_reads_refused(chain);
     enum chain_copy copy = chain->check_block(chain->context, id, &block);
-    if (copy == CHAIN_COPY_WRONG) // unless our own disk does not respond
-        return chain_reads_refused(chain) != reads_refused;
+    if (copy == CHAIN_COPY_WRONG || copy == CHAIN_COPY_LATER)
+        return copy == CHAIN_COPY_LATER;
     struct gossip_block *entry = find_block(gossip, id, block.coin);
     if (entry == NULL)
         entry = add_block(gossip, id, block.coin);

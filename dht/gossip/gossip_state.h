@@ -22,6 +22,7 @@
 #define GOSSIP_SILENT_MS     250 // delay of a peer that sent nothing
 #define GOSSIP_FRESH_MAX     16  // relayed ids that wait for a common announcement
 #define GOSSIP_BLOCKS_MAX    4   // blocks remembered, of each coin
+#define GOSSIP_LATE_MAX      32  // WANTs that wait for the disk; the peers of others ask elsewhere
 #define GOSSIP_SLOT_NONE     UINT8_MAX
 
 // A request for an id, stored with the peer it was sent to.
@@ -87,6 +88,12 @@ struct fresh {
     struct peer_set to;
 };
 
+struct late_want {
+    struct hash256 id;
+    uint32_t peer;
+    unsigned slot;
+};
+
 struct gossip_block;
 
 // Frequently used fields come first, as the simulator runs thousands of nodes.
@@ -118,6 +125,8 @@ struct gossip {
         struct gossip_block *entries[GOSSIP_BLOCKS_MAX]; // NULL: not used yet
         struct ring ring;
     } blocks[COINS_COUNT];
+    size_t late_count;
+    struct late_want late[GOSSIP_LATE_MAX];
 };
 
 // gossip.c.
@@ -179,8 +188,8 @@ void gossip_announce_flush(struct gossip *gossip, struct now now);
 // gossip_block.c.
 
 // As gossip_awaits_block.
-bool gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
-                             const struct hash256 *id, enum coin coin);
+MUST_USE enum found gossip_block_is_awaited(struct gossip *gossip, const struct gossip_peer *peer,
+                                            const struct hash256 *id, enum coin coin);
 // Takes a BLOCK or AUX_BLOCK whose share is valid. False if the block is a fault of the peer.
 bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
                           const struct peer_message *message, const struct hash256 *id,

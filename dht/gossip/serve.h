@@ -16,13 +16,22 @@
 #define SERVE_BURST        (32u << 20) // after a pause
 #define SERVE_QUEUE_MAX    32          // waiting requests of one peer; then the oldest is dropped
 
-// Whether an answer may be made now. If not, *when is the earliest time for it. Each peer has a
-// bucket.
-bool serve_is_allowed(struct token_bucket *bucket, struct now now, struct mono_time *when);
+// The state for one peer; all zeros at first.
+struct serve {
+    struct token_bucket bytes;
+    struct serve_draft *draft; // what was read for a request that waits for the disk
+};
+
+// Whether an answer may be made now. If not, *when is the earliest time for it.
+bool serve_is_allowed(struct serve *serve, struct now now, struct mono_time *when);
 // Appends the payload of the answer to *out and charges it; *type is set to the answer's type.
-// False if the message is not a GET_ request, or if the disk has not responded in time: the answer
-// may be made later (serve_is_allowed).
-bool serve_answer(const struct network_chain *chain, const struct peer_message *request,
-                  struct token_bucket *bucket, enum peer_message_type *type, struct buffer *out);
+// FOUND_NO: the message is not a GET_ request. FOUND_LATER: a read is late, and nothing is charged.
+// The next call must have the same request, and continues where this one has stopped.
+MUST_USE enum found serve_answer(const struct network_chain *chain,
+                                 const struct peer_message *request, struct serve *serve,
+                                 enum peer_message_type *type, struct buffer *out);
+// Gives up the request that waits for the disk, if any. Its reads are charged, because a peer can
+// cause this.
+void serve_drop_draft(struct serve *serve);
 
 #endif

@@ -262,14 +262,15 @@ void sync_batch_suspect(struct batch *batch, size_t link)
     sha256_once(batch->bytes.data + body->offset, body->size, &suspect->hash);
 }
 
-// The batch's own copy proves nothing: the link may have got its body in another way.
+// The batch's own copy proves nothing: the link may have got its body in another way. Without
+// the stored body, the peer counts as innocent.
 bool sync_suspect_is_guilty(const struct suspect *suspect, const struct network_chain *chain)
 {
     struct buffer body;
     struct hash256 hash = suspect->hash;
     buffer_init(&body, CHAIN_BODY_MAX);
     if (chain->has_link(chain->context, &suspect->link) &&
-        chain->body_bytes(chain->context, &suspect->link, &body))
+        chain->body_bytes(chain->context, &suspect->link, &body) == FOUND_YES)
         sha256_once(body.data, body.size, &hash);
     buffer_clear(&body);
     return !hash_equal(&hash, &suspect->hash);

@@ -9,12 +9,6 @@
 #define HASHED_BATCHES 4     // the first ones are hashed ahead
 #define PENDING_MS     30000 // for a link that is held or lacks something
 
-enum feeding {
-    FED,
-    FEED_AGAIN,  // the disk did not respond in time
-    FEED_FAILED, // the batch was dropped or starts again
-};
-
 bool sync_feed_is_busy(const struct sync *sync)
 {
     const struct fetching *fetching = &sync->fetching;
@@ -53,26 +47,24 @@ static void add_body(struct sync *sync, const struct batch *batch, const struct 
 }
 
 // Adds a grain, or a link with its body. The two may come from different peers: if they do not
-// match, the share is added alone, and check_batch learns whether the body was false.
-static enum feeding feed(struct sync *sync, struct batch *batch, const struct item *share,
-                         const struct item *body, struct now now)
+// match, the share is added alone, and check_batch learns whether the body was false. Returns
+// false if the batch was dropped or starts again.
+static bool feed(struct sync *sync, struct batch *batch, const struct item *share,
+                 const struct item *body, struct now now)
 {
-    uint64_t reads_refused = chain_reads_refused(sync->chain);
     enum verdict verdict = add_share(sync, batch, share, body, now);
     if (verdict == VERDICT_INVALID && body != NULL)
         verdict = add_share(sync, batch, share, NULL, now);
     if (verdict == VERDICT_VALID || verdict == VERDICT_UNKNOWN)
-        return FED;
-    if (chain_reads_refused(sync->chain) != reads_refused)
-        return FEED_AGAIN;
+        return true;
     if (verdict == VERDICT_INVALID &&
         sync_feed_was_checked(sync, share->peer, batch->heights[batch->link]))
         sync_blame(sync, share->peer, PEER_FAULT_BAD_ANSWER, now);
     sync_fetch_batch_failed(sync, batch, share->peer, now);
-    return FEED_FAILED;
+    return false;
 }
 
-static enum feeding feed_next(struct sync *sync, struct batch *batch, struct now now)
+static bool feed_next(struct sync *sync, struct batch *batch, struct now now)
 {
     const struct item *body = &batch->bodies[batch->link];
     const uint8_t *ids;
@@ -81,13 +73,11 @@ static enum feeding feed_next(struct sync *sync, struct batch *batch, struct now
     if (is_grain)
         memcpy(id.bytes, ids + batch->grain * sizeof id, sizeof id);
     const struct item *share = sync_batch_find_share(batch, &id);
-    enum feeding result =
-        share == NULL ? FED : feed(sync, batch, share, is_grain ? NULL : body, now);
-    if (result != FED)
-        return result;
+    if (share != NULL && !feed(sync, batch, share, is_grain ? NULL : body, now))
+        return false;
     batch->grain = is_grain ? batch->grain + 1 : 0;
     batch->link += !is_grain;
-    return FED;
+    return true;
 }
 
 // The first link of the batch that is not valid yet; links_now if all are.
@@ -207,12 +197,12 @@ void sync_feed_step(struct sync *sync, struct now now)
     for (size_t i = 0; batch->link == 0 && batch->grain == 0 && i < batch->side_bodies_count; i++)
         add_body(sync, batch, &batch->side_bodies[i]);
     for (size_t i = 0; i < SHARES_STEP && batch->link < batch->links_now; i++) {
-        enum feeding result = feed_next(sync, batch, now);
-        fetching->is_waiting = result == FEED_AGAIN;
-        if (result != FED)
+        if (!feed_next(sync, batch, now))
             return;
     }
     batch->is_fed = batch->link == batch->links_now;
-    if (batch->is_fed)
+    // A share that waits for the disk is not missing.
+    fetching->is_waiting = !sync_is_ready(sync, batch->hashes);
+    if (batch->is_fed && !fetching->is_waiting)
         check_batch(sync, batch, now);
 }

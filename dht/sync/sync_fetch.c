@@ -42,11 +42,12 @@ bool sync_fetch_begin(struct sync *sync, struct now now)
     struct proving *proving = &sync->proving;
     const struct chain_tip *tip = &proving->state.tip;
     struct chain_plan plan = {.height = tip->height - proving->links + 1};
-    uint64_t reads_refused = chain_reads_refused(sync->chain);
     sync_claim_raise(sync);
-    if (!sync->chain->proof_accept(sync->chain->context, proving->proof, &plan, now)) {
-        if (chain_reads_refused(sync->chain) != reads_refused)
-            return false;
+    enum found accepted =
+        sync->chain->proof_accept(sync->chain->context, proving->proof, &plan, now);
+    if (accepted == FOUND_LATER)
+        return false;
+    if (accepted == FOUND_NO) {
         if (plan.needs_other_proof)
             sync_find_peer(sync, proving->peer)->doubts++;
         else

@@ -373,14 +373,15 @@ static void follow_answer(struct sync *sync, const struct peer_message *message,
 static bool start_proof(struct sync *sync, const struct hash256 *from, struct now now)
 {
     struct proving *proving = &sync->proving;
-    uint64_t reads_refused = chain_reads_refused(sync->chain);
-    proving->proof = sync->chain->proof_new(sync->chain->context, from);
+    const struct network_chain *chain = sync->chain;
+    proving->proof = chain->proof_new(chain->context, from);
     proving->from = *from;
     proving->state = (struct chain_proof_state){.tip.id = *from};
     if (proving->proof != NULL)
         return true;
-    if (!sync->chain->has_link(sync->chain->context, from) &&
-        chain_reads_refused(sync->chain) == reads_refused)
+    // The link of the locator may have been pruned since.
+    if (!chain->has_link(chain->context, from) &&
+        (chain->is_old_link == NULL || chain->is_old_link(chain->context, from) == FOUND_NO))
         refute(sync, PEER_FAULT_BAD_PROOF, now);
     else
         give_up(sync, now);
@@ -461,6 +462,12 @@ static bool may_still_come(struct sync *sync, size_t count)
     return is_first;
 }
 
+static void keep_headers(struct proving *proving, const struct bytes_view *headers, struct now now)
+{
+    write_bytes(&proving->headers, headers->data, headers->size);
+    wait_until_ready(proving, now);
+}
+
 static void add_headers(struct sync *sync, const struct bytes_view *headers, struct now now)
 {
     struct proving *proving = &sync->proving;
@@ -473,6 +480,8 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
         refute(sync, PEER_FAULT_BAD_HEADERS, now);
     else if (chain->has_header(chain->context, &proving->state.header))
         follow_rest(sync, now);
+    else if (verdict == VERDICT_LATER)
+        keep_headers(proving, headers, now);
     else if (verdict == VERDICT_IGNORED && count > 0) // cheap headers, above their budget
         sync_prove_pause(sync, now);
     else if (may_still_come(sync, count))
@@ -488,12 +497,10 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
     proving->answers++;
     proving->received += (uint32_t)(message->items.size / CHAIN_HEADER_SIZE);
     charge_proof(sync, now);
-    if (message->items.size == 0 || is_ready_for(sync, message)) {
+    if (message->items.size == 0 || is_ready_for(sync, message))
         add_headers(sync, &message->items, now);
-        return;
-    }
-    write_bytes(&proving->headers, message->items.data, message->items.size);
-    wait_until_ready(proving, now);
+    else
+        keep_headers(proving, &message->items, now);
 }
 
 // Goes on with the answer that waits. The time of the wait is not the peer's.

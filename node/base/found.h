@@ -3,11 +3,18 @@
 #ifndef SHOAL_NODE_BASE_FOUND_H
 #define SHOAL_NODE_BASE_FOUND_H
 
+#include <stdbool.h>
+
 enum found {
     FOUND_NO,    // it does not exist
     FOUND_YES,   // the output is complete
     FOUND_LATER, // unknown for now: ignore the output, and ask again in a later turn of the loop
 };
+
+static inline enum found found_if(bool exists)
+{
+    return exists ? FOUND_YES : FOUND_NO;
+}
 
 // The compiler refuses a call that drops the result, also with a cast to void.
 #define MUST_USE __attribute__((warn_unused_result))

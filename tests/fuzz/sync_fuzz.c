@@ -138,14 +138,14 @@ static void answer(struct trial *trial, size_t at, struct toy_chain *toy, uint8_
 {
     struct asked asked = take_asked(trial, at);
     struct network_chain table = toy_table(toy);
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct peer_message message;
     enum peer_message_type type;
     struct buffer out;
     bool is_right = peer_message_decode(asked.type, asked.bytes.data, asked.bytes.size, &message);
     assert(is_right);
     buffer_init(&out, TRANSPORT_MESSAGE_MAX);
-    bool is_request = serve_answer(&table, &message, &bucket, &type, &out);
+    bool is_request = serve_answer(&table, &message, &serve, &type, &out) == FOUND_YES;
     assert(is_request && !out.failed && out.size > 0);
     if (change != 0)
         out.data[(size_t)change * 977 % out.size] ^= change;

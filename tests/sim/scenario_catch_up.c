@@ -147,7 +147,7 @@ struct altering {
     size_t count;
 };
 
-static bool alter_grain(void *context, const struct hash256 *id, struct buffer *out)
+static enum found alter_grain(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct full_node *node = full_node_of_port(context);
     struct altering *altering = node->twist_data;
@@ -161,7 +161,7 @@ static bool alter_grain(void *context, const struct hash256 *id, struct buffer *
     share.info.payout_script = maker_script(FORGER);
     share_encode(&share, out);
     altering->count++;
-    return true;
+    return FOUND_YES;
 }
 
 static void twist_alters(struct full_node *node, struct network_chain *table)

@@ -192,13 +192,13 @@ void scenario_reunion_equal(const struct scenario_run *run)
     full_net_free(net, run);
 }
 
-static bool withhold(void *context, const struct hash256 *id, struct buffer *out)
+static enum found withhold(void *context, const struct hash256 *id, struct buffer *out)
 {
     size_t *withheld = full_node_of_port(context)->twist_data;
     (void)id;
     (void)out;
     ++*withheld;
-    return false;
+    return FOUND_NO;
 }
 
 static void twist_withholds(struct full_node *node, struct network_chain *table)
@@ -322,20 +322,20 @@ void scenario_foreign_pool(const struct scenario_run *run)
 }
 
 // The sender serves the shares of its accomplice, which has missed the newest links.
-static bool serve_share(void *context, const struct hash256 *id, struct buffer *out)
+static enum found serve_share(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct full_node *node = full_node_of_port(context);
     const struct full_node *accomplice = node->twist_data;
-    return node->honest.share_bytes(context, id, out) ||
-           sharechain_share_bytes(accomplice->chain, id, out) == FOUND_YES;
+    enum found found = node->honest.share_bytes(context, id, out);
+    return found == FOUND_NO ? sharechain_share_bytes(accomplice->chain, id, out) : found;
 }
 
-static bool serve_body(void *context, const struct hash256 *id, struct buffer *out)
+static enum found serve_body(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct full_node *node = full_node_of_port(context);
     const struct full_node *accomplice = node->twist_data;
-    return node->honest.body_bytes(context, id, out) ||
-           sharechain_body_bytes(accomplice->chain, id, out) == FOUND_YES;
+    enum found found = node->honest.body_bytes(context, id, out);
+    return found == FOUND_NO ? sharechain_body_bytes(accomplice->chain, id, out) : found;
 }
 
 static void twist_serves_both(struct full_node *node, struct network_chain *table)

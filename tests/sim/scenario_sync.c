@@ -28,24 +28,24 @@ static void claim_tip(void *context, struct chain_tip *tip)
     random_bytes(&node->swarm_node->host->random, tip->id.bytes, sizeof tip->id.bytes);
 }
 
-static size_t alter_links(void *context, const struct locator *locator, size_t count_max,
-                          struct hash256 *from, struct buffer *out)
+static enum found alter_links(void *context, const struct locator *locator, size_t count_max,
+                              struct hash256 *from, struct buffer *out)
 {
     struct full_node *node = full_node_of_port(context);
     size_t start = out->size;
-    size_t count = node->honest.links_after(context, locator, count_max, from, out);
+    enum found found = node->honest.links_after(context, locator, count_max, from, out);
     // Changes the header of a link in the middle, so that the next ones do not connect.
-    if (count > 0)
+    if (found == FOUND_YES)
         out->data[start + (out->size - start) / 2] ^= 1;
-    return count;
+    return found;
 }
 
-static bool withhold(void *context, const struct hash256 *id, struct buffer *out)
+static enum found withhold(void *context, const struct hash256 *id, struct buffer *out)
 {
     (void)context;
     (void)id;
     (void)out;
-    return false;
+    return FOUND_NO;
 }
 
 static void twist_claims(struct full_node *node, struct network_chain *table)

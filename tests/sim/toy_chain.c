@@ -103,22 +103,22 @@ static bool has_header(void *context, const struct hash256 *id)
     return true;
 }
 
-static bool share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_chain *chain = context;
     size_t share = find(chain->pool, id);
     if (share == NOWHERE || !get_bit(chain->here, share) || chain->is_hole)
-        return false;
+        return FOUND_NO;
     write_bytes(out, chain->pool->shares[share].bytes, TOY_SHARE_SIZE);
-    return true;
+    return FOUND_YES;
 }
 
-static bool body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     (void)context;
     (void)id;
     (void)out;
-    return false;
+    return FOUND_NO;
 }
 
 static bool is_plausible(void *context, const struct hash256 *id)
@@ -172,10 +172,10 @@ static enum chain_copy check_block(void *context, const struct hash256 *id,
     return has_share(context, id) ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
-static bool awaits_block(void *context, const struct hash256 *id, enum coin coin)
+static enum found awaits_block(void *context, const struct hash256 *id, enum coin coin)
 {
     (void)coin;
-    return has_share(context, id);
+    return found_if(has_share(context, id));
 }
 
 static void forget_source(void *context, uint32_t source)
@@ -191,8 +191,8 @@ static size_t locator(void *context, struct hash256 *ids)
     return 1;
 }
 
-static size_t links_after(void *context, const struct locator *known, size_t count_max,
-                          struct hash256 *from, struct buffer *out)
+static enum found links_after(void *context, const struct locator *known, size_t count_max,
+                              struct hash256 *from, struct buffer *out)
 {
     const struct toy_chain *chain = context;
     *from = chain->pool->pool_id;
@@ -228,14 +228,14 @@ static void proof_free(struct chain_proof *proof)
     assert(proof == NULL);
 }
 
-static bool proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
-                         struct now now)
+static enum found proof_accept(void *context, const struct chain_proof *proof,
+                               struct chain_plan *plan, struct now now)
 {
     (void)context;
     (void)proof;
     (void)plan;
     (void)now;
-    return false;
+    return FOUND_NO;
 }
 
 static bool proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id)

@@ -15,16 +15,16 @@ static inline enum verdict no_headers_add(void *context, uint32_t source, const 
     return VERDICT_VALID;
 }
 
-static inline size_t no_headers_after(void *context, const struct hash256 *wanted,
-                                      const struct locator *locator, size_t count_max,
-                                      struct buffer *out)
+static inline enum found no_headers_after(void *context, const struct hash256 *wanted,
+                                          const struct locator *locator, size_t count_max,
+                                          struct buffer *out)
 {
     (void)context;
     (void)wanted;
     (void)locator;
     (void)count_max;
     (void)out;
-    return 0;
+    return FOUND_NO;
 }
 
 // Ignores a body that arrives without its share.

@@ -90,22 +90,24 @@ static void get_tip(void *context, struct chain_tip *tip)
     tip->link_work = u256_from_u64(1);
 }
 
-static bool share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
+    if (((const struct plain_chain *)context)->is_late)
+        return FOUND_LATER;
     const struct plain_share *share = find(context, id);
     if (share == NULL || share->waits)
-        return false;
+        return FOUND_NO;
     write_bytes(out, share->bytes, PLAIN_SHARE_SIZE);
-    return true;
+    return FOUND_YES;
 }
 
-static bool body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct plain_share *share = find(context, id);
     if (share == NULL || share->waits || !share->is_link)
-        return false;
+        return FOUND_NO;
     write_bytes(out, empty_body, sizeof empty_body);
-    return true;
+    return FOUND_YES;
 }
 
 static bool is_plausible(void *context, const struct hash256 *id)
@@ -198,10 +200,10 @@ static enum chain_copy check_block(void *context, const struct hash256 *id,
     return is_block ? CHAIN_COPY_FINAL : CHAIN_COPY_WRONG;
 }
 
-static bool awaits_block(void *context, const struct hash256 *id, enum coin coin)
+static enum found awaits_block(void *context, const struct hash256 *id, enum coin coin)
 {
     (void)coin;
-    return find(context, id) != NULL;
+    return found_if(find(context, id) != NULL);
 }
 
 static void forget_source(void *context, uint32_t source)
@@ -258,19 +260,21 @@ static uint32_t common_height(const struct plain_chain *chain, const struct hash
     return 0;
 }
 
-static size_t links_after(void *context, const struct locator *locator, size_t count_max,
-                          struct hash256 *from, struct buffer *out)
+static enum found links_after(void *context, const struct locator *locator, size_t count_max,
+                              struct hash256 *from, struct buffer *out)
 {
     const struct plain_chain *chain = context;
     uint32_t height = common_height(chain, locator->ids, locator->count);
     size_t count = 0;
     *from = height == 0 ? chain->pool_id : at_height(chain, height)->id;
-    for (; count < count_max && height < chain->tip.height; count++) {
+    for (; count < count_max && height < chain->tip.height &&
+           out->size + 2 + PLAIN_SHARE_SIZE <= out->size_max;
+         count++) {
         const struct plain_share *share = at_height(chain, ++height);
         write_u16(out, PLAIN_SHARE_SIZE);
         write_bytes(out, share->bytes, PLAIN_SHARE_SIZE);
     }
-    return count;
+    return found_if(count > 0);
 }
 
 static struct chain_proof *proof_new(void *context, const struct hash256 *from)
@@ -313,13 +317,13 @@ static void proof_free(struct chain_proof *proof)
     free(proof);
 }
 
-static bool proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
-                         struct now now)
+static enum found proof_accept(void *context, const struct chain_proof *proof,
+                               struct chain_plan *plan, struct now now)
 {
     const struct plain_chain *chain = context;
     (void)now;
     plan->height = proof->from_height + 1;
-    return proof->state.tip.height > chain->tip.height;
+    return found_if(proof->state.tip.height > chain->tip.height);
 }
 
 static bool proof_link(const struct chain_proof *proof, uint32_t height, struct hash256 *id)
@@ -330,11 +334,11 @@ static bool proof_link(const struct chain_proof *proof, uint32_t height, struct 
     return true;
 }
 
-static bool proves_work(void *context, const struct hash256 *id, const uint8_t node_tag[16])
+static enum found proves_work(void *context, const struct hash256 *id, const uint8_t node_tag[16])
 {
     const struct plain_chain *chain = context;
     (void)node_tag;
-    return hash_equal(id, &chain->working);
+    return chain->is_late ? FOUND_LATER : found_if(hash_equal(id, &chain->working));
 }
 
 static size_t lacking(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,

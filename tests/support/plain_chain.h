@@ -37,6 +37,7 @@ struct plain_chain {
     struct chain_tip tip;
     size_t judged;          // number of calls of add_share
     bool is_strict;         // no share counts as plausible
+    bool is_late;           // reads of shares give FOUND_LATER
     struct hash256 working; // id that counts as proof of work
     struct network_chain table;
     // Called from inside add_share for each share that became valid.

@@ -7,7 +7,7 @@
 #include "node/coin/pow/target.h"
 
 #define TIDY_MS 5 // between two steps of sharechain_tidy
-// Late reads are repeated when the disk answers. A read that has failed gets no answer.
+// Late reads are repeated when the disk answers, and at least this often.
 #define RETRY_MS 1000
 // Sync and tidying wait while this much is not on disk.
 #define PENDING_BYTES_MAX (8u << 20)
@@ -36,6 +36,7 @@ static struct chain_port *port_new(const struct env *env, const struct pool *poo
     port->hashes = hashes;
     port->easiest_id = easiest_id(port->pool);
     port->held_last = &port->held_first;
+    buffer_init(&port->late_headers, SIZE_MAX);
     port->pow_memory = pow_memory_new(port->pool->chain->pow);
     return port;
 }
@@ -57,6 +58,7 @@ struct chain_port *chain_port_new(const struct env *env, struct sharechain *chai
 static void port_free(struct chain_port *port)
 {
     port_drop_held(port);
+    buffer_clear(&port->late_headers);
     pow_memory_free(port->pow_memory);
     free(port);
 }
@@ -137,8 +139,13 @@ static bool port_has_link(void *context, const struct hash256 *id)
 {
     const struct chain_port *port = context;
     return hash_equal(id, &port->pool->id) ||
-           sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID ||
-           sharechain_is_old_link(port->chain, id) == FOUND_YES;
+           sharechain_link_verdict(port->chain, id, NULL) == VERDICT_VALID;
+}
+
+static enum found port_is_old_link(void *context, const struct hash256 *id)
+{
+    const struct chain_port *port = context;
+    return sharechain_is_old_link(port->chain, id);
 }
 
 static bool port_has_header(void *context, const struct hash256 *id)
@@ -147,31 +154,33 @@ static bool port_has_header(void *context, const struct hash256 *id)
     return header_chain_has(sharechain_headers(port->chain), id);
 }
 
-static bool port_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found port_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct chain_port *port = context;
-    bool is_found = sharechain_share_bytes(port->chain, id, out) == FOUND_YES;
-    if (!is_found)
+    enum found found = sharechain_share_bytes(port->chain, id, out);
+    if (found == FOUND_NO)
         sharechain_check_stored(port->chain, id);
-    return is_found;
+    return found;
 }
 
-static bool port_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found port_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct chain_port *port = context;
-    bool is_found = sharechain_body_bytes(port->chain, id, out) == FOUND_YES;
-    if (!is_found)
+    enum found found = sharechain_body_bytes(port->chain, id, out);
+    if (found == FOUND_NO)
         sharechain_check_stored(port->chain, id);
-    return is_found;
+    return found;
 }
 
-static bool port_proves_work(void *context, const struct hash256 *id, const uint8_t node_tag[16])
+static enum found port_proves_work(void *context, const struct hash256 *id,
+                                   const uint8_t node_tag[16])
 {
     const struct chain_port *port = context;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
-    return sharechain_is_credited(port->chain, id, CHAIN_PORT_WORK_LINKS) &&
-           sharechain_share_tag(port->chain, id, tag) == FOUND_YES &&
-           memcmp(tag, node_tag, sizeof(tag)) == 0;
+    if (!sharechain_is_credited(port->chain, id, CHAIN_PORT_WORK_LINKS))
+        return FOUND_NO;
+    enum found found = sharechain_share_tag(port->chain, id, tag);
+    return found == FOUND_YES ? found_if(memcmp(tag, node_tag, sizeof(tag)) == 0) : found;
 }
 
 static bool port_is_plausible(void *context, const struct hash256 *id)
@@ -344,26 +353,22 @@ static size_t port_header_locator(void *context, struct hash256 *ids)
     return sharechain_header_locator(port->chain, ids, CHAIN_LOCATOR_MAX);
 }
 
-static size_t port_headers_after(void *context, const struct hash256 *wanted,
-                                 const struct locator *locator, size_t count_max,
-                                 struct buffer *out)
+static enum found port_headers_after(void *context, const struct hash256 *wanted,
+                                     const struct locator *locator, size_t count_max,
+                                     struct buffer *out)
 {
-    struct chain_port *port = context;
-    size_t before = out->size;
-    port->late_answers +=
-        sharechain_headers_after(port->chain, wanted, locator, count_max, out) == FOUND_LATER;
-    return (out->size - before) / HEADER_SIZE;
+    const struct chain_port *port = context;
+    return sharechain_headers_after(port->chain, wanted, locator, count_max, out);
 }
 
-static size_t port_links_after(void *context, const struct locator *locator, size_t count_max,
-                               struct hash256 *from, struct buffer *out)
+static enum found port_links_after(void *context, const struct locator *locator, size_t count_max,
+                                   struct hash256 *from, struct buffer *out)
 {
     struct chain_port *port = context;
     uint32_t height;
-    if (sharechain_common_height(port->chain, locator, from, &height) != FOUND_YES ||
-        sharechain_skeletons_from(port->chain, height + 1, count_max, out) != FOUND_YES)
-        return 0;
-    return skeletons_count(out);
+    if (sharechain_common_height(port->chain, locator, from, &height) == FOUND_LATER)
+        return FOUND_LATER;
+    return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
 }
 
 static size_t port_loose(void *context, struct hash256 *ids, size_t count_max)
@@ -394,12 +399,6 @@ static bool port_is_confirmed(void *context)
     const struct chain_port *port = context;
     return port->beside != NULL ||
            sharechain_checkable_from(port->chain) <= sharechain_tip_height(port->chain);
-}
-
-static uint64_t port_reads_refused(void *context)
-{
-    const struct chain_port *port = context;
-    return sharechain_reads_refused(port->chain) + port->late_answers;
 }
 
 static void port_forget_source(void *context, uint32_t source)
@@ -441,6 +440,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .tip = port_tip,
         .has_share = port_has_share,
         .has_link = port_has_link,
+        .is_old_link = port_is_old_link,
         .has_header = port_has_header,
         .share_bytes = port_share_bytes,
         .body_bytes = port_body_bytes,
@@ -473,13 +473,13 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .loose = port_loose,
         .lacking = port_lacking,
         .link_lacking = port_link_lacking,
-        .reads_refused = port_reads_refused,
     };
 }
 
 static bool awaits_disk(const struct chain_port *port)
 {
-    return port->is_daemon_tip_late || sharechain_awaits_disk(port->chain);
+    return port->is_daemon_tip_late || port->late_headers.size > 0 ||
+           sharechain_awaits_disk(port->chain);
 }
 
 void chain_port_disk_answered(struct chain_port *port)
@@ -492,6 +492,7 @@ void chain_port_tick(struct chain_port *port, struct now now)
     if (mono_is_due(port->retry_at, now) && awaits_disk(port)) {
         port->retry_at = mono_after(now.mono, RETRY_MS);
         follow_daemon(port);
+        port_retry_headers(port, now);
         sharechain_retry(port->chain);
     }
     if (mono_is_due(port->tidy_at, now) && !sharechain_is_tidy(port->chain)) {

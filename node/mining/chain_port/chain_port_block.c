@@ -204,12 +204,15 @@ static enum chain_copy check_aux_block(const struct share *share, const struct c
     return has_hogex ? CHAIN_COPY_ALTERED : CHAIN_COPY_FINAL;
 }
 
-bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin)
+enum found port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin)
 {
     const struct chain_port *port = context;
     struct block_share found;
-    return sharechain_share_stored(port->chain, share_id, &found.share, &found.pow) == FOUND_YES &&
-           (coin == COIN_AUX ? awaits_aux_block(port, &found) : awaits_own_block(port, &found));
+    enum found stored = sharechain_share_stored(port->chain, share_id, &found.share, &found.pow);
+    if (stored != FOUND_YES)
+        return stored;
+    return found_if(coin == COIN_AUX ? awaits_aux_block(port, &found)
+                                     : awaits_own_block(port, &found));
 }
 
 enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
@@ -217,8 +220,9 @@ enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
 {
     const struct chain_port *port = context;
     struct block_share found;
-    if (sharechain_share_stored(port->chain, share_id, &found.share, &found.pow) != FOUND_YES)
-        return CHAIN_COPY_WRONG;
+    enum found stored = sharechain_share_stored(port->chain, share_id, &found.share, &found.pow);
+    if (stored != FOUND_YES)
+        return stored == FOUND_LATER ? CHAIN_COPY_LATER : CHAIN_COPY_WRONG;
     if (block->coin == COIN_OWN)
         return check_own_block(port, &found, block);
     return awaits_aux_block(port, &found) ? check_aux_block(&found.share, block) : CHAIN_COPY_WRONG;

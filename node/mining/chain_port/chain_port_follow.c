@@ -139,8 +139,8 @@ static enum found begin_beside(struct chain_proof *proof, int64_t base, struct c
     return FOUND_YES;
 }
 
-bool port_proof_accept(void *context, const struct chain_proof *proven, struct chain_plan *plan,
-                       struct now now)
+enum found port_proof_accept(void *context, const struct chain_proof *proven,
+                             struct chain_plan *plan, struct now now)
 {
     struct chain_port *port = context;
     // The network must not change the proof, but the port may.
@@ -151,25 +151,25 @@ bool port_proof_accept(void *context, const struct chain_proof *proven, struct c
     struct hash256 id;
     *plan = (struct chain_plan){.needs_other_proof = true};
     if (!proof_has_more_work(proof))
-        return false;
+        return FOUND_NO;
     if (proof->is_from_other) {
         bool is_there =
             other != NULL && sharechain_link_verdict(other, &proof->from, NULL) == VERDICT_VALID;
         if (is_there)
             plan_beside(proof, last_here(proof, other, &id), plan, now);
-        return is_there;
+        return found_if(is_there);
     }
     int64_t start = -1;
     if ((!proof->is_from_own || port->pool->version < 3) &&
         proof_start(proof, &start) == FOUND_LATER)
-        return false;
+        return FOUND_LATER;
     if (!proof->is_from_own)
-        return begin_beside(proof, start, plan, now) == FOUND_YES;
+        return begin_beside(proof, start, plan, now);
     uint32_t here = last_here(proof, port->chain, &id);
     if (start >= (int64_t)here + SAVED_LINKS_MIN || (start > here && here < proof->served_from))
-        return begin_beside(proof, start, plan, now) == FOUND_YES;
+        return begin_beside(proof, start, plan, now);
     *plan = (struct chain_plan){.height = here + 1};
-    return is_allowed(proof, &id, now) == FOUND_YES;
+    return is_allowed(proof, &id, now);
 }
 
 static enum chain_fetch fail(struct chain_port *port, const char *reason, struct now now)

@@ -124,10 +124,24 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
         header_decode(bytes, &header);
         if (!header_chain_has(known, &header.prev))
             return header_chain_verdict(known, &header.prev);
+        const struct header_budget budget = port->header_budget;
         if (!admit(port, bytes, i >= first_paid, now))
             return VERDICT_IGNORED;
         verdict = sharechain_add_hashed_header(port->chain, bytes, pow);
+        if (verdict == VERDICT_LATER) {
+            port->header_budget = budget; // the next attempt pays
+            buffer_reset(&port->late_headers);
+            write_bytes(&port->late_headers, bytes, (count - i) * HEADER_SIZE);
+        }
         hashed_left -= pow == NULL && header_chain_count(known) != before;
     }
     return verdict;
+}
+
+void port_retry_headers(struct chain_port *port, struct now now)
+{
+    struct buffer headers = port->late_headers;
+    buffer_init(&port->late_headers, SIZE_MAX);
+    (void)port_add_headers(port, SHARECHAIN_OWN, headers.data, headers.size / HEADER_SIZE, now);
+    buffer_clear(&headers);
 }

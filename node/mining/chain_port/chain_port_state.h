@@ -70,8 +70,7 @@ struct chain_port {
     size_t held_count, held_bytes;
     struct port_hashes *hashes; // of both ports
     struct mono_time tidy_at;
-    struct mono_time retry_at; // of what waits for the disk
-    uint64_t late_answers;
+    struct mono_time retry_at;       // of what waits for the disk
     struct chain_proof *proofs;      // all open proofs
     uint32_t locator_lowest;         // of the last locator: it has no own link below this height
     uint32_t locator_served;         // and as served_from of a proof
@@ -96,6 +95,7 @@ struct chain_port {
     struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
     struct token_bucket waiting_hashes; // see may_hash
     struct header_budget header_budget;
+    struct buffer late_headers;     // the rest of the last answer that had to wait for the disk
     struct log_budget follow_lines; // a peer can repeat them with one proof
     uint64_t ignored;
     uint64_t deep_forks_refused, deep_forks_logged;
@@ -126,9 +126,11 @@ void port_hash(struct chain_port *port, const uint8_t *header, struct hash256 *p
 // chain_port_headers.c.
 enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *headers, size_t count,
                               struct now now);
+void port_retry_headers(struct chain_port *port, struct now now);
 
 // chain_port_block.c.
-bool port_awaits_block(void *context, const struct hash256 *share_id, enum coin coin);
+MUST_USE enum found port_awaits_block(void *context, const struct hash256 *share_id,
+                                      enum coin coin);
 enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
                                  const struct chain_block *block);
 
@@ -153,8 +155,8 @@ bool proof_move_to_store(struct chain_proof *proof);
 int64_t proofs_lowest_header(const struct chain_port *port);
 
 // chain_port_follow.c.
-bool port_proof_accept(void *context, const struct chain_proof *proof, struct chain_plan *plan,
-                       struct now now);
+MUST_USE enum found port_proof_accept(void *context, const struct chain_proof *proof,
+                                      struct chain_plan *plan, struct now now);
 enum chain_fetch port_proof_fetched(struct chain_proof *proof, struct now now);
 // Logs deep forks, and discards the other chain if no proof continues it.
 void follow_tick(struct chain_port *port, struct now now);

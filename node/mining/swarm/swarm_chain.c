@@ -51,6 +51,8 @@ void swarm_store_woken(struct swarm *swarm)
 {
     if (swarm->port != NULL)
         chain_port_disk_answered(swarm->port);
+    if (swarm->network != NULL)
+        network_disk_answered(swarm->network, net_loop_now(swarm->core->loop));
 }
 
 void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)

@@ -467,7 +467,7 @@ static void idle_peer_is_cheap(void **state)
     net_world_free(world);
 }
 
-static void proven_work_is_seen(void **state)
+static void proven_work_is_seen_when_the_disk_answers(void **state)
 {
     (void)state;
     struct net_world *world = large_world(18, 2);
@@ -485,7 +485,13 @@ static void proven_work_is_seen(void **state)
     b->config.saved_size = b->saved_size;
     net_start(b);
     network_set_work(b->network, &a->chain.working, salt, world->now);
+    a->chain.is_late = true;
     net_run(world, 60000);
+    cursor = 0;
+    assert_true(network_next_peer(a->network, &cursor, &view));
+    assert_false(view.peer.has_work);
+    a->chain.is_late = false;
+    network_disk_answered(a->network, world->now);
     cursor = 0;
     assert_true(network_next_peer(a->network, &cursor, &view));
     assert_true(view.is_open);
@@ -587,7 +593,7 @@ int main(void)
         cmocka_unit_test(who_is_synced),
         cmocka_unit_test(far_behind_is_not_synced),
         cmocka_unit_test(idle_peer_is_cheap),
-        cmocka_unit_test(proven_work_is_seen),
+        cmocka_unit_test(proven_work_is_seen_when_the_disk_answers),
         cmocka_unit_test(entry_points_publish_under_topic_keys),
         cmocka_unit_test(ban_by_the_operator_lasts_until_it_is_lifted),
         cmocka_unit_test(same_seed_gives_the_same_trace),

@@ -155,12 +155,36 @@ static void shares_wait_for_a_flush_or_the_next_tick(void **state)
     net_world_free(world);
 }
 
+static void answer_leaves_as_soon_as_the_disk_answers(void **state)
+{
+    (void)state;
+    struct net_world *world = net_world_new(45);
+    net_fill(world, 1);
+    struct net_node *node = &world->nodes[0];
+    struct net_attacker *peer = greeted(node);
+    const struct hash256 id = net_mine(node, false);
+    const struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id.bytes, sizeof id}};
+    for (unsigned i = 0; i < 2; i++) {
+        node->chain.is_late = true;
+        net_attacker_say(peer, &request);
+        net_run(world, 200);
+        assert_int_equal(peer->messages[PEER_SHARES], i);
+        node->chain.is_late = false;
+        if (i == 0) // without this call, a timer repeats the read
+            network_disk_answered(node->network, world->now);
+        net_run(world, i == 0 ? 60 : 1000);
+        assert_int_equal(peer->messages[PEER_SHARES], i + 1);
+    }
+    net_world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(strangers_who_are_late_do_not_slow_answers),
         cmocka_unit_test(peer_who_is_late_now_and_then_does_not_slow_answers),
         cmocka_unit_test(who_asks_rarely_is_answered_first),
+        cmocka_unit_test(answer_leaves_as_soon_as_the_disk_answers),
         cmocka_unit_test(shares_wait_for_a_flush_or_the_next_tick),
     };
     crypto_model_use(true);

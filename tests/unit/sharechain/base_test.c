@@ -90,7 +90,9 @@ static void proof_that_does_not_reach_the_base_is_not_followed(void **state)
         port_node_give_headers(&c, &pair.a);
         assert_true(sharechain_link_at(pair.a.chain, first - 1, &link));
         buffer_reset(&out);
-        pair.a.table.links_after(pair.a.port, &(struct locator){&link.id, 1}, 999, &from, &out);
+        assert_int_equal(
+            pair.a.table.links_after(pair.a.port, &(struct locator){&link.id, 1}, 999, &from, &out),
+            FOUND_YES);
         struct chain_proof *proof = c.table.proof_new(c.port, &from);
         for (struct reader reader = reader_init(out.data, out.size); reader.left > 0;) {
             size_t size = read_u16(&reader);

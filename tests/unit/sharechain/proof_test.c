@@ -35,8 +35,8 @@ static void false_tip(void *context, struct chain_tip *tip)
     tip->oldest = UINT32_MAX;
 }
 
-static size_t links_from_the_oldest(void *context, const struct locator *locator, size_t count_max,
-                                    struct hash256 *from, struct buffer *out)
+static enum found links_from_the_oldest(void *context, const struct locator *locator,
+                                        size_t count_max, struct hash256 *from, struct buffer *out)
 {
     const struct chain_port *port = context;
     // Only a request that continues the proof begins with a link below the newest ones.
@@ -46,9 +46,7 @@ static size_t links_from_the_oldest(void *context, const struct locator *locator
     const struct locator used = {locator->ids, continues};
     uint32_t height;
     assert_int_equal(sharechain_common_height(port->chain, &used, from, &height), FOUND_YES);
-    return sharechain_skeletons_from(port->chain, height + 1, count_max, out) == FOUND_YES
-               ? skeletons_count(out)
-               : 0;
+    return sharechain_skeletons_from(port->chain, height + 1, count_max, out);
 }
 
 static void lighter_chain_is_not_written_to_the_store(void **state)
@@ -105,17 +103,15 @@ static void long_heavier_chain_is_proven_again_and_replaces_the_own_one(void **s
     pair_close(&pair);
 }
 
-static size_t last_links_only(void *context, const struct locator *locator, size_t count_max,
-                              struct hash256 *from, struct buffer *out)
+static enum found last_links_only(void *context, const struct locator *locator, size_t count_max,
+                                  struct hash256 *from, struct buffer *out)
 {
     const struct chain_port *port = context;
     struct link_view link;
     (void)locator;
     assert_true(sharechain_link_at(port->chain, sharechain_tip_height(port->chain) - 5, &link));
     *from = link.id;
-    return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out) == FOUND_YES
-               ? skeletons_count(out)
-               : 0;
+    return sharechain_skeletons_from(port->chain, link.height + 1, count_max, out);
 }
 
 static void proof_that_is_too_short_does_not_bar_its_tip(void **state)
@@ -243,14 +239,14 @@ static void start_from_the_base_is_called_off_when_gossip_brings_the_link(void *
     pair_close(&pair);
 }
 
-static size_t no_links(void *context, const struct locator *locator, size_t count_max,
-                       struct hash256 *from, struct buffer *out)
+static enum found no_links(void *context, const struct locator *locator, size_t count_max,
+                           struct hash256 *from, struct buffer *out)
 {
     (void)context;
     (void)count_max;
     (void)out;
     *from = locator->ids[0];
-    return 0;
+    return FOUND_NO;
 }
 
 static void proof_without_a_new_link_does_not_discard_a_partly_fetched_chain(void **state)

@@ -322,12 +322,13 @@ static void links_below_the_root_are_served_as_skeletons_and_not_taken(void **st
     struct link_view old, none;
     assert_true(sharechain_link_at(pair.keeper.chain, 20, &old));
     assert_false(sharechain_link_at(node->chain, 20, &none));
-    assert_true(node->table.has_link(node->table.context, &old.id));
+    assert_int_equal(node->table.is_old_link(node->table.context, &old.id), FOUND_YES);
     assert_false(node->table.has_share(node->table.context, &old.id));
     struct buffer bytes;
     buffer_init(&bytes, CHAIN_SHARE_MAX);
-    assert_false(node->table.share_bytes(node->table.context, &old.id, &bytes));
-    assert_true(pair.keeper.table.share_bytes(pair.keeper.table.context, &old.id, &bytes));
+    assert_int_equal(node->table.share_bytes(node->table.context, &old.id, &bytes), FOUND_NO);
+    assert_int_equal(pair.keeper.table.share_bytes(pair.keeper.table.context, &old.id, &bytes),
+                     FOUND_YES);
     struct share_arrival arrival = {
         .source = 1,
         .bytes = bytes.data,

@@ -22,7 +22,8 @@ static struct hash256 invented_id(struct share *share, uint32_t number)
 }
 
 // Links 14, 46 and so on get an invented anchor. That one has another, and so on, without any work.
-static bool share_on_endless_anchors(void *context, const struct hash256 *id, struct buffer *out)
+static enum found share_on_endless_anchors(void *context, const struct hash256 *id,
+                                           struct buffer *out)
 {
     const struct chain_port *port = context;
     struct link_view link;
@@ -30,7 +31,7 @@ static bool share_on_endless_anchors(void *context, const struct hash256 *id, st
     struct hash256 pow;
     bool is_altered = sharechain_link(port->chain, id, &link) && link.height % 32 == 14;
     if (!is_altered && sharechain_share_bytes(port->chain, id, out) == FOUND_YES)
-        return true;
+        return FOUND_YES;
     struct hash256 served = *id;
     assert_true(sharechain_link_at(port->chain, 14, &link));
     if (!is_altered)
@@ -42,12 +43,12 @@ static bool share_on_endless_anchors(void *context, const struct hash256 *id, st
         const struct hash256 anchor = invented_id(&next, i);
         if (hash_equal(id, &served)) {
             write_share(&share, &anchor, out);
-            return true;
+            return FOUND_YES;
         }
         served = anchor;
         share = next;
     }
-    return false;
+    return FOUND_NO;
 }
 
 static void count_share(void *context, uint8_t *bytes, size_t size)

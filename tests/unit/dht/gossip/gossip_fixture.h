@@ -30,7 +30,6 @@ struct toy_chain {
     bool is_aux_unknown; // our auxiliary daemon does not know the parents of blocks
     bool has_hanging_disk;
     enum chain_copy copy; // the result for a block that is not wrong
-    uint64_t reads_refused;
     struct network_chain table;
 };
 
@@ -61,23 +60,26 @@ static inline bool toy_has_link(void *context, const struct hash256 *id)
     return share != NULL && share->body != NULL;
 }
 
-static inline bool toy_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static inline enum found toy_share_bytes(void *context, const struct hash256 *id,
+                                         struct buffer *out)
 {
     const struct toy_chain *chain = context;
     const struct toy_share *share = map_find(chain->shares, id);
+    if (chain->has_hanging_disk)
+        return FOUND_LATER;
     if (share != NULL)
         write_bytes(out, share->bytes, TOY_SIZE);
-    return share != NULL;
+    return found_if(share != NULL);
 }
 
-static inline bool toy_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static inline enum found toy_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_chain *chain = context;
     const struct toy_share *share = map_find(chain->shares, id);
     if (share == NULL || share->body == NULL)
-        return false;
+        return FOUND_NO;
     write_bytes(out, share->body, share->body_size);
-    return true;
+    return FOUND_YES;
 }
 
 // Ids that begin with ffff are above any target.
@@ -128,33 +130,30 @@ static inline enum verdict toy_add_share(void *context, const struct share_arriv
     return VERDICT_VALID;
 }
 
-static inline uint64_t toy_reads_refused(void *context)
-{
-    return ((const struct toy_chain *)context)->reads_refused;
-}
-
 // A block begins with the share's header, which is followed by 'B'.
 static inline bool toy_is_block(void *context, const struct hash256 *id,
                                 const struct chain_block *block)
 {
-    struct toy_chain *chain = context;
+    const struct toy_chain *chain = context;
     const struct toy_share *share = map_find(chain->shares, id);
-    chain->reads_refused += chain->has_hanging_disk ? 1 : 0;
-    return !chain->has_hanging_disk && share != NULL && block->size > 80 &&
-           memcmp(share->bytes + 1, block->data, 80) == 0 && block->data[80] == 'B';
+    return share != NULL && block->size > 80 && memcmp(share->bytes + 1, block->data, 80) == 0 &&
+           block->data[80] == 'B';
 }
 
 static inline enum chain_copy toy_check_block(void *context, const struct hash256 *id,
                                               const struct chain_block *block)
 {
     const struct toy_chain *chain = context;
+    if (chain->has_hanging_disk)
+        return CHAIN_COPY_LATER;
     return toy_is_block(context, id, block) ? chain->copy : CHAIN_COPY_WRONG;
 }
 
-static inline bool toy_awaits_block(void *context, const struct hash256 *id, enum coin coin)
+static inline enum found toy_awaits_block(void *context, const struct hash256 *id, enum coin coin)
 {
     const struct toy_chain *chain = context;
-    return map_find(chain->shares, id) != NULL && !(coin == COIN_AUX && chain->is_aux_unknown);
+    return found_if(map_find(chain->shares, id) != NULL &&
+                    !(coin == COIN_AUX && chain->is_aux_unknown));
 }
 
 static inline void toy_chain_init(struct toy_chain *chain, const struct env *env)
@@ -170,8 +169,7 @@ static inline void toy_chain_init(struct toy_chain *chain, const struct env *env
                   .is_plausible = toy_is_plausible,
                   .add_share = toy_add_share,
                   .check_block = toy_check_block,
-                  .awaits_block = toy_awaits_block,
-                  .reads_refused = toy_reads_refused},
+                  .awaits_block = toy_awaits_block},
     };
 }
 

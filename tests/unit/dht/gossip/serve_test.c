@@ -6,6 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/gossip/serve.h"
+#include "node/coin/pow/sha256.h"
 
 // A chain that has all ids whose second byte is 1: a share of bytes[0] times 4 bytes and a body of
 // bytes[0] times 500.
@@ -14,8 +15,8 @@ struct library {
     size_t locator_count;
     size_t count_max;
     bool was_branch;
-    bool has_hanging_disk; // under shares
-    uint64_t reads_refused;
+    uint8_t late_from; // shares whose third byte is at least this are late; 0: none
+    size_t reads;      // of shares
 };
 
 static bool append_object(const struct hash256 *id, size_t unit, struct buffer *out)
@@ -25,26 +26,23 @@ static bool append_object(const struct hash256 *id, size_t unit, struct buffer *
     return id->bytes[1] == 1;
 }
 
-static bool share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct library *library = context;
-    library->reads_refused += library->has_hanging_disk;
-    return !library->has_hanging_disk && append_object(id, 4, out);
+    library->reads++;
+    if (library->late_from != 0 && id->bytes[2] >= library->late_from)
+        return FOUND_LATER;
+    return found_if(append_object(id, 4, out));
 }
 
-static uint64_t reads_refused(void *context)
-{
-    return ((struct library *)context)->reads_refused;
-}
-
-static bool body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     (void)context;
-    return append_object(id, 500, out);
+    return found_if(append_object(id, 500, out));
 }
 
-static size_t links_after(void *context, const struct locator *locator, size_t count_max,
-                          struct hash256 *from, struct buffer *out)
+static enum found links_after(void *context, const struct locator *locator, size_t count_max,
+                              struct hash256 *from, struct buffer *out)
 {
     struct library *library = context;
     library->locator_count = locator->count;
@@ -52,11 +50,11 @@ static size_t links_after(void *context, const struct locator *locator, size_t c
     *from = locator->count > 0 ? locator->ids[locator->count - 1] : (struct hash256){{9}};
     for (size_t i = 0; i < count_max; i++)
         peer_item_write(PEER_LINKS, "skeleton", 8, out);
-    return count_max;
+    return found_if(count_max > 0);
 }
 
-static size_t headers_after(void *context, const struct hash256 *wanted,
-                            const struct locator *locator, size_t count_max, struct buffer *out)
+static enum found headers_after(void *context, const struct hash256 *wanted,
+                                const struct locator *locator, size_t count_max, struct buffer *out)
 {
     static const uint8_t header[CHAIN_HEADER_SIZE] = {5};
     struct library *library = context;
@@ -66,7 +64,7 @@ static size_t headers_after(void *context, const struct hash256 *wanted,
     library->was_branch = wanted != NULL;
     for (size_t i = 0; i < count_max; i++)
         write_bytes(out, header, sizeof header);
-    return count_max;
+    return found_if(count_max > 0);
 }
 
 static struct library make_library(void)
@@ -74,8 +72,7 @@ static struct library make_library(void)
     return (struct library){.table = {.share_bytes = share_bytes,
                                       .body_bytes = body_bytes,
                                       .links_after = links_after,
-                                      .headers_after = headers_after,
-                                      .reads_refused = reads_refused}};
+                                      .headers_after = headers_after}};
 }
 
 static struct now at(int64_t ms)
@@ -85,23 +82,23 @@ static struct now at(int64_t ms)
 
 // Returns the decoded answer, which points into *out.
 static struct peer_message ask(struct library *library, const struct peer_message *request,
-                               struct token_bucket *bucket, struct buffer *out)
+                               struct serve *serve, struct buffer *out)
 {
     struct peer_message answer;
     enum peer_message_type type;
     library->table.context = library;
     buffer_init(out, PEER_ANSWER_BYTES_MAX + 1024);
-    assert_true(serve_answer(&library->table, request, bucket, &type, out));
+    assert_int_equal(serve_answer(&library->table, request, serve, &type, out), FOUND_YES);
     assert_false(out->failed);
     assert_true(peer_message_decode((uint8_t)type, out->data, out->size, &answer));
     assert_int_equal(answer.request, request->request);
     return answer;
 }
 
-static double bytes_left(const struct token_bucket *bucket)
+static double bytes_left(const struct serve *serve)
 {
     const struct token_limit limit = {SERVE_BYTES_SECOND, 1000, SERVE_BURST};
-    return token_bucket_left(bucket, &limit, bucket->at);
+    return token_bucket_left(&serve->bytes, &limit, serve->bytes.at);
 }
 
 static size_t count_items(const struct peer_message *message)
@@ -117,7 +114,7 @@ static void objects_that_are_here_are_answered_in_order(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct buffer out;
     struct bytes_view item;
     size_t offset = 0;
@@ -128,7 +125,7 @@ static void objects_that_are_here_are_answered_in_order(void **state)
         ids[32 * i + 2] = (uint8_t)(100 + i);
     }
     struct peer_message request = {.type = PEER_GET_SHARES, .request = 7, .ids = {ids, sizeof ids}};
-    struct peer_message answer = ask(&library, &request, &bucket, &out);
+    struct peer_message answer = ask(&library, &request, &serve, &out);
     assert_int_equal(answer.type, PEER_SHARES);
     for (size_t i = 0; i < 4; i++) {
         if (i == 1)
@@ -140,7 +137,7 @@ static void objects_that_are_here_are_answered_in_order(void **state)
     assert_false(peer_item_next(&answer, &offset, &item));
     buffer_clear(&out);
     request.type = PEER_GET_BODIES;
-    answer = ask(&library, &request, &bucket, &out);
+    answer = ask(&library, &request, &serve, &out);
     assert_int_equal(answer.type, PEER_BODIES);
     assert_int_equal(count_items(&answer), 3);
     assert_memory_equal(answer.ids.data, ids, 32);
@@ -152,14 +149,14 @@ static void answer_ends_where_the_next_object_does_not_fit(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct buffer out;
     uint8_t ids[100 * 32];
     memset(ids, 1, sizeof ids);
     for (size_t i = 0; i < 100; i++)
         ids[32 * i] = 50; // 25,000 bytes each: 5 of them fit
     struct peer_message request = {.type = PEER_GET_BODIES, .ids = {ids, sizeof ids}};
-    struct peer_message answer = ask(&library, &request, &bucket, &out);
+    struct peer_message answer = ask(&library, &request, &serve, &out);
     assert_int_equal(count_items(&answer), 5);
     assert_int_equal(peer_ids_count(&answer.ids), 5);
     assert_true(peer_answer_is_full(&answer));
@@ -171,13 +168,13 @@ static void nothing_here_is_an_empty_answer(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct buffer out;
     uint8_t ids[PEER_GET_IDS_MAX * 32] = {0};
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {ids, sizeof ids}};
-    struct peer_message answer = ask(&library, &request, &bucket, &out);
+    struct peer_message answer = ask(&library, &request, &serve, &out);
     assert_int_equal(answer.items.size, 0);
-    assert_true(bytes_left(&bucket) < SERVE_BURST - PEER_GET_IDS_MAX * 32); // look-ups cost, too
+    assert_true(bytes_left(&serve) < SERVE_BURST - PEER_GET_IDS_MAX * 32); // look-ups cost, too
     buffer_clear(&out);
 }
 
@@ -185,13 +182,13 @@ static void links_and_headers_follow_the_locator(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct buffer out;
     uint8_t locator[3 * 32] = {0};
     locator[64] = 42;
     struct peer_message request = {
         .type = PEER_GET_LINKS, .request = 3, .max = 5, .ids = {locator, sizeof locator}};
-    struct peer_message answer = ask(&library, &request, &bucket, &out);
+    struct peer_message answer = ask(&library, &request, &serve, &out);
     assert_int_equal(answer.type, PEER_LINKS);
     assert_int_equal(answer.from.bytes[0], 42);
     assert_int_equal(library.locator_count, 3);
@@ -200,14 +197,14 @@ static void links_and_headers_follow_the_locator(void **state)
     buffer_clear(&out);
     request.type = PEER_GET_HEADERS;
     request.max = CHAIN_HEADERS_MAX;
-    answer = ask(&library, &request, &bucket, &out);
+    answer = ask(&library, &request, &serve, &out);
     assert_int_equal(answer.type, PEER_HEADERS);
     assert_int_equal(count_items(&answer), CHAIN_HEADERS_MAX);
     assert_false(library.was_branch);
     buffer_clear(&out);
     request.max = 30;
     request.wanted.bytes[0] = 77;
-    answer = ask(&library, &request, &bucket, &out);
+    answer = ask(&library, &request, &serve, &out);
     assert_true(library.was_branch);
     assert_int_equal(count_items(&answer), 30); // of 100: no more than requested
     buffer_clear(&out);
@@ -218,7 +215,7 @@ static void other_messages_are_not_answered(void **state)
     (void)state;
     struct library library = make_library();
     library.table.context = &library;
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct buffer out;
     enum peer_message_type type;
     buffer_init(&out, 1024);
@@ -226,40 +223,115 @@ static void other_messages_are_not_answered(void **state)
         struct peer_message request = {.type = (enum peer_message_type)i};
         if (peer_message_answer(request.type) != PEER_TYPES_END)
             continue;
-        assert_false(serve_answer(&library.table, &request, &bucket, &type, &out));
+        assert_int_equal(serve_answer(&library.table, &request, &serve, &type, &out), FOUND_NO);
     }
     assert_int_equal(out.size, 0);
 }
 
-static void request_waits_while_the_disk_does_not_respond(void **state)
+static void late_reads_are_not_charged_and_earlier_ones_not_repeated(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct buffer out;
-    struct mono_time when = {0};
+    struct bytes_view item;
+    enum peer_message_type type;
+    uint8_t ids[100][32];
+    for (uint8_t i = 0; i < 100; i++)
+        memcpy(ids[i], (uint8_t[32]){10, 1, (uint8_t)(i + 1)}, 32);
+    struct peer_message request = {.type = PEER_GET_SHARES, .ids = {ids[0], sizeof ids}};
+    library.table.context = &library;
+    buffer_init(&out, PEER_ANSWER_BYTES_MAX);
+    for (library.late_from = 1; library.late_from <= 100; library.late_from++) {
+        assert_int_equal(serve_answer(&library.table, &request, &serve, &type, &out), FOUND_LATER);
+        assert_true(library.reads >= 100); // the first attempt asks the disk for all
+    }
+    assert_int_equal(out.size, 0);
+    assert_true(bytes_left(&serve) == SERVE_BURST);
+    struct peer_message answer = ask(&library, &request, &serve, &out);
+    assert_in_range(library.reads, 100, 300);
+    assert_int_equal(count_items(&answer), 100);
+    for (size_t i = 1, offset = 0; peer_item_next(&answer, &offset, &item); i++)
+        assert_int_equal(item.data[0], i);
+    buffer_clear(&out);
+}
+
+static void request_that_is_given_up_while_it_waits_is_charged(void **state)
+{
+    (void)state;
+    struct library library = make_library();
+    struct serve serve = {0};
+    struct buffer out;
     enum peer_message_type type;
     uint8_t id[32] = {10, 1, 100};
     struct peer_message request = {.type = PEER_GET_SHARES, .ids = {id, sizeof id}};
     library.table.context = &library;
-    library.has_hanging_disk = true;
+    library.late_from = 1;
     buffer_init(&out, PEER_ANSWER_BYTES_MAX);
-    assert_false(serve_answer(&library.table, &request, &bucket, &type, &out));
-    assert_int_equal(out.size, 0);
-    assert_false(serve_is_allowed(&bucket, at(0), &when));
-    assert_in_range(when.ms, 50, 200);
-    assert_true(serve_is_allowed(&bucket, at(when.ms + 1), &when));
-    library.has_hanging_disk = false;
-    struct peer_message answer = ask(&library, &request, &bucket, &out);
-    assert_int_equal(count_items(&answer), 1);
-    buffer_clear(&out);
+    assert_int_equal(serve_answer(&library.table, &request, &serve, &type, &out), FOUND_LATER);
+    serve_drop_draft(&serve);
+    assert_true(bytes_left(&serve) <= SERVE_BURST - PEER_ANSWER_BYTES_MAX);
+}
+
+// Headers of two branches that part at the anchor. One read in four is late.
+struct branches {
+    uint8_t headers[2][10][CHAIN_HEADER_SIZE];
+    struct hash256 ids[2][10];
+    size_t best, reads;
+};
+
+static enum found headers_in_parts(void *context, const struct hash256 *wanted,
+                                   const struct locator *locator, size_t count_max,
+                                   struct buffer *out)
+{
+    struct branches *branches = context;
+    size_t first = 0;
+    (void)wanted;
+    for (size_t i = 0; i < 10 && locator->count > 0; i++)
+        first = hash_equal(&branches->ids[branches->best][i], &locator->ids[0]) ? i + 1 : first;
+    for (size_t i = first; i < 10 && i - first < count_max; i++) {
+        if (++branches->reads % 4 == 0)
+            return FOUND_LATER;
+        write_bytes(out, branches->headers[branches->best][i], CHAIN_HEADER_SIZE);
+    }
+    return FOUND_YES;
+}
+
+static void late_answer_continues_unless_the_best_chain_has_changed(void **state)
+{
+    (void)state;
+    for (size_t best = 0; best < 2; best++) {
+        struct branches branches = {.best = 0};
+        for (size_t i = 0; i < 20; i++) {
+            uint8_t *header = branches.headers[i / 10][i % 10];
+            header[0] = (uint8_t)i;
+            if (i % 10 > 0)
+                memcpy(header + 4, branches.ids[i / 10][i % 10 - 1].bytes, 32);
+            sha256d_80(header, &branches.ids[i / 10][i % 10]);
+        }
+        const struct network_chain table = {.context = &branches,
+                                            .headers_after = headers_in_parts};
+        struct peer_message message = {.type = PEER_GET_HEADERS, .max = 8};
+        struct serve serve = {0};
+        struct buffer out;
+        enum peer_message_type type;
+        buffer_init(&out, PEER_ANSWER_BYTES_MAX);
+        for (size_t i = 0; serve_answer(&table, &message, &serve, &type, &out) != FOUND_YES; i++) {
+            assert_true(i < 5);
+            branches.best = best;
+        }
+        assert_true(peer_message_decode((uint8_t)type, out.data, out.size, &message));
+        assert_int_equal(message.items.size, 8 * CHAIN_HEADER_SIZE);
+        assert_memory_equal(message.items.data, branches.headers[best], message.items.size);
+        buffer_clear(&out);
+    }
 }
 
 static void bucket_runs_dry_and_fills_with_time(void **state)
 {
     (void)state;
     struct library library = make_library();
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     struct mono_time when = {0};
     uint8_t ids[100 * 32];
     memset(ids, 1, sizeof ids);
@@ -268,9 +340,9 @@ static void bucket_runs_dry_and_fills_with_time(void **state)
     struct peer_message request = {.type = PEER_GET_BODIES, .ids = {ids, sizeof ids}};
     size_t answers = 0;
     size_t bytes = 0;
-    for (; serve_is_allowed(&bucket, at(5000), &when); answers++) {
+    for (; serve_is_allowed(&serve, at(5000), &when); answers++) {
         struct buffer out;
-        ask(&library, &request, &bucket, &out);
+        ask(&library, &request, &serve, &out);
         bytes += out.size;
         buffer_clear(&out);
         assert_true(answers < 1000);
@@ -279,10 +351,10 @@ static void bucket_runs_dry_and_fills_with_time(void **state)
     assert_true(bytes >= SERVE_BURST - PEER_ANSWER_BYTES_MAX);
     assert_true(bytes <= SERVE_BURST + PEER_ANSWER_BYTES_MAX);
     assert_true(when.ms > 5000 && when.ms <= 5000 + 501); // one answer behind, at 4 MiB per second
-    assert_false(serve_is_allowed(&bucket, at(when.ms - 2), &when));
-    assert_true(serve_is_allowed(&bucket, at(when.ms), &when));
-    assert_true(serve_is_allowed(&bucket, at(when.ms + INT64_C(1000000000000)), &when));
-    assert_true(bytes_left(&bucket) == SERVE_BURST);
+    assert_false(serve_is_allowed(&serve, at(when.ms - 2), &when));
+    assert_true(serve_is_allowed(&serve, at(when.ms), &when));
+    assert_true(serve_is_allowed(&serve, at(when.ms + INT64_C(1000000000000)), &when));
+    assert_true(bytes_left(&serve) == SERVE_BURST);
 }
 
 int main(void)
@@ -293,7 +365,9 @@ int main(void)
         cmocka_unit_test(nothing_here_is_an_empty_answer),
         cmocka_unit_test(links_and_headers_follow_the_locator),
         cmocka_unit_test(other_messages_are_not_answered),
-        cmocka_unit_test(request_waits_while_the_disk_does_not_respond),
+        cmocka_unit_test(late_reads_are_not_charged_and_earlier_ones_not_repeated),
+        cmocka_unit_test(request_that_is_given_up_while_it_waits_is_charged),
+        cmocka_unit_test(late_answer_continues_unless_the_best_chain_has_changed),
         cmocka_unit_test(bucket_runs_dry_and_fills_with_time),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -83,11 +83,11 @@ static struct hash256 id_of_a_grain(const struct toy_chain *toy)
     return id;
 }
 
-static bool all_but_one_share(void *context, const struct hash256 *id, struct buffer *out)
+static enum found all_but_one_share(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
     struct hash256 kept_back = id_of_a_grain(context);
-    return !hash_equal(id, &kept_back) && honest.share_bytes(context, id, out);
+    return hash_equal(id, &kept_back) ? FOUND_NO : honest.share_bytes(context, id, out);
 }
 
 static void grain_that_one_leaves_out_comes_from_another(void **state)
@@ -100,14 +100,14 @@ static void grain_that_one_leaves_out_comes_from_another(void **state)
     world_free(world);
 }
 
-static bool altered_share(void *context, const struct hash256 *id, struct buffer *out)
+static enum found altered_share(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
     struct hash256 altered = id_of_a_grain(context);
-    bool is_here = honest.share_bytes(context, id, out);
+    enum found found = honest.share_bytes(context, id, out);
     if (hash_equal(id, &altered))
         out->data[out->size - 1] ^= 1;
-    return is_here;
+    return found;
 }
 
 static void altered_share_costs_its_sender_and_comes_from_another(void **state)
@@ -168,13 +168,13 @@ static void altered_share_of_the_only_peer_is_never_taken(void **state)
     world_free(world);
 }
 
-static bool altered_body(void *context, const struct hash256 *id, struct buffer *out)
+static enum found altered_body(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
-    bool is_here = honest.body_bytes(context, id, out);
+    enum found found = honest.body_bytes(context, id, out);
     if (hash_equal(id, &toy_link_at(context, 10)->id))
         out->data[out->size - 32] ^= 1; // of the last grain's id
-    return is_here;
+    return found;
 }
 
 static void altered_body_costs_its_sender_and_comes_from_another(void **state)
@@ -215,7 +215,7 @@ static void body_that_names_a_share_of_nobody_ends_in_giving_up(void **state)
     world_free(world);
 }
 
-static bool body_of_the_next_link(void *context, const struct hash256 *id, struct buffer *out)
+static enum found body_of_the_next_link(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
     const struct hash256 *served = id;
@@ -234,7 +234,7 @@ static void true_body_in_the_wrong_place_is_a_fault(void **state)
     world_free(world);
 }
 
-static bool unasked_share(void *context, const struct hash256 *id, struct buffer *out)
+static enum found unasked_share(void *context, const struct hash256 *id, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
     (void)id;

@@ -30,12 +30,12 @@ static inline void connect_all(struct world *world)
         world_connect(world, 0, i);
 }
 
-static inline bool no_body(void *context, const struct hash256 *id, struct buffer *out)
+static inline enum found no_body(void *context, const struct hash256 *id, struct buffer *out)
 {
     (void)context;
     (void)id;
     (void)out;
-    return false;
+    return FOUND_NO;
 }
 
 // Node 0 reaches the chain of the last node, which is honest. This many faults are counted, all by

@@ -121,15 +121,16 @@ static void endless_flood_of_light_links_is_cut_off(void **state)
     world_free(world);
 }
 
-static size_t links_that_do_not_follow(void *context, const struct locator *locator,
-                                       size_t count_max, struct hash256 *from, struct buffer *out)
+static enum found links_that_do_not_follow(void *context, const struct locator *locator,
+                                           size_t count_max, struct hash256 *from,
+                                           struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
     size_t start = out->size;
-    size_t count = honest.links_after(context, locator, count_max, from, out);
-    if (count > 100)
+    enum found found = honest.links_after(context, locator, count_max, from, out);
+    if (out->size - start > (size_t)100 * (2 + CHAIN_HEADER_SIZE))
         out->data[start + 100 * (2 + CHAIN_HEADER_SIZE) + 2] ^= 1; // the anchor of link 101
-    return count;
+    return found;
 }
 
 static void skeletons_that_do_not_follow_are_a_fault(void **state)
@@ -143,8 +144,8 @@ static void skeletons_that_do_not_follow_are_a_fault(void **state)
     world_free(world);
 }
 
-static size_t links_in_drops(void *context, const struct locator *locator, size_t count_max,
-                             struct hash256 *from, struct buffer *out)
+static enum found links_in_drops(void *context, const struct locator *locator, size_t count_max,
+                                 struct hash256 *from, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
     (void)count_max;
@@ -163,13 +164,13 @@ static void skeletons_in_drops_are_a_fault(void **state)
     world_free(world);
 }
 
-static size_t links_from_nowhere(void *context, const struct locator *locator, size_t count_max,
-                                 struct hash256 *from, struct buffer *out)
+static enum found links_from_nowhere(void *context, const struct locator *locator, size_t count_max,
+                                     struct hash256 *from, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
-    size_t count = honest.links_after(context, locator, count_max, from, out);
+    enum found found = honest.links_after(context, locator, count_max, from, out);
     memset(from->bytes, 0x77, sizeof from->bytes);
-    return count;
+    return found;
 }
 
 static void chain_that_begins_after_no_link_of_ours_is_a_fault(void **state)
@@ -183,14 +184,14 @@ static void chain_that_begins_after_no_link_of_ours_is_a_fault(void **state)
     world_free(world);
 }
 
-static size_t bad_headers(void *context, const struct hash256 *wanted,
-                          const struct locator *locator, size_t count_max, struct buffer *out)
+static enum found bad_headers(void *context, const struct hash256 *wanted,
+                              const struct locator *locator, size_t count_max, struct buffer *out)
 {
     struct network_chain honest = toy_table(context);
-    size_t count = honest.headers_after(context, wanted, locator, count_max, out);
-    if (count > 0)
+    enum found found = honest.headers_after(context, wanted, locator, count_max, out);
+    if (found == FOUND_YES)
         out->data[out->size - 1] = 1;
-    return count;
+    return found;
 }
 
 static void headers_that_break_the_rules_are_a_fault(void **state)
@@ -252,8 +253,8 @@ static void same_work_at(void *context, const struct chain_tip *tip, uint32_t bl
 }
 
 // Only a request that continues the proof begins with a link below the newest ones.
-static size_t links_from_the_first(void *context, const struct locator *locator, size_t count_max,
-                                   struct hash256 *from, struct buffer *out)
+static enum found links_from_the_first(void *context, const struct locator *locator,
+                                       size_t count_max, struct hash256 *from, struct buffer *out)
 {
     const struct toy_share *first = toy_find_share(context, &locator->ids[0]);
     const struct locator used = {locator->ids, first->height + 1 < toy_tip(context).height};

@@ -15,12 +15,12 @@ static struct sync_stats stats_of(const struct world *world)
     return stats;
 }
 
-static bool withhold(void *context, const struct hash256 *id, struct buffer *out)
+static enum found withhold(void *context, const struct hash256 *id, struct buffer *out)
 {
     (void)context;
     (void)id;
     (void)out;
-    return false;
+    return FOUND_NO;
 }
 
 // Node 0 is synced with three peers. Then `ahead` of them have a far heavier chain without bodies.
@@ -125,24 +125,48 @@ static void proof_goes_on_with_another_peer(void **state)
     assert_proven_once(world, 2);
 }
 
-// While the toy refuses proofs, that looks like a disk that does not respond.
-static uint64_t count_refusals(void *context)
+// While the toy refuses proofs, its disk has not answered.
+static enum found accept_later(void *context, const struct chain_proof *proof,
+                               struct chain_plan *plan, struct now now)
 {
-    static uint64_t count;
-    count += ((const struct toy_chain *)context)->refuses_proofs;
-    return count;
+    enum found found = toy_table(context).proof_accept(context, proof, plan, now);
+    return found == FOUND_NO ? FOUND_LATER : found;
 }
 
 static void proof_waits_for_a_slow_disk(void **state)
 {
     (void)state;
     struct world *world = world_in_mid_proof();
-    world->nodes[0].served.reads_refused = count_refusals;
+    world->nodes[0].served.proof_accept = accept_later;
     world->nodes[0].toy.refuses_proofs = true;
     world->nodes[1].answers_left = -1;
     assert_false(world_run_until(world, 0, SYNC_DONE, 120000));
     world->nodes[0].toy.refuses_proofs = false;
     assert_proven_once(world, 1);
+}
+
+static enum verdict add_headers_later(void *context, uint32_t source, const uint8_t *headers,
+                                      size_t count, struct now now)
+{
+    if (((const struct toy_chain *)context)->refuses_proofs)
+        return VERDICT_LATER;
+    return toy_table(context).add_headers(context, source, headers, count, now);
+}
+
+static void headers_that_wait_for_the_disk_are_no_fault(void **state)
+{
+    (void)state;
+    struct world *world = world_new(2);
+    world_add_sync(world, 0);
+    toy_grow(&world->nodes[1].toy, &(struct toy_growth){.links = 100, .grains = 1, .work = 5});
+    world->nodes[0].served.add_headers = add_headers_later;
+    world->nodes[0].toy.refuses_proofs = true;
+    world_connect(world, 0, 1);
+    assert_false(world_run_until(world, 0, SYNC_DONE, 5000));
+    world->nodes[0].toy.refuses_proofs = false;
+    assert_true(world_run_until(world, 0, SYNC_DONE, 5000));
+    assert_int_equal(world->nodes[0].faults_of[1], 0);
+    world_free(world);
 }
 
 static void progress_grows_and_the_estimate_holds(void **state)
@@ -177,6 +201,7 @@ int main(void)
         cmocka_unit_test(proof_goes_on_after_a_lost_answer),
         cmocka_unit_test(proof_goes_on_with_another_peer),
         cmocka_unit_test(proof_waits_for_a_slow_disk),
+        cmocka_unit_test(headers_that_wait_for_the_disk_are_no_fault),
         cmocka_unit_test(progress_grows_and_the_estimate_holds),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -40,22 +40,22 @@ static bool toy_has_header(void *context, const struct hash256 *id)
     return map_find(toy->headers, id) != NULL;
 }
 
-static bool toy_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found toy_share_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_share *share = toy_find_share(context, id);
     if (share == NULL || share->size == 0)
-        return false;
+        return FOUND_NO;
     write_bytes(out, share->bytes, share->size);
-    return true;
+    return FOUND_YES;
 }
 
-static bool toy_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
+static enum found toy_body_bytes(void *context, const struct hash256 *id, struct buffer *out)
 {
     const struct toy_share *share = toy_find_share(context, id);
     if (share == NULL || share->body == NULL)
-        return false;
+        return FOUND_NO;
     write_bytes(out, share->body, share->body_size);
-    return true;
+    return FOUND_YES;
 }
 
 static bool toy_is_plausible(void *context, const struct hash256 *id)
@@ -111,19 +111,20 @@ static size_t headers_until(const struct toy_header *last, const struct hash256 
     return count;
 }
 
-static size_t toy_headers_after(void *context, const struct hash256 *wanted,
-                                const struct locator *locator, size_t count_max, struct buffer *out)
+static enum found toy_headers_after(void *context, const struct hash256 *wanted,
+                                    const struct locator *locator, size_t count_max,
+                                    struct buffer *out)
 {
     const struct toy_chain *toy = context;
     const struct toy_header *last =
         wanted == NULL ? toy->best_header : map_find(toy->headers, wanted);
     if (last == NULL)
-        return 0;
-    return headers_until(last, locator->ids, locator->count, count_max, out);
+        return FOUND_NO;
+    return found_if(headers_until(last, locator->ids, locator->count, count_max, out) > 0);
 }
 
-static size_t toy_links_after(void *context, const struct locator *locator, size_t count_max,
-                              struct hash256 *from, struct buffer *out)
+static enum found toy_links_after(void *context, const struct locator *locator, size_t count_max,
+                                  struct hash256 *from, struct buffer *out)
 {
     const struct toy_chain *toy = context;
     size_t height = 0;
@@ -141,7 +142,7 @@ static size_t toy_links_after(void *context, const struct locator *locator, size
         write_u16(out, CHAIN_HEADER_SIZE);
         write_bytes(out, toy->best[height + count]->bytes + HEADER_AT, CHAIN_HEADER_SIZE);
     }
-    return count;
+    return found_if(count > 0);
 }
 
 static struct chain_proof *toy_proof_new(void *context, const struct hash256 *from)
@@ -213,16 +214,16 @@ static bool toy_proof_link(const struct chain_proof *proof, uint32_t height, str
     return true;
 }
 
-static bool toy_proof_accept(void *context, const struct chain_proof *proof,
-                             struct chain_plan *plan, struct now now)
+static enum found toy_proof_accept(void *context, const struct chain_proof *proof,
+                                   struct chain_plan *plan, struct now now)
 {
     struct toy_chain *toy = context;
     (void)now;
     if (toy->refuses_proofs)
-        return false;
+        return FOUND_NO;
     plan->height = proof->from_height + 1;
     if (toy->window == 0 || proof->tip.height - proof->from_height <= toy->window)
-        return true;
+        return FOUND_YES;
     plan->height = proof->tip.height - toy->window + 1;
     struct toy_share *anchor = NULL;
     for (size_t i = 0; proof->from_height + 1 + i < plan->height; i++) {
@@ -238,7 +239,7 @@ static bool toy_proof_accept(void *context, const struct chain_proof *proof,
         toy_link_became_valid(toy, link);
         toy_keep_share(toy, link);
     }
-    return true;
+    return FOUND_YES;
 }
 
 static bool toy_proof_stuck(struct chain_proof *proof, uint32_t height, struct now now)

@@ -185,14 +185,14 @@ void world_tell(struct world *world, size_t number)
 static void answer(struct world *world, struct world_node *node, size_t asker,
                    const struct peer_message *request)
 {
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     enum peer_message_type type;
     struct buffer out;
     if (node->answers_left == 0)
         return;
     node->answers_left -= node->answers_left > 0;
     buffer_init(&out, TRANSPORT_MESSAGE_MAX);
-    bool is_request = serve_answer(&node->served, request, &bucket, &type, &out);
+    bool is_request = serve_answer(&node->served, request, &serve, &type, &out) == FOUND_YES;
     assert(is_request && !out.failed);
     post(world, node->number, asker, (uint8_t)type, &out);
     buffer_clear(&out);

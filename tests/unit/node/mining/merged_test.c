@@ -348,7 +348,7 @@ static void auxiliary_blocks_survive_a_restart_in_their_own_list(void **state)
 
 static bool is_awaited(const struct network_chain *table, const struct hash256 *share)
 {
-    return table->awaits_block(table->context, share, COIN_AUX);
+    return table->awaits_block(table->context, share, COIN_AUX) == FOUND_YES;
 }
 
 static void block_of_a_peer_needs_a_tip_that_the_daemon_knows(void **state)

@@ -303,13 +303,13 @@ static void old_block_is_not_awaited(void **state)
     const struct network_chain *table = &scene.node.table;
     struct header_chain *headers = sharechain_headers(scene.node.chain);
     const struct hash256 unknown = {{1}};
-    assert_false(table->awaits_block(table->context, &unknown, COIN_OWN));
+    assert_int_equal(table->awaits_block(table->context, &unknown, COIN_OWN), FOUND_NO);
     for (uint32_t i = 0; i < 3; i++) {
         uint8_t header[HEADER_SIZE];
         const struct header_node *best = header_chain_best(headers);
         // After the first header its height equals that of the best one, after the second it is
         // lower.
-        assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), i < 2);
+        assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), found_if(i < 2));
         maker_header(scene.node.chain, best, best->time + 60, i, header);
         assert_int_equal(sharechain_add_header(scene.node.chain, header), VERDICT_VALID);
     }
@@ -317,7 +317,7 @@ static void old_block_is_not_awaited(void **state)
     struct header header;
     header_decode(scene.share.header, &header);
     chain_port_set_daemon_tip(scene.node.port, &header.prev);
-    assert_true(table->awaits_block(table->context, &scene.id, COIN_OWN));
+    assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
     port_node_close(&scene.node);
 }
 

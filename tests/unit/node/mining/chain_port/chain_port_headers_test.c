@@ -5,6 +5,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/hanging_store.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 #define SOURCE    7
@@ -258,6 +259,30 @@ static void chain_on_stale_headers_is_fetched_in_a_flood(void **state)
     scene_close(&scene);
 }
 
+static void header_on_a_parent_that_is_late_is_added_when_the_disk_answers(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct hanging_store hanging;
+    scene_open(&scene, EASY_BITS);
+    for (size_t i = 0; i < 20; i++)
+        extend(&scene);
+    const struct header_node *stale = mine(&scene, best_of(&scene.peer)->parent, CHEAP_S);
+    for (size_t i = 0; i < HEADER_CHAIN_RECENT + 300; i++)
+        extend(&scene);
+    port_node_tidy(&scene.node, scene.clock_s);
+    store_limit_reads(scene.node.store);
+    hanging_store_hang(&hanging, scene.node.store);
+    for (size_t i = 0; i <= BURST; i++) // attempts cost nothing
+        assert_int_equal(give(&scene, stale->bytes, 1), VERDICT_LATER);
+    port_node_tidy(&scene.node, scene.clock_s);
+    hanging_store_respond(&hanging, scene.node.store);
+    chain_port_disk_answered(scene.node.port);
+    port_node_tidy(&scene.node, scene.clock_s);
+    assert_true(header_chain_has(sharechain_headers(scene.node.chain), &stale->id));
+    scene_close(&scene);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -267,6 +292,7 @@ int main(void)
         cmocka_unit_test(headers_ahead_of_the_clock_do_not_move_the_cut),
         cmocka_unit_test(share_with_work_pays_for_its_stale_header),
         cmocka_unit_test(chain_on_stale_headers_is_fetched_in_a_flood),
+        cmocka_unit_test(header_on_a_parent_that_is_late_is_added_when_the_disk_answers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -11,6 +11,7 @@
 
 #define REQUESTS_MAX 64
 #define FOLLOWED_MAX 10     // proofs in one run
+#define ATTEMPTS_MAX 2000   // for one answer, while reads are late
 #define IDLE_MS      5000   // longer pauses of the engine: it waits for other peers or a new tip
 #define TOTAL_MS     600000 // no sync of a test takes this long
 
@@ -49,19 +50,19 @@ static enum verdict add_share(void *context, const struct share_arrival *arrival
     return node->table.add_share(context, arrival, now);
 }
 
-static bool accept_proof(void *context, const struct chain_proof *proof, struct chain_plan *plan,
-                         struct now now)
+static enum found accept_proof(void *context, const struct chain_proof *proof,
+                               struct chain_plan *plan, struct now now)
 {
     struct port_node *node = owner_of(context);
-    bool is_accepted = node->table.proof_accept(context, proof, plan, now);
-    node->sync->followed += is_accepted;
+    enum found found = node->table.proof_accept(context, proof, plan, now);
+    node->sync->followed += found == FOUND_YES;
     assert_true(node->sync->followed <= FOLLOWED_MAX);
-    if (is_accepted && plan->chain != NULL) {
+    if (found == FOUND_YES && plan->chain != NULL) {
         node->sync->beside = *plan->chain;
         node->sync->beside.add_share = add_share;
         plan->chain = &node->sync->beside;
     }
-    return is_accepted;
+    return found;
 }
 
 static bool on_send(void *context, uint32_t peer, enum transport_lane lane,
@@ -146,7 +147,7 @@ static void answer(struct port_sync *sync, const struct request *request)
 {
     struct port_sync_state *state = sync->state;
     struct peer_message message;
-    struct token_bucket bucket = {0};
+    struct serve serve = {0};
     enum peer_message_type type;
     struct buffer out;
     buffer_init(&out, TRANSPORT_MESSAGE_MAX);
@@ -156,7 +157,10 @@ static void answer(struct port_sync *sync, const struct request *request)
     const struct port_node *peer = sync->answering == 0 ? sync->from : sync->second;
     state->now.mono.ms += sync->answer_ms[sync->answering];
     state->now.wall.ms += sync->answer_ms[sync->answering];
-    assert_true(serve_answer(&peer->table, &message, &bucket, &type, &out));
+    enum found found = FOUND_LATER;
+    for (size_t i = 0; i < ATTEMPTS_MAX && found == FOUND_LATER; i++)
+        found = serve_answer(&peer->table, &message, &serve, &type, &out);
+    assert_int_equal(found, FOUND_YES);
     assert_true(peer_message_decode((uint8_t)type, out.data, out.size, &message));
     if (type == PEER_SHARES && sync->meddle != NULL)
         meddle(sync, &message, &out);
@@ -188,6 +192,7 @@ bool port_sync_step(struct port_sync *sync)
         state->now.mono = deadline;
     }
     assert_true(state->now.mono.ms < port_now(sync->clock_s).mono.ms + TOTAL_MS);
+    chain_port_disk_answered(port);
     if (!sync->to->is_pruned_by_test)
         chain_port_tick(port, state->now);
     sync_tick(state->engine, state->now);

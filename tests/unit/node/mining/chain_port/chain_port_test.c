@@ -526,7 +526,9 @@ static void proof_refuses_what_does_not_follow(void **state)
     struct hash256 common, unknown = {{1}};
     struct buffer out;
     buffer_init(&out, 1 << 16);
-    assert_int_equal(from->links_after(from->context, &(struct locator){0}, 512, &common, &out), 3);
+    assert_int_equal(from->links_after(from->context, &(struct locator){0}, 512, &common, &out),
+                     FOUND_YES);
+    assert_int_equal(skeletons_count(&out), 3);
     assert_memory_equal(&common, &pair.pool.id, sizeof(common));
     assert_null(to->proof_new(to->context, &unknown));
     struct chain_proof *proof = to->proof_new(to->context, &common);
