@@ -61,16 +61,31 @@ static void report_failure(void)
 }
 // NOLINTEND(bugprone-signal-handler)
 
-static void run_in_world(void **state)
+static struct world *begin_world(void)
 {
-    const struct scene_test *test = *state;
     snprintf(folder, sizeof(folder), "%s/shoal-world-XXXXXX",
              access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp");
     assert_non_null(mkdtemp(folder));
-    struct world *world = world_new(seed, folder);
-    test->run(world);
+    return world_new(seed, folder);
+}
+
+static void end_world(struct world *world)
+{
     world_free(world);
     remove_folder();
+}
+
+struct world *world_begin_again(struct world *world)
+{
+    end_world(world);
+    return begin_world();
+}
+
+static void run_in_world(void **state)
+{
+    const struct scene_test *test = *state;
+    test->run(begin_world());
+    end_world(the_world);
 }
 
 // For a failed assert() of the product; cmocka catches the other signals.

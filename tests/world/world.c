@@ -21,8 +21,11 @@ struct world *the_world;
 static void seeded_random(void *context, void *out, size_t size)
 {
     struct world *world = context;
+    const struct net_loop *loop = world->starting != NULL ? world->starting : world->turning;
+    uint64_t *state = world->is_reseeded && loop != NULL ? &world->host_states[loop->host->number]
+                                                         : &world->random_state;
     for (size_t at = 0; at < size; at += sizeof(uint64_t)) {
-        uint64_t value = world->random_state += UINT64_C(0x9e3779b97f4a7c15);
+        uint64_t value = *state += UINT64_C(0x9e3779b97f4a7c15);
         value = (value ^ (value >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
         value = (value ^ (value >> 27)) * UINT64_C(0x94d049bb133111eb);
         value ^= value >> 31;
@@ -30,10 +33,18 @@ static void seeded_random(void *context, void *out, size_t size)
     }
 }
 
+void world_reseed(struct world *world, uint64_t number)
+{
+    world->is_reseeded = false;
+    world->random_state = world->seed + (number << 32);
+    seeded_random(world, world->host_states, sizeof(world->host_states));
+    world->is_reseeded = true;
+}
+
 struct world *world_new(uint64_t seed, const char *folder)
 {
     struct world *world = memory_new(1, sizeof(*world));
-    world->random_state = seed;
+    world->seed = world->random_state = seed;
     world->folder = folder;
     world->env = (struct env){.random = seeded_random, .context = world, .log = log_new_silent()};
     TAILQ_INIT(&world->loops);

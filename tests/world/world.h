@@ -66,6 +66,11 @@ void world_assert_contains(const char *text, const char *part, const char *file,
 
 // Seeded random numbers and a silent log.
 const struct env *world_env(struct world *world);
+// From now on, each host draws its own random numbers, which depend only on the seed and this
+// number. Two runs that differ in small things then agree again.
+void world_reseed(struct world *world, uint64_t number);
+// Ends the world with all its texts, and returns an empty one with the same seed.
+struct world *world_begin_again(struct world *world);
 // A temporary folder, removed with the world.
 const char *world_folder(const struct world *world);
 // Calls `end` after the test, newest first: when nodes have ended and loops still exist.

@@ -86,7 +86,9 @@ struct ending;
 
 struct world {
     int64_t elapsed_ms;
-    uint64_t random_state;
+    uint64_t seed, random_state;
+    uint64_t host_states[WORLD_HOSTS_MAX];
+    bool is_reseeded;
     uint64_t last_start;       // number of the latest start of a timer
     unsigned turns_at_once;    // since the time last moved
     struct net_loop *turning;  // whose turn it is
