@@ -494,7 +494,7 @@ void loose_add(struct sharechain *chain, struct entry *entry);
 void loose_remove(struct sharechain *chain, struct entry *entry);
 void loose_move(struct sharechain *chain, struct link *from, struct link *to);
 // Adds the shares that are credited above this height, but not on the best chain. Reads no bodies
-// of links, because the disk may not respond in time.
+// of links, because a read may be late.
 void loose_add_credited(struct sharechain *chain, uint32_t height);
 // The grains that a link with this anchor should include, by ascending id; their number in *count.
 // Free the result.

@@ -431,7 +431,7 @@ bool sync_batch_find_missing(const struct batch *batch, size_t *link);
 void sync_batch_reset(struct batch *batch, const struct network_chain *chain);
 
 // sync_fetch.c: creates batches and requests their data.
-// Follows the proof, or refuses its tip. False if the disk did not respond in time: try again.
+// Follows the proof, or refuses its tip. False if a read is late: try again.
 bool sync_fetch_begin(struct sync *sync, struct now now);
 // Ends the fetch if its chain needs no more links. Call it before that chain is used.
 bool sync_fetch_lacks_links(struct sync *sync, struct now now);

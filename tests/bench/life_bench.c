@@ -4,8 +4,8 @@
 // simulated day has all addresses, pruning and standings. A devchain stands in for the daemons.
 //
 // life_bench [--pools FOLDER] [PART]...
-// Parts: sync, mine, week, weeks and litecoin, which are the default, and version-2. The pools are
-// grown in FOLDER if they are not there, and stay for the next run.
+// Parts: sync, mine, week, weeks and litecoin, which are the default; version-2 and busy
+// (life_busy.h). The pools are grown in FOLDER if they are not there, and stay for the next run.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include "sharechain/store/store.h"
 #include "tests/bench/grown_pool.h"
+#include "tests/bench/life_busy.h"
 #include "tests/bench/life_nodes.h"
 #include "tests/bench/supervise.h"
 
@@ -38,9 +39,9 @@
 #define SYNC_LTC_BAR_S 40
 #define TURN_BAR_MS    50
 
-enum part { SYNC, MINE, WEEK, WEEKS, LITECOIN, VERSION_2, PARTS_COUNT };
-static const char *const part_names[PARTS_COUNT] = {"sync",  "mine",     "week",
-                                                    "weeks", "litecoin", "version-2"};
+enum part { SYNC, MINE, WEEK, WEEKS, LITECOIN, VERSION_2, BUSY, PARTS_COUNT };
+static const char *const part_names[PARTS_COUNT] = {"sync",     "mine",      "week", "weeks",
+                                                    "litecoin", "version-2", "busy"};
 
 struct life {
     struct bench *bench;
@@ -155,13 +156,21 @@ static void measure_mining(struct life *life, struct life_scene *scene)
     printf("a day is scaled from %d s with %llu links\n", MINE_S, (unsigned long long)links);
 }
 
+static const struct grown_spec bitcoin = {.links = WEEK_AGO + WEEK_LINKS,
+                                          .copies = {STEADY_LINKS, WEEK_AGO}};
+
+static void measure_busy(struct life *life)
+{
+    char grown[PROCESS_PATH_SIZE];
+    find_pool(life, "bitcoin", &bitcoin, grown);
+    life_busy_measure(life->bench, grown, life->folder);
+}
+
 static void measure_bitcoin(struct life *life)
 {
-    const struct grown_spec spec = {.links = WEEK_AGO + WEEK_LINKS,
-                                    .copies = {STEADY_LINKS, WEEK_AGO}};
     char grown[PROCESS_PATH_SIZE];
     struct life_scene scene;
-    find_pool(life, "bitcoin", &spec, grown);
+    find_pool(life, "bitcoin", &bitcoin, grown);
     life_open(&scene, grown, life->folder);
     node_rows(life, "restart", &scene.server, RESTART_BAR_S);
     growth_rows(life, &scene);
@@ -223,6 +232,8 @@ static int measure_all(struct bench *bench, const char *folder)
         measure_litecoin(life);
     if (is_wanted[VERSION_2])
         measure_version_2(life);
+    if (is_wanted[BUSY])
+        measure_busy(life);
     return bench_finish(bench);
 }
 
@@ -238,7 +249,8 @@ int main(int argc, char **argv)
         while (part < PARTS_COUNT && strcmp(argv[i], part_names[part]) != 0)
             part++;
         if (part == PARTS_COUNT)
-            process_fail("usage: [--pools FOLDER] [sync|mine|week|weeks|litecoin|version-2]...");
+            process_fail(
+                "usage: [--pools FOLDER] [sync|mine|week|weeks|litecoin|version-2|busy]...");
         life.is_wanted[part] = true;
     }
     const struct supervised what = {.rounds = 1,

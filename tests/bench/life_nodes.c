@@ -121,7 +121,13 @@ static uint64_t await_tip(struct life_scene *scene, struct life_node *node)
 
 void life_open(struct life_scene *scene, const char *grown, const char *folder)
 {
-    *scene = (struct life_scene){.grown = grown};
+    life_open_with(scene, grown, folder, NULL);
+}
+
+void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
+                    const char *program)
+{
+    *scene = (struct life_scene){.grown = grown, .set.first_program = program};
     snprintf(scene->folder, sizeof scene->folder, "%s/nodes", folder);
     scene->set.folder = scene->folder;
     mkdir(scene->folder, 0700);

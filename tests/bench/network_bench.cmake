@@ -16,7 +16,7 @@ add_library(life_probe MODULE life_probe.c)
 set_target_properties(life_probe PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 foreach(name life_bench network_bench_sync)
   shoal_bench(${name}
-    SOURCES ${name}.c grown_pool.c life_nodes.c ${network_bench_parts}
+    SOURCES ${name}.c grown_pool.c life_busy.c life_nodes.c ${network_bench_parts}
     LINKS share_maker shoal_books testnet_common)
   add_dependencies(${name} shoal devchain miner dated_coin life_probe)
 endforeach()

@@ -52,7 +52,7 @@ struct node_process *nodes_add(struct node_set *set, bool is_heard)
     snprintf(stratum, sizeof stratum, "127.0.0.1:%u", node->stratum_port);
     snprintf(peer, sizeof peer, "127.0.0.1:%u", node->peer_port);
     bool is_first = set->count == 1;
-    const char *argv[] = {program,
+    const char *argv[] = {is_first && set->first_program != NULL ? set->first_program : program,
                           "node",
                           "--pool",
                           pool,
@@ -71,6 +71,8 @@ struct node_process *nodes_add(struct node_set *set, bool is_heard)
                           "--peer-listen",
                           peer,
                           "--upnp",
+                          "0",
+                          "--rendezvous",
                           "0",
                           "--log-format",
                           "json",

@@ -23,7 +23,8 @@ struct node_process {
 };
 
 struct node_set {
-    const char *folder; // borrowed; the pool file is in it
+    const char *folder;        // borrowed; the pool file is in it
+    const char *first_program; // of the first node; NULL: that of this build
     uint16_t daemon_port;
     pid_t daemon_pid;
     struct node_process nodes[NODES_MAX];
