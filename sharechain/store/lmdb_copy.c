@@ -129,6 +129,16 @@ enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out
     return is_latest && has_all ? STORE_COPY_LAST : STORE_COPY_MORE;
 }
 
+// The file's own records are in no copy.
+static bool can_put(enum store_table table, struct lmdb_item item)
+{
+    if (table >= STORE_TABLES_COUNT || item.key_size == 0 || item.key_size > STORE_KEY_SIZE_MAX)
+        return false;
+    item.value_size = 0;
+    enum lmdb_record record = lmdb_record_open(table, true, &item);
+    return record != LMDB_RECORD_SCHEMA && record != LMDB_RECORD_SEAL;
+}
+
 bool store_copy_apply(struct store *store, const void *part, size_t size)
 {
     struct reader reader = reader_init(part, size);
@@ -136,8 +146,7 @@ bool store_copy_apply(struct store *store, const void *part, size_t size)
         uint8_t table;
         bool is_removal;
         struct lmdb_item item;
-        if (!read_entry(&reader, &table, &is_removal, &item) || table >= STORE_TABLES_COUNT ||
-            item.key_size == 0 || item.key_size > STORE_KEY_SIZE_MAX)
+        if (!read_entry(&reader, &table, &is_removal, &item) || !can_put(table, item))
             return false;
         if (is_removal)
             store_remove(store, table, item.key, item.key_size);

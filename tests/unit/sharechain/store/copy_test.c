@@ -189,6 +189,10 @@ static void damaged_part_is_refused(void **state)
     assert_false(store_copy_apply(test->model, cut, sizeof cut));
     assert_false(store_copy_apply(test->model, no_table, sizeof no_table));
     assert_false(store_copy_apply(test->model, no_key, sizeof no_key));
+    static const char schema[] = "\0\0\6\0\0\0\0\0\0\0\0schema";
+    static const char no_seal[] = "\0\1\11\0\0\0\0\0\0\0\0checksums";
+    assert_false(store_copy_apply(test->model, schema, sizeof schema - 1));
+    assert_false(store_copy_apply(test->model, no_seal, sizeof no_seal - 1));
 }
 
 static void file_that_is_cut_short_is_not_intact(void **state)
