@@ -35,16 +35,13 @@ static int code_of(const char *line, size_t size)
     return code;
 }
 
-// libcurl passes each line of the server (CURLOPT_HEADERFUNCTION), also the reply to its QUIT. The
-// first line of a refusal stays, unless the server accepts a later command: HELO may follow a
+// The first line of a refusal stays, unless the server accepts a later command: HELO may follow a
 // refused EHLO.
-static size_t on_line(char *line, size_t one, size_t size, void *context)
+void mail_note_reply(struct mail_answer *answer, const char *line, size_t size)
 {
-    struct mail_answer *answer = &((struct transfer *)context)->answer;
     int code = code_of(line, size);
-    (void)one;
     if (code == 0 || code == 221 || (code >= 400 && answer->status >= 400))
-        return size;
+        return;
     size_t text_size = size;
     while (line[text_size - 1] == '\n' || line[text_size - 1] == '\r')
         text_size--;
@@ -52,6 +49,13 @@ static size_t on_line(char *line, size_t one, size_t size, void *context)
     answer->is_after_text = answer->is_after_text || code == 354;
     snprintf(answer->text, MAIL_ANSWER_SIZE, "%.*s",
              (int)(text_size < MAIL_ANSWER_SIZE ? text_size : MAIL_ANSWER_SIZE - 1), line);
+}
+
+// libcurl passes each line of the server (CURLOPT_HEADERFUNCTION), also the reply to its QUIT.
+static size_t on_line(char *line, size_t one, size_t size, void *context)
+{
+    (void)one;
+    mail_note_reply(&((struct transfer *)context)->answer, line, size);
     return size;
 }
 

@@ -31,5 +31,7 @@ struct mail_answer {
 // A password goes only to this machine, or over TLS with a checked certificate. Where smtp:// does
 // not need TLS, STARTTLS is used if the server offers it, with any certificate (RFC 7435).
 struct mail_answer mail_send(const struct mail *mail);
+// Updates the answer with the next line of the server, as mail_send does. No I/O.
+void mail_note_reply(struct mail_answer *answer, const char *line, size_t size);
 
 #endif
