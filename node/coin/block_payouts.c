@@ -45,20 +45,38 @@ static bool has_tag(const uint8_t *tx, const struct tx_summary *summary)
     return !script.failed && memcmp(name, tag, sizeof(tag)) == 0;
 }
 
-size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
-                          struct coinbase_output *outputs)
+// NULL if the bytes do not hold a whole coinbase.
+static const uint8_t *find_coinbase(const uint8_t *block, size_t size, bool is_aux,
+                                    struct tx_summary *summary)
 {
     struct reader reader = reader_init(block, size);
-    struct tx_summary summary;
     uint32_t version = read_u32(&reader);
     read_view(&reader, HEADER_SIZE - sizeof(version));
     if (is_aux && (version & AUX_VERSION_AUXPOW) != 0)
         skip_proof(&reader);
     read_varint(&reader);
     const uint8_t *tx = reader.at;
-    if (reader.failed || !tx_read(&reader, &summary) || !has_tag(tx, &summary))
+    return reader.failed || !tx_read(&reader, summary) ? NULL : tx;
+}
+
+bool block_payouts_txid(const uint8_t *block, size_t size, bool is_aux, struct hash256 *txid)
+{
+    struct tx_summary summary;
+    if (find_coinbase(block, size, is_aux, &summary) == NULL)
+        return false;
+    *txid = summary.txid;
+    return true;
+}
+
+size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
+                          struct coinbase_output *outputs)
+{
+    struct tx_summary summary;
+    const uint8_t *tx = find_coinbase(block, size, is_aux, &summary);
+    if (tx == NULL || !has_tag(tx, &summary))
         return 0;
-    reader = reader_init(tx + summary.outputs_offset, summary.size - summary.outputs_offset);
+    struct reader reader =
+        reader_init(tx + summary.outputs_offset, summary.size - summary.outputs_offset);
     size_t count = 0;
     for (; count < summary.outputs_count; count++) {
         uint64_t amount = read_u64(&reader), script_size = read_varint(&reader);

@@ -13,5 +13,7 @@
 // other block, solo blocks included.
 size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
                           struct coinbase_output *outputs);
+// The transaction id of the coinbase of any block. False if the bytes do not hold all of it.
+bool block_payouts_txid(const uint8_t *block, size_t size, bool is_aux, struct hash256 *txid);
 
 #endif

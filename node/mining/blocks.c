@@ -1,5 +1,6 @@
 #include "node/mining/blocks.h"
 #include <stdio.h>
+#include "node/base/backoff.h"
 #include "node/mining/daemons.h"
 #include "node/mining/stopwatch.h"
 
@@ -10,6 +11,10 @@
 #define PAUSE_FACTOR 3
 #define TRIES_MAX    5 // for a block, while the daemon works otherwise
 #define STALLED_MS   5000
+#define SEEK_MS      250 // between two steps for the transaction ids of earlier payments
+// Blocks that no daemon has supplied are requested again after this time, which doubles.
+#define REFUSED_FIRST_MS INT64_C(60000)
+#define REFUSED_MAX_MS   (INT64_C(6) * 3600000)
 
 // The end of the turn takes the step.
 static void on_timer(void *context, struct now now)
@@ -85,6 +90,8 @@ void blocks_resume(struct node_blocks *blocks)
     if (ledger == NULL || blocks->daemons->backend == NULL)
         return;
     ledger_set_tip(ledger, blocks->coin, NULL); // these daemons are asked about all blocks
+    blocks->arrivals = 0;
+    blocks->wanted_height = 0;
     struct ledger_list found = ledger_found(ledger, blocks->coin);
     for (size_t i = 0; i < found.count; i++) {
         if (found.items[i]->find.is_kept && !block_is_taken(found.items[i]))
@@ -179,18 +186,69 @@ void blocks_answered(void *context, const struct watch_question *question, const
                    &(struct ledger_answer){question, id, on_checked, blocks});
 }
 
+static bool next_height(struct node_blocks *blocks, enum block_need need, int64_t *height)
+{
+    struct ledger *ledger = blocks->books->ledger;
+    return need == NEED_SCAN     ? ledger_scan_height(ledger, blocks->coin, height)
+           : need == NEED_UNREAD ? ledger_unread_height(ledger, blocks->coin, height)
+                                 : ledger_txid_height(ledger, blocks->coin, height);
+}
+
+// Gives the ledger the wanted block, or NULL. True if that begins a gap.
+static bool deliver(struct node_blocks *blocks, const uint8_t *bytes, size_t size)
+{
+    struct ledger *ledger = blocks->books->ledger;
+    int64_t height;
+    if (!next_height(blocks, blocks->need, &height) || height != blocks->wanted_height)
+        return false; // the ledger has moved on during the request
+    if (blocks->need == NEED_SCAN)
+        return ledger_scan_block(ledger, blocks->coin, bytes, size);
+    if (blocks->need == NEED_UNREAD)
+        return ledger_unread_block(ledger, blocks->coin, bytes, size);
+    ledger_txid_block(ledger, blocks->coin, bytes, size);
+    blocks->seek_at = mono_after(net_loop_now(blocks->core->loop).mono, SEEK_MS);
+    return false;
+}
+
 static void on_block_arrived(void *context, const uint8_t *bytes, size_t size, const char *error)
 {
     struct node_blocks *blocks = context;
     struct mono_time now = net_loop_now(blocks->core->loop).mono;
-    if (ledger_scan_block(blocks->books->ledger, blocks->coin, bytes, size))
+    blocks->ask_at = now;
+    blocks->read_at = mono_after(now, PAUSE_FACTOR * (now.ms - blocks->requested_at.ms));
+    blocks->tries = 0;
+    if (bytes == NULL) {
+        blocks->refusers |= 1u << blocks->daemon;
+        if (watch_choose_daemon(blocks->daemons->backend, blocks->refusers, &blocks->daemon))
+            return;
+    } else if (blocks->need != NEED_SCAN) {
+        blocks->old_daemon = blocks->daemon;
+    }
+    bool begins_gap = deliver(blocks, bytes, size);
+    if (begins_gap)
         log_event(blocks->core->log, LOG_WARN, "blocks",
                   "coin daemon does not supply a block, records of payments may have a gap",
                   LOG_TEXT("chain", chain_name(blocks)), LOG_I64("height", blocks->wanted_height),
                   LOG_TEXT("problem", error));
+    if (bytes == NULL && (begins_gap || !blocks->has_refused)) {
+        blocks->retry_ms =
+            backoff_next(begins_gap ? 0 : blocks->retry_ms, REFUSED_FIRST_MS, REFUSED_MAX_MS);
+        blocks->retry_at = mono_after(now, blocks->retry_ms);
+        blocks->has_refused = true;
+    }
     blocks->wanted_height = 0;
-    blocks->ask_at = now;
-    blocks->read_at = mono_after(now, PAUSE_FACTOR * (now.ms - blocks->requested_at.ms));
+}
+
+// A daemon that has just begun to work may be another one, with all blocks.
+static void retry_if_due(struct node_blocks *blocks, struct now now)
+{
+    uint64_t arrivals = watch_arrivals(blocks->daemons->backend);
+    bool has_new_daemon = arrivals > blocks->arrivals;
+    blocks->arrivals = arrivals;
+    if (!blocks->has_refused || !(has_new_daemon || mono_is_due(blocks->retry_at, now)))
+        return;
+    blocks->has_refused = false;
+    ledger_retry(blocks->books->ledger, blocks->coin);
 }
 
 static void follow_tip(struct node_blocks *blocks, struct now now)
@@ -212,19 +270,49 @@ static void follow_tip(struct node_blocks *blocks, struct now now)
                            (is_behind && now.mono.ms - blocks->behind_since.ms >= STALLED_MS));
 }
 
-// Chooses the next block to read. Returns when that is due; MONO_NEVER: there is none.
-static struct mono_time plan_scan(struct node_blocks *blocks, bool is_synced)
+// Returns when the next step is due; MONO_NEVER: none is needed.
+static struct mono_time seek_txid(struct node_blocks *blocks, struct now now)
 {
-    int64_t height;
-    if (!is_synced || !ledger_scan_height(blocks->books->ledger, blocks->coin, &height))
+    if (!mono_is_due(blocks->seek_at, now))
+        return blocks->seek_at;
+    if (!ledger_seek_txid(blocks->books->ledger, blocks->coin))
         return MONO_NEVER;
-    if (height != blocks->wanted_height) {
+    blocks->seek_at = mono_after(now.mono, SEEK_MS);
+    return blocks->seek_at;
+}
+
+// Chooses the next block to read. False if there is none.
+static bool choose_block(struct node_blocks *blocks, bool is_synced)
+{
+    enum block_need need = is_synced ? NEED_SCAN : NEED_TXID;
+    int64_t height;
+    for (; !next_height(blocks, need, &height); need++) {
+        if (need == NEED_TXID)
+            return false;
+    }
+    if (need != blocks->need || height != blocks->wanted_height) {
+        blocks->need = need;
         blocks->wanted_height = height;
         blocks->wanted = (struct hash256){{0}};
+        blocks->daemon = need == NEED_SCAN ? LIMIT_DAEMONS : blocks->old_daemon;
+        blocks->refusers = 0;
         blocks->tries = 0;
     }
+    // The daemons that were left to ask may have failed since.
+    if (!watch_choose_daemon(blocks->daemons->backend, blocks->refusers, &blocks->daemon))
+        blocks->refusers = 0;
+    return watch_choose_daemon(blocks->daemons->backend, blocks->refusers, &blocks->daemon);
+}
+
+// Returns when the next block is due; MONO_NEVER: there is none.
+static struct mono_time plan_scan(struct node_blocks *blocks, bool is_synced)
+{
+    // The ledger could not take the block, and would want it again and again.
+    if (store_is_silent(blocks->core->store) || !choose_block(blocks, is_synced))
+        return MONO_NEVER;
     struct mono_time newest_at = mono_after(blocks->tip_at, NEWEST_AFTER_MS);
-    bool is_early = height == blocks->tip.height && newest_at.ms > blocks->read_at.ms;
+    bool is_early =
+        blocks->wanted_height == blocks->tip.height && newest_at.ms > blocks->read_at.ms;
     return is_early ? newest_at : blocks->read_at;
 }
 
@@ -249,7 +337,7 @@ static struct mono_time request(struct node_blocks *blocks, bool is_synced, stru
         return blocks->ask_at;
     }
     if (blocks->tries++ < TRIES_MAX)
-        watch_request_block(blocks->daemons->backend, &blocks->wanted, &events);
+        watch_request_block(blocks->daemons->backend, blocks->daemon, &blocks->wanted, &events);
     else
         on_block_arrived(blocks, NULL, 0, "no usable answer to getblock");
     // Each try begins with the id, so that a daemon that is down uses up none.
@@ -266,8 +354,11 @@ void blocks_turn_ended(struct node_blocks *blocks, bool is_synced, struct now no
         return;
     if (blocks->has_due)
         offer_due(blocks);
-    if (!watch_is_busy(blocks->daemons->backend))
-        net_timer_start(blocks->timer, mono_is_due(blocks->ask_at, now)
-                                           ? request(blocks, is_synced, now)
-                                           : blocks->ask_at);
+    if (watch_is_busy(blocks->daemons->backend))
+        return;
+    retry_if_due(blocks, now);
+    struct mono_time seek_at = seek_txid(blocks, now);
+    struct mono_time ask_at =
+        mono_is_due(blocks->ask_at, now) ? request(blocks, is_synced, now) : blocks->ask_at;
+    net_timer_start(blocks->timer, mono_min(seek_at, ask_at));
 }

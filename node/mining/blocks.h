@@ -1,6 +1,6 @@
 // Connects the ledger of one coin with its daemons. Records the results of blocks found here and
 // submits them again if needed; takes the ledger's questions to the daemon in use, and brings it
-// that daemon's blocks.
+// blocks from any daemon that has them.
 #ifndef SHOAL_NODE_MINING_BLOCKS_H
 #define SHOAL_NODE_MINING_BLOCKS_H
 
@@ -9,6 +9,9 @@
 
 struct node_daemons;
 struct stopwatch;
+
+// Why the ledger wants a block, the most urgent reason first.
+enum block_need { NEED_SCAN, NEED_UNREAD, NEED_TXID };
 
 struct node_blocks {
     // Borrowed
@@ -25,11 +28,21 @@ struct node_blocks {
     struct mono_time behind_since; // of the ledger's scan; 0: it is not behind
     struct mono_time ask_at;       // no request before
     size_t unanswered;             // questions of the last request
-    // The next block of the scan
+    // The next block to read
+    enum block_need need;
     int64_t wanted_height; // 0: none
     struct hash256 wanted; // zero until the daemon has named it
-    unsigned tries;
+    size_t daemon;         // that is asked for it
+    unsigned refusers;     // a bit for each daemon that has not supplied it
+    unsigned tries;        // at that daemon
     struct mono_time requested_at, read_at;
+    // Old blocks
+    size_t old_daemon;        // has supplied the last one
+    struct mono_time seek_at; // no step for transaction ids before
+    uint64_t arrivals;        // watch_arrivals at the last look
+    bool has_refused;         // since the last retry
+    int64_t retry_ms;
+    struct mono_time retry_at;
 };
 
 void blocks_open(struct node_blocks *blocks);

@@ -3,6 +3,7 @@
 #include <string.h>
 #include "dht/gossip/peer_message.h"
 #include "node/coin/aux_check.h"
+#include "node/coin/block_payouts.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/blocks.h"
 #include "node/mining/daemons.h"
@@ -106,7 +107,7 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
     bool is_news = false;
     buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
     if (write_aux_block(work, found, &bytes)) {
-        struct hash256 id;
+        struct hash256 id, txid = {{0}};
         header_id(bytes.data, &id);
         struct ledger_block *block = ledger_find(own->aux_blocks->books->ledger, COIN_AUX, &id);
         bool is_first = block == NULL || !block_is_found_here(block);
@@ -115,11 +116,13 @@ static bool submit_aux_block(struct node_own_shares *own, const struct node_work
             daemons_submit_block(own->aux_daemons, &id, bytes.data, bytes.size);
             log_fault(own, &bytes, found);
         }
+        block_payouts_txid(bytes.data, bytes.size, true, &txid);
         if (is_first)
             block =
                 note_block(own, found,
                            (struct ledger_block){.coin = COIN_AUX,
                                                  .id = id,
+                                                 .txid = txid,
                                                  .height = work->aux_template->height,
                                                  .time = work->mint->aux_work.time,
                                                  .value_sats = work->aux_template->coinbase_value,
@@ -167,10 +170,16 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
     // it.
     sharechain_add_header(own->core->sharechain, found->header);
     struct header header;
+    struct hash256 txid;
     header_decode(found->header, &header);
+    coinbase_txid(found->prefix,
+                  &(struct coinbase_end){&found->commitment->share_info_hash, found->extranonce,
+                                         work->mint->height},
+                  &txid);
     struct ledger_block *block =
         note_block(own, found,
                    (struct ledger_block){.id = *id,
+                                         .txid = txid,
                                          .height = work->mint->height,
                                          .time = header.time,
                                          .value_sats = work->mint->coinbase_value});

@@ -38,6 +38,8 @@ enum record_kind {
     RECORD_REVERSE_PAIR,    // the same
     RECORD_UNPAIRED,        // the same
     RECORD_COINBASE,        // books/payments/coinbases.h
+    RECORD_COINBASE_SEARCH, // the same
+    RECORD_UNREAD,          // books/payments/unread.h
     RECORD_NOTIFY_SECRET,   // api/notify/notify.c
     RECORD_NOTIFY_STATE,    // the same
     RECORD_NOTIFY_FAILURES, // the same

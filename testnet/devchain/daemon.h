@@ -36,6 +36,9 @@ struct daemon {
     struct generator *generator;
     struct block_file *store;
     struct fault fault;
+    // For tests that link the daemon: getblock refuses blocks below this height, and counts calls.
+    int64_t pruned_below;
+    uint64_t getblock_count;
     struct now started;
     struct mono_time generated_until; // transactions up to this time have been created
     bool is_stopping;

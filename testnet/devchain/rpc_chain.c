@@ -194,6 +194,11 @@ void rpc_getblock(struct rpc_call *call)
     struct json_writer *out = &call->result;
     if (entry == NULL)
         return;
+    call->daemon->getblock_count++;
+    if (entry->height < call->daemon->pruned_below) {
+        rpc_fail(call, RPC_MISC_ERROR, "Block not available (pruned data)");
+        return;
+    }
     const struct block *block = &entry->block;
     if (verbosity == 0) {
         json_write_hex(out, NULL, block->bytes, block->size);

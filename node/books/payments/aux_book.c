@@ -148,20 +148,21 @@ static void link_free(struct aux_book *book, struct aux_link *link)
     free(link);
 }
 
-// NULL if there is no such link, or if the disk does not respond in time.
-static struct aux_link *link_read(struct aux_book *book, uint32_t height)
+static MUST_USE enum found link_read(struct aux_book *book, uint32_t height, struct aux_link **read)
 {
     struct link_view view;
     if (!sharechain_link_at(book->chain, height, &view))
-        return NULL;
+        return FOUND_NO;
     struct aux_link *link = memory_new(1, sizeof(*link));
     link->id = view.id;
     link->height = height;
     struct link_read reading = {.book = book, .link = link};
-    if (sharechain_link_shares(book->chain, &view.id, read_share, &reading) != FOUND_LATER)
-        return link;
-    link_free(book, link);
-    return NULL;
+    if (sharechain_link_shares(book->chain, &view.id, read_share, &reading) == FOUND_LATER) {
+        link_free(book, link);
+        return FOUND_LATER;
+    }
+    *read = link;
+    return FOUND_YES;
 }
 
 static void link_remove(struct aux_book *book, struct aux_link *link)
@@ -218,22 +219,23 @@ static void drop_links(struct aux_book *book, uint32_t first)
         link_remove(book, book->oldest);
 }
 
-// Reads the next newer link, or the next older one. False if there is none.
-static bool add_link(struct aux_book *book, uint32_t first, uint32_t last)
+// Reads the next newer link, or the next older one.
+static MUST_USE enum found add_link(struct aux_book *book, uint32_t first, uint32_t last)
 {
     struct aux_link *newest = book->newest, *oldest = book->oldest;
     bool is_newer = newest == NULL || newest->height < last;
     if (last < first || (!is_newer && oldest->height <= first))
-        return false;
+        return FOUND_NO;
     uint32_t height = newest == NULL ? last : is_newer ? newest->height + 1 : oldest->height - 1;
-    struct aux_link *link = link_read(book, height);
-    if (link == NULL)
-        return false;
+    struct aux_link *link;
+    enum found found = link_read(book, height, &link);
+    if (found != FOUND_YES)
+        return found;
     link->older = is_newer ? newest : NULL;
     link->newer = is_newer ? NULL : oldest;
     *(link->older == NULL ? &book->oldest : &link->older->newer) = link;
     *(link->newer == NULL ? &book->newest : &link->newer->older) = link;
-    return true;
+    return FOUND_YES;
 }
 
 static bool is_known_tip(const struct aux_book *book, const struct hash256 *tip)
@@ -268,11 +270,11 @@ void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
     if (book->newest != NULL && !sharechain_link(book->chain, &book->newest->id, &known))
         book->aux_tips_from = tip.height + TIPS_DELAY; // the chain was replaced, and its heights
     drop_links(book, first);
-    uint64_t reads_refused = sharechain_reads_refused(book->chain);
     for (unsigned i = 0; i < LINKS_AT_ONCE; i++) {
-        if (add_link(book, first, tip.height))
+        enum found added = add_link(book, first, tip.height);
+        if (added == FOUND_YES)
             continue;
-        if (sharechain_reads_refused(book->chain) == reads_refused)
+        if (added == FOUND_NO)
             book->tip = tip.id;
         return; // without the tip: the next call continues
     }
@@ -282,6 +284,13 @@ void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
 bool aux_book_has_more(const struct aux_book *book)
 {
     return book->has_more;
+}
+
+bool aux_book_is_current(const struct aux_book *book)
+{
+    struct link_view tip;
+    sharechain_tip(book->chain, &tip);
+    return hash_equal(&tip.id, &book->tip);
 }
 
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor)

@@ -26,6 +26,8 @@ void aux_book_free(struct aux_book *book); // NULL is allowed
 void aux_book_follow(struct aux_book *book, const struct hash256 *tip);
 // True if the last call stopped at its limit, so that the next one should follow soon.
 bool aux_book_has_more(const struct aux_book *book);
+// True if all links up to the tip have been read, so that the pairs are complete.
+bool aux_book_is_current(const struct aux_book *book);
 
 // All pairs, in arbitrary order; start with cursor 0. NULL after the last one.
 const struct aux_pair *aux_book_next(const struct aux_book *book, size_t *cursor);

@@ -61,7 +61,7 @@ void coin_book_add_found(struct coin_book *book, struct ledger_block *block)
     const struct coinbase_output output = {
         block->value_sats, block->coin == COIN_AUX ? block->find.aux_script : block->payout_script};
     insert(&book->found, book->found.count, block);
-    if (block->is_solo || block->time == 0)
+    if (block->time == 0)
         block->time = (uint32_t)block->find.found_at;
     if (block->is_solo)
         coin_book_set_outputs(block, &output, 1);
@@ -82,6 +82,17 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
     block->upkeep.checked = 0;
     block->upkeep.is_settled = false;
     book->has_questions = true;
+}
+
+void coin_book_gaps(const struct coin_book *book, bool is_behind, int64_t now_s, struct gaps *gaps)
+{
+    const struct scan *scan = &book->scan;
+    *gaps = book->gaps;
+    unread_add_gaps(&book->unread, now_s, gaps);
+    if (scan->has_skipped || is_behind)
+        gaps_add(gaps, &(struct gap){.cause = scan->has_skipped ? scan->cause : GAP_NO_DAEMON,
+                                     .since_s = scan->until_s,
+                                     .until_s = now_s > scan->until_s ? now_s : scan->until_s});
 }
 
 struct ledger_block *ledger_find(const struct ledger *ledger, enum coin coin,

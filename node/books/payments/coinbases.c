@@ -1,4 +1,5 @@
 #include "node/books/payments/coinbases.h"
+#include <string.h>
 #include "node/base/codec.h"
 
 #define VERSION         1
@@ -7,6 +8,9 @@
 #define VALUE_SIZE      (1 + 32 + 4)
 // After this many records of other blocks, a seek is cheaper than reading on.
 #define MISSES_MAX 256
+// Of one step in the background: the records that it reads, and those that it adds.
+#define STEP_RECORDS 512
+#define STEP_BLOCKS  64
 
 static void write_key(const struct block_coinbase *coinbase, uint8_t key[KEY_SIZE])
 {
@@ -46,6 +50,13 @@ void coinbases_put(struct store *store, const struct block_coinbase *coinbase)
     coinbase_fields(&codec, &fields);
     record_put(store, RECORD_COINBASE, (struct bytes_view){key, sizeof(key)},
                (struct bytes_view){value.data, value.size});
+}
+
+void coinbases_remove(struct store *store, const struct block_coinbase *coinbase)
+{
+    uint8_t key[KEY_SIZE];
+    write_key(coinbase, key);
+    record_remove(store, RECORD_COINBASE, (struct bytes_view){key, sizeof(key)});
 }
 
 void coinbases_save(struct store *store, const struct ledger_block *block)
@@ -118,4 +129,105 @@ enum found coinbases_complete(struct store *store, enum coin coin, struct paymen
         result = found == FOUND_YES ? found : result;
     }
     return result;
+}
+
+struct searching {
+    struct store *store;
+    enum coin coin;
+    struct coinbase_search *search;
+    struct block_coinbase missing[STEP_BLOCKS];
+    size_t missing_count;
+    size_t count;
+    bool is_stopped;
+};
+
+static bool search_payment(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct searching *searching = context;
+    struct block_coinbase coinbase = {.coin = searching->coin};
+    (void)value;
+    enum found found = payments_is_first(key, &coinbase.height, &coinbase.id)
+                           ? coinbases_get(searching->store, &coinbase)
+                           : FOUND_YES;
+    if (found == FOUND_NO)
+        searching->missing[searching->missing_count++] = coinbase;
+    if (found != FOUND_LATER) {
+        memcpy(searching->search->last, key.data, key.size);
+        searching->search->last_size = key.size;
+    }
+    searching->is_stopped = found == FOUND_LATER || searching->missing_count == STEP_BLOCKS ||
+                            ++searching->count == STEP_RECORDS;
+    return !searching->is_stopped;
+}
+
+static bool load_search(struct store *store, const uint8_t *coin, struct coinbase_search *search)
+{
+    struct buffer value;
+    buffer_init_fixed(&value, search->last, sizeof(search->last) - 1);
+    search->is_loaded = record_get(store, RECORD_COINBASE_SEARCH, (struct bytes_view){coin, 1},
+                                   &value) != FOUND_LATER;
+    search->last_size = value.size;
+    return search->is_loaded;
+}
+
+enum found coinbases_search(struct store *store, enum coin coin, struct coinbase_search *search)
+{
+    const uint8_t prefix = (uint8_t)coin;
+    uint8_t bytes[STORE_KEY_SIZE_MAX] = {0};
+    struct searching searching = {.store = store, .coin = coin, .search = search};
+    if (!search->is_loaded && !load_search(store, &prefix, search))
+        return FOUND_LATER;
+    if (search->last_size == 1)
+        return FOUND_NO;
+    // One more zero byte makes the lowest key above the last one.
+    const struct bytes_view from = {bytes, search->last_size == 0 ? 0 : search->last_size + 1};
+    memcpy(bytes, search->last, search->last_size);
+    enum found found = record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
+                                                                .prefix = {&prefix, 1},
+                                                                .from = from,
+                                                                .count_max = STEP_RECORDS,
+                                                                .visitor = search_payment,
+                                                                .context = &searching});
+    for (size_t i = 0; i < searching.missing_count; i++)
+        coinbases_put(store, &searching.missing[i]);
+    bool has_ended = found != FOUND_LATER && !searching.is_stopped;
+    if (has_ended)
+        *search = (struct coinbase_search){.is_loaded = true, .last_size = 1};
+    if (search->last_size > 0)
+        record_put(store, RECORD_COINBASE_SEARCH, (struct bytes_view){&prefix, 1},
+                   (struct bytes_view){search->last, search->last_size});
+    return has_ended ? FOUND_NO : found;
+}
+
+struct unknown_walk {
+    struct block_coinbase *last;
+    size_t count;
+    bool is_found;
+};
+
+static bool find_unknown(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct unknown_walk *walk = context;
+    struct block_coinbase coinbase = {.time = 0};
+    walk->count++;
+    walk->is_found = decode(key, value, &coinbase) && hash_is_zero(&coinbase.txid);
+    *walk->last = coinbase;
+    return !walk->is_found;
+}
+
+enum found coinbases_next_unknown(struct store *store, struct block_coinbase *last)
+{
+    uint8_t key[KEY_SIZE + 1] = {0}; // the lowest key above that of *last
+    struct unknown_walk walk = {.last = last};
+    write_key(last, key);
+    enum found found =
+        record_each(store, &(struct record_walk){.kind = RECORD_COINBASE,
+                                                 .prefix = {key, 1},
+                                                 .from = {key, last->height == 0 ? 1 : sizeof(key)},
+                                                 .count_max = STEP_RECORDS,
+                                                 .visitor = find_unknown,
+                                                 .context = &walk});
+    if (walk.is_found)
+        return FOUND_YES;
+    return found == FOUND_LATER || walk.count == STEP_RECORDS ? FOUND_LATER : FOUND_NO;
 }

@@ -1,7 +1,8 @@
 // The transaction id of each block's payments. It is kept once for a block, not for each payment:
-//   RECORD_COINBASE   coin || be32 ~height || block id -> version || txid || time
-// The newest block comes first. A block may lack its record if an earlier release saved its
-// payments.
+//   RECORD_COINBASE          coin || be32 ~height || block id -> version || txid || time
+//   RECORD_COINBASE_SEARCH   coin -> key of the last payment searched; a zero byte after the end
+// The newest block comes first. Until the search has ended, a block may lack its record if an
+// earlier release saved its payments.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_COINBASES_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_COINBASES_H
 
@@ -18,11 +19,26 @@ struct block_coinbase {
 // Saves the block's txid, if it has one.
 void coinbases_save(struct store *store, const struct ledger_block *block);
 void coinbases_put(struct store *store, const struct block_coinbase *coinbase);
+void coinbases_remove(struct store *store, const struct block_coinbase *coinbase);
 // Completes a record of which coin, height and id are set.
 MUST_USE enum found coinbases_get(struct store *store, struct block_coinbase *coinbase);
 // Sets the txid of those payments for which it is known. They must be ordered by height, the lowest
 // first. FOUND_NO: the store has no record from the highest one down.
 MUST_USE enum found coinbases_complete(struct store *store, enum coin coin,
                                        struct payment *payments, size_t count);
+
+// Begins zeroed.
+struct coinbase_search {
+    bool is_loaded;
+    uint8_t last[STORE_KEY_SIZE_MAX]; // as in the record
+    size_t last_size;
+};
+// Searches some hundred payments, and gives each of their blocks that has no record one without a
+// txid. FOUND_NO: all payments of the coin have been searched.
+MUST_USE enum found coinbases_search(struct store *store, enum coin coin,
+                                     struct coinbase_search *search);
+// Advances *last to the next older record without a txid; height 0: from the newest one on. Reads
+// some hundred records at most. After FOUND_LATER, the next call continues from *last.
+MUST_USE enum found coinbases_next_unknown(struct store *store, struct block_coinbase *last);
 
 #endif

@@ -53,6 +53,15 @@ bool ledger_is_loaded(const struct ledger *ledger)
     return ledger->is_loaded;
 }
 
+int64_t ledger_last_time(const struct ledger *ledger)
+{
+    struct header header;
+    struct link_view link;
+    header_decode(header_chain_best(sharechain_headers(ledger->chain))->bytes, &header);
+    sharechain_tip(ledger->chain, &link);
+    return (header.time > link.time ? header.time : link.time) + DISORDER_S;
+}
+
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)
 {
     gaps_add(&ledger->books[coin].gaps, gap);
@@ -97,7 +106,8 @@ void ledger_pay_out(struct ledger *ledger, struct ledger_block *block)
     }
     if (is_paying && !block->is_solo && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    if (!payments_set(ledger->store, block, is_paying)) {
+    if ((is_paying && !ledger_want_txid(ledger, block)) ||
+        !payments_set(ledger->store, block, is_paying)) {
         wait_for_disk(ledger, block);
         return;
     }
@@ -141,6 +151,9 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
     struct ledger_block *block = coin_book_get(ledger, facts->coin, &facts->id, facts->height);
     bool has_outputs = block->outputs == NULL && facts->outputs_count > 0;
     bool has_share = block->link_height == 0 && facts->link_height != 0;
+    bool has_txid = hash_is_zero(&block->txid) && !hash_is_zero(&facts->txid);
+    if (has_txid)
+        block->txid = facts->txid;
     if (block->outputs == NULL)
         block->time = facts->time;
     if (has_share)
@@ -149,7 +162,7 @@ static struct ledger_block *merge(struct ledger *ledger, const struct ledger_blo
         coin_book_set_outputs(block, facts->outputs, facts->outputs_count);
         block->upkeep.is_paid_out = false;
     }
-    *is_news = has_outputs || has_share;
+    *is_news = has_outputs || has_share || has_txid;
     return block;
 }
 
@@ -182,6 +195,7 @@ struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger
     block->is_solo = facts->is_solo;
     block->value_sats = facts->value_sats;
     coin_book_add_found(book, block);
+    coinbases_save(ledger->store, block);
     ledger_save_fate(ledger, block);
     return block;
 }

@@ -78,6 +78,16 @@ bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *he
 // Takes the beginning of that block; NULL: the daemon does not supply it. Returns true if this
 // begins a gap. After a late read of the store, the same block is the next one again.
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
+// The same for the blocks that were passed: after a long time off, or because no daemon supplied
+// them. They come newest first. Refused ones come again after ledger_retry.
+bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height);
+bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
+// The same for the blocks of payments that lack their transaction id. ledger_seek_txid looks for
+// the next one, at some hundred records a call, and returns true if it should be called again.
+bool ledger_seek_txid(struct ledger *ledger, enum coin coin);
+bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *height);
+void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
+void ledger_retry(struct ledger *ledger, enum coin coin);
 // True if no daemon works, or if more than its newest block is unread.
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
 // Sets whether that has lasted so long that the unread blocks count as a gap.
@@ -116,6 +126,9 @@ int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
 // The times in which payments of this coin may be missing, as of `now_s`.
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
+// The same from a store that no ledger has loaded. FOUND_NO: there is none.
+MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s,
+                                     struct gaps *gaps);
 
 // The average number of hashes for a block with these bits; 0 if they are invalid.
 double ledger_block_work(uint32_t bits);

@@ -48,7 +48,7 @@ struct ledger_block {
     struct hash256 id;
     struct hash256 txid; // of its coinbase; zero: only the store may have it (coinbases.h)
     int64_t height;
-    uint32_t time; // in its header; of a solo block: found_at
+    uint32_t time; // in its header; of a solo block of an earlier release: found_at
     enum block_state state;
     bool is_solo; // it pays only its finder, and is no share
     uint64_t value_sats;

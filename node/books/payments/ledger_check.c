@@ -18,8 +18,7 @@ void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_ti
     book->tip = *tip;
     book->serial++;
     book->has_questions = true;
-    if (book->scan.height < 0)
-        ledger_scan_begin(ledger, book);
+    ledger_scan_plan(ledger, book);
 }
 
 // Of the mature blocks only the highest is checked. If it has left the chain, the next one follows.

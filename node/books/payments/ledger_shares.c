@@ -1,6 +1,7 @@
 // The walk over the share-chain, the same for both coins: every valid share that meets the target
 // of a block, from the root on, whether a link credits it or not.
 #include "node/books/payments/ledger_state.h"
+#include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 
 // Shares of known blocks that one call reads.
@@ -15,11 +16,12 @@ double ledger_block_work(uint32_t bits)
     return u256_to_double(&work);
 }
 
-static bool is_on_best_headers(const struct ledger *ledger, const struct ledger_block *block)
+static MUST_USE enum found find_on_best_headers(const struct ledger *ledger,
+                                                const struct ledger_block *block)
 {
     const struct header_chain *headers = sharechain_headers(ledger->chain);
     return header_chain_is_on_branch(headers, header_chain_best(headers), block->height,
-                                     &block->id) == FOUND_YES;
+                                     &block->id);
 }
 
 // What the pool had been credited before this share. False if the share is not present.
@@ -94,43 +96,96 @@ static bool is_known(const struct coin_book *book, const struct ledger_block *fa
     return facts->height < book->floor;
 }
 
-static void set_aux_id(struct ledger_block *block, const struct share *share)
+// Sets the ids of the auxiliary block that has these outputs, and makes its header.
+static void make_aux_block(struct ledger_block *block, const struct share *share,
+                           uint8_t header[HEADER_SIZE])
 {
     struct buffer coinbase;
-    uint8_t header[HEADER_SIZE];
     buffer_init(&coinbase, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
     aux_block_make(&share->aux_work, block->outputs, block->outputs_count, &coinbase, header);
     header_id(header, &block->id);
+    sha256d(coinbase.data, coinbase.size, &block->txid);
     buffer_clear(&coinbase);
 }
 
-// True if that took the computation of a payout list. Adds nothing if the disk does not respond.
-static bool add_share(struct ledger *ledger, struct coin_book *book, const struct hash256 *id)
+// What the share's coinbase commits to in a pool with an auxiliary chain.
+static MUST_USE enum found find_commitment(struct ledger *ledger, const struct share *share,
+                                           const struct hash256 *id,
+                                           uint8_t commitment[COINBASE_AUX_SIZE])
 {
-    uint64_t reads_refused = sharechain_reads_refused(ledger->chain);
+    struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
+    struct ledger_block aux = {.outputs = outputs};
+    uint8_t header[HEADER_SIZE];
+    enum found found =
+        sharechain_share_outputs(ledger->chain, id, COIN_AUX, outputs, &aux.outputs_count);
+    if (found != FOUND_YES)
+        return found;
+    make_aux_block(&aux, share, header);
+    aux_commitment(header, commitment);
+    return FOUND_YES;
+}
+
+// Sets the txid of a block of the pool's own chain that has its outputs.
+static MUST_USE enum found find_txid(struct ledger *ledger, const struct share *share,
+                                     struct ledger_block *block)
+{
+    uint8_t commitment[COINBASE_AUX_SIZE];
+    enum found found =
+        share->has_aux_work ? find_commitment(ledger, share, &block->share, commitment) : FOUND_YES;
+    if (found != FOUND_YES)
+        return found;
+    const uint8_t *own_aux = share->info.has_aux ? share->info.aux : NULL;
+    const struct coinbase_spec spec = {.height = block->height,
+                                       .aux = share->has_aux_work ? commitment : own_aux,
+                                       .outputs = block->outputs,
+                                       .outputs_count = block->outputs_count,
+                                       .witness_commitment =
+                                           share->has_witness ? &share->witness_commitment : NULL};
+    struct coinbase_prefix prefix;
+    struct hash256 info_hash;
+    struct buffer bytes;
+    buffer_init(&bytes, coinbase_prefix_size_max(COINBASE_OUTPUTS_MAX));
+    coinbase_write_prefix(&spec, &bytes);
+    coinbase_prefix_init(&prefix, bytes.data, bytes.size, share->is_early);
+    share_info_hash(&share->info, &info_hash);
+    coinbase_txid(&prefix, &(struct coinbase_end){&info_hash, share->extranonce, block->height},
+                  &block->txid);
+    buffer_clear(&bytes);
+    return FOUND_YES;
+}
+
+// FOUND_YES: that took the computation of a payout list. Adds nothing with FOUND_LATER.
+static MUST_USE enum found add_share(struct ledger *ledger, struct coin_book *book,
+                                     const struct hash256 *id)
+{
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     struct ledger_block facts = {.coin = book->coin, .share = *id, .outputs = outputs};
     struct share share;
     struct hash256 pow;
-    if (sharechain_share_stored(ledger->chain, id, &share, &pow) != FOUND_YES ||
-        !describe(ledger, &share, &facts) || is_known(book, &facts))
-        return false;
+    uint8_t header[HEADER_SIZE];
+    enum found found = sharechain_share_stored(ledger->chain, id, &share, &pow);
+    if (found != FOUND_YES)
+        return found;
+    if (!describe(ledger, &share, &facts) || is_known(book, &facts))
+        return FOUND_NO;
     // The window of one of a new node's first shares lies below the root. The daemon's chain
     // supplies such outputs.
-    bool has_outputs = sharechain_share_outputs(ledger->chain, id, book->coin, outputs,
-                                                &facts.outputs_count) == FOUND_YES;
-    bool has_header = book->coin == COIN_OWN && is_on_best_headers(ledger, &facts);
-    if (sharechain_reads_refused(ledger->chain) != reads_refused ||
-        (book->coin == COIN_AUX && !has_outputs))
-        return true;
-    if (book->coin == COIN_AUX) {
-        set_aux_id(&facts, &share);
+    found = sharechain_share_outputs(ledger->chain, id, book->coin, outputs, &facts.outputs_count);
+    if (book->coin == COIN_AUX && found == FOUND_YES) {
+        make_aux_block(&facts, &share, header);
         ledger_add_pair(ledger, &(struct payee){share.info.payout_script, share.info.aux_script});
+        ledger_add(ledger, &facts);
     }
+    if (book->coin == COIN_AUX || found == FOUND_LATER)
+        return found == FOUND_LATER ? FOUND_LATER : FOUND_YES;
+    enum found on_best = find_on_best_headers(ledger, &facts);
+    if (on_best == FOUND_LATER ||
+        (found == FOUND_YES && find_txid(ledger, &share, &facts) == FOUND_LATER))
+        return FOUND_LATER;
     struct ledger_block *block = ledger_add(ledger, &facts);
-    if (has_header && !block->upkeep.is_stored)
+    if (on_best == FOUND_YES && !block->upkeep.is_stored)
         ledger_store_block(ledger, block);
-    return true;
+    return FOUND_YES;
 }
 
 // True if the next call should follow soon.
@@ -141,7 +196,6 @@ static bool follow_shares(struct ledger *ledger, struct coin_book *book)
         book->next_share = 0;
     }
     for (unsigned i = 0; i < SHARES_AT_ONCE; i++) {
-        uint64_t reads_refused = sharechain_reads_refused(ledger->chain);
         uint64_t next = book->next_share;
         struct hash256 id;
         book->has_read_shares = !sharechain_next_block_share(ledger->chain, book->coin, &next, &id);
@@ -152,11 +206,11 @@ static bool follow_shares(struct ledger *ledger, struct coin_book *book)
         // The daemon's answers set the pace, so that no block is dropped before it is checked.
         if (book->has_tip && book->has_questions)
             return false;
-        bool is_costly = add_share(ledger, book, &id);
-        if (sharechain_reads_refused(ledger->chain) != reads_refused)
+        enum found added = add_share(ledger, book, &id);
+        if (added == FOUND_LATER)
             return false;
         book->next_share = next;
-        if (is_costly)
+        if (added == FOUND_YES)
             break;
     }
     return true;

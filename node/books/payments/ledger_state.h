@@ -3,7 +3,9 @@
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_STATE_H
 
 #include "node/base/map.h"
+#include "node/books/payments/coinbases.h"
 #include "node/books/payments/ledger.h"
+#include "node/books/payments/unread.h"
 
 #define SCAN_MARKS    256 // the deepest reorganisation after which blocks are read again
 #define STRANGERS_MAX 32
@@ -15,11 +17,20 @@ struct block_array {
 
 // How far the daemon's chain has been read.
 struct scan {
-    int64_t height;  // of the last block read or skipped; -1: not begun
-    int64_t until_s; // time of the last block read, at least that of the pool's beginning
-    bool has_skipped;
-    enum gap_cause cause;       // of that
+    int64_t height;       // of the last block read or skipped; -1: not begun
+    int64_t until_s;      // time of the last block read, at least that of the pool's beginning
+    bool has_skipped;     // the blocks before the first one to read
+    enum gap_cause cause; // GAP_JOINED_LATER; earlier releases also skipped refused blocks
     uint32_t marks[SCAN_MARKS]; // beginnings of the newest ids, by height; 0: unknown
+};
+
+// How far the transaction ids of earlier payments have been completed since the start.
+struct txid_work {
+    struct block_coinbase last; // the record that was read last
+    bool is_wanted;             // that block, from a daemon
+    bool is_done;
+    unsigned refusals; // in a row
+    bool has_refusal;
 };
 
 // The blocks of one coin.
@@ -42,7 +53,13 @@ struct coin_book {
     bool has_dropped; // a block that the daemon was never asked about
 
     struct scan scan;
+    struct unread unread;
+    struct coinbase_search search;
+    struct txid_work txids;
     bool is_stalled;
+    // Blocks up to either of these were found before this start. The node's clock may be wrong.
+    int64_t start_height; // of the first tip
+    uint32_t start_time;  // of the newest link when the first block was read
     // The newest blocks with the tag of shoal that pay unknown miners; outputs NULL: a free slot.
     struct ledger_block strangers[STRANGERS_MAX];
     struct ring strangers_ring;
@@ -79,6 +96,8 @@ void coin_book_add_found(struct coin_book *book, struct ledger_block *block);
 void coin_book_remove(struct coin_book *book, size_t i);
 // The daemon is asked about the block again.
 void coin_book_recheck(struct coin_book *book, struct ledger_block *block);
+// is_behind: the blocks above the last one read count as a gap until now_s.
+void coin_book_gaps(const struct coin_book *book, bool is_behind, int64_t now_s, struct gaps *gaps);
 
 // ledger_store.c
 bool ledger_load(struct ledger *ledger);
@@ -89,6 +108,8 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block);
 void ledger_store_scan(struct ledger *ledger, struct coin_book *book);
 
 // ledger.c
+// A time after everything that the node has seen so far, by the chains and not by its clock.
+int64_t ledger_last_time(const struct ledger *ledger);
 // Makes payments and gaps agree with the block's state.
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block);
 // Repeats that for one block that waits for the disk. True if there may be more.
@@ -99,9 +120,16 @@ bool ledger_check_pairs(struct ledger *ledger);
 bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 
 // ledger_scan.c
-// Chooses the first block to read, at the first tip.
-void ledger_scan_begin(struct ledger *ledger, struct coin_book *book);
+// Chooses the next block to read, at each new tip.
+void ledger_scan_plan(struct ledger *ledger, struct coin_book *book);
+// Turns the gaps of refused blocks that earlier releases saved into unread ranges.
+void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book);
 // Adds the next due stranger if its miners have become known. True if there are more.
 bool ledger_scan_strangers(struct ledger *ledger, struct coin_book *book);
+
+// ledger_txids.c
+// Lists a paying block whose transaction id is unknown. False if a read is late.
+bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block);
+void ledger_retry_txids(struct coin_book *book);
 
 #endif

@@ -161,6 +161,7 @@ void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
     buffer_init(&value, BLOCK_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     block_fields(&codec, block);
+    coinbases_save(ledger->store, block);
     record_put(ledger->store, block_kinds[block->coin], name_of(&key),
                (struct bytes_view){value.data, value.size});
     buffer_clear(&value);
@@ -310,20 +311,20 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
 }
 
 // This function and the following ones return false if the disk has failed.
-static bool load_scan(struct ledger *ledger, struct coin_book *book)
+static bool load_scan(struct store *store, enum coin coin, struct scan *loaded)
 {
-    struct record_key key = scan_key(book->coin);
+    struct record_key key = scan_key(coin);
     uint8_t bytes[SCAN_SIZE_MAX];
     struct buffer value;
     struct scan scan = {.height = 0};
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    enum found found = record_get(ledger->store, RECORD_SCAN, name_of(&key), &value);
+    enum found found = record_get(store, RECORD_SCAN, name_of(&key), &value);
     if (found != FOUND_YES)
         return found == FOUND_NO;
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
     scan_fields(&codec, &scan);
     if (codec_is_done(&codec))
-        book->scan = scan;
+        *loaded = scan;
     return true;
 }
 
@@ -357,27 +358,57 @@ static bool derive_pairs(struct ledger *ledger)
     }
     enum found has_paid = payments_read_payees(ledger->store, COIN_AUX, NULL, &paid);
     if (has_paid == FOUND_YES)
-        payments_mark_unpaired(ledger->store, ledger->started_s);
+        payments_mark_unpaired(ledger->store, ledger_last_time(ledger));
     return has_paid != FOUND_LATER;
 }
 
-static bool load_book(struct ledger *ledger, struct coin_book *book)
+static bool load_solo_times(struct ledger *ledger, const struct coin_book *book)
 {
-    struct ledger_loading loading = {ledger, book->coin};
-    const struct record_walk blocks = {
-        .kind = block_kinds[book->coin], .visitor = load_block, .context = &loading};
-    return record_each(ledger->store, &blocks) != FOUND_LATER && derive_states(ledger, book) &&
-           load_scan(ledger, book) &&
-           gaps_load(&book->gaps, ledger->store, book->coin) != FOUND_LATER;
+    for (size_t i = 0; i < book->found.count; i++) {
+        struct ledger_block *block = book->found.items[i];
+        struct block_coinbase coinbase = {
+            .coin = book->coin, .height = block->height, .id = block->id};
+        if (block->is_solo && coinbases_get(ledger->store, &coinbase) == FOUND_LATER)
+            return false;
+        if (coinbase.time != 0)
+            block->time = coinbase.time;
+    }
+    return true;
+}
+
+static bool load_progress(struct store *store, struct coin_book *book)
+{
+    return load_scan(store, book->coin, &book->scan) &&
+           gaps_load(&book->gaps, store, book->coin) != FOUND_LATER &&
+           unread_load(&book->unread, store, book->coin) != FOUND_LATER;
+}
+
+enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, struct gaps *gaps)
+{
+    struct coin_book book = {.coin = coin, .scan.height = -1};
+    if (!load_progress(store, &book))
+        return FOUND_LATER;
+    coin_book_gaps(&book, false, now_s, gaps);
+    return gaps->count > 0 ? FOUND_YES : FOUND_NO;
 }
 
 bool ledger_load(struct ledger *ledger)
 {
     const struct record_walk finds = {.kind = RECORD_FIND, .visitor = load_find, .context = ledger};
-    if (!load_book(ledger, &ledger->books[COIN_OWN]) ||
-        !load_book(ledger, &ledger->books[COIN_AUX]) ||
-        record_each(ledger->store, &finds) == FOUND_LATER)
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct coin_book *book = &ledger->books[coin];
+        struct ledger_loading loading = {ledger, coin};
+        const struct record_walk blocks = {
+            .kind = block_kinds[coin], .visitor = load_block, .context = &loading};
+        if (record_each(ledger->store, &blocks) == FOUND_LATER || !derive_states(ledger, book) ||
+            !load_progress(ledger->store, book))
+            return false;
+        ledger_scan_migrate(ledger, book);
+    }
+    if (record_each(ledger->store, &finds) == FOUND_LATER ||
+        !load_solo_times(ledger, &ledger->books[COIN_OWN]) ||
+        !load_solo_times(ledger, &ledger->books[COIN_AUX]))
         return false;
-    return ledger->books[COIN_AUX].scan.height >= 0 ||
-           derive_pairs(ledger); // earlier releases did not scan
+    // Earlier releases did not scan.
+    return ledger->books[COIN_AUX].scan.height >= 0 || derive_pairs(ledger);
 }

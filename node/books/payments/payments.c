@@ -44,6 +44,17 @@ static struct payment_key key_of(const struct ledger_block *block, size_t output
     return key;
 }
 
+bool payments_is_first(struct bytes_view key, int64_t *height, struct hash256 *id)
+{
+    struct reader name = reader_init(key.data, key.size);
+    read_u8(&name);
+    read_view(&name, read_u8(&name));
+    *height = read_u32_be(&name);
+    bool is_first = read_u16(&name) == 0;
+    read_bytes(&name, id->bytes, sizeof(id->bytes));
+    return is_first && reader_is_done(&name);
+}
+
 // Height and id are in the key.
 static void payment_fields(struct codec *codec, struct payment *payment)
 {

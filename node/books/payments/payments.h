@@ -18,6 +18,8 @@ bool payments_set(struct store *store, const struct ledger_block *block, bool is
 // Finds the saved payments of the block, and sets *time to theirs.
 MUST_USE enum found payments_find(struct store *store, const struct ledger_block *block,
                                   uint32_t *time);
+// True if this key of a payment is that of its block's first output. Sets height and id then.
+bool payments_is_first(struct bytes_view key, int64_t *height, struct hash256 *id);
 
 struct payment {
     struct hash256 id;   // of the block

@@ -131,7 +131,31 @@ static void on_block(void *context, const struct daemon_answer *answer)
     free(bytes);
 }
 
-void watch_request_block(struct backend *backend, const struct hash256 *id,
+static bool can_supply(const struct backend *backend, unsigned excluded, size_t daemon)
+{
+    return daemon < backend->config.daemons_count && (excluded >> daemon & 1) == 0 &&
+           (daemon == backend->active || backend->daemons[daemon].state == DAEMON_READY);
+}
+
+bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon)
+{
+    if (!can_supply(backend, excluded, *daemon))
+        *daemon = backend->active;
+    for (size_t i = 0; i < backend->config.daemons_count && !can_supply(backend, excluded, *daemon);
+         i++)
+        *daemon = i;
+    return can_supply(backend, excluded, *daemon);
+}
+
+uint64_t watch_arrivals(const struct backend *backend)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < backend->config.daemons_count; i++)
+        sum += can_supply(backend, 0, i) ? backend->daemons[i].failures_count + 1 : 0;
+    return sum;
+}
+
+void watch_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
                          const struct watch_events *events)
 {
     char text[65];
@@ -144,6 +168,6 @@ void watch_request_block(struct backend *backend, const struct hash256 *id,
         json_write_bool(writer, NULL, false);
     else
         json_write_i64(writer, NULL, 0);
-    call_slot_send(&backend->watch.block, backend_active(backend),
+    call_slot_send(&backend->watch.block, &backend->daemons[daemon],
                    backend->config.template_timeout_ms, on_block, false);
 }

@@ -39,7 +39,15 @@ bool watch_is_busy(const struct backend *backend);
 // These need a tip and a backend that is not busy. count: 1 to WATCH_QUESTIONS_MAX.
 void watch_ask(struct backend *backend, const struct watch_question *questions, size_t count,
                const struct watch_events *events);
-void watch_request_block(struct backend *backend, const struct hash256 *id,
+// daemon: from watch_choose_daemon.
+void watch_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
                          const struct watch_events *events);
+
+// Any daemon that works can supply a block, and one may have what another has pruned. Keeps *daemon
+// if it works and its bit is not in `excluded`, else sets it to such a one, by preference the one
+// in use. False if there is none.
+bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon);
+// A number that rises when a daemon begins to work, also after a restart.
+uint64_t watch_arrivals(const struct backend *backend);
 
 #endif

@@ -227,6 +227,16 @@ void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const 
         http_wake(daemon->server);
 }
 
+void coin_daemon_prune(struct coin_daemon *daemon, int64_t height)
+{
+    daemon->core->pruned_below = height;
+}
+
+uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon)
+{
+    return daemon->core->getblock_count;
+}
+
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count)
 {
     struct script script;
@@ -262,10 +272,12 @@ static const struct block *block_at(const struct coin_daemon *daemon, int64_t he
 struct coin_block coin_daemon_block(const struct coin_daemon *daemon, int64_t height)
 {
     const struct block *block = block_at(daemon, height);
-    char id[65];
+    char id[65], txid[65];
     hash_to_display(&block->id, id);
+    hash_to_display(&block->txs[0].summary.txid, txid);
     struct coin_block view = {.height = height,
                               .id = world_text(daemon->world, "%s", id),
+                              .txid = world_text(daemon->world, "%s", txid),
                               .version = block->header.version,
                               .time = block->header.time,
                               .transactions = block->txs_count};

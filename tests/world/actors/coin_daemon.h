@@ -48,6 +48,10 @@ void coin_daemon_require(struct coin_daemon *daemon, const char *login);
 void coin_daemon_use_usual_port(struct coin_daemon *daemon);
 // Replaces the fault, for one RPC or for all if `method` is NULL.
 void coin_daemon_break(struct coin_daemon *daemon, enum fault_kind fault, const char *method);
+// From now on it refuses to supply the blocks below this height; 0: none.
+void coin_daemon_prune(struct coin_daemon *daemon, int64_t height);
+// The calls of getblock that it has answered or refused so far.
+uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon);
 
 // Adds blocks of other pools, at once: advance to let nodes notice them.
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);
@@ -58,6 +62,7 @@ void coin_daemon_reorganise(struct coin_daemon *daemon, unsigned count);
 struct coin_block {
     int64_t height;
     const char *id;         // as the API shows it
+    const char *txid;       // of the coinbase
     uint32_t version, time; // of the header
     size_t transactions;    // with the coinbase
     size_t payouts;         // outputs of the coinbase with an amount

@@ -12,8 +12,8 @@
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
-#define DAY_S       86400
-#define WEEK_BLOCKS 10080 // of the auxiliary chain
+#define DAY_S         86400
+#define NEWEST_BLOCKS 120 // of the auxiliary chain
 
 struct test {
     struct pool pool;
@@ -193,7 +193,7 @@ static void times_of_unread_blocks_are_gaps(void **state)
     int64_t height;
     answer_at(test, 50000);
     assert_true(ledger_scan_height(test->ledger, COIN_AUX, &height));
-    assert_int_equal(height, 50000 - WEEK_BLOCKS + 1);
+    assert_int_equal(height, 50000 - NEWEST_BLOCKS + 1);
     scan(test, INT64_C(30) * DAY_S, &prev);
     scan(test, INT64_C(31) * DAY_S, &prev);
     assert_true(ledger_scan_block(test->ledger, COIN_AUX, NULL, 0));
@@ -206,7 +206,7 @@ static void times_of_unread_blocks_are_gaps(void **state)
     ledger_set_stalled(test->ledger, COIN_AUX, true);
     ledger_gaps(test->ledger, COIN_AUX, now_s, &gaps);
     assert_int_equal(gaps.count, 3);
-    assert_gap(test, &gaps.items[0], GAP_JOINED_LATER, 0, 30);
+    assert_gap(test, &gaps.items[0], GAP_NO_DAEMON, 0, 30);
     assert_gap(test, &gaps.items[1], GAP_NO_BLOCKS, 31, 33);
     assert_gap(test, &gaps.items[2], GAP_NO_DAEMON, 35, 40);
     ledger_gaps(test->ledger, COIN_OWN, now_s, &gaps);

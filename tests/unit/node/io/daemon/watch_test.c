@@ -99,11 +99,11 @@ static void only_an_error_reply_counts_as_a_refusal_of_a_block(void **state)
     const struct hash256 id = {{7}};
     world_init(&world, 1);
     begin(&world);
-    watch_request_block(world.backend, &id, &events);
+    watch_request_block(world.backend, 0, &id, &events);
     world_run_until(&world, is_idle);
     assert_int_equal(answers.refusals, 1);
     world_kill(&world, 0);
-    watch_request_block(world.backend, &id, &events);
+    watch_request_block(world.backend, 0, &id, &events);
     world_run_until(&world, is_idle);
     assert_int_equal(answers.refusals, 1);
     world_clear(&world);

@@ -1,0 +1,64 @@
+// Completes the transaction ids of payments that earlier releases saved. A search through all
+// payments lists the blocks that lack one. A daemon then supplies them, the newest first.
+#include "node/books/payments/ledger_state.h"
+#include "node/coin/block_payouts.h"
+
+bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block)
+{
+    struct block_coinbase coinbase = {
+        .coin = block->coin, .height = block->height, .id = block->id};
+    enum found found =
+        hash_is_zero(&block->txid) ? coinbases_get(ledger->store, &coinbase) : FOUND_YES;
+    if (found == FOUND_NO) {
+        coinbases_put(ledger->store, &coinbase);
+        ledger->books[block->coin].txids = (struct txid_work){.is_done = false};
+    }
+    return found != FOUND_LATER;
+}
+
+bool ledger_seek_txid(struct ledger *ledger, enum coin coin)
+{
+    struct txid_work *work = &ledger->books[coin].txids;
+    if (coinbases_search(ledger->store, coin, &ledger->books[coin].search) != FOUND_NO)
+        return true;
+    if (work->is_done || work->is_wanted)
+        return false;
+    work->last.coin = coin;
+    enum found found = coinbases_next_unknown(ledger->store, &work->last);
+    work->is_done = found == FOUND_NO;
+    work->is_wanted = found == FOUND_YES;
+    return found == FOUND_LATER;
+}
+
+bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *height)
+{
+    const struct coin_book *book = &ledger->books[coin];
+    *height = book->txids.last.height;
+    return book->txids.is_wanted && book->has_tip && *height <= book->tip.height;
+}
+
+void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size)
+{
+    struct txid_work *work = &ledger->books[coin].txids;
+    struct block_coinbase coinbase = work->last;
+    struct hash256 id;
+    work->is_wanted = false;
+    if (bytes == NULL || !block_payouts_txid(bytes, size, coin == COIN_AUX, &coinbase.txid)) {
+        work->has_refusal = true;
+        work->is_done = ++work->refusals == REFUSALS_MAX;
+        return;
+    }
+    work->refusals = 0;
+    header_id(bytes, &id);
+    // An orphaned block needs no id. If it returns to the chain, it is listed again.
+    if (hash_equal(&id, &coinbase.id))
+        coinbases_put(ledger->store, &coinbase);
+    else
+        coinbases_remove(ledger->store, &coinbase);
+}
+
+void ledger_retry_txids(struct coin_book *book)
+{
+    if (book->txids.has_refusal)
+        book->txids = (struct txid_work){.is_done = false};
+}

@@ -1,0 +1,197 @@
+#include "node/books/payments/unread.h"
+#include <string.h>
+#include "node/base/codec.h"
+
+#define VERSION         1
+#define RECORD_SIZE_MAX (2 + UNREAD_MAX * (5 * 8 + 1 + 4 + 1))
+
+void unread_remove(struct unread *unread, struct unread_range *range)
+{
+    const struct unread_range *end = &unread->items[--unread->count];
+    memmove(range, range + 1, (size_t)(end - range) * sizeof(*range));
+}
+
+// The blocks in between are read a second time, which changes nothing.
+static void join(struct unread_range *older, const struct unread_range *newer)
+{
+    older->low = newer->low < older->low ? newer->low : older->low;
+    older->high = newer->high > older->high ? newer->high : older->high;
+    older->until_s = newer->until_s;
+    older->cause = newer->cause;
+    older->refusals = newer->refusals;
+    older->is_seeking = false;
+}
+
+static void keep_within_limit(struct unread *unread)
+{
+    struct unread_range *items = unread->items, *closest = items;
+    if (unread->count <= UNREAD_MAX)
+        return;
+    for (size_t i = 1; i + 1 < unread->count; i++) {
+        if (items[i + 1].since_s - items[i].until_s < closest[1].since_s - closest->until_s)
+            closest = &items[i];
+    }
+    join(closest, closest + 1);
+    unread_remove(unread, closest + 1);
+}
+
+bool unread_add(struct unread *unread, const struct unread_range *range)
+{
+    struct unread_range *last = unread->count == 0 ? NULL : &unread->items[unread->count - 1];
+    if (last != NULL && last->stop_s == 0 && range->stop_s == 0 && last->high + 1 >= range->low) {
+        bool is_new = last->cause != range->cause;
+        join(last, range);
+        return is_new;
+    }
+    unread->items[unread->count++] = *range;
+    keep_within_limit(unread);
+    return true;
+}
+
+bool unread_end(struct unread *unread, int64_t time_s)
+{
+    bool has_ended = false;
+    for (size_t i = 0; i < unread->count; i++) {
+        if (unread->items[i].until_s == 0) {
+            unread->items[i].until_s = time_s;
+            has_ended = true;
+        }
+    }
+    return has_ended;
+}
+
+static int64_t next_height(const struct unread_range *range)
+{
+    return range->is_seeking ? (range->below + range->high + 1) / 2 : range->high - range->refusals;
+}
+
+struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int64_t *height)
+{
+    for (size_t i = unread->count; i > 0; i--) {
+        struct unread_range *range = &unread->items[i - 1];
+        *height = next_height(range);
+        if (range->refusals < REFUSALS_MAX && *height >= range->low && *height <= tip_height)
+            return range;
+    }
+    return NULL;
+}
+
+bool unread_refuse(struct unread_range *range)
+{
+    bool is_new = range->cause != GAP_NO_BLOCKS;
+    range->cause = GAP_NO_BLOCKS;
+    // A pruned daemon lacks the old blocks, so the search goes on above this one.
+    if (range->is_seeking)
+        range->below = next_height(range);
+    else
+        range->refusals++;
+    range->is_seeking &= range->below < range->high;
+    return is_new;
+}
+
+bool unread_seek(struct unread_range *range, int64_t time_s)
+{
+    int64_t height = next_height(range);
+    if (range->stop_s != 0 && range->until_s != 0 && time_s > range->until_s + DISORDER_S &&
+        height > range->low) {
+        range->below = range->is_seeking ? range->below : range->low;
+        range->high = height - 1;
+        range->refusals = 0;
+    } else if (range->is_seeking) {
+        range->below = height;
+    } else {
+        return false;
+    }
+    range->is_seeking = range->below < range->high;
+    return true;
+}
+
+bool unread_take(struct unread *unread, struct unread_range *range, int64_t time_s)
+{
+    int64_t height = next_height(range);
+    bool is_exact = range->stop_s == 0 || range->until_s == 0;
+    struct unread_range refused = {.low = height + 1,
+                                   .high = range->high,
+                                   .since_s = time_s,
+                                   .until_s = range->until_s,
+                                   .cause = GAP_NO_BLOCKS,
+                                   .refusals = range->refusals};
+    if (range->refusals > 0 && unread->count == UNREAD_MAX) {
+        range->refusals = REFUSALS_MAX;
+        return false;
+    }
+    if (range->refusals > 0) {
+        const struct unread_range *end = &unread->items[unread->count++];
+        memmove(range + 2, range + 1, (size_t)(end - range - 1) * sizeof(*range));
+        range[1] = refused;
+    }
+    range->high = height - 1;
+    range->until_s = is_exact || time_s < range->until_s ? time_s : range->until_s;
+    range->cause = GAP_NO_DAEMON;
+    range->refusals = 0;
+    return true;
+}
+
+void unread_retry(struct unread *unread)
+{
+    for (size_t i = 0; i < unread->count; i++)
+        unread->items[i].refusals = 0;
+}
+
+void unread_add_gaps(const struct unread *unread, int64_t now_s, struct gaps *gaps)
+{
+    for (size_t i = 0; i < unread->count; i++) {
+        const struct unread_range *range = &unread->items[i];
+        int64_t until_s = range->until_s == 0 ? now_s : range->until_s;
+        if (range->is_first && range->until_s != 0 && until_s <= range->since_s)
+            continue; // before the pool's beginning
+        gaps_add(gaps, &(struct gap){range->cause, range->since_s,
+                                     until_s > range->since_s ? until_s : range->since_s, 0});
+    }
+}
+
+static void unread_fields(struct codec *codec, struct unread *unread)
+{
+    codec_version(codec, VERSION);
+    codec_count(codec, "count", &unread->count, UNREAD_MAX);
+    for (size_t i = 0; i < unread->count; i++) {
+        struct unread_range *range = &unread->items[i];
+        codec_i64(codec, "low", &range->low);
+        codec_i64(codec, "high", &range->high);
+        codec_i64(codec, "since", &range->since_s);
+        codec_i64(codec, "until", &range->until_s);
+        range->cause = codec_enum(codec, "cause", range->cause, GAP_CAUSES_COUNT);
+        codec_u32(codec, "mark", &range->mark);
+        codec_bool(codec, "is_first", &range->is_first);
+        codec_i64(codec, "stop", &range->stop_s);
+    }
+}
+
+enum found unread_load(struct unread *unread, struct store *store, enum coin coin)
+{
+    const uint8_t key = (uint8_t)coin;
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    *unread = (struct unread){.count = 0};
+    enum found found = record_get(store, RECORD_UNREAD, (struct bytes_view){&key, 1}, &value);
+    if (found != FOUND_YES)
+        return found;
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    unread_fields(&codec, unread);
+    if (!codec_is_done(&codec))
+        unread->count = 0;
+    return FOUND_YES;
+}
+
+void unread_save(struct unread *unread, struct store *store, enum coin coin)
+{
+    const uint8_t key = (uint8_t)coin;
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    unread_fields(&codec, unread);
+    record_put(store, RECORD_UNREAD, (struct bytes_view){&key, 1},
+               (struct bytes_view){value.data, value.size});
+}

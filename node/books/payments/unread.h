@@ -1,0 +1,62 @@
+// The blocks of a coin's chain that the scan has passed without reading them, as ranges of heights.
+// They are read later, the newest first, and are stated as gaps until then. ledger_scan.c examines
+// the blocks. Each coin has one record: RECORD_UNREAD, with the coin as its key.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_UNREAD_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_UNREAD_H
+
+#include "node/books/payments/gaps.h"
+
+#define UNREAD_MAX GAPS_MAX // of a coin; beyond that, the two closest become one
+// Refusals in a row after which the daemons are taken to lack all older blocks, too.
+#define REFUSALS_MAX 3
+// How far the times of blocks can be out of order.
+#define DISORDER_S (INT64_C(3) * 3600)
+
+struct unread_range {
+    int64_t low, high;    // heights, both included
+    int64_t since_s;      // time of the block below
+    int64_t until_s;      // time of the block above; 0: the scan has not read one yet
+    enum gap_cause cause; // GAP_NO_BLOCKS or GAP_NO_DAEMON
+    uint32_t mark;        // of the block below, as in struct scan; 0: unknown
+    bool is_first;        // the blocks below are never read, and since_s is the pool's beginning
+    // Earlier releases saved only the times of a gap. The heights are then mere bounds, and the
+    // blocks from stop_s to until_s are unread. 0: the heights are exact.
+    int64_t stop_s;
+
+    // Not stored
+    unsigned refusals; // of the blocks from `high` down
+    bool is_seeking;   // the height of until_s, by bisection between `below` and `high`
+    int64_t below;
+};
+
+struct unread {
+    struct unread_range items[UNREAD_MAX + 1]; // the oldest first
+    size_t count;
+};
+
+// Adds the newest range, or extends the one that it touches. True if the newest range had another
+// cause or did not touch it.
+bool unread_add(struct unread *unread, const struct unread_range *range);
+// The scan has read a block with this time. True if that ends a range.
+bool unread_end(struct unread *unread, int64_t time_s);
+
+// The newest range that has a block to request, and that block's height. NULL if there is none.
+struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int64_t *height);
+// No daemon supplies that block. True if the range had another cause so far.
+bool unread_refuse(struct unread_range *range);
+// Takes the time of that block. True if it has only narrowed the bounds of the range.
+bool unread_seek(struct unread_range *range, int64_t time_s);
+// Takes that block out of the range. It keeps the part below, which may be empty; refused blocks
+// above become a range of their own. False if there is no room for that: the range stays whole.
+bool unread_take(struct unread *unread, struct unread_range *range, int64_t time_s);
+void unread_remove(struct unread *unread, struct unread_range *range);
+// The refused blocks are requested again.
+void unread_retry(struct unread *unread);
+
+// Adds the times of all ranges. One without an end lasts until now_s.
+void unread_add_gaps(const struct unread *unread, int64_t now_s, struct gaps *gaps);
+
+MUST_USE enum found unread_load(struct unread *unread, struct store *store, enum coin coin);
+void unread_save(struct unread *unread, struct store *store, enum coin coin);
+
+#endif

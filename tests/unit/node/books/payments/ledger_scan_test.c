@@ -1,0 +1,441 @@
+// Which blocks the ledger wants from a daemon whose chain is a table, and the gaps that it states
+// meanwhile. tests/world/scenes/gaps_test.c has whole nodes.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/books/payments/ledger.h"
+#include "node/coin/pow/sha256.h"
+#include "tests/support/hanging_store.h"
+#include "tests/support/share_maker.h"
+#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+
+// Of the auxiliary chain, with a block a minute.
+#define BLOCKS        16000
+#define WEEK_BLOCKS   10080
+#define NEWEST_BLOCKS 120
+
+struct test {
+    struct pool pool;
+    struct port_node node;
+    struct ledger *ledger;
+    int64_t clock_s;
+    struct hash256 ids[BLOCKS + 1];
+    int64_t fork; // blocks above this height are those of another branch; 0: none
+    int64_t pruned_below, damaged;
+    bool is_read[BLOCKS + 1];
+    size_t requests;
+};
+
+struct made_block {
+    uint8_t bytes[512];
+    size_t size;
+    struct hash256 txid;
+};
+
+static uint32_t time_at(const struct test *test, int64_t height)
+{
+    return test->pool.genesis_time + 60 * (uint32_t)height;
+}
+
+// Blocks 100 and 200 have the tag of a pool, and pay an unknown miner.
+static struct made_block block_at(const struct test *test, int64_t height)
+{
+    const struct coinbase_output output = {1000, maker_aux_script(1)};
+    const struct aux_work work = {.prev = test->ids[height - 1],
+                                  .time = time_at(test, height),
+                                  .bits = test->fork != 0 && height > test->fork,
+                                  .height = (uint32_t)height,
+                                  .value = output.amount};
+    struct made_block made = {.bytes[HEADER_SIZE] = 1};
+    struct buffer coinbase;
+    buffer_init_fixed(&coinbase, made.bytes + HEADER_SIZE + 1, 256);
+    if (height == 100 || height == 200)
+        aux_block_make(&work, &output, 1, &coinbase, made.bytes);
+    else
+        aux_block_make_solo(&work, &output.script, &coinbase, made.bytes);
+    made.size = HEADER_SIZE + 1 + coinbase.size;
+    sha256d(coinbase.data, coinbase.size, &made.txid);
+    return made;
+}
+
+static void make_chain(struct test *test)
+{
+    for (int64_t height = 1; height <= BLOCKS; height++)
+        header_id(block_at(test, height).bytes, &test->ids[height]);
+}
+
+static void set_tip(struct test *test, int64_t height)
+{
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){test->ids[height], height});
+    while (ledger_follow(test->ledger)) {
+    }
+}
+
+static void restart(struct test *test, int64_t tip)
+{
+    ledger_free(test->ledger);
+    test->ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, test->clock_s);
+    assert_true(ledger_is_loaded(test->ledger));
+    set_tip(test, tip);
+}
+
+static int set_up(void **state)
+{
+    struct test *test = calloc(1, sizeof(*test));
+    port_pool_aux(&test->pool);
+    port_node_open(&test->node, &test->pool, 1);
+    test->clock_s = time_at(test, BLOCKS);
+    make_chain(test);
+    *state = test;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct test *test = *state;
+    ledger_free(test->ledger);
+    port_node_close(&test->node);
+    free(test);
+    return 0;
+}
+
+// Answers the ledger's next request, and returns its height; 0 if there is none.
+static int64_t supply(struct test *test)
+{
+    int64_t height;
+    while (ledger_seek_txid(test->ledger, COIN_AUX)) {
+    }
+    bool is_scan = ledger_scan_height(test->ledger, COIN_AUX, &height);
+    bool is_unread = !is_scan && ledger_unread_height(test->ledger, COIN_AUX, &height);
+    if (!is_scan && !is_unread && !ledger_txid_height(test->ledger, COIN_AUX, &height))
+        return 0;
+    const struct made_block made = block_at(test, height);
+    const uint8_t *bytes =
+        height < test->pruned_below || height == test->damaged ? NULL : made.bytes;
+    test->requests++;
+    test->is_read[height] |= bytes != NULL;
+    if (is_scan)
+        ledger_scan_block(test->ledger, COIN_AUX, bytes, made.size);
+    else if (is_unread)
+        ledger_unread_block(test->ledger, COIN_AUX, bytes, made.size);
+    else
+        ledger_txid_block(test->ledger, COIN_AUX, bytes, made.size);
+    return height;
+}
+
+// Returns the number of requests.
+static size_t supply_all(struct test *test)
+{
+    test->requests = 0;
+    while (supply(test) != 0) {
+    }
+    return test->requests;
+}
+
+static size_t count_gaps(const struct test *test, enum gap_cause cause, struct gap *last)
+{
+    struct gaps gaps;
+    size_t count = 0;
+    ledger_gaps(test->ledger, COIN_AUX, test->clock_s, &gaps);
+    for (size_t i = 0; i < gaps.count; i++) {
+        if (gaps.items[i].cause == cause && ++count > 0 && last != NULL)
+            *last = gaps.items[i];
+    }
+    return count;
+}
+
+// The only gap with this cause has the times of these two blocks.
+static void assert_gap(const struct test *test, enum gap_cause cause, int64_t since, int64_t until)
+{
+    struct gap gap = {.height = 0};
+    assert_int_equal(count_gaps(test, cause, &gap), 1);
+    assert_int_equal(gap.since_s, time_at(test, since));
+    assert_int_equal(gap.until_s, time_at(test, until));
+}
+
+static void assert_all_read(const struct test *test, int64_t low, int64_t high)
+{
+    for (int64_t height = low; height <= high; height++)
+        assert_true(test->is_read[height]);
+    assert_int_equal(count_gaps(test, GAP_NO_BLOCKS, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_NO_DAEMON, NULL), 0);
+}
+
+static void newest_blocks_come_first_and_restarts_lose_no_range(void **state)
+{
+    struct test *test = *state;
+    restart(test, 50);
+    supply_all(test);
+    restart(test, 2050);
+    assert_int_equal(supply(test), 2050 - NEWEST_BLOCKS + 1);
+    while (supply(test) != 2050) {
+    }
+    assert_int_equal(supply(test), 2050 - NEWEST_BLOCKS);
+    while (supply(test) != 1501) {
+    }
+    assert_gap(test, GAP_NO_DAEMON, 50, 1501);
+    restart(test, 4050);
+    assert_int_equal(count_gaps(test, GAP_NO_DAEMON, NULL), 2);
+    restart(test, 4050);
+    assert_int_equal(supply_all(test), 2000 + 1450);
+    assert_all_read(test, 1, 4050);
+}
+
+static void reorganisation_below_an_unread_range_is_read_again(void **state)
+{
+    struct test *test = *state;
+    restart(test, 50);
+    supply_all(test);
+    test->fork = 47;
+    make_chain(test);
+    memset(&test->is_read[48], 0, 3);
+    restart(test, 2050);
+    supply_all(test);
+    assert_all_read(test, 1, 2050);
+}
+
+static void gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week(void **state)
+{
+    struct test *test = *state;
+    test->pruned_below = BLOCKS - 300;
+    restart(test, BLOCKS);
+    assert_int_equal(supply_all(test), 301 + 3);
+    assert_gap(test, GAP_NO_BLOCKS, 0, BLOCKS - 300);
+    ledger_retry(test->ledger, COIN_AUX);
+    assert_int_equal(supply_all(test), 3);
+    test->pruned_below = 0;
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_all_read(test, BLOCKS - WEEK_BLOCKS + 1, BLOCKS);
+    assert_gap(test, GAP_JOINED_LATER, 0, BLOCKS - WEEK_BLOCKS + 1);
+}
+
+static void damaged_block_does_not_hide_older_ones(void **state)
+{
+    struct test *test = *state;
+    test->damaged = 950;
+    restart(test, 2000);
+    supply_all(test);
+    assert_true(test->is_read[1]);
+    assert_gap(test, GAP_NO_BLOCKS, 949, 951);
+    test->damaged = 0;
+    ledger_retry(test->ledger, COIN_AUX);
+    assert_int_equal(supply_all(test), 1);
+    assert_all_read(test, 1, 2000);
+}
+
+static void many_refused_blocks_are_all_read_later(void **state)
+{
+    struct test *test = *state;
+    restart(test, 1);
+    for (int64_t height = 2; height < 200; height += 2) {
+        test->damaged = height;
+        set_tip(test, height + 1);
+        supply_all(test);
+    }
+    test->damaged = 0;
+    restart(test, 199);
+    supply_all(test);
+    assert_all_read(test, 1, 199);
+}
+
+// The bytes that b0f5d6d9 writes for its scan.
+static void put_released_scan(const struct test *test, int64_t height, int64_t last_read)
+{
+    uint8_t bytes[19 + 4 * 256] = {0};
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    write_u8(&value, 1);
+    write_u64(&value, (uint64_t)height);
+    write_u64(&value, time_at(test, last_read));
+    write_u8(&value, last_read < height); // has_skipped
+    write_u8(&value, GAP_NO_BLOCKS);
+    record_put(test->node.store, RECORD_SCAN, (struct bytes_view){(const uint8_t *)"\1", 1},
+               (struct bytes_view){bytes, sizeof(bytes)});
+}
+
+static void put_released_gap(const struct test *test, int64_t since, int64_t until)
+{
+    struct gaps gaps = {{{GAP_NO_BLOCKS, time_at(test, since), time_at(test, until), 0}}, 1};
+    gaps_save(&gaps, test->node.store, COIN_AUX);
+}
+
+static void released_gaps_are_found_by_their_times(void **state)
+{
+    struct test *test = *state;
+    struct gaps gaps;
+    put_released_gap(test, 1000, 1101);
+    put_released_scan(test, BLOCKS - 1, BLOCKS - 11);
+    assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, test->clock_s, &gaps), FOUND_YES);
+    assert_int_equal(gaps.count, 2);
+    test->pruned_below = 9000;
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_gap(test, GAP_NO_BLOCKS, 1000, 1101);
+    ledger_retry(test->ledger, COIN_AUX);
+    assert_int_equal(supply_all(test), 3);
+    test->pruned_below = 0;
+    restart(test, BLOCKS);
+    assert_in_range(supply_all(test), 100, 500);
+    assert_all_read(test, 1001, 1100);
+    assert_all_read(test, BLOCKS - 10, BLOCKS);
+}
+
+static void released_gap_of_a_first_start_closes_for_a_week(void **state)
+{
+    struct test *test = *state;
+    put_released_gap(test, 0, BLOCKS - 300);
+    put_released_scan(test, BLOCKS, BLOCKS);
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_all_read(test, BLOCKS - WEEK_BLOCKS, BLOCKS - 301);
+    assert_false(test->is_read[4000]);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
+}
+
+// The block at height 100 is from before the start, and the one at 200 is not.
+static void wrong_clock_neither_hides_nor_invents_a_gap(void **state)
+{
+    struct test *test = *state;
+    test->clock_s = time_at(test, 0) - 86400;
+    restart(test, 150);
+    supply_all(test);
+    test->clock_s = time_at(test, 0) + 400 * INT64_C(86400);
+    restart(test, 150);
+    set_tip(test, 250);
+    supply_all(test);
+    assert_gap(test, GAP_NO_SHARES, 100, 100);
+}
+
+// Earlier releases saved no transaction id.
+static void put_released_payments(const struct test *test, int64_t count)
+{
+    struct coinbase_output outputs[] = {{1000, maker_aux_script(1)}, {5, maker_aux_script(2)}};
+    for (int64_t height = 1; height <= count; height++)
+        assert_true(payments_set(test->node.store,
+                                 &(struct ledger_block){.coin = COIN_AUX,
+                                                        .id = test->ids[height],
+                                                        .height = height,
+                                                        .time = 77,
+                                                        .outputs = outputs,
+                                                        .outputs_count = 2},
+                                 true));
+    put_released_scan(test, BLOCKS, BLOCKS);
+}
+
+static void assert_txids_from(const struct test *test, int64_t lowest)
+{
+    const struct script script = maker_aux_script(2);
+    struct payment_list list;
+    assert_int_equal(payments_read(test->node.store, COIN_AUX, &script, &list), FOUND_YES);
+    for (size_t i = 0; i < list.count; i++) {
+        const struct payment *payment = &list.items[i];
+        struct hash256 txid =
+            payment->height < lowest ? (struct hash256){{0}} : block_at(test, payment->height).txid;
+        assert_memory_equal(&payment->txid, &txid, sizeof(txid));
+        assert_int_equal(payment->time, 77);
+    }
+    free(list.items);
+}
+
+static void released_payments_get_their_transaction_ids_newest_first(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    put_released_payments(test, 1200);
+    test->pruned_below = 600;
+    restart(test, BLOCKS);
+    store_limit_reads(test->node.store);
+    hanging_store_delay(&hanging, test->node.store, 3);
+    assert_int_equal(supply(test), 1200);
+    assert_int_equal(supply_all(test), 600 + 3);
+    hanging_store_respond(&hanging, test->node.store);
+    assert_txids_from(test, 600);
+    test->pruned_below = 0;
+    ledger_retry(test->ledger, COIN_AUX);
+    assert_int_equal(supply_all(test), 599);
+    assert_txids_from(test, 1);
+    restart(test, BLOCKS);
+    assert_int_equal(supply_all(test), 0);
+}
+
+static void rare_payments_have_their_transaction_ids(void **state)
+{
+    struct test *test = *state;
+    for (int64_t height = 1; height <= 1200; height++) {
+        struct coinbase_output output = {1000, maker_aux_script(height % 400 == 1 ? 2 : 1)};
+        const struct ledger_block block = {.coin = COIN_AUX,
+                                           .id = test->ids[height],
+                                           .txid = block_at(test, height).txid,
+                                           .height = height,
+                                           .time = 77,
+                                           .outputs = &output,
+                                           .outputs_count = 1};
+        assert_true(payments_set(test->node.store, &block, true));
+    }
+    assert_txids_from(test, 1);
+}
+
+static void solo_payment_has_the_time_of_its_header_also_after_a_restart(void **state)
+{
+    struct test *test = *state;
+    const struct script script = maker_aux_script(2);
+    struct watch_question question;
+    restart(test, 4);
+    ledger_add_found(test->ledger,
+                     &(struct ledger_block){.coin = COIN_AUX,
+                                            .id = test->ids[5],
+                                            .txid = block_at(test, 5).txid,
+                                            .height = 5,
+                                            .time = 77,
+                                            .is_solo = true,
+                                            .value_sats = 1000,
+                                            .payout_script = maker_script(1),
+                                            .find = {.found_at = 99, .aux_script = script}});
+    assert_int_equal(ledger_find(test->ledger, COIN_AUX, &test->ids[5])->time, 77);
+    restart(test, 5);
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
+    ledger_receive(test->ledger, COIN_AUX,
+                   &(struct ledger_answer){&question, &test->ids[5], NULL, NULL});
+    assert_txids_from(test, 1);
+}
+
+static void late_read_makes_no_paid_block_a_stranger(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    put_released_payments(test, 100);
+    put_released_scan(test, 99, 99);
+    restart(test, 100);
+    const struct made_block made = block_at(test, 100);
+    hanging_store_hang(&hanging, test->node.store);
+    ledger_scan_block(test->ledger, COIN_AUX, made.bytes, made.size);
+    hanging_store_respond(&hanging, test->node.store);
+    assert_int_equal(supply(test), 100);
+    assert_int_equal(ledger_find(test->ledger, COIN_AUX, &test->ids[100])->time, 77);
+    assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
+}
+
+int main(void)
+{
+#define SCAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        SCAN_TEST(newest_blocks_come_first_and_restarts_lose_no_range),
+        SCAN_TEST(reorganisation_below_an_unread_range_is_read_again),
+        SCAN_TEST(gap_of_a_pruned_daemon_closes_and_a_first_start_reads_a_week),
+        SCAN_TEST(damaged_block_does_not_hide_older_ones),
+        SCAN_TEST(many_refused_blocks_are_all_read_later),
+        SCAN_TEST(released_gaps_are_found_by_their_times),
+        SCAN_TEST(released_gap_of_a_first_start_closes_for_a_week),
+        SCAN_TEST(wrong_clock_neither_hides_nor_invents_a_gap),
+        SCAN_TEST(released_payments_get_their_transaction_ids_newest_first),
+        SCAN_TEST(rare_payments_have_their_transaction_ids),
+        SCAN_TEST(solo_payment_has_the_time_of_its_header_also_after_a_restart),
+        SCAN_TEST(late_read_makes_no_paid_block_a_stranger),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
