@@ -273,7 +273,8 @@ static int64_t each_payment(void *context, enum coin coin, int64_t above, notify
     if (above == INT64_MAX)
         return deep > 0 ? deep : 0;
     deep = deep < complete ? deep : complete;
-    if (deep <= above)
+    // Without all pairs, a payment could miss its miner, and would never be reported.
+    if (deep <= above || (coin == COIN_AUX && !aux_book_is_current(sources->aux_book)))
         return above;
     struct ledger_list blocks = ledger_blocks(sources->ledger, coin);
     struct payment_visit visit = {.sources = sources, .seen = seen, .visitor = visitor};

@@ -1,5 +1,6 @@
-// A start at which the disk fails for one kind of records.
+// A disk that fails for one kind of records, at the start or after it.
 #include "sharechain/store/record.h"
+#include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 
@@ -56,4 +57,28 @@ WORLD_TEST(failed_read_refuses_the_start_and_replaces_nothing)
     struct json_value after = page_of(&scene);
     assert_string_equal(text_at(after, "notifications_url"), text_at(before, "notifications_url"));
     assert_int_equal(integer_at(after, "shares.accepted"), 1);
+}
+
+// The shares tell which miner an auxiliary address belongs to, and a start reads them again.
+WORLD_TEST(payment_of_the_auxiliary_coin_is_reported_once_the_shares_are_read)
+{
+    const char *payment = "\"event\":\"payment\"";
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "notify = http://hook/");
+    coin_daemon_mine(scene.daemon, 10);
+    coin_daemon_mine(scene.aux_daemon, 10);
+    scene_start(&scene);
+    scene_share_payouts(&scene);
+    world_advance(world, MINUTE);
+    rig_submit(scene.rig, SHARE_AUX_BLOCK);
+    world_advance(world, MINUTE);
+    shoal_stop(scene.node);
+    coin_daemon_mine(scene.aux_daemon, 8);
+    shoal_start(scene.node);
+    failing = RECORD_SHARE;
+    world_advance(world, 2 * MINUTE);
+    failing = RECORD_KINDS_COUNT;
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(inbox_count(hook, payment), 1);
 }
