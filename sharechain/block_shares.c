@@ -19,6 +19,15 @@ static void drop_pruned(struct sharechain *chain)
     memmove(list->items, list->items + gone, list->count * sizeof(list->items[0]));
 }
 
+static void keep_whole(struct block_shares *list, const struct copy *copy, enum coin coin)
+{
+    if (list->newest == NULL)
+        list->newest = memory_new((size_t)COINS_COUNT * WHOLE_BLOCK_SHARES, sizeof(*list->newest));
+    size_t index = (size_t)coin * WHOLE_BLOCK_SHARES +
+                   ring_push(&list->newest_rings[coin], WHOLE_BLOCK_SHARES);
+    list->newest[index] = (struct whole_share){copy->id, copy->pow, *copy->share};
+}
+
 void block_shares_add(struct sharechain *chain, const struct copy *copy)
 {
     struct block_shares *list = &chain->block_shares;
@@ -35,6 +44,23 @@ void block_shares_add(struct sharechain *chain, const struct copy *copy)
         drop_pruned(chain);
     list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(item));
     list->items[list->count++] = item;
+    keep_whole(list, copy, item.is_block[COIN_OWN] ? COIN_OWN : COIN_AUX);
+}
+
+enum found sharechain_block_share(const struct sharechain *chain, const struct hash256 *id,
+                                  struct share *share, struct hash256 *pow)
+{
+    const struct whole_share *newest = chain->block_shares.newest;
+    if (map_find(chain->entries, id) == NULL)
+        return FOUND_NO;
+    for (size_t i = 0; newest != NULL && i < (size_t)COINS_COUNT * WHOLE_BLOCK_SHARES; i++) {
+        if (!hash_equal(&newest[i].id, id))
+            continue;
+        *share = newest[i].share;
+        *pow = newest[i].pow;
+        return FOUND_YES;
+    }
+    return sharechain_share_stored(chain, id, share, pow);
 }
 
 bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin, uint64_t *cursor,

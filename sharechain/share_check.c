@@ -413,7 +413,7 @@ static enum found find_share(struct sharechain *chain, const struct hash256 *id,
 {
     struct entry *entry = map_find(chain->entries, id);
     struct hash256 pow;
-    enum found found = entry == NULL ? FOUND_NO : sharechain_share_stored(chain, id, share, &pow);
+    enum found found = entry == NULL ? FOUND_NO : sharechain_block_share(chain, id, share, &pow);
     if (found != FOUND_YES)
         return found;
     *context = context_of(chain, entry->anchor, entry->prev);

@@ -133,6 +133,7 @@ void sharechain_free_one(struct sharechain *chain)
     free(chain->best_chain);
     free(chain->loose);
     free(chain->block_shares.items);
+    free(chain->block_shares.newest);
     free(chain->scripts);
     free(chain->free_scripts);
     trust_clear(chain);
@@ -469,11 +470,6 @@ enum verdict sharechain_link_verdict(const struct sharechain *chain, const struc
 bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *id)
 {
     return map_find(chain->entries, id) != NULL;
-}
-
-uint64_t sharechain_reads_refused(const struct sharechain *chain)
-{
-    return chain->store == NULL ? 0 : store_reads_refused(chain->store);
 }
 
 uint64_t sharechain_pending_bytes(const struct sharechain *chain)

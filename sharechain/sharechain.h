@@ -122,9 +122,6 @@ MUST_USE enum found sharechain_share_bytes(const struct sharechain *chain, const
 MUST_USE enum found sharechain_body_bytes(const struct sharechain *chain, const struct hash256 *id,
                                           struct buffer *out);
 
-// As store_reads_refused, and also reads that met a damaged header of the best chain; 0 without a
-// store.
-uint64_t sharechain_reads_refused(const struct sharechain *chain);
 // As store_pending_bytes; 0 without a store.
 uint64_t sharechain_pending_bytes(const struct sharechain *chain);
 
@@ -282,6 +279,10 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
 MUST_USE enum found sharechain_share_stored(const struct sharechain *chain,
                                             const struct hash256 *id, struct share *share,
                                             struct hash256 *pow);
+// The same, but the newest shares that are blocks come from memory: relaying and submitting a block
+// cannot wait for the disk.
+MUST_USE enum found sharechain_block_share(const struct sharechain *chain, const struct hash256 *id,
+                                           struct share *share, struct hash256 *pow);
 // Reads only its node_tag, with one read of the store.
 MUST_USE enum found sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
                                          uint8_t tag[SHARE_NODE_TAG_SIZE]);

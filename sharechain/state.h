@@ -27,6 +27,7 @@
 #include "node/base/ring.h"
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/target.h"
+#include "sharechain/block_shares.h"
 #include "sharechain/cheap.h"
 #include "sharechain/sharechain.h"
 #include "sharechain/trail.h"
@@ -247,17 +248,6 @@ struct trust {
     struct map *early;   // missing grain's id -> inclusions by links up to whole_from
 };
 
-// Shares that meet the target of a block (block_shares.c). Some may be pruned already.
-struct block_share_id {
-    struct hash256 id;
-    bool is_block[COINS_COUNT];
-};
-struct block_shares {
-    struct block_share_id *items;
-    size_t count, capacity;
-    uint64_t dropped; // from the beginning, so far
-};
-
 // The records of each chain have a generation in the upper bits of their numbers.
 #define GENERATION_SHIFT 40
 
@@ -361,10 +351,6 @@ static inline uint32_t chain_generation(const struct sharechain *chain)
 {
     return (uint32_t)(chain->last_record >> GENERATION_SHIFT);
 }
-
-// block_shares.c
-// Lists a share that has become valid, if it is a block.
-void block_shares_add(struct sharechain *chain, const struct copy *copy);
 
 // sharechain.c
 // A chain with link 0 only, for the same home.

@@ -147,8 +147,8 @@ bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
     const struct network_chain *chain = gossip->chain;
     const struct chain_block block = {peer_block_coin(message->type), message->body.data,
                                       message->body.size};
-    // Megabytes do not wait for the disk. Other peers send them too, and so does the coin's
-    // network.
+    // The shares of the newest blocks are in memory. An older block is not worth a wait for the
+    // disk.
     if (gossip_block_is_awaited(gossip, peer, id, block.coin) != FOUND_YES)
         return true;
     enum chain_copy copy = chain->check_block(chain->context, id, &block);

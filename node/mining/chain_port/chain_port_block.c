@@ -208,7 +208,7 @@ enum found port_awaits_block(void *context, const struct hash256 *share_id, enum
 {
     const struct chain_port *port = context;
     struct block_share found;
-    enum found stored = sharechain_share_stored(port->chain, share_id, &found.share, &found.pow);
+    enum found stored = sharechain_block_share(port->chain, share_id, &found.share, &found.pow);
     if (stored != FOUND_YES)
         return stored;
     return found_if(coin == COIN_AUX ? awaits_aux_block(port, &found)
@@ -220,7 +220,7 @@ enum chain_copy port_check_block(void *context, const struct hash256 *share_id,
 {
     const struct chain_port *port = context;
     struct block_share found;
-    enum found stored = sharechain_share_stored(port->chain, share_id, &found.share, &found.pow);
+    enum found stored = sharechain_block_share(port->chain, share_id, &found.share, &found.pow);
     if (stored != FOUND_YES)
         return stored == FOUND_LATER ? CHAIN_COPY_LATER : CHAIN_COPY_WRONG;
     if (block->coin == COIN_OWN)

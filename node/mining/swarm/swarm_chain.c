@@ -66,10 +66,13 @@ void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
 {
     uint8_t bytes[SHARE_SIZE_MAX];
     struct buffer share;
-    buffer_init_fixed(&share, bytes, sizeof(bytes));
+    struct share decoded;
+    struct hash256 pow;
     if (swarm->network == NULL ||
-        sharechain_share_bytes(swarm->core->sharechain, id, &share) != FOUND_YES)
+        sharechain_block_share(swarm->core->sharechain, id, &decoded, &pow) != FOUND_YES)
         return;
+    buffer_init_fixed(&share, bytes, sizeof(bytes));
+    share_encode(&decoded, &share);
     struct new_share found = {.id = *id, .bytes = share.data, .size = share.size, .is_own = true};
     network_block_found(swarm->network, &found, block, net_loop_now(swarm->core->loop));
 }

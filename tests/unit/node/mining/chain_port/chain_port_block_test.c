@@ -10,6 +10,7 @@
 #include "node/coin/tx.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
+#include "tests/support/hanging_store.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 #define TXS_MAX 4
@@ -321,10 +322,25 @@ static void old_block_is_not_awaited(void **state)
     port_node_close(&scene.node);
 }
 
+static void new_block_is_checked_without_the_disk(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct hanging_store hanging;
+    scene_open(&scene, 2, false);
+    const struct network_chain *table = &scene.node.table;
+    hanging_store_hang(&hanging, scene.node.store);
+    assert_int_equal(table->awaits_block(table->context, &scene.id, COIN_OWN), FOUND_YES);
+    assert_true(is_block(&scene));
+    hanging_store_respond(&hanging, scene.node.store);
+    port_node_close(&scene.node);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(old_block_is_not_awaited),
+        cmocka_unit_test(new_block_is_checked_without_the_disk),
         cmocka_unit_test(whole_block_of_a_valid_share_is_one),
         cmocka_unit_test(changed_block_is_none),
         cmocka_unit_test(block_with_a_repeated_end_is_none),
