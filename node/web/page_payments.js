@@ -163,7 +163,7 @@ const paymentColumns = [
 /** @param {Context} context */
 function makeFileCard(context) {
     const card = makeCard('payments-file', 'File for tax records', 'A CSV file with date, block, ' +
-        'hash, amount and address of each payment. With a price, it also has the value of each. ' +
+        'hash, amount, address and transaction id of each payment. A price adds the value. ' +
         'For several prices, write each after the date from which it applies: 2026-01 61000.00 ' +
         '2026-02 58000.00. For a file of daily prices, run shoal payouts --csv --price FILE.');
     card.body.append(makeQuery([

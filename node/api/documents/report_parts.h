@@ -34,7 +34,8 @@ extern const struct report_document report_status_document, report_miners_docume
     report_peers_document, report_dht_document, report_chain_document, report_standings_document,
     report_teams_document, report_team_document, report_milestones_document, report_routes_document,
     report_invitation_document, report_config_document, report_notifications_document,
-    report_payees_document, report_notified_document, report_connect_document;
+    report_payees_document, report_pool_payments_document, report_notified_document,
+    report_connect_document;
 
 // Parameters of several documents.
 // clang-format off
@@ -49,6 +50,9 @@ extern const struct report_document report_status_document, report_miners_docume
     "since", API_NAME, .min = 1, .max = 10, .meaning = "First day: 2026-12-31, 2026-12 or 2026."
 #define PARAMETER_UNTIL \
     "until", API_NAME, .min = 1, .max = 10, .meaning = "Last day, in the same form."
+#define COLUMN_TXID(row, member) \
+    COLUMN("txid", row, member, BLOCK_ID, \
+           "Id of the transaction, as explorers show it; null: unknown.", .null = IF_ZERO)
 #define PARAMETER_CHAIN \
     "coin", API_WORD, .words = "own aux", .meaning = "The pool's chain, or the auxiliary one."
 #define PARAMETER_FORMAT \

@@ -294,13 +294,24 @@ static struct report_payment make_payment(const struct report_sources *sources, 
     };
 }
 
+struct payment_row {
+    struct report_payment payment;
+    struct hash256 txid;
+};
+
+static const struct column payment_columns[] = {
+    INLINE(payment_row, payment, report_payment_schema),
+    COLUMN_TXID(payment_row, txid),
+};
+static const struct schema payment_schema = SCHEMA(payment_row, payment_columns);
+
 static void put_page_payments(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
     const struct paid_script *asked = &page->call.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
-        struct report_payment row =
-            make_payment(sink->context, asked->coin, &asked->list.items[i - 1]);
+        const struct payment *payment = &asked->list.items[i - 1];
+        struct payment_row row = {make_payment(sink->context, asked->coin, payment), payment->txid};
         SINK_PUT(sink, &row);
     }
 }
@@ -353,7 +364,7 @@ static const struct column payments_columns[] = {
     LIST("gaps", put_gaps, report_gap_schema,
          "In the requested days; for a payout address those of both coins."),
     LIST("notes", put_notes, note_schema, "What else a reader must know about these sums."),
-    LIST("payments", put_page_payments, report_payment_schema,
+    LIST("payments", put_page_payments, payment_schema,
          "A page of the payments, the newest first."),
     COLUMN_NEXT(payments_page, first),
 };
@@ -439,7 +450,7 @@ static void add_rows(const struct report_sources *sources, const struct paid_scr
                      size_t count, struct payment_csv *file)
 {
     size_t written[1 + PAYMENTS_SCRIPTS_MAX] = {0};
-    char addresses[1 + PAYMENTS_SCRIPTS_MAX][ADDRESS_SIZE_MAX] = {""}, hash[65];
+    char addresses[1 + PAYMENTS_SCRIPTS_MAX][ADDRESS_SIZE_MAX] = {""}, hash[65], txid[65];
     for (size_t i = 0; i < count; i++)
         address_encode(report_chain_params(sources, payees[i].coin), &payees[i].script,
                        addresses[i]);
@@ -458,6 +469,7 @@ static void add_rows(const struct report_sources *sources, const struct paid_scr
             return;
         written[of]++;
         hash_to_display(&oldest->id, hash);
+        hash_to_display(&oldest->txid, txid);
         payment_csv_add(
             file, &(struct payment_csv_row){.time_s = oldest->time,
                                             .coin = report_coin_label(sources, payees[of].coin),
@@ -465,6 +477,7 @@ static void add_rows(const struct report_sources *sources, const struct paid_scr
                                             .hash = hash,
                                             .amount_sats = oldest->amount_sats,
                                             .address = addresses[of],
+                                            .txid = hash_is_zero(&oldest->txid) ? "" : txid,
                                             .paid_in = payees[of].coin});
     }
 }
@@ -528,8 +541,8 @@ const struct report_document report_payments_csv_document = {
     .route = {.name = "payments_csv",
               .path = "addresses/{address}/payments.csv",
               .summary = "The same payments as a CSV file, the oldest first.",
-              .doc = "Columns: date, coin, block, hash, amount, address and, with prices, price "
-                     "and value; these are empty in a row without a price. The file of a payout "
+              .doc = "Columns: date, coin, block, hash, amount, address, with prices also price "
+                     "and value, and txid. An unknown price or txid is empty. The file of a payout "
                      "address also has the payments to its auxiliary addresses. Gaps and notes "
                      "follow as rows whose only cell begins with `Note:`.",
               API_PARAMETERS(payments_csv_parameters),

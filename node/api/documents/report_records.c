@@ -3,9 +3,12 @@
 #include "node/api/documents/report_records.h"
 #include <stdio.h>
 #include <string.h>
+#include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/books/payments/ledger.h"
 #include "node/io/zone_file.h"
+
+#define DAY_S 86400
 
 bool report_days(struct report_call *call, int64_t *first, int64_t *end)
 {
@@ -43,6 +46,28 @@ bool report_period_has(const struct report_period *period, int64_t seconds)
 {
     int64_t day = zone_day(&period->zone, seconds);
     return day >= period->first_day && day < period->end_day;
+}
+
+// Offsets of zones are below a day, so the day begins within one of its midnight in UTC.
+static int64_t first_second(const struct zone *zone, int64_t day)
+{
+    if (day == INT64_MIN || day == INT64_MAX)
+        return day;
+    int64_t low = (day - 1) * DAY_S, high = (day + 1) * DAY_S;
+    while (low < high) {
+        int64_t middle = low + (high - low) / 2;
+        if (zone_day(zone, middle) < day)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+void report_period_bounds(const struct report_period *period, int64_t *since_s, int64_t *end_s)
+{
+    *since_s = first_second(&period->zone, period->first_day);
+    *end_s = first_second(&period->zone, period->end_day);
 }
 
 const char *report_coin_label(const struct report_sources *sources, enum coin coin)
@@ -106,25 +131,20 @@ void report_put_gaps(struct sink *sink, enum coin coin, const struct report_peri
     report_each_gap(sink->context, coin, period, put_gap, sink);
 }
 
-struct paid_payee_row {
-    struct report_payee payee;
-    bool has_miner, is_known_here;
-};
-
 static const struct column payee_columns[] = {
-    INLINE(paid_payee_row, payee, report_coin_payee_schema),
-    COLUMN("is_known_here", paid_payee_row, is_known_here, BOOL,
+    INLINE(report_paid_payee, payee, report_coin_payee_schema),
+    COLUMN("is_known_here", report_paid_payee, is_known_here, BOOL,
            "Whether its miner has ever mined at this node; null: the records do not tell whose "
            "auxiliary address it is.",
-           .null = UNLESS(paid_payee_row, has_miner)),
+           .null = UNLESS(report_paid_payee, has_miner)),
 };
-static const struct schema payee_schema = SCHEMA(paid_payee_row, payee_columns);
+const struct schema report_paid_payee_schema = SCHEMA(report_paid_payee, payee_columns);
 
 struct payees_page {
     enum coin coin;
     struct report_period period;
     struct payments_scripts scripts;
-    struct paid_payee_row rows[PAYMENTS_SCRIPTS_MAX];
+    struct report_paid_payee rows[PAYMENTS_SCRIPTS_MAX];
 };
 
 static bool has_found_here(const struct ledger *ledger, enum coin coin, const struct script *payout)
@@ -146,26 +166,48 @@ static bool is_known_here(const struct report_sources *sources, const struct scr
            has_found_here(sources->ledger, COIN_AUX, payout);
 }
 
-static void find_miner(const struct report_sources *sources, struct report_call *call,
-                       struct paid_payee_row *row)
+static void add_script(struct report_scripts *scripts, const struct script *script)
+{
+    scripts->items =
+        memory_grow(scripts->items, scripts->count, &scripts->capacity, sizeof(*script));
+    scripts->items[scripts->count++] = *script;
+}
+
+static void add_miner(void *scripts, const struct miner_view *view)
+{
+    add_script(scripts, &view->payout);
+}
+
+void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts)
+{
+    miner_book_each(sources->miner_book, net_loop_now(sources->loop), add_miner, scripts);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct ledger_list found = ledger_found(sources->ledger, coin);
+        for (size_t i = 0; i < found.count; i++)
+            add_script(scripts, &found.items[i]->payout_script);
+    }
+}
+
+enum found report_find_miner(const struct report_sources *sources, struct report_paid_payee *row)
 {
     struct payments_scripts payouts = {.has_more = true};
     struct script last = {.size = 0};
     if (row->payee.coin == COIN_OWN) {
         row->has_miner = true;
         row->is_known_here = is_known_here(sources, row->payee.script);
-        return;
+        return FOUND_YES;
     }
     while (payouts.has_more && !row->is_known_here) {
-        if (!report_found(
-                call, payments_read_payouts(sources->store, row->payee.script, &last, &payouts)))
-            return;
+        if (payments_read_payouts(sources->store, row->payee.script, &last, &payouts) ==
+            FOUND_LATER)
+            return FOUND_LATER;
         for (size_t i = 0; i < payouts.count && !row->is_known_here; i++) {
             last = payouts.items[i];
             row->has_miner = true;
             row->is_known_here = is_known_here(sources, &last);
         }
     }
+    return row->has_miner ? FOUND_YES : FOUND_NO;
 }
 
 static void put_page_payees(struct sink *sink, const void *parent)
@@ -182,7 +224,8 @@ static void put_page_gaps(struct sink *sink, const void *parent)
 }
 
 static const struct column payees_columns[] = {
-    LIST("payees", put_page_payees, payee_schema, "A hundred at most, ordered by script."),
+    LIST("payees", put_page_payees, report_paid_payee_schema,
+         "A hundred at most, ordered by script."),
     COLUMN("has_more", payees_page, scripts.has_more, BOOL,
            "True: request the next page with the last address as `after`."),
     LIST("gaps", put_page_gaps, report_gap_schema, "Of this coin, in the requested days."),
@@ -213,8 +256,8 @@ static void put_payees(const struct report_sources *sources, struct report_call 
         return;
     // The loop goes on after a late read, so that the store fetches those of all rows at once.
     for (size_t i = 0; i < page.scripts.count; i++) {
-        page.rows[i] = (struct paid_payee_row){.payee = {page.coin, &page.scripts.items[i]}};
-        find_miner(sources, call, &page.rows[i]);
+        page.rows[i] = (struct report_paid_payee){.payee = {page.coin, &page.scripts.items[i]}};
+        report_found(call, report_find_miner(sources, &page.rows[i]));
     }
     SINK_PUT(sink, &page);
 }

@@ -19,9 +19,27 @@ struct report_period {
 // Reads "since", "until" and "zone". False if one is invalid; the call has then failed.
 bool report_period_read(struct report_call *call, struct report_period *period);
 bool report_period_has(const struct report_period *period, int64_t seconds);
+// The same period as its first second and the first one after it.
+void report_period_bounds(const struct report_period *period, int64_t *since_s, int64_t *end_s);
 
 // "DOGE"; on test networks the name of the chain.
 const char *report_coin_label(const struct report_sources *sources, enum coin coin);
+
+struct report_paid_payee {
+    struct report_payee payee;
+    bool has_miner, is_known_here;
+};
+extern const struct schema report_paid_payee_schema;
+// Sets the other members from `payee`. FOUND_NO: the records name no miner for that address.
+MUST_USE enum found report_find_miner(const struct report_sources *sources,
+                                      struct report_paid_payee *row);
+
+struct report_scripts {
+    struct script *items; // the caller frees them
+    size_t count, capacity;
+};
+// Adds the payout scripts that are known here, in no order and some of them twice.
+void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts);
 
 #define REPORT_NOTE_SIZE 300
 

@@ -18,6 +18,13 @@ static const struct column payment_columns[] = {
 };
 static const struct schema payment_schema = SCHEMA(payment_csv_row, payment_columns);
 
+// The txid comes last also with prices, so that the columns of earlier releases keep their places.
+static const struct column plain_columns[] = {
+    INLINE_SELF(payment_csv_row, payment_schema),
+    COLUMN("txid", payment_csv_row, txid, TEXT, NULL, .csv_head = "txid"),
+};
+static const struct schema plain_schema = SCHEMA(payment_csv_row, plain_columns);
+
 struct priced_row {
     struct payment_csv_row payment;
     const char *price; // of the day; "" if unknown
@@ -29,6 +36,7 @@ static const struct column priced_columns[] = {
     COLUMN("price", priced_row, price, TEXT, NULL, .unit = UNIT_AMOUNT, .csv_head = "price"),
     COLUMN("value", priced_row, value, NUMBER, NULL, .null = IF_UNSET, .unit = UNIT_AMOUNT,
            .csv_head = "value"),
+    COLUMN("txid", priced_row, payment.txid, TEXT, NULL, .csv_head = "txid"),
 };
 static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
 
@@ -39,7 +47,7 @@ static bool has_prices(const struct payment_csv *file)
 
 void payment_csv_begin(struct payment_csv *file, struct buffer *out)
 {
-    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &payment_schema, out);
+    csv_begin(&file->csv, has_prices(file) ? &priced_schema : &plain_schema, out);
 }
 
 static void count_old(struct old_prices *old, int64_t time_s, int64_t age_days)

@@ -27,6 +27,7 @@ struct payment_csv_row {
     const char *hash;
     uint64_t amount_sats;
     const char *address;
+    const char *txid;  // "" if unknown
     enum coin paid_in; // selects the prices
 };
 

@@ -11,6 +11,8 @@
 // Of one step in the background: the records that it reads, and those that it adds.
 #define STEP_RECORDS 512
 #define STEP_BLOCKS  64
+// Records that one question about a time reads: those of twenty years with 2.5 blocks a day.
+#define TIMES_MAX 20000
 
 static void write_key(const struct block_coinbase *coinbase, uint8_t key[KEY_SIZE])
 {
@@ -62,9 +64,8 @@ void coinbases_remove(struct store *store, const struct block_coinbase *coinbase
 void coinbases_save(struct store *store, const struct ledger_block *block)
 {
     if (!hash_is_zero(&block->txid))
-        coinbases_put(store,
-                      &(struct block_coinbase){block->coin, block->height, block->id, block->txid,
-                                               block->is_solo ? block->time : 0});
+        coinbases_put(store, &(struct block_coinbase){block->coin, block->height, block->id,
+                                                      block->txid, block->time});
 }
 
 enum found coinbases_get(struct store *store, struct block_coinbase *coinbase)
@@ -145,7 +146,10 @@ static bool search_payment(void *context, struct bytes_view key, struct bytes_vi
 {
     struct searching *searching = context;
     struct block_coinbase coinbase = {.coin = searching->coin};
-    (void)value;
+    struct script script;
+    struct payment payment;
+    if (payments_decode(key, value, &script, &payment))
+        coinbase.time = payment.time;
     enum found found = payments_is_first(key, &coinbase.height, &coinbase.id)
                            ? coinbases_get(searching->store, &coinbase)
                            : FOUND_YES;
@@ -197,6 +201,39 @@ enum found coinbases_search(struct store *store, enum coin coin, struct coinbase
         record_put(store, RECORD_COINBASE_SEARCH, (struct bytes_view){&prefix, 1},
                    (struct bytes_view){search->last, search->last_size});
     return has_ended ? FOUND_NO : found;
+}
+
+struct time_walk {
+    int64_t since_s, end_s;
+    size_t count;
+    bool may_have;
+};
+
+static bool compare_time(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct time_walk *walk = context;
+    struct block_coinbase coinbase = {.time = 0};
+    walk->may_have = !decode(key, value, &coinbase) || coinbase.time == 0 ||
+                     (coinbase.time >= walk->since_s && coinbase.time < walk->end_s) ||
+                     ++walk->count == TIMES_MAX;
+    return !walk->may_have;
+}
+
+enum found coinbases_may_have_time(struct store *store, enum coin coin, int64_t since_s,
+                                   int64_t end_s)
+{
+    const uint8_t prefix = (uint8_t)coin;
+    struct coinbase_search search;
+    struct time_walk walk = {.since_s = since_s, .end_s = end_s};
+    if (!load_search(store, &prefix, &search))
+        return FOUND_LATER;
+    if (search.last_size != 1)
+        return FOUND_YES;
+    enum found found = record_each(store, &(struct record_walk){.kind = RECORD_COINBASE,
+                                                                .prefix = {&prefix, 1},
+                                                                .visitor = compare_time,
+                                                                .context = &walk});
+    return found == FOUND_LATER ? found : walk.may_have ? FOUND_YES : FOUND_NO;
 }
 
 struct unknown_walk {

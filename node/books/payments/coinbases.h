@@ -13,7 +13,7 @@ struct block_coinbase {
     int64_t height;
     struct hash256 id;   // of the block
     struct hash256 txid; // zero: still to be read from a daemon
-    uint32_t time;       // in the header of a solo block, which has no other record of it; else 0
+    uint32_t time;       // in the block's header, or as saved with its payments; 0: unknown
 };
 
 // Saves the block's txid, if it has one.
@@ -26,6 +26,11 @@ MUST_USE enum found coinbases_get(struct store *store, struct block_coinbase *co
 // first. FOUND_NO: the store has no record from the highest one down.
 MUST_USE enum found coinbases_complete(struct store *store, enum coin coin,
                                        struct payment *payments, size_t count);
+
+// FOUND_NO: no block with payments has a time from since_s to before end_s. It needs the search
+// below to have ended; until then, and among too many blocks, the result is FOUND_YES.
+MUST_USE enum found coinbases_may_have_time(struct store *store, enum coin coin, int64_t since_s,
+                                            int64_t end_s);
 
 // Begins zeroed.
 struct coinbase_search {

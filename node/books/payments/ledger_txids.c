@@ -6,7 +6,7 @@
 bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block)
 {
     struct block_coinbase coinbase = {
-        .coin = block->coin, .height = block->height, .id = block->id};
+        .coin = block->coin, .height = block->height, .id = block->id, .time = block->time};
     enum found found =
         hash_is_zero(&block->txid) ? coinbases_get(ledger->store, &coinbase) : FOUND_YES;
     if (found == FOUND_NO) {

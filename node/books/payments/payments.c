@@ -5,7 +5,6 @@
 
 #define VERSION         1
 #define PREFIX_SIZE_MAX (2 + SCRIPT_SIZE_MAX)
-#define KEY_SIZE_MAX    (PREFIX_SIZE_MAX + 4 + 2 + 32)
 #define VALUE_SIZE      (1 + 4 + 8)
 
 static struct bytes_view view_of(const struct buffer *buffer)
@@ -25,8 +24,15 @@ static void write_prefix(struct buffer *key, enum coin coin, const struct script
     write_script(key, script);
 }
 
+void payments_write_key(struct buffer *key, enum coin coin, const struct script *script,
+                        uint32_t height)
+{
+    write_prefix(key, coin, script);
+    write_u32_be(key, height);
+}
+
 struct payment_key {
-    uint8_t bytes[KEY_SIZE_MAX];
+    uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
     size_t size;
 };
 
@@ -35,8 +41,7 @@ static struct payment_key key_of(const struct ledger_block *block, size_t output
     struct payment_key key;
     struct buffer out;
     buffer_init_fixed(&out, key.bytes, sizeof(key.bytes));
-    write_prefix(&out, block->coin, &block->outputs[output].script);
-    write_u32_be(&out, (uint32_t)block->height);
+    payments_write_key(&out, block->coin, &block->outputs[output].script, (uint32_t)block->height);
     write_u8(&out, (uint8_t)(output >> 8));
     write_u8(&out, (uint8_t)output);
     write_bytes(&out, block->id.bytes, sizeof(block->id.bytes));
@@ -111,24 +116,30 @@ bool payments_set(struct store *store, const struct ledger_block *block, bool is
     return true;
 }
 
-struct payments_read {
-    struct payment_list *list;
-    size_t prefix_size;
-};
+bool payments_decode(struct bytes_view key, struct bytes_view value, struct script *script,
+                     struct payment *payment)
+{
+    struct reader name = reader_init(key.data, key.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    read_u8(&name);
+    *script = (struct script){.size = read_u8(&name)};
+    if (script->size > SCRIPT_SIZE_MAX)
+        return false;
+    read_bytes(&name, script->bytes, script->size);
+    *payment = (struct payment){.height = read_u32_be(&name)};
+    read_u16(&name);
+    read_bytes(&name, payment->id.bytes, sizeof(payment->id.bytes));
+    payment_fields(&codec, payment);
+    return reader_is_done(&name) && codec_is_done(&codec);
+}
 
 static bool read_payment(void *context, struct bytes_view key, struct bytes_view value)
 {
-    struct payments_read *reading = context;
-    struct reader name = reader_init(key.data, key.size);
-    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    read_view(&name, reading->prefix_size);
-    struct payment payment = {.height = read_u32_be(&name)};
-    read_u16(&name);
-    read_bytes(&name, payment.id.bytes, sizeof(payment.id.bytes));
-    payment_fields(&codec, &payment);
-    if (!reader_is_done(&name) || !codec_is_done(&codec))
-        return true; // of a newer version
-    struct payment_list *list = reading->list;
+    struct payment_list *list = context;
+    struct script script;
+    struct payment payment;
+    if (!payments_decode(key, value, &script, &payment))
+        return true;
     list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(payment));
     list->items[list->count++] = payment;
     return true;
@@ -144,11 +155,10 @@ enum found payments_read(struct store *store, enum coin coin, const struct scrip
     write_prefix(&prefix, coin, script);
     if (store == NULL)
         return FOUND_NO;
-    struct payments_read reading = {list, prefix.size};
     const struct record_walk walk = {.kind = RECORD_PAYMENT,
                                      .prefix = view_of(&prefix),
                                      .visitor = read_payment,
-                                     .context = &reading};
+                                     .context = list};
     if (record_each(store, &walk) == FOUND_LATER ||
         coinbases_complete(store, coin, list->items, list->count) == FOUND_LATER)
         return FOUND_LATER;

@@ -38,6 +38,15 @@ struct payment_list {
 MUST_USE enum found payments_read(struct store *store, enum coin coin, const struct script *script,
                                   struct payment_list *list);
 
+#define PAYMENTS_KEY_SIZE_MAX (2 + SCRIPT_SIZE_MAX + 4 + 2 + 32)
+
+// Writes the beginning of the keys of a script's payments at this height.
+void payments_write_key(struct buffer *key, enum coin coin, const struct script *script,
+                        uint32_t height);
+// Decodes a record, without its txid. False if it is of a newer version.
+bool payments_decode(struct bytes_view key, struct bytes_view value, struct script *script,
+                     struct payment *payment);
+
 #define PAYMENTS_SCRIPTS_MAX 100
 
 // A page of scripts, ordered by size and then by bytes.

@@ -13,6 +13,7 @@
 #define PAGE_LIMIT    2000 // the maximum of one answer
 #define FILE_SIZE_MAX (1u << 30)
 #define ADDRESS_SIZE  100
+#define CURSOR_SIZE   256
 #define NOTE_SIZE     400
 
 // An address of which the payments are read.
@@ -25,7 +26,7 @@ struct paid_address {
 struct payment_row {
     int64_t time_s, height;
     uint64_t amount_sats;
-    char hash[65];
+    char hash[65], txid[65];
     size_t payee; // its index
 };
 
@@ -137,43 +138,6 @@ static bool list_payees_of(struct payouts *payouts, const char *address)
     return true;
 }
 
-// Without --all, the income of miners at other nodes stays out of the file.
-static bool list_all_payees(struct payouts *payouts, enum coin coin)
-{
-    char after[ADDRESS_SIZE] = "";
-    for (bool has_more = true; has_more;) {
-        struct json_writer *request = begin_request(payouts, "payees", coin_words[coin]);
-        if (after[0] != '\0')
-            json_write_text(request, "after", after);
-        struct json *json = get_answer(payouts);
-        if (json == NULL)
-            return false;
-        struct json_value list = json_get(json_root(json), "payees");
-        for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
-            bool is_here = true; // unless the node knows otherwise
-            char address[ADDRESS_SIZE];
-            json_to_bool(json_get(v, "is_known_here"), &is_here);
-            if (is_here || command_line_has(payouts->line, "all"))
-                add_payee(payouts, v, coin);
-            if (json_to_text(json_get(v, "address"), address, sizeof(address)))
-                snprintf(after, sizeof(after), "%s", address);
-        }
-        has_more = json_to_bool(json_get(json_root(json), "has_more"), &has_more) && has_more;
-        if (!has_more)
-            add_notes(payouts, json_get(json_root(json), "gaps"));
-        json_free(json);
-    }
-    return true;
-}
-
-static bool list_payees(struct payouts *payouts)
-{
-    if (payouts->line->arguments[0] != NULL)
-        return list_payees_of(payouts, payouts->line->arguments[0]);
-    return list_all_payees(payouts, COIN_OWN) &&
-           (payouts->chains.of[COIN_AUX] == NULL || list_all_payees(payouts, COIN_AUX));
-}
-
 static void add_rows(struct payouts *payouts, size_t payee, struct json_value list)
 {
     for (struct json_value v = json_first(list); json_exists(v); v = json_next(v)) {
@@ -182,6 +146,7 @@ static void add_rows(struct payouts *payouts, size_t payee, struct json_value li
         json_to_i64(json_get(v, "found_at"), &row.time_s);
         json_to_i64(json_get(v, "height"), &row.height);
         json_to_text(json_get(v, "id"), row.hash, sizeof(row.hash));
+        json_to_text(json_get(v, "txid"), row.txid, sizeof(row.txid));
         json_to_text(json_get(v, "amount_sats"), amount, sizeof(amount));
         row.amount_sats = strtoull(amount, NULL, 10);
         payouts->rows = memory_grow(payouts->rows, payouts->count, &payouts->capacity, sizeof(row));
@@ -192,7 +157,6 @@ static void add_rows(struct payouts *payouts, size_t payee, struct json_value li
 static bool read_payments_of(struct payouts *payouts, size_t i)
 {
     const struct paid_address *payee = &payouts->payees[i];
-    size_t before = payouts->count;
     uint64_t from = 0;
     for (bool is_last = false; !is_last;) {
         struct json *json = get_payments(payouts, payee->address, coin_words[payee->coin], from);
@@ -202,11 +166,70 @@ static bool read_payments_of(struct payouts *payouts, size_t i)
         is_last = !json_to_u64(json_get(json_root(json), "next"), &from);
         json_free(json);
     }
-    if (payee->is_of_unknown_miner && payouts->count > before &&
-        !command_line_has(payouts->line, "all"))
-        snprintf(add_note(payouts), NOTE_SIZE,
-                 "The records do not tell whose address %s is. Its miner may mine at another node.",
-                 payee->address);
+    return true;
+}
+
+// The payments of an address can continue on the next page.
+static void add_run(struct payouts *payouts, struct json_value run, enum coin coin)
+{
+    char address[ADDRESS_SIZE];
+    const struct paid_address *last =
+        payouts->payees_count == 0 ? NULL : &payouts->payees[payouts->payees_count - 1];
+    if (!json_to_text(json_get(run, "address"), address, sizeof(address)))
+        return;
+    if (last == NULL || last->coin != coin || strcmp(last->address, address) != 0)
+        add_payee(payouts, run, coin);
+    add_rows(payouts, payouts->payees_count - 1, json_get(run, "payments"));
+}
+
+// Without --all, the income of miners at other nodes stays out of the file.
+static bool read_coin(struct payouts *payouts, enum coin coin)
+{
+    char after[CURSOR_SIZE] = "";
+    for (bool has_more = true; has_more;) {
+        struct json_writer *request = begin_request(payouts, "pool_payments", coin_words[coin]);
+        json_write_text(request, "miners", command_line_has(payouts->line, "all") ? "all" : "here");
+        if (after[0] != '\0')
+            json_write_text(request, "after", after);
+        struct json *json = get_answer(payouts);
+        if (json == NULL)
+            return false;
+        struct json_value page = json_root(json);
+        for (struct json_value v = json_first(json_get(page, "payees")); json_exists(v);
+             v = json_next(v))
+            add_run(payouts, v, coin);
+        has_more = json_to_text(json_get(page, "next"), after, sizeof(after));
+        if (!has_more)
+            add_notes(payouts, json_get(page, "gaps"));
+        json_free(json);
+    }
+    return true;
+}
+
+static bool read_all_payments(struct payouts *payouts)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        if (payouts->chains.of[coin] != NULL && !read_coin(payouts, coin))
+            return false;
+    }
+    for (size_t i = 0; i < payouts->payees_count && !command_line_has(payouts->line, "all"); i++) {
+        if (payouts->payees[i].is_of_unknown_miner)
+            snprintf(add_note(payouts), NOTE_SIZE,
+                     "The records do not tell whose address %s is. Its miner may mine at another "
+                     "node.",
+                     payouts->payees[i].address);
+    }
+    return true;
+}
+
+static bool read_payments(struct payouts *payouts)
+{
+    if (payouts->line->arguments[0] == NULL)
+        return read_all_payments(payouts);
+    for (size_t i = 0; i < payouts->payees_count; i++) {
+        if (!read_payments_of(payouts, i))
+            return false;
+    }
     return true;
 }
 
@@ -241,10 +264,8 @@ static void print_warnings(const struct payouts *payouts, const struct payment_c
 static int print_file(struct payouts *payouts, struct payment_csv *file)
 {
     struct buffer text;
-    for (size_t i = 0; i < payouts->payees_count; i++) {
-        if (!read_payments_of(payouts, i))
-            return command_fail(EXIT_FAILED, "%s", payouts->error);
-    }
+    if (!read_payments(payouts))
+        return command_fail(EXIT_FAILED, "%s", payouts->error);
     if (payouts->count > 0)
         qsort(payouts->rows, payouts->count, sizeof(payouts->rows[0]), compare_rows);
     buffer_init(&text, FILE_SIZE_MAX);
@@ -252,10 +273,10 @@ static int print_file(struct payouts *payouts, struct payment_csv *file)
     for (size_t i = 0; i < payouts->count; i++) {
         const struct payment_row *row = &payouts->rows[i];
         const struct paid_address *payee = &payouts->payees[row->payee];
-        payment_csv_add(file,
-                        &(struct payment_csv_row){
-                            row->time_s, command_chains_label(&payouts->chains, payee->coin),
-                            row->height, row->hash, row->amount_sats, payee->address, payee->coin});
+        payment_csv_add(file, &(struct payment_csv_row){
+                                  row->time_s, command_chains_label(&payouts->chains, payee->coin),
+                                  row->height, row->hash, row->amount_sats, payee->address,
+                                  row->txid, payee->coin});
     }
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         if (file->prices[coin].count > 0)
@@ -279,12 +300,10 @@ static int run_csv(struct payouts *payouts)
     char error[ZONE_FILE_ERROR_SIZE];
     if (!zone_file_read(name == NULL ? "UTC" : name, &zone, error))
         return command_fail(EXIT_MISUSED, "--zone: %s", error);
-    if (!list_payees(payouts))
+    if (line->arguments[0] != NULL && !list_payees_of(payouts, line->arguments[0]))
         return command_fail(EXIT_FAILED, "%s", payouts->error);
     // The file of an auxiliary address has only that coin.
-    enum coin usual = line->arguments[0] != NULL && payouts->payees_count > 0
-                          ? payouts->payees[0].coin
-                          : COIN_OWN;
+    enum coin usual = payouts->payees_count > 0 ? payouts->payees[0].coin : COIN_OWN;
     int status = command_prices_read(line, &payouts->chains, usual, file.prices)
                      ? print_file(payouts, &file)
                      : EXIT_MISUSED;

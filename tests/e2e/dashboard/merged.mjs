@@ -46,7 +46,7 @@ async function judgePayments(watched, scene) {
                                       page.click('#payments-file button')]);
     const text = readFileSync(await file.path(), 'utf8');
     check('the browser saves the payments as a file', file.suggestedFilename().endsWith('.csv') &&
-          text.split('\r\n')[1].endsWith(address), text.slice(0, 300));
+          new RegExp(`,${address},[0-9a-f]{64}$`).test(text.split('\r\n')[1]), text.slice(0, 300));
     await watched.goTo(`payments/${scene.address('p2wpkh')}`);
     await watched.waitForText('#sums', 'aux coins');
     await watched.waitForText('#aux-payments', 'aux coins');

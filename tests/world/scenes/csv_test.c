@@ -56,12 +56,16 @@ WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
     world_advance(world, 10 * SECOND);
     const char *file = download(&scene, "payments.csv");
     assert_matches(file, world_text(world,
-                                    BOM "date (UTC),coin,block,hash,amount,address\r\n"
-                                        "2027-01-01 00:00:??,devchain,1,%s,50.%08d,%s\r\n"
-                                        "2027-01-01 00:00:??,devchain,2,%s,50.%08d,%s\r\n",
-                                    first.id, fees_of(first), address, second.id, fees_of(second),
-                                    address));
+                                    BOM "date (UTC),coin,block,hash,amount,address,txid\r\n"
+                                        "2027-01-01 00:00:??,devchain,1,%s,50.%08d,%s,%s\r\n"
+                                        "2027-01-01 00:00:??,devchain,2,%s,50.%08d,%s,%s\r\n",
+                                    first.id, fees_of(first), address, first.txid, second.id,
+                                    fees_of(second), address, second.txid));
     assert_string_equal(shoal_run(scene.node, "payouts --csv %s", address), file);
+    assert_string_equal(
+        text_at(client_read(client_new(scene.node, "visitor"), "addresses/%s/payments", address),
+                "payments.0.txid"),
+        second.txid);
     const char *of_all = shoal_run(scene.node, "payouts --csv");
     assert_memory_equal(of_all, file, strlen(file));
     assert_contains(of_all + strlen(file), rig_address(ben));
@@ -82,8 +86,8 @@ static const char *row_of_tip(struct world *world, const struct coin_daemon *dae
     struct coin_block block = coin_daemon_tip(daemon);
     long long sats = coin_daemon_paid(daemon, block.height, address);
     assert_true(sats > 0);
-    return world_text(world, ",%lld,%s,%lld.%08lld,%s\r\n", (long long)block.height, block.id,
-                      sats / 100000000, sats % 100000000, address);
+    return world_text(world, ",%lld,%s,%lld.%08lld,%s,%s\r\n", (long long)block.height, block.id,
+                      sats / 100000000, sats % 100000000, address, block.txid);
 }
 
 WORLD_TEST(payments_of_both_coins_are_those_of_their_blocks_and_listed_once)
@@ -127,18 +131,18 @@ WORLD_TEST(date_year_and_price_follow_the_time_zone_of_the_user)
     const char *id = block.id;
     const char *file = download(&scene, "payments.csv?zone=-05:00&since=2026&until=2026&"
                                         "format=decimal-comma&price=2026-12+2.5+2027-01+10");
-    assert_matches(file,
-                   world_text(world,
-                              BOM "date (UTC-05:00);coin;block;hash;amount;address;price;value\r\n"
-                                  "2026-12-31 19:00:??;devchain;1;%s;50,%08d;%s;2,5;"
-                                  "125,00\r\n",
-                              id, fees_of(block), address));
+    assert_matches(
+        file, world_text(world,
+                         BOM "date (UTC-05:00);coin;block;hash;amount;address;price;value;txid\r\n"
+                             "2026-12-31 19:00:??;devchain;1;%s;50,%08d;%s;2,5;"
+                             "125,00;%s\r\n",
+                         id, fees_of(block), address, block.txid));
     assert_string_equal(shoal_run(scene.node,
                                   "payouts --csv %s --zone=-05:00 --from 2026 --to 2026 --format "
                                   "decimal-comma --price 2026-12=2.5;2027-01=10",
                                   address),
                         file);
-    assert_contains(download(&scene, "payments.csv?price=2026-12+2.5+2027-01+10"), ",10,500.00\r");
+    assert_contains(download(&scene, "payments.csv?price=2026-12+2.5+2027-01+10"), ",10,500.00,");
     assert_null(strstr(download(&scene, "payments.csv?until=2026"), id));
     assert_null(strstr(download(&scene, "payments.csv?zone=-05:00&since=2027"), id));
 }
@@ -216,8 +220,8 @@ WORLD_TEST(named_zone_follows_summer_time_around_midnight)
         assert_non_null(row);
         assert_true(strstr(row, ids[i]) < strstr(row + 1, "\r\n"));
     }
-    assert_int_equal(count_of(file, ",1,50.00\r\n"), 3);
-    assert_int_equal(count_of(file, ",2,100.00\r\n"), 3);
+    assert_int_equal(count_of(file, ",1,50.00,"), 3);
+    assert_int_equal(count_of(file, ",2,100.00,"), 3);
     assert_string_equal(
         shoal_run(scene.node, "payouts --csv %s --zone europe/london --price 2027=1;2027-04-06=2",
                   rig_address(scene.rig)),

@@ -263,8 +263,8 @@ WORLD_TEST(documents_of_a_pool_with_an_auxiliary_chain_are_as_described)
     const char *own = rig_address(tour.scene.rig), *aux = rig_aux_address(tour.scene.rig);
     visit(&tour, "get /addresses/{address}/payments?coin=aux", aux, NULL);
     const char *file = shoal_run(tour.scene.node, "payouts --csv");
-    assert_contains(file, world_text(world, ",%s\r\n", own));
-    assert_contains(file, world_text(world, ",%s\r\n", aux));
+    assert_contains(file, world_text(world, ",%s,", own));
+    assert_contains(file, world_text(world, ",%s,", aux));
 }
 
 WORLD_TEST(pages_of_blocks_hold_each_block_once_the_newest_first)

@@ -69,6 +69,7 @@ WORLD_TEST(payment_to_an_auxiliary_address_of_two_miners_counts_once)
 struct paid {
     struct scene scene;
     const char *rows[2]; // from the block to the address, by coin
+    const char *txids[2];
     int64_t sats[2];
 };
 
@@ -88,6 +89,7 @@ static void find_block(struct paid *paid)
         struct coin_block block = coin_daemon_tip(daemons[i]);
         paid->sats[i] = coin_daemon_paid(daemons[i], block.height, addresses[i]);
         assert_true(paid->sats[i] > 0);
+        paid->txids[i] = block.txid;
         paid->rows[i] = world_text(scene->world, ",%lld,%s,%s,%s", (long long)block.height,
                                    block.id, coins_of(scene->world, paid->sats[i]), addresses[i]);
     }
@@ -110,7 +112,8 @@ static void assert_priced(const struct paid *paid, const char *file, size_t coin
                           ? ","
                           : world_text(world, "%s,%.2f", price,
                                        (double)paid->sats[coin] / 1e8 * strtod(price, NULL));
-    assert_contains(file, world_text(world, "%s,%s\r\n", paid->rows[coin], end));
+    assert_contains(file,
+                    world_text(world, "%s,%s,%s\r\n", paid->rows[coin], end, paid->txids[coin]));
 }
 
 static const char *download(const struct scene *scene, const char *address, const char *query)
@@ -263,7 +266,7 @@ WORLD_TEST(file_says_when_the_other_coin_is_unknown_or_shared)
     rig_submit(ben, SHARE_LINK);
     mine_both(scene, 1);
     struct command_output file = shoal_try(scene->node, "payouts --csv %s", rig_address(ben));
-    assert_contains(file.out, "Count them only once.,,,,,\r\n");
+    assert_contains(file.out, "Count them only once.,,,,,,\r\n");
     assert_contains(file.error, "Count them only once.");
     assert_string_equal(download(scene, rig_address(ben), ""), file.out);
 }
@@ -315,7 +318,7 @@ WORLD_TEST(node_without_an_auxiliary_daemon_states_the_gap_in_each_file_and_in_t
     const char *address = rig_address(scene.rig);
     const char *gap = "Gap in the records: payments of devchain-aux from ";
     struct command_output all = shoal_try(scene.node, "payouts --csv");
-    assert_contains(all.out, world_text(world, "address\r\nNote: %s", gap));
+    assert_contains(all.out, world_text(world, "txid\r\nNote: %s", gap));
     assert_contains(all.error, gap);
     assert_contains(shoal_run(scene.node, "payouts --csv %s", address), gap);
     assert_contains(download(&scene, address, ""), gap);

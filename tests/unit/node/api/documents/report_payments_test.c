@@ -342,7 +342,7 @@ static void file_contains_the_payments_of_the_year(void **state)
     assert_non_null(strstr(text, "\r\n2026-12-31 23:30:00,"));
     assert_null(strstr(text, "2027"));
     assert_non_null(strstr(text, ",0.00001001,"));
-    assert_non_null(strstr(text, ",1000,0.01\r\n"));
+    assert_non_null(strstr(text, ",1000,0.01,\r\n")); // the txid is unknown
     buffer_clear(&out);
 }
 

@@ -99,7 +99,8 @@ static const struct payment_csv_row row = {.time_s = 1798759800, // 2026-12-31 2
                                            .height = 1,
                                            .hash = "00ab",
                                            .amount_sats = 6300000,
-                                           .address = "bc1q"};
+                                           .address = "bc1q",
+                                           .txid = "cd01"};
 
 static void assert_file(struct payment_csv *file, const char *wanted)
 {
@@ -116,17 +117,18 @@ static void file_has_the_separator_and_decimal_sign_of_the_country(void **state)
     (void)state;
     char error[PRICES_ERROR_SIZE];
     struct payment_csv file = {.csv.form = CSV_COMMA};
-    assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address\r\n"
-                            "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q\r\n");
+    assert_file(&file, MARK "date (UTC),coin,block,hash,amount,address,txid\r\n"
+                            "2026-12-31 23:30:00,BTC,1,00ab,0.06300000,bc1q,cd01\r\n");
     struct zone zone;
     zone_init_fixed(&zone, 3600);
     file = (struct payment_csv){.csv.form = CSV_SEMICOLON, .csv.zone = &zone};
-    assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address\r\n"
-                            "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q\r\n");
+    assert_file(&file, MARK "date (UTC+01:00);coin;block;hash;amount;address;txid\r\n"
+                            "2027-01-01 00:30:00;BTC;1;00ab;0.06300000;bc1q;cd01\r\n");
     file = (struct payment_csv){.csv.form = CSV_DECIMAL_COMMA};
     assert_true(prices_read(&file.prices[COIN_OWN], "61000,50", error));
-    assert_file(&file, MARK "date (UTC);coin;block;hash;amount;address;price;value\r\n"
-                            "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03\r\n");
+    assert_file(&file,
+                MARK "date (UTC);coin;block;hash;amount;address;price;value;txid\r\n"
+                     "2026-12-31 23:30:00;BTC;1;00ab;0,06300000;bc1q;61000,50;3843,03;cd01\r\n");
 }
 
 static void add_note(void *csv, const char *note)

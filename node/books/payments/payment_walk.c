@@ -1,0 +1,243 @@
+#include "node/books/payments/payment_walk.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/hex.h"
+#include "node/base/memory.h"
+#include "node/books/payments/coinbases.h"
+
+// Limits of one page.
+#define SEEKS_MAX   200
+#define RECORDS_MAX 4000
+
+// Records that one seek asks for. The first is alone, because it often only shows the next script.
+#define COUNT_GROWTH 8
+#define COUNT_MAX    512
+
+// The time of a block can be hours before that of the previous one. An earlier release also saved
+// solo payments with the time of the node's clock. A limit of heights therefore comes from
+// several payments, and is right if one of their times is.
+#define MARGIN_S  (2 * 86400)
+#define WITNESSES 4
+
+struct walking {
+    struct payment_walk *walk;
+    struct payment_page *page;
+    struct script wanted; // the filter has accepted it last
+    size_t records;
+    size_t visited; // since the last seek
+    bool has_jumped, is_late;
+    // Consecutive payments of one script that are far before or after the period.
+    size_t early, later;
+    uint32_t heights[WITNESSES]; // of the last early ones
+};
+
+static void jump(struct walking *walking, const struct script *script, uint32_t height)
+{
+    struct payment_cursor *cursor = &walking->walk->cursor;
+    struct buffer key;
+    buffer_init_fixed(&key, cursor->key, sizeof(cursor->key));
+    payments_write_key(&key, walking->walk->coin, script, height);
+    cursor->key_size = key.size;
+    walking->has_jumped = true;
+}
+
+// Moves the cursor to the smallest key above this one.
+static void pass(struct payment_cursor *cursor, struct bytes_view key)
+{
+    size_t size = key.size < PAYMENTS_KEY_SIZE_MAX ? key.size : PAYMENTS_KEY_SIZE_MAX;
+    memcpy(cursor->key, key.data, size);
+    cursor->key[size] = key.size > size ? UINT8_MAX : 0;
+    cursor->key_size = size + 1;
+}
+
+// False if the walk does not continue with the payments of this script.
+static bool enter(struct walking *walking, const struct script *script)
+{
+    struct payment_walk *walk = walking->walk;
+    struct script next = *script;
+    enum found found = script_kind(script->bytes, script->size) == SCRIPT_OTHER ? FOUND_NO
+                       : walk->filter == NULL                                   ? FOUND_YES
+                                              : walk->filter(walk->context, script, &next);
+    walking->early = walking->later = 0;
+    switch (found) {
+    case FOUND_YES:
+        walking->wanted = *script;
+        return true;
+    case FOUND_NO:
+        walk->is_done = next.size == 0;
+        jump(walking, &next, script_equal(&next, script) ? UINT32_MAX : walk->cursor.height_min);
+        break;
+    case FOUND_LATER:
+        walking->is_late = true;
+        break;
+    }
+    return false;
+}
+
+static void learn_heights(struct walking *walking, const struct payment *payment)
+{
+    struct payment_walk *walk = walking->walk;
+    walking->early = (int64_t)payment->time + MARGIN_S < walk->since_s ? walking->early + 1 : 0;
+    walking->later = (int64_t)payment->time - MARGIN_S >= walk->end_s ? walking->later + 1 : 0;
+    walking->heights[walking->early % WITNESSES] = (uint32_t)payment->height;
+    if (walking->early >= WITNESSES)
+        walk->cursor.height_min = walking->heights[(walking->early + 1) % WITNESSES];
+    if (walking->later >= WITNESSES)
+        walk->cursor.height_max = (uint32_t)payment->height;
+}
+
+static void add(struct payment_page *page, const struct script *script,
+                const struct payment *payment)
+{
+    struct payment_list *list = &page->payments;
+    if (page->runs_count == 0 || !script_equal(&page->runs[page->runs_count - 1].script, script)) {
+        page->runs =
+            memory_grow(page->runs, page->runs_count, &page->runs_capacity, sizeof(*page->runs));
+        page->runs[page->runs_count++] = (struct payment_run){*script, list->count, 0};
+    }
+    page->runs[page->runs_count - 1].count++;
+    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*payment));
+    list->items[list->count++] = *payment;
+}
+
+static bool is_full(const struct walking *walking)
+{
+    return walking->records >= RECORDS_MAX ||
+           walking->page->payments.count >= PAYMENT_WALK_PAGE_MAX;
+}
+
+static bool visit(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct walking *walking = context;
+    struct payment_walk *walk = walking->walk;
+    struct script script;
+    struct payment payment;
+    walking->records++;
+    walking->visited++;
+    if (!payments_decode(key, value, &script, &payment) || script.size == 0) {
+        pass(&walk->cursor, key);
+        return !is_full(walking);
+    }
+    if (!script_equal(&script, &walking->wanted) && !enter(walking, &script))
+        return false;
+    if (payment.height < walk->cursor.height_min || payment.height > walk->cursor.height_max) {
+        bool is_below = payment.height <= walk->cursor.height_max;
+        jump(walking, &script, is_below ? walk->cursor.height_min : UINT32_MAX);
+        return false;
+    }
+    learn_heights(walking, &payment);
+    if (payment.time >= walk->since_s && payment.time < walk->end_s)
+        add(walking->page, &script, &payment);
+    pass(&walk->cursor, key);
+    return !is_full(walking);
+}
+
+static int compare_heights(const void *a, const void *b)
+{
+    const struct payment *left = a, *right = b;
+    if (left->height != right->height)
+        return left->height < right->height ? -1 : 1;
+    return memcmp(left->id.bytes, right->id.bytes, sizeof(left->id.bytes));
+}
+
+// The addresses of a page share their blocks, so one pass over these serves them all.
+static MUST_USE enum found add_txids(struct store *store, enum coin coin, struct payment_list *list)
+{
+    if (list->count == 0)
+        return FOUND_NO;
+    struct payment *sorted = memory_copy(list->items, list->count * sizeof(*sorted));
+    qsort(sorted, list->count, sizeof(*sorted), compare_heights);
+    enum found found = coinbases_complete(store, coin, sorted, list->count);
+    for (size_t i = 0; i < list->count; i++) {
+        const struct payment *same =
+            bsearch(&list->items[i], sorted, list->count, sizeof(*sorted), compare_heights);
+        list->items[i].txid = same->txid;
+    }
+    free(sorted);
+    return found;
+}
+
+// Without this, days without a block would cost a seek for each address.
+static MUST_USE enum found may_have_payments(struct store *store, const struct payment_walk *walk)
+{
+    if (walk->cursor.key_size > 1)
+        return FOUND_YES;
+    return coinbases_may_have_time(store, walk->coin,
+                                   walk->since_s > 0 ? walk->since_s - MARGIN_S : 0,
+                                   walk->end_s < UINT32_MAX ? walk->end_s + MARGIN_S : INT64_MAX);
+}
+
+enum found payment_walk_read(struct store *store, struct payment_walk *walk,
+                             struct payment_page *page)
+{
+    const struct payment_cursor begin = walk->cursor;
+    const uint8_t coin = (uint8_t)walk->coin;
+    struct walking walking = {.walk = walk, .page = page};
+    size_t count = 1;
+    *page = (struct payment_page){0};
+    enum found may_have = may_have_payments(store, walk);
+    walk->is_done |= may_have == FOUND_NO;
+    if (may_have != FOUND_YES)
+        return may_have;
+    for (size_t i = 0; i < SEEKS_MAX && !walk->is_done && !walking.is_late && !is_full(&walking);
+         i++) {
+        const struct payment_cursor from = walk->cursor;
+        walking.visited = 0;
+        walking.has_jumped = false;
+        enum found found =
+            record_each(store, &(struct record_walk){.kind = RECORD_PAYMENT,
+                                                     .prefix = {&coin, 1},
+                                                     .from = {from.key, from.key_size},
+                                                     .count_max = count,
+                                                     .visitor = visit,
+                                                     .context = &walking});
+        walking.is_late |= found == FOUND_LATER;
+        if (!walking.is_late && !walking.has_jumped && !is_full(&walking))
+            walk->is_done = walking.visited < count;
+        count = walking.has_jumped ? 1 : count < COUNT_MAX ? count * COUNT_GROWTH : count;
+    }
+    bool has_moved = walk->cursor.key_size != begin.key_size ||
+                     memcmp(walk->cursor.key, begin.key, begin.key_size) != 0;
+    if ((walking.is_late && !has_moved) ||
+        add_txids(store, walk->coin, &page->payments) == FOUND_LATER)
+        return FOUND_LATER;
+    return page->runs_count > 0 ? FOUND_YES : FOUND_NO;
+}
+
+void payment_page_clear(struct payment_page *page)
+{
+    free(page->payments.items);
+    free(page->runs);
+    *page = (struct payment_page){0};
+}
+
+bool payment_walk_resume(struct payment_walk *walk, const char *text)
+{
+    struct payment_cursor *cursor = &walk->cursor;
+    uint8_t bytes[PAYMENT_WALK_CURSOR_SIZE / 2];
+    *cursor = (struct payment_cursor){
+        .height_max = UINT32_MAX, .key = {(uint8_t)walk->coin}, .key_size = 1};
+    walk->is_done = false;
+    if (text == NULL)
+        return true;
+    size_t size = strlen(text) / 2;
+    if (size > sizeof(bytes) || !hex_decode(text, strlen(text), bytes, size))
+        return false;
+    struct reader reader = reader_init(bytes, size);
+    cursor->height_min = read_u32_be(&reader);
+    cursor->height_max = read_u32_be(&reader);
+    cursor->key_size = reader.left;
+    read_bytes(&reader, cursor->key, cursor->key_size);
+    return reader_is_done(&reader) && cursor->key_size > 0 && cursor->key[0] == walk->coin;
+}
+
+void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE])
+{
+    uint8_t bytes[PAYMENT_WALK_CURSOR_SIZE / 2];
+    struct buffer fields;
+    buffer_init_fixed(&fields, bytes, sizeof(bytes));
+    write_u32_be(&fields, walk->cursor.height_min);
+    write_u32_be(&fields, walk->cursor.height_max);
+    write_bytes(&fields, walk->cursor.key, walk->cursor.key_size);
+    hex_encode(fields.data, fields.size, out);
+}

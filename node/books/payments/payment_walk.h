@@ -1,0 +1,58 @@
+// Reads the payments of a period to many addresses, in pages of bounded cost. For the file of all
+// miners of a node or a pool.
+//
+// Keys have heights, not times. The walk learns from the payments that it passes which heights lie
+// well before and after the period, and seeks past these at all further addresses.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_PAYMENT_WALK_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_PAYMENT_WALK_H
+
+#include "node/books/payments/payments.h"
+
+#define PAYMENT_WALK_PAGE_MAX    2000
+#define PAYMENT_WALK_KEY_SIZE    (PAYMENTS_KEY_SIZE_MAX + 1)
+#define PAYMENT_WALK_CURSOR_SIZE (2 * (8 + PAYMENT_WALK_KEY_SIZE) + 1) // as text
+
+// Where a walk continues.
+struct payment_cursor {
+    uint32_t height_min, height_max;
+    uint8_t key[PAYMENT_WALK_KEY_SIZE];
+    size_t key_size;
+};
+
+// FOUND_YES: the payments to the script are wanted. With FOUND_NO it may set *next to the first
+// script after it that can be wanted, or its size to 0 if there is none. It may read the store.
+typedef enum found payment_walk_filter(void *context, const struct script *script,
+                                       struct script *next);
+
+struct payment_walk {
+    enum coin coin;
+    int64_t since_s, end_s;
+    payment_walk_filter *filter; // NULL: all scripts
+    void *context;
+    struct payment_cursor cursor;
+    bool is_done;
+};
+
+// The payments to one script; a page can end within them.
+struct payment_run {
+    struct script script;
+    size_t first, count; // in the payments of the page
+};
+
+struct payment_page {
+    struct payment_list payments;
+    struct payment_run *runs; // in the order of payments_read_payees
+    size_t runs_count, runs_capacity;
+};
+
+// Sets the cursor from its text, or for NULL to the beginning. False if the text is invalid.
+bool payment_walk_resume(struct payment_walk *walk, const char *text);
+void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE]);
+// Reads the next page, which may be empty, and moves the cursor. A late read ends the page;
+// FOUND_LATER if the walk has not advanced or the page lacks its txids: resume it from the same
+// cursor then. Clear the page after any result.
+MUST_USE enum found payment_walk_read(struct store *store, struct payment_walk *walk,
+                                      struct payment_page *page);
+void payment_page_clear(struct payment_page *page);
+
+#endif

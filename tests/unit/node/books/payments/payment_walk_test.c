@@ -1,0 +1,184 @@
+// Pages of the payments to many addresses: complete for each period, and cheap for a short one.
+#include "node/books/payments/payment_walk.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <cmocka.h>
+#include "node/books/payments/coinbases.h"
+#include "tests/support/hanging_store.h"
+#include "tests/support/share_maker.h"
+
+#define DAY_S     86400
+#define DAYS      200
+#define ADDRESSES 120
+#define BEGIN_S   1700000000
+
+static void pay(struct store *store, uint32_t height, uint32_t time)
+{
+    struct coinbase_output outputs[ADDRESSES + 1];
+    struct ledger_block block = {.coin = COIN_AUX,
+                                 .id.bytes = {(uint8_t)height},
+                                 .txid.bytes = {(uint8_t)height, 1},
+                                 .height = height,
+                                 .time = time,
+                                 .outputs = outputs};
+    for (uint32_t i = 0; i <= ADDRESSES; i++) { // the first address has two outputs
+        if (i % ADDRESSES == 0 || (i + height) % 3 != 0)
+            outputs[block.outputs_count++] =
+                (struct coinbase_output){1000 + i, maker_script(i % ADDRESSES)};
+    }
+    assert_true(payments_set(store, &block, true));
+}
+
+// One block a day. That of day 10 has a time years ahead, and that of day 50 one years back.
+static struct store *new_store(void)
+{
+    struct store *store = store_memory_new();
+    for (uint32_t day = 1; day <= DAYS; day++)
+        pay(store, day,
+            BEGIN_S + (day == 10 ? 3000 : day) * DAY_S - (day == 50 ? 3000 * DAY_S : 0));
+    return store;
+}
+
+struct totals {
+    size_t count, pages;
+    uint64_t sats;
+};
+
+// late: NULL, or the store's delays, whose rhythm changes so that a repeated read can succeed.
+static struct totals walk_all(struct store *store, struct payment_walk walk,
+                              struct hanging_store *late)
+{
+    struct totals totals = {0};
+    char cursor[PAYMENT_WALK_CURSOR_SIZE] = "";
+    for (bool is_done = false; !is_done; totals.pages++) {
+        struct payment_page page;
+        assert_true(totals.pages < 10000);
+        if (late != NULL)
+            late->period = 2 + (unsigned)totals.pages % 7;
+        assert_true(payment_walk_resume(&walk, cursor[0] == '\0' ? NULL : cursor));
+        if (payment_walk_read(store, &walk, &page) != FOUND_LATER) {
+            assert_true(page.payments.count <= PAYMENT_WALK_PAGE_MAX);
+            for (size_t i = 0; i < page.payments.count; i++) {
+                assert_int_equal(page.payments.items[i].txid.bytes[0],
+                                 page.payments.items[i].height);
+                totals.sats += page.payments.items[i].amount_sats;
+            }
+            totals.count += page.payments.count;
+            payment_walk_write_cursor(&walk, cursor);
+            is_done = walk.is_done;
+        }
+        payment_page_clear(&page);
+    }
+    return totals;
+}
+
+static struct totals read_each(struct store *store, const struct payment_walk *walk, uint32_t step)
+{
+    struct totals totals = {0};
+    for (uint32_t address = 0; address < ADDRESSES; address += step) {
+        struct script script = maker_script(address);
+        struct payment_list list;
+        assert_int_equal(payments_read(store, COIN_AUX, &script, &list), FOUND_YES);
+        for (size_t i = 0; i < list.count; i++) {
+            bool is_in = list.items[i].time >= walk->since_s && list.items[i].time < walk->end_s;
+            totals.count += is_in;
+            totals.sats += is_in ? list.items[i].amount_sats : 0;
+        }
+        free(list.items);
+    }
+    return totals;
+}
+
+static struct payment_walk walk_of(int64_t first_day, int64_t end_day)
+{
+    return (struct payment_walk){.coin = COIN_AUX,
+                                 .since_s = BEGIN_S + first_day * DAY_S,
+                                 .end_s = BEGIN_S + end_day * DAY_S};
+}
+
+static enum found every_seventh(void *context, const struct script *script, struct script *next)
+{
+    uint32_t address = script->bytes[2];
+    (void)context;
+    *next = maker_script(address - address % 7 + 7);
+    return address % 7 == 0 ? FOUND_YES : FOUND_NO;
+}
+
+static void pages_have_each_payment_of_the_period_once_also_with_late_reads(void **state)
+{
+    static const int64_t periods[][2] = {{-9999, 9999}, {20, 21}, {5, 45}, {198, 210}, {-20, 0}};
+    (void)state;
+    struct store *store = new_store();
+    struct hanging_store hanging;
+    store_limit_reads(store);
+    for (size_t i = 0; i < 2 * sizeof(periods) / sizeof(periods[0]); i++) {
+        struct payment_walk walk = walk_of(periods[i / 2][0], periods[i / 2][1]);
+        walk.filter = i % 2 == 0 ? NULL : every_seventh;
+        struct totals wanted = read_each(store, &walk, i % 2 == 0 ? 1 : 7);
+        struct totals at_once = walk_all(store, walk, NULL);
+        hanging_store_delay(&hanging, store, 3);
+        struct totals late = walk_all(store, walk, &hanging);
+        hanging_store_respond(&hanging, store);
+        assert_int_equal(at_once.count, wanted.count);
+        assert_int_equal(at_once.sats, wanted.sats);
+        assert_int_equal(late.count, wanted.count);
+        assert_int_equal(late.sats, wanted.sats);
+    }
+    store_close(store);
+}
+
+// Reading all payments takes five pages.
+static void payments_of_other_days_are_skipped(void **state)
+{
+    (void)state;
+    struct store *store = new_store();
+    assert_in_range(walk_all(store, walk_of(-20, -10), NULL).pages, 1, 2);
+    assert_in_range(walk_all(store, walk_of(300, 400), NULL).pages, 1, 2);
+    store_close(store);
+}
+
+static void days_without_a_block_read_no_payment_once_all_blocks_are_listed(void **state)
+{
+    (void)state;
+    struct store *store = new_store();
+    struct hanging_store hanging;
+    struct coinbase_output output = {7, maker_script(5)};
+    // An earlier release has saved this block, without a record of its coinbase.
+    const struct ledger_block old = {
+        .coin = COIN_AUX, .time = BEGIN_S - 100 * DAY_S, .outputs = &output, .outputs_count = 1};
+    assert_true(payments_set(store, &old, true));
+    assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
+    for (struct coinbase_search search = {0};
+         coinbases_search(store, COIN_AUX, &search) != FOUND_NO;)
+        continue;
+    assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
+    store_limit_reads(store);
+    hanging_store_delay(&hanging, store, 1000);
+    assert_int_equal(walk_all(store, walk_of(-50, -40), NULL).count, 0);
+    assert_in_range(hanging.reads, 1, 3);
+    hanging_store_respond(&hanging, store);
+    store_close(store);
+}
+
+static void cursor_of_another_walk_is_refused(void **state)
+{
+    static const char *const texts[] = {"", "xy", "00000000ffffffff", "00000000ffffffff00", "000"};
+    (void)state;
+    struct payment_walk walk = walk_of(0, 1);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        assert_false(payment_walk_resume(&walk, texts[i]));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(pages_have_each_payment_of_the_period_once_also_with_late_reads),
+        cmocka_unit_test(payments_of_other_days_are_skipped),
+        cmocka_unit_test(days_without_a_block_read_no_payment_once_all_blocks_are_listed),
+        cmocka_unit_test(cursor_of_another_walk_is_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
