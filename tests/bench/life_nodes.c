@@ -56,8 +56,8 @@ static void start_node(struct life_scene *scene, const char *store, struct life_
     int file = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (file < 0 || ftruncate(file, sizeof(struct life_counts)) != 0)
         process_fail("cannot create %s", path);
-    *node = (struct life_node){
-        .counts = mmap(NULL, sizeof(struct life_counts), PROT_READ, MAP_SHARED, file, 0)};
+    *node = (struct life_node){.counts = mmap(NULL, sizeof(struct life_counts),
+                                              PROT_READ | PROT_WRITE, MAP_SHARED, file, 0)};
     close(file);
     if (node->counts == MAP_FAILED)
         process_fail("cannot map %s", path);
@@ -184,6 +184,11 @@ void life_close(struct life_scene *scene)
 {
     nodes_stop(&scene->set);
     run((const char *[]){"/bin/rm", "-r", scene->folder, NULL});
+}
+
+void life_forget_turns(struct life_node *node)
+{
+    node->counts->longest_turn_ns = 0;
 }
 
 double life_longest_turn_ms(const struct life_node *node)

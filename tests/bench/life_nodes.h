@@ -8,7 +8,7 @@
 
 struct life_node {
     const struct node_process *process;
-    const struct life_counts *counts;
+    struct life_counts *counts;
     double memory_mb; // the highest RssAnon seen
     // From its start until it had the tip and was idle:
     double cpu_s, seconds, fetched_mb;
@@ -36,6 +36,8 @@ uint64_t life_mine(struct life_scene *scene, int seconds);
 // Stops all processes and removes the folder.
 void life_close(struct life_scene *scene);
 
+// The longest turn counts from now on.
+void life_forget_turns(struct life_node *node);
 double life_longest_turn_ms(const struct life_node *node);
 // Size of its store's files.
 double life_disk_mb(const struct life_node *node);

@@ -14,9 +14,10 @@ add_dependencies(grow_pool dated_coin)
 
 add_library(life_probe MODULE life_probe.c)
 set_target_properties(life_probe PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-foreach(name life_bench network_bench_sync)
+foreach(name life_bench network_bench_sync tax_bench)
   shoal_bench(${name}
     SOURCES ${name}.c grown_pool.c life_busy.c life_nodes.c ${network_bench_parts}
     LINKS share_maker shoal_books testnet_common)
   add_dependencies(${name} shoal devchain miner dated_coin life_probe)
 endforeach()
+target_sources(tax_bench PRIVATE filled_ledger.c job_watch.c)

@@ -221,6 +221,11 @@ double process_written(pid_t pid)
     return read_field(pid, "io", "wchar");
 }
 
+double process_read(pid_t pid)
+{
+    return read_field(pid, "io", "rchar");
+}
+
 double process_memory(pid_t pid)
 {
     char path[64], text[128];

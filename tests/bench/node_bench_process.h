@@ -46,6 +46,8 @@ double process_memory_of(pid_t pid, const char *field);
 // Bytes that it has written, to files and sockets. The kernel's write_bytes is of no use: it counts
 // a whole folio of the page cache for each block that changes.
 double process_written(pid_t pid);
+// Bytes that it has read, also from the kernel's cache.
+double process_read(pid_t pid);
 
 // A TCP port of the loopback address that nobody listens on now.
 uint16_t process_free_port(void);
