@@ -95,12 +95,14 @@ static bool has_payments(const struct site *site, int chain, const char *name)
         int64_t sats = coin_daemon_paid(daemon, height, address);
         if (sats == 0)
             continue;
-        const char *id = coin_daemon_block(daemon, height).id;
+        const struct coin_block block = coin_daemon_block(daemon, height);
         const char *amount = world_text(shoal_world(site->node), "%lld", (long long)sats);
         struct json_value payment = json_first(list);
-        while (json_exists(payment) && !json_text_equals(value_at(payment, "id"), id))
+        while (json_exists(payment) && !json_text_equals(value_at(payment, "id"), block.id))
             payment = json_next(payment);
         if (!json_exists(payment) || integer_at(payment, "height") != height ||
+            !json_text_equals(value_at(payment, "txid"), block.txid) ||
+            integer_at(payment, "found_at") != block.time ||
             !json_text_equals(value_at(payment, "amount_sats"), amount))
             return false;
         paying++;
