@@ -294,16 +294,16 @@ static struct report_payment make_payment(const struct report_sources *sources, 
     };
 }
 
-struct payment_row {
+struct txid_row {
     struct report_payment payment;
     struct hash256 txid;
 };
 
 static const struct column payment_columns[] = {
-    INLINE(payment_row, payment, report_payment_schema),
-    COLUMN_TXID(payment_row, txid),
+    INLINE(txid_row, payment, report_payment_schema),
+    COLUMN_TXID(txid_row, txid),
 };
-static const struct schema payment_schema = SCHEMA(payment_row, payment_columns);
+static const struct schema payment_schema = SCHEMA(txid_row, payment_columns);
 
 static void put_page_payments(struct sink *sink, const void *parent)
 {
@@ -311,7 +311,7 @@ static void put_page_payments(struct sink *sink, const void *parent)
     const struct paid_script *asked = &page->call.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
         const struct payment *payment = &asked->list.items[i - 1];
-        struct payment_row row = {make_payment(sink->context, asked->coin, payment), payment->txid};
+        struct txid_row row = {make_payment(sink->context, asked->coin, payment), payment->txid};
         SINK_PUT(sink, &row);
     }
 }

@@ -18,7 +18,7 @@ struct paid_run {
     size_t count;
 };
 
-struct payment_row {
+struct walked_row {
     struct payment payment;
     int64_t found_at;
 };
@@ -27,19 +27,19 @@ static void put_payments(struct sink *sink, const void *parent)
 {
     const struct paid_run *run = parent;
     for (size_t i = 0; i < run->count; i++) {
-        struct payment_row row = {run->payments[i], run->payments[i].time};
+        struct walked_row row = {run->payments[i], run->payments[i].time};
         SINK_PUT(sink, &row);
     }
 }
 
 static const struct column payment_columns[] = {
-    COLUMN("height", payment_row, payment.height, COUNT, "Height of the block."),
-    COLUMN("id", payment_row, payment.id, BLOCK_ID, "Hash of the block."),
-    COLUMN_TXID(payment_row, payment.txid),
-    COLUMN("amount_sats", payment_row, payment.amount_sats, SATS, NULL),
-    COLUMN("found_at", payment_row, found_at, TIME, "Time in the header of the block."),
+    COLUMN("height", walked_row, payment.height, COUNT, "Height of the block."),
+    COLUMN("id", walked_row, payment.id, BLOCK_ID, "Hash of the block."),
+    COLUMN_TXID(walked_row, payment.txid),
+    COLUMN("amount_sats", walked_row, payment.amount_sats, SATS, NULL),
+    COLUMN("found_at", walked_row, found_at, TIME, "Time in the header of the block."),
 };
-static const struct schema payment_schema = SCHEMA(payment_row, payment_columns);
+static const struct schema payment_schema = SCHEMA(walked_row, payment_columns);
 
 static const struct column run_columns[] = {
     INLINE(paid_run, payee, report_paid_payee_schema),

@@ -288,8 +288,8 @@ static bool settle_all(struct reading *reading)
     struct row *rows = reading->rows;
     for (size_t i = 1; i < reading->count; i++)
         settle(&rows[i], &rows[i - 1]);
-    for (size_t i = reading->count - 1; i > 0; i--)
-        settle(&rows[i - 1], &rows[i]);
+    for (size_t i = reading->count; i > 1; i--)
+        settle(&rows[i - 2], &rows[i - 1]);
     for (size_t i = 0; i < reading->count; i++) {
         reading->line = rows[i].line;
         if (rows[i].typed.size > 0)
