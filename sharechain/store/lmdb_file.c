@@ -17,7 +17,7 @@
 
 // The last commit, as a reader sees it. LMDB reuses the pages that a commit replaced from the next
 // but one on, so the writer renews the view in between.
-struct view {
+struct lmdb_view {
     struct lmdb_snapshot snapshot;
     struct lmdb_cache cache;
     uint64_t committed; // sequence number of the last put in the snapshot
@@ -33,10 +33,10 @@ struct lmdb_file {
     unsigned news;
     struct store_notice notices[STORE_NOTICE_KINDS];
     pthread_mutex_t loop_mutex; // protects the next one; never held while the disk works
-    struct view loop_view;
+    struct lmdb_view loop_view;
     // Held during a read that may wait, and by the writer after each commit. Protects the rest.
     pthread_mutex_t mutex;
-    struct view view;
+    struct lmdb_view view;
     pthread_cond_t has_committed;
     struct buffer log;
     bool has_log;
@@ -71,7 +71,7 @@ static void pass_notices(struct lmdb_file *file)
     pthread_mutex_unlock(&file->news_mutex);
 }
 
-static void renew_view(struct view *view, const struct lmdb_snapshot *snapshot,
+static void renew_view(struct lmdb_view *view, const struct lmdb_snapshot *snapshot,
                        const struct store_entry *newest)
 {
     view->snapshot = *snapshot;
@@ -273,7 +273,7 @@ static void write_item(const struct lmdb_item *item, struct buffer *out)
 
 struct range_read {
     struct lmdb_file *file;
-    const struct view *view;
+    const struct lmdb_view *view;
     struct lmdb_range *range;
     size_t count;
 };
@@ -293,7 +293,8 @@ static bool read_record(void *context, struct lmdb_item *item)
     return !range->has_more;
 }
 
-static int read_range(struct lmdb_file *file, const struct view *view, struct lmdb_range *range)
+static int read_range(struct lmdb_file *file, const struct lmdb_view *view,
+                      struct lmdb_range *range)
 {
     struct range_read read = {file, view, range, 0};
     const struct lmdb_walk walk = {.tree = range->table,

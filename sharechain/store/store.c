@@ -87,7 +87,7 @@ bool store_get(struct store *store, enum store_table table, const void *key, siz
     return store_find(store, table, key, key_size, out) == FOUND_YES;
 }
 
-struct walk {
+struct store_progress {
     const struct store_range *range;
     size_t count;
     bool has_ended;
@@ -98,7 +98,7 @@ struct walk {
 static bool visit(void *context, const void *key, size_t key_size, const void *value,
                   size_t value_size)
 {
-    struct walk *walk = context;
+    struct store_progress *walk = context;
     const struct store_range *range = walk->range;
     walk->has_ended = range->prefix_size > 0 && (key_size < range->prefix_size ||
                                                  memcmp(key, range->from, range->prefix_size) != 0);
@@ -118,7 +118,7 @@ enum found store_walk(struct store *store, const struct store_range *range)
 {
     assert((unsigned)range->table < STORE_TABLES_COUNT);
     assert(range->prefix_size <= range->from_size && range->from_size <= STORE_KEY_SIZE_MAX);
-    struct walk walk = {.range = range};
+    struct store_progress walk = {.range = range};
     struct store_range rest = *range;
     uint8_t from[sizeof walk.last];
     rest.visitor = visit;
