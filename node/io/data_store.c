@@ -39,8 +39,9 @@ void data_store_log_notices(struct data_store *data)
                   LOG_TEXT("lost", notice.lost),
                   LOG_TEXT("what_to_do",
                            notice.may_lack_own
-                               ? "check the disk; the node fetches the share-chain from its peers, "
-                                 "but only a backup has lost payments, found blocks and histories"
+                               ? "check the disk; the node fetches the share-chain from its peers; "
+                                 "if payments, found blocks or histories are missing, only a "
+                                 "backup has them"
                                : "check the disk; the node fetches lost records from its peers"));
     }
 }

@@ -138,7 +138,8 @@ void lmdb_pass_describe_loss(const struct lmdb_loss *loss, struct store_notice *
     memset(notice->lost, 0, sizeof notice->lost);
     buffer_init_fixed(&text, notice->lost, sizeof notice->lost - 1);
     if (loss->may_include_commit)
-        write_text(&text, "possibly the last commit with own records such as payments");
+        write_text(&text, "possibly the last commit with own records such as payments (it may be "
+                          "intact)");
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         const char *comma = text.size > 0 ? ", " : "";
         if (lost[table] == LMDB_LOSS_UNKNOWN)

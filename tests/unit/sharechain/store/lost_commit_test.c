@@ -72,6 +72,7 @@ static bool has_warned(struct sample *sample)
         return false;
     assert_true(notice.may_lack_own);
     assert_non_null(strstr(notice.lost, "own records"));
+    assert_non_null(strstr(notice.lost, "may be intact"));
     return true;
 }
 
@@ -89,7 +90,7 @@ static enum outcome open_damaged(struct sample *sample, const struct history *hi
     return is_warned ? LOST_WITH_WARNING : LOST_SILENTLY;
 }
 
-static void erased_meta_page_is_reported_as_a_lost_commit(void **state)
+static void erased_meta_page_is_reported_as_a_possible_loss(void **state)
 {
     for (unsigned run = 0; run < 8; run++) {
         struct history history = make_history(*state, run % 2);
@@ -165,7 +166,7 @@ static void commit_that_the_disk_drops_while_running_is_reported(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        WITH_SAMPLE(erased_meta_page_is_reported_as_a_lost_commit),
+        WITH_SAMPLE(erased_meta_page_is_reported_as_a_possible_loss),
         WITH_SAMPLE(flipped_bit_in_the_number_of_the_commit_loses_nothing),
         WITH_SAMPLE(root_that_leads_to_an_earlier_commit_is_reported),
         WITH_SAMPLE(meta_page_torn_at_any_place_leaves_a_whole_commit),
