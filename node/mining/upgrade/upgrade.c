@@ -14,11 +14,15 @@
 
 #define LOOK_MS     20
 #define LOAD_MS     1800000 // the largest share-chain on a slow disk
-#define HASHES_MS   2000
-#define ANSWERS_MS  1000 // of that time, for fall-back pools to answer the last shares
-#define SETTLE_MS   2000
+#define HASHES_MS   10000   // hashes have a low priority
+#define ANSWERS_MS  1000    // of that time, for fall-back pools to answer the last shares
+#define SETTLE_MS   10000
 #define READY_MS    10000 // miners wait meanwhile
 #define SOCKETS_MAX 65536
+
+static const char too_busy[] =
+    "the node did not finish its pending work in time: try again when the machine or its disk has "
+    "less to do";
 
 enum step {
     STEP_HOLD, // until the commit in progress has ended
@@ -208,7 +212,7 @@ static void switch_over(struct node_upgrade *upgrade)
     books_save(upgrade->mining->books);
     // Held, because sending the answers can close connections, which changes records.
     if (!settle_and_hold(core->store)) {
-        fail(upgrade, "the disk is too slow: try again when it has less to do");
+        fail(upgrade, too_busy);
         return;
     }
     stratum_release(upgrade->mining->miners.stratum, store_durable(core->store),
@@ -304,7 +308,9 @@ static void on_timer(void *context, struct now now)
 {
     struct attempt *attempt = context;
     if (mono_is_due(attempt->until, now)) {
-        fail(attempt->upgrade, "the new program did not become ready in time");
+        fail(attempt->upgrade, attempt->step == STEP_LOAD
+                                   ? "the new program did not become ready in time"
+                                   : too_busy);
         return;
     }
     switch (attempt->step) {

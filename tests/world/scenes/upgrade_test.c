@@ -118,7 +118,7 @@ WORLD_TEST(switch_waits_for_the_hash_of_a_share_that_has_arrived)
     shoal_hold_tasks(scene.node, true);
     struct net_loop *loop = host_loop(shoal_host(scene.node));
     struct net_timer *timer = net_timer_new(loop, release_tasks, scene.node);
-    net_timer_start(timer, mono_after(net_loop_now(loop).mono, 2 * SECOND));
+    net_timer_start(timer, mono_after(net_loop_now(loop).mono, 8 * SECOND)); // a busy machine
     assert_string_equal(rig_send(scene.rig, &share), "accepted");
     net_timer_free(timer);
     assert_takes_over(scene.node);
@@ -187,7 +187,7 @@ WORLD_TEST(hanging_disk_prevents_the_switch)
     const char *grain = rig_submit(scene.rig, SHARE_GRAIN);
     shoal_hold_disk(scene.node, true);
     world_until(world, !is_loading(scene.node), MINUTE);
-    assert_contains(problem_of(scene.node), "the disk is too slow");
+    assert_contains(problem_of(scene.node), "the machine or its disk");
     shoal_hold_disk(scene.node, false);
     assert_true(shoal_upgrade(scene.node));
     assert_true(node_holds(scene.node, grain));
