@@ -9,7 +9,6 @@
 #include "node/mining/swarm/swarm_state.h"
 
 #define TRIES_PER_SLICE (1u << 18) // some 60 ms
-#define SAVE_MS         10000
 #define LAST_WAIT_MS    1000
 
 struct identity_maker {
@@ -67,7 +66,7 @@ static void on_saved(void *context, void *data)
     const struct swarm *swarm = context;
     struct identity_save *saving = data;
     if (saving == NULL)
-        log_not_saved(swarm, "the disk with the data directory does not respond");
+        log_not_saved(swarm, "the node stopped before the file was written");
     else if (!saving->is_done)
         log_not_saved(swarm, saving->error);
     else
@@ -76,6 +75,7 @@ static void on_saved(void *context, void *data)
         saving_free(saving);
 }
 
+// The task has no time limit: with its low priority, it can wait long on a busy machine.
 static void save_identity(struct swarm *swarm)
 {
     struct identity_save *saving = memory_new(1, sizeof(*saving));
@@ -83,8 +83,7 @@ static void save_identity(struct swarm *swarm)
                                   .done = on_saved,
                                   .free_data = saving_free,
                                   .context = swarm,
-                                  .data = saving,
-                                  .limit_ms = SAVE_MS};
+                                  .data = saving};
     memcpy(saving->data, swarm->core->config->data, sizeof(saving->data));
     saving->identity = swarm->identity;
     if (net_lane_submit(swarm->identity_lane, &task))
