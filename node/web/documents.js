@@ -6,10 +6,7 @@ import { refuseZone } from './zone.js';
 
 const BASE = 'api/v1/';
 const STATUS_TIMEOUT_MS = 5000; // short, because the status shows whether the node responds
-const TIMEOUT_MS = 75000;       // other documents may wait a minute for the node's disk
-// Long, because a busy machine needs time to check a password, and a change takes effect even if
-// the page stops waiting.
-const CHANGE_TIMEOUT_MS = 60000;
+const TIMEOUT_MS = 75000;       // other documents and changes may take the node a minute
 const TICK_MS = 200;
 const REST_MS = 900;       // between two requests for one document
 const REST_FACTOR = 5;     // times the duration of the last request, if that is longer
@@ -81,7 +78,7 @@ export async function send(method, path, body, csrf) {
         headers['Content-Type'] = 'application/json';
     try {
         const answer = await answerOf(path, { method, headers, body: JSON.stringify(body) },
-                                      CHANGE_TIMEOUT_MS);
+                                      TIMEOUT_MS);
         if (!answer.ok)
             return { problem: await problemOf(answer) };
         return { document: await answer.json().catch(() => ({})) };

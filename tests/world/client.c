@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 
-#define ANSWER_LIMIT (30 * SECOND)
+#define ANSWER_LIMIT (2 * MINUTE)
 #define TEXT_MAX     (64u << 20)
 
 struct client {

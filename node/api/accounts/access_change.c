@@ -74,8 +74,7 @@ bool access_change_save(const struct access *access, struct access_change *chang
     if (!is_awaited && change->prepared[0] != '\0')
         private_file_abandon(change->prepared);
     if (!is_awaited)
-        return is_written &&
-               take_back(access, change, "not done: the disk did not respond in time");
+        return is_written && take_back(access, change, "not done: it was not saved in time");
     if (change->prepared[0] != '\0')
         return commit_prepared(change) ||
                take_back(access, change,

@@ -30,11 +30,14 @@ void access_task_free(struct access_task *task)
     free(task);
 }
 
+// A thread that gets no processor looks like one whose disk hangs.
 static void refuse_blocked(struct access_task *task)
 {
     api_problem_set(&task->change.problem, 503, NULL,
-                    "Nothing was changed: the disk does not respond. Check the data directory and "
-                    "the network mounts of configured files.");
+                    "Nothing was changed: the node could not read or write a file within %d "
+                    "seconds. The machine is overloaded, or the disk or network mount of the data "
+                    "directory or of a configured file does not respond.",
+                    ACCESS_TASK_MS / 1000);
 }
 
 static void start_next(struct access_tasks *tasks)
@@ -199,10 +202,11 @@ static void on_turn(void *context, struct now now)
     begin(task);
 }
 
-static void refuse_first(struct access_tasks *tasks)
+static void refuse_first(struct access_tasks *tasks, const char *reason)
 {
     struct access_task *task = take_first(tasks);
-    refuse_blocked(task);
+    api_problem_set(&task->change.problem, 503, NULL, "Nothing was changed: %s. Try again later.",
+                    reason);
     task->caller.answer(task);
     access_task_free(task);
 }
@@ -216,7 +220,7 @@ void access_task_run(struct access *access, struct access_task *task)
         return;
     }
     if (tasks->ring.count == ACCESS_TASKS_MAX)
-        refuse_first(tasks); // it has waited for longest
+        refuse_first(tasks, "too many actions are waiting");
     task->until = mono_after(net_loop_now(tasks->loop).mono, ACCESS_TASK_MS);
     tasks->waiting[ring_push(&tasks->ring, ACCESS_TASKS_MAX)] = task;
     start_next(tasks);
@@ -254,6 +258,6 @@ bool access_tasks_close(struct access *access, int64_t wait_ms)
     bool has_read = close_lane(tasks->reads, 0); // may start to save
     bool has_saved = close_lane(tasks->writes, wait_ms);
     while (tasks->ring.count > 0)
-        refuse_first(tasks);
+        refuse_first(tasks, "the node is stopping");
     return has_read && has_saved;
 }

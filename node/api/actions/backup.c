@@ -74,7 +74,8 @@ static bool check(struct access_task *task)
     if (part->state == STORE_COPY_SLOW)
         return api_problem_set(problem, 503, NULL,
                                "The backup is too slow: the node has stored more than 64 MB since "
-                               "the last part. Use a faster disk.");
+                               "the last part. Try again when the machine has less to do, or use a "
+                               "faster disk or connection.");
     if (part->state == STORE_COPY_FAILED)
         return api_problem_set(problem, 503, NULL,
                                "The store cannot be read: check the disk of the data directory.");

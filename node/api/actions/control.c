@@ -187,7 +187,6 @@ static void answer(struct control_client *client)
         .repeat = repeat_document, .refuse = refuse_document, .context = client, .role = API_ADMIN};
     client->is_waiting = report_queue_add(control->queue, &client->wait, &problem);
     assert(client->is_waiting);
-    net_timer_stop(client->idle);
 }
 
 static bool is_busy(const struct control_client *client)
@@ -216,6 +215,8 @@ static void answer_lines(struct control_client *client)
         else
             break;
     }
+    if (client->is_waiting)
+        net_timer_stop(client->idle);
     if (!client->is_ended)
         net_connection_pause(client->connection, is_busy(client));
 }

@@ -10,7 +10,7 @@
 #include "node/config/config_table.h"
 #include "node/mining/upgrade/upgrade.h"
 
-#define TEST_MS 14000 // a client of the control socket waits for 15 s
+#define TEST_MS 14000 // with ACCESS_TASK_MS less than REPORT_ANSWER_MS, for which clients wait
 
 // Only one change at a time: each begins with the file that the one before has saved.
 struct settings_turn {

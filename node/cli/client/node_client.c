@@ -7,7 +7,7 @@
 #include "node/io/net/tcp.h"
 #include "node/api/documents/report_table.h"
 
-#define ANSWER_WAIT_MS    15000
+#define CONNECT_MS        15000
 #define ANSWER_TOKENS_MAX 4000000
 #define REQUEST_SIZE_MAX  4096
 #define ADDRESS_SIZE      2048
@@ -20,7 +20,7 @@ struct node_client {
     struct net_connection *connection; // NULL: not connected
     bool is_connected;
     bool has_timed_out;
-    bool is_document; // the request changes nothing, and may wait for the disk
+    bool is_document; // the request changes nothing, so it can be repeated
     bool is_repeated;
     bool is_closed; // by the caller; freed once the connection has closed
     struct net_timer *timeout;
@@ -169,7 +169,7 @@ struct node_client *node_client_new(struct net_loop *loop, const char *data,
 
 static void begin_connect(struct node_client *client)
 {
-    struct net_connect_options options = {.host = client->address, .timeout_ms = ANSWER_WAIT_MS};
+    struct net_connect_options options = {.host = client->address, .timeout_ms = CONNECT_MS};
     client->connection = net_connect(client->loop, &options, &events, client);
 }
 
@@ -195,8 +195,7 @@ bool node_client_send(struct node_client *client)
         return false;
     client->has_timed_out = false;
     client->is_repeated = false;
-    int64_t wait_ms = client->is_document ? REPORT_ANSWER_MS : ANSWER_WAIT_MS;
-    net_timer_start(client->timeout, mono_after(net_loop_now(client->loop).mono, wait_ms));
+    net_timer_start(client->timeout, mono_after(net_loop_now(client->loop).mono, REPORT_ANSWER_MS));
     if (client->is_connected)
         send_request(client);
     else if (client->connection == NULL)

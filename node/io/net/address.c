@@ -108,7 +108,7 @@ void net_describe_error(char error[NET_ERROR_SIZE], const char *what, const char
     else if (code == UV_EACCES)
         advice = "permission denied; ports below 1024 need root or CAP_NET_BIND_SERVICE";
     else if (code == UV_ETIMEDOUT)
-        advice = "the disk or network mount of this path does not respond";
+        advice = "timed out; the machine is overloaded, or the disk of this path does not respond";
     else if (code == UV_ENAMETOOLONG)
         advice = "the path is too long; a socket path is limited to 107 characters";
     else if (code == UV_EAFNOSUPPORT)

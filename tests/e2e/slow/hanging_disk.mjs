@@ -13,8 +13,7 @@ import { StratumMiner } from '../lib/stratum.mjs';
 import { check, checkEqual, checkReached, script, skip, waitFor, within } from '../lib/checks.mjs';
 
 const PASSWORD = 'correct horse battery';
-const ACTION_S = 12; // longer than an operator's action may take
-const PROBE_S = 16;  // and than the time until a daemon is probed
+const ACTION_S = 62; // longer than an operator's action may take, and than a daemon's probe
 const ANSWER_S = 5;  // for a share
 const STOP_S = 10;
 
@@ -119,15 +118,14 @@ async function longestWait(miner, seconds) {
  * Sends requests that need files of the disk while it hangs.
  * @param {World} world
  * @param {string} what
- * @param {number} seconds
  * @param {() => Promise<{status: number, document?: object}>[]} requests
  */
-async function judgeHang(world, what, seconds, requests) {
+async function judgeHang(world, what, requests) {
     const { disk, miner } = world;
     world.forgetPages();
     disk.hang();
     const answers = Promise.all(requests().map((request) => request.catch(() => ({ status: 0 }))));
-    const longest = await longestWait(miner, seconds);
+    const longest = await longestWait(miner, ACTION_S);
     check(`${what} hang: the longest wait for a share is ${longest.toFixed(1)} s`,
           longest < ANSWER_S);
     const refused = await within(5, 'the answers', answers).catch(() => []);
@@ -147,7 +145,7 @@ await script('hanging_disk', async () => {
     await world.begin(disk);
     await world.stopAndRestart();
     const { admin, node } = world;
-    await judgeHang(world, 'accounts, audit log and cookie file', PROBE_S, () => {
+    await judgeHang(world, 'accounts, audit log and cookie file', () => {
         world.changePassword();
         return [admin.post('accounts', { name: 'eve', role: 'admin', password: PASSWORD }),
                 admin.post('log-level', { level: 'error' }),
@@ -156,7 +154,7 @@ await script('hanging_disk', async () => {
     const said = await node.logged({ event: 'coin daemon not usable', problem: 'respond' }, 5);
     check(`the node says "${said.problem}"`, said.problem.includes(world.cookie));
     const peer = await world.makePeer();
-    await judgeHang(world, 'configuration and share-chain', ACTION_S, () => {
+    await judgeHang(world, 'configuration and share-chain', () => {
         peer.launch();
         return [admin.post('config/reload')];
     });
@@ -165,7 +163,7 @@ await script('hanging_disk', async () => {
     const tls = join(disk.path, 'tls.pem');
     rmSync(world.config);
     writeFileSync(world.config, `[http]\ntls-cert = ${tls}\ntls-key = ${tls}\n`);
-    await judgeHang(world, 'certificate', ACTION_S, () => [admin.post('config/reload')]);
+    await judgeHang(world, 'certificate', () => [admin.post('config/reload')]);
 
     writeFileSync(world.config, '');
     await checkReached('the disk responds: actions are done again', 10, async () =>

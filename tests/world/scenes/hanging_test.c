@@ -8,7 +8,9 @@ WORLD_TEST(action_that_a_hanging_disk_cannot_save_is_refused_and_miners_are_serv
     struct client *client = client_with_role(scene.node, "admin");
     shoal_hold_disk(scene.node, true);
     shoal_hold_tasks(scene.node, true);
-    assert_int_equal(client_post(client, "drain", NULL).status, 503);
+    struct answer answer = client_post(client, "drain", NULL);
+    assert_int_equal(answer.status, 503);
+    assert_contains(answer.text, "overloaded, or");
     assert_int_equal(client_post(client, "config/reload", NULL).status, 503);
     rig_submit(scene.rig, SHARE_PLAIN);
     shoal_hold_disk(scene.node, false);

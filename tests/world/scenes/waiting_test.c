@@ -36,6 +36,12 @@ static void on_release(void *node, struct now now)
     shoal_hold_disk(node, false);
 }
 
+static void on_idle_processor(void *node, struct now now)
+{
+    (void)now;
+    shoal_hold_tasks(node, false);
+}
+
 static void on_long_turn(void *node, struct now now)
 {
     (void)now;
@@ -112,6 +118,33 @@ WORLD_TEST(command_waits_for_a_slow_disk_on_a_busy_machine)
     const char *file = shoal_run(node, "payouts --csv --all");
     assert_true(strchr(file, '\n') != strrchr(file, '\n'));
     assert_string_equal(file, shoal_run(node, "payouts --csv --all"));
+}
+
+static void occupy_processor(struct shoal *node, int64_t ms)
+{
+    shoal_hold_tasks(node, true);
+    call_in(node, ms, on_idle_processor);
+}
+
+WORLD_TEST(actions_and_backups_succeed_on_a_busy_machine)
+{
+    struct shoal *node = scene_begin(world).node;
+    struct client *admin = client_with_role(node, "admin");
+    occupy_processor(node, 50 * SECOND);
+    assert_int_equal(client_post(admin, "config/reload", NULL).status, 200);
+    occupy_processor(node, 50 * SECOND);
+    shoal_run(node, "backup %s/copy", world_folder(world));
+    occupy_processor(node, 50 * SECOND);
+    shoal_run(node, "drain");
+}
+
+// The answer comes when the limit for idle clients is over.
+WORLD_TEST(command_learns_why_its_action_has_failed)
+{
+    struct shoal *node = scene_begin(world).node;
+    occupy_processor(node, 70 * SECOND);
+    assert_contains(shoal_try(node, "drain").error, "Nothing was changed");
+    world_advance(world, MINUTE);
 }
 
 WORLD_TEST(silent_disk_is_named_and_refuses_only_what_needs_it)

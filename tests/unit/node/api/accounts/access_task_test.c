@@ -230,7 +230,7 @@ static void change_that_is_saved_too_late_is_taken_back(void **state)
     sem_wait(&test->freed);
     assert_true(net_lane_free(lane, LONG_MS));
     assert_true(access_fixture_has_line(fixture, "\"result\":\"done\""));
-    assert_true(access_fixture_has_line(fixture, "\"result\":\"not done: the disk did not"));
+    assert_true(access_fixture_has_line(fixture, "\"result\":\"not done: it was not saved in"));
     access_fixture_reopen(fixture);
     assert_false(has_account(test, "bob"));
 }
