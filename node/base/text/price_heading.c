@@ -3,6 +3,7 @@
 
 #define NAME_SIZE   32
 #define COLUMNS_MAX 200
+#define SEPARATORS  "\t;,|"
 
 // Names in small letters without other signs, the best first. A star stands for any rest, such as a
 // currency. The exports have these headings:
@@ -15,6 +16,7 @@ static const char *const price_names[] = {"close*", "closing*", "priceclose", "a
                                           "price*", "schluss*", "kurs*",      "preis*",    NULL};
 static const char *const other_names[] = {"closetime*", "closedate*",   "priceopen",  "pricehigh",
                                           "pricelow",   "pricechange*", "pricedate*", NULL};
+static const char *const figure_names[] = {"marketcap*", "volume*", "totalvolume*", NULL};
 
 // Removes the next cell from *rest, which becomes NULL after the last one.
 static struct text_span take_cell(const char **rest, char separator)
@@ -88,7 +90,7 @@ static bool read_with(const char *line, char separator, struct price_heading *he
 
 bool price_heading_read(const char *line, struct price_heading *heading)
 {
-    for (const char *separator = "\t;,|"; *separator != '\0'; separator++) {
+    for (const char *separator = SEPARATORS; *separator != '\0'; separator++) {
         struct price_heading read;
         if (read_with(line, *separator, &read)) {
             *heading = read;
@@ -96,4 +98,11 @@ bool price_heading_read(const char *line, struct price_heading *heading)
         }
     }
     return false;
+}
+
+bool price_heading_has_other_figures(const char *line)
+{
+    const char separator = line[strcspn(line, SEPARATORS)];
+    return find_name(take_cell(&line, separator), date_names) != SIZE_MAX && line != NULL &&
+           find_name(take_cell(&line, separator), figure_names) != SIZE_MAX;
 }

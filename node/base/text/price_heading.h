@@ -15,6 +15,9 @@ struct price_heading {
 // False if the line names no column of prices. The closing price is preferred; the date is in the
 // first column unless another has such a name.
 bool price_heading_read(const char *line, struct price_heading *heading);
+// True if the line names dates and then volumes or market caps, whose rows look like those of
+// prices.
+bool price_heading_has_other_figures(const char *line);
 // A cell of a line, without its quotes and blanks; empty beyond the last one.
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index);

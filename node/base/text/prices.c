@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include "node/base/memory.h"
 #include "node/base/text/price_heading.h"
 #include "node/base/text/typed_date.h"
@@ -23,7 +24,9 @@ static const char many_columns[] =
     "has more than a date and a price: begin the file with a heading "
     "that names the columns, such as date,price,volume";
 static const char other_columns[] =
-    "does not have the columns of the heading: put quotes around values with a separator";
+    "does not have the columns of the heading: complete the line, and put quotes around values "
+    "with a separator";
+static const char no_prices[] = "has no column of prices: export the prices, or name it \"price\"";
 static const char two_prices[] = "has several columns of prices: keep only one";
 
 struct row {
@@ -145,6 +148,18 @@ static bool has_column(const char *text, size_t gap, struct text_span price)
     return !is_price(price) || (price.at[0] != '0' && strspn(comma + 1, DIGITS) > 2);
 }
 
+// Such a word after a price is not a remark.
+static bool is_factor(struct text_span word)
+{
+    static const char *const names[] = {"k", "m", "mio", "tsd", "thousand", "million"};
+    size_t size = strcspn(word.at, BETWEEN ".");
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (strlen(names[i]) == size && strncasecmp(word.at, names[i], size) == 0)
+            return true;
+    }
+    return false;
+}
+
 // Reads the price that follows a date, and moves *at behind it and its currency.
 static bool take_price(struct reading *reading, const char *line, const char **at)
 {
@@ -155,6 +170,9 @@ static bool take_price(struct reading *reading, const char *line, const char **a
     *at = price.at + price.size;
     *at += strspn(*at, BETWEEN);
     struct text_span word = {*at, strcspn(*at, BETWEEN)};
+    if (is_factor(word))
+        return fail(reading, (struct text_span){price.at, (size_t)(*at - price.at) + word.size},
+                    not_a_price);
     struct typed_date next;
     if (typed_price_currency_size(word) == word.size &&
         typed_date_read(*at, reading->order, &next) == 0)
@@ -216,6 +234,8 @@ static bool read_text(struct reading *reading, const char *line, struct text_spa
         return fail(reading, date, not_a_date);
     if (price_heading_read(line, &reading->heading))
         return !reading->heading.has_two_prices || fail(reading, text_span_of(line), two_prices);
+    if (price_heading_has_other_figures(line))
+        return fail(reading, text_span_of(line), no_prices);
     if (reading->count > 0 || strpbrk(line, DIGITS) != NULL)
         count_unused(reading, PRICES_TEXT, reading->line);
     return true;
@@ -231,7 +251,8 @@ static bool read_cells(struct reading *reading, const char *line)
         return read_text(reading, line, date,
                          strspn(date.at, DIGITS) > 0 ||
                              ((date.size == 0 || has_digit(date)) && is_price(price)));
-    if (filled > heading->count || count <= heading->price)
+    // A row that lacks cells may be shifted or cut off. One that was added by hand has only two.
+    if (filled > heading->count || count <= heading->price || (count > 2 && count < heading->count))
         return fail(reading, text_span_of(line), other_columns);
     return add_row(reading, price);
 }
