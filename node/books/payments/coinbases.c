@@ -54,13 +54,6 @@ void coinbases_put(struct store *store, const struct block_coinbase *coinbase)
                (struct bytes_view){value.data, value.size});
 }
 
-void coinbases_remove(struct store *store, const struct block_coinbase *coinbase)
-{
-    uint8_t key[KEY_SIZE];
-    write_key(coinbase, key);
-    record_remove(store, RECORD_COINBASE, (struct bytes_view){key, sizeof(key)});
-}
-
 void coinbases_save(struct store *store, const struct ledger_block *block)
 {
     if (!hash_is_zero(&block->txid))

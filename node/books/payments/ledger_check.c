@@ -100,10 +100,9 @@ static void check(struct ledger *ledger, struct ledger_block *block,
     upkeep->is_paid_out &= was_paying == block_is_paying(block);
     ledger_pay_out(ledger, block);
     // A final block may leave memory, and gets no check after a restart.
-    if (upkeep->waits_for_disk) {
-        upkeep->is_settled = false;
-        block->state = block->state == BLOCK_MATURE ? BLOCK_IN_CHAIN : block->state;
-    }
+    upkeep->is_settled &= !upkeep->waits_for_disk;
+    if (upkeep->waits_for_disk && block->state == BLOCK_MATURE && before != BLOCK_MATURE)
+        block->state = BLOCK_IN_CHAIN;
     if (block->state != before)
         ledger_store_state(ledger, block);
     book->wants_trim = true;
@@ -134,7 +133,10 @@ void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_a
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
-    if (!book->has_tip || book->has_questions || !book->has_read_shares)
+    // The scan reads only while the share-chain is synced. Until then, peers may still bring the
+    // shares of the blocks that it has passed after an outage.
+    if (!book->has_tip || book->has_questions || !book->has_read_shares ||
+        unread_has_open_outage(&book->unread))
         return -1;
     return book->scan.height < book->tip.height ? book->scan.height : book->tip.height;
 }

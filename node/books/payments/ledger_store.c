@@ -376,6 +376,19 @@ static bool load_solo_times(struct ledger *ledger, const struct coin_book *book)
     return true;
 }
 
+// After a return to an earlier release, new payments lack the record of their coinbase, although
+// the search for such payments has ended. A mature block gets no further check that would add it.
+static bool list_mature_blocks(struct ledger *ledger, const struct coin_book *book)
+{
+    for (size_t i = 0; i < book->blocks.count; i++) {
+        const struct ledger_block *block = book->blocks.items[i];
+        if (block->state == BLOCK_MATURE && block->outputs != NULL &&
+            !ledger_want_txid(ledger, block))
+            return false;
+    }
+    return true;
+}
+
 static bool load_progress(struct store *store, struct coin_book *book)
 {
     return load_scan(store, book->coin, &book->scan) &&
@@ -405,10 +418,13 @@ bool ledger_load(struct ledger *ledger)
             return false;
         ledger_scan_migrate(ledger, book);
     }
-    if (record_each(ledger->store, &finds) == FOUND_LATER ||
-        !load_solo_times(ledger, &ledger->books[COIN_OWN]) ||
-        !load_solo_times(ledger, &ledger->books[COIN_AUX]))
+    if (record_each(ledger->store, &finds) == FOUND_LATER)
         return false;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        const struct coin_book *book = &ledger->books[coin];
+        if (!load_solo_times(ledger, book) || !list_mature_blocks(ledger, book))
+            return false;
+    }
     // Earlier releases did not scan.
     return ledger->books[COIN_AUX].scan.height >= 0 || derive_pairs(ledger);
 }

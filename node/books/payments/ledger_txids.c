@@ -50,11 +50,9 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
     }
     work->refusals = 0;
     header_id(bytes, &id);
-    // An orphaned block needs no id. If it returns to the chain, it is listed again.
+    // If the daemon is on another branch, the block may still have payments. Its record stays.
     if (hash_equal(&id, &coinbase.id))
         coinbases_put(ledger->store, &coinbase);
-    else
-        coinbases_remove(ledger->store, &coinbase);
 }
 
 void ledger_retry_txids(struct coin_book *book)

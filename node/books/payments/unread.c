@@ -60,6 +60,12 @@ bool unread_end(struct unread *unread, int64_t time_s)
     return has_ended;
 }
 
+bool unread_has_open_outage(const struct unread *unread)
+{
+    const struct unread_range *last = unread->count == 0 ? NULL : &unread->items[unread->count - 1];
+    return last != NULL && last->until_s == 0 && last->cause == GAP_NO_DAEMON;
+}
+
 static int64_t next_height(const struct unread_range *range)
 {
     return range->is_seeking ? (range->below + range->high + 1) / 2 : range->high - range->refusals;

@@ -39,6 +39,8 @@ struct unread {
 bool unread_add(struct unread *unread, const struct unread_range *range);
 // The scan has read a block with this time. True if that ends a range.
 bool unread_end(struct unread *unread, int64_t time_s);
+// True if the scan has passed the blocks of an outage, and has not requested a block since.
+bool unread_has_open_outage(const struct unread *unread);
 
 // The newest range that has a block to request, and that block's height. NULL if there is none.
 struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int64_t *height);

@@ -116,3 +116,30 @@ WORLD_TEST(new_payment_is_notified_before_the_blocks_of_a_long_outage_are_read)
     world_until(world, inbox_count(hook, "\"event\":\"payment\"") == 1, 2 * MINUTE);
     assert_true(count_at(payments_of(scene.node), "gaps") > 0);
 }
+
+// The daemon answers at once, but the peer and its shares come later.
+WORLD_TEST(payment_of_a_long_outage_is_notified_when_its_share_arrives)
+{
+    struct scene scene = scene_begin(world);
+    struct inbox *hook = inbox_new(world, "hook");
+    struct shoal *away = scene_add_node(&scene, "away");
+    shoal_configure(away, "notify = http://hook/");
+    shoal_seed(away, scene.node);
+    shoal_start(away);
+    scene_await_work(away);
+    rig_submit(rig_start(away, "ana"), SHARE_LINK);
+    mine_slowly(&scene, 7);
+    shoal_stop(away);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    rig_submit(scene.rig, SHARE_LINK);
+    shoal_stop(scene.node);
+    for (int i = 0; i < 150; i++) {
+        coin_daemon_mine(scene.daemon, 1);
+        world_advance(world, MINUTE);
+    }
+    shoal_start(away);
+    world_advance(world, 40 * SECOND);
+    shoal_start(scene.node);
+    world_until(world, is_complete(away, 1), 10 * MINUTE);
+    world_until(world, inbox_count(hook, "\"event\":\"payment\"") == 1, 2 * MINUTE);
+}

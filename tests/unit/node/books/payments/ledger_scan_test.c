@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/books/payments/ledger.h"
+#include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
@@ -363,6 +363,49 @@ static void released_payments_get_their_transaction_ids_newest_first(void **stat
     assert_int_equal(supply_all(test), 0);
 }
 
+// A tax file reads no payments for days on which no block is listed.
+static void daemon_on_another_branch_hides_no_payment(void **state)
+{
+    struct test *test = *state;
+    put_released_payments(test, 5);
+    test->fork = -1;
+    make_chain(test);
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_int_equal(coinbases_may_have_time(test->node.store, COIN_AUX, 77, 78), FOUND_YES);
+    test->fork = 0;
+    make_chain(test);
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_txids_from(test, 1);
+}
+
+// An earlier release has run on the store after this one, and has saved two mature blocks.
+static void blocks_saved_after_the_search_are_listed_too(void **state)
+{
+    struct test *test = *state;
+    struct coinbase_output output = {1000, maker_aux_script(2)};
+    put_released_scan(test, BLOCKS, BLOCKS);
+    restart(test, BLOCKS);
+    supply_all(test);
+    for (int64_t height = 1; height <= 2; height++) {
+        struct ledger_block *block =
+            ledger_add(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                            .id = test->ids[height],
+                                                            .height = height,
+                                                            .time = 77,
+                                                            .outputs = &output,
+                                                            .outputs_count = 1});
+        block->state = BLOCK_MATURE;
+        ledger_store_block(test->ledger, block);
+        assert_true(payments_set(test->node.store, block, true));
+    }
+    restart(test, BLOCKS);
+    assert_int_equal(coinbases_may_have_time(test->node.store, COIN_AUX, 77, 78), FOUND_YES);
+    supply_all(test);
+    assert_txids_from(test, 1);
+}
+
 static void rare_payments_have_their_transaction_ids(void **state)
 {
     struct test *test = *state;
@@ -433,6 +476,8 @@ int main(void)
         SCAN_TEST(released_gap_of_a_first_start_closes_for_a_week),
         SCAN_TEST(wrong_clock_neither_hides_nor_invents_a_gap),
         SCAN_TEST(released_payments_get_their_transaction_ids_newest_first),
+        SCAN_TEST(daemon_on_another_branch_hides_no_payment),
+        SCAN_TEST(blocks_saved_after_the_search_are_listed_too),
         SCAN_TEST(rare_payments_have_their_transaction_ids),
         SCAN_TEST(solo_payment_has_the_time_of_its_header_also_after_a_restart),
         SCAN_TEST(late_read_makes_no_paid_block_a_stranger),

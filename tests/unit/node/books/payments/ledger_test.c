@@ -67,7 +67,7 @@ static void add(struct test *test, int64_t height, struct hash256 id)
 }
 
 // The daemon has this height, and answers until the ledger has no question.
-static void answer_about(struct test *test, enum coin coin, int64_t height)
+static void ask(struct test *test, enum coin coin, int64_t height)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];
     test->questions = 0;
@@ -81,6 +81,11 @@ static void answer_about(struct test *test, enum coin coin, int64_t height)
                            &(struct ledger_answer){&questions[i], has_it ? &id : NULL, NULL, NULL});
         }
     }
+}
+
+static void answer_about(struct test *test, enum coin coin, int64_t height)
+{
+    ask(test, coin, height);
     while (ledger_follow(test->ledger)) {
     }
 }
@@ -301,6 +306,22 @@ static void slow_disk_neither_changes_nor_loses_a_payment(void **state)
     free(list.items);
 }
 
+static void late_read_leaves_mature_blocks_mature(void **state)
+{
+    struct test *test = *state;
+    struct hanging_store hanging;
+    for (int64_t height = 1; height <= 3; height++)
+        add(test, height, id_at(test, height));
+    answer_at(test, 1000);
+    reopen(test);
+    hanging_store_hang(&hanging, test->node.store);
+    ask(test, COIN_AUX, 1001);
+    hanging_store_respond(&hanging, test->node.store);
+    struct ledger_list blocks = ledger_blocks(test->ledger, COIN_AUX);
+    for (size_t i = 0; i < 3; i++)
+        assert_int_equal(blocks.items[i]->state, BLOCK_MATURE);
+}
+
 // 7ad9790 saved no payments, and the state only of the blocks that its miners found.
 static void mature_finds_of_the_first_release_are_paid_out(void **state)
 {
@@ -333,6 +354,7 @@ int main(void)
         cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
         LEDGER_TEST(released_blocks_get_their_state_from_their_payments),
         LEDGER_TEST(slow_disk_neither_changes_nor_loses_a_payment),
+        LEDGER_TEST(late_read_leaves_mature_blocks_mature),
         LEDGER_TEST(mature_finds_of_the_first_release_are_paid_out),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
