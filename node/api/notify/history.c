@@ -80,10 +80,9 @@ static uint64_t keep(struct notify_history *history, const struct script *payout
     return displaced;
 }
 
-static void add_message(void *context, const struct script *payout,
+static void add_message(struct notify_history *history, const struct script *payout,
                         const struct notify_message *message)
 {
-    struct notify_history *history = context;
     struct script whose = *payout;
     struct history_entry entry = {
         .kind = message->kind, .at = message->at, .since = message->since, .until = message->until};
@@ -103,15 +102,14 @@ static void add_message(void *context, const struct script *payout,
         record_remove(history->store, RECORD_NOTIFY_HISTORY, make_key(displaced, key));
 }
 
-void history_add(struct notify_history *history, const struct notify_event *event,
-                 const struct notify_source *source)
+void history_add(struct notify_history *history, const struct script *payout,
+                 const struct notify_message *message)
 {
-    struct notify_message message;
-    if (message_make(event, source, NULL, &message))
-        add_message(history, &(struct script){.size = 0}, &message);
     // Each morning, the summaries of many owners would displace the events of the night.
-    if (strcmp(event->kind, "summary") != 0)
-        message_make_each(event, source, add_message, history);
+    if (payout == NULL)
+        add_message(history, &(struct script){.size = 0}, message);
+    else if (strcmp(message->kind->name, "summary") != 0)
+        add_message(history, payout, message);
 }
 
 void history_each(const struct notify_history *history, const struct script *payout, uint64_t from,
@@ -141,8 +139,8 @@ static bool load_record(void *context, struct bytes_view key, struct bytes_view 
         return true;
     struct reader number = reader_init(key.data, key.size);
     history->last_number = read_u64_be(&number);
-    (void)decode(value.data, value.size, &payout,
-                 &entry); // one that fails still leaves in its turn
+    // A damaged record is kept too, so that it is removed in its turn.
+    (void)decode(value.data, value.size, &payout, &entry);
     (void)keep(history, &payout, value.data, value.size);
     return true;
 }

@@ -25,8 +25,9 @@ struct notify_history;
 // Loads the entries of earlier runs. store is borrowed. NULL if it cannot be read.
 struct notify_history *history_new(struct store *store);
 void history_free(struct notify_history *history); // NULL is allowed
-void history_add(struct notify_history *history, const struct notify_event *event,
-                 const struct notify_source *source);
+// payout: the address that the message was written for; NULL: the whole node.
+void history_add(struct notify_history *history, const struct script *payout,
+                 const struct notify_message *message);
 
 // Return false to stop.
 typedef bool history_seen(void *visitor, const struct history_entry *entry);

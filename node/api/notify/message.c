@@ -78,34 +78,6 @@ bool message_make(const struct notify_event *event, const struct notify_source *
     return is_news;
 }
 
-static int compare_payouts(const void *a, const void *b)
-{
-    const struct notify_fact *left = a, *right = b;
-    return script_compare(&left->payout, &right->payout);
-}
-
-// Sorted by address, so that each message reads only its own facts: there can be 16384.
-void message_make_each(const struct notify_event *event, const struct notify_source *source,
-                       message_made *made, void *context)
-{
-    struct notify_fact *facts = memory_new(event->count + 1, sizeof(*facts));
-    struct notify_event part = *event;
-    for (size_t i = 0; i < event->count; i++)
-        facts[i] = event->facts[i];
-    qsort(facts, event->count, sizeof(*facts), compare_payouts);
-    for (part.facts = facts; part.facts < facts + event->count; part.facts += part.count) {
-        const struct script *payout = &part.facts->payout;
-        struct notify_message message;
-        part.count = 1;
-        while (part.facts + part.count < facts + event->count &&
-               script_equal(&part.facts[part.count].payout, payout))
-            part.count++;
-        if (payout->size > 0 && message_make(&part, source, payout, &message))
-            made(context, payout, &message);
-    }
-    free(facts);
-}
-
 void message_make_for_program(const struct notify_event *event, const struct notify_source *source,
                               message_made *made, void *context)
 {

@@ -37,9 +37,6 @@ bool message_make(const struct notify_event *event, const struct notify_source *
 
 typedef void message_made(void *context, const struct script *payout,
                           const struct notify_message *message);
-// Writes one message for each payout address of the event.
-void message_make_each(const struct notify_event *event, const struct notify_source *source,
-                       message_made *made, void *context);
 // Writes one message for each worker of the event, so that none is left out of a long list, and one
 // for an event of another subject.
 void message_make_for_program(const struct notify_event *event, const struct notify_source *source,

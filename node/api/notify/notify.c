@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
+#include "node/api/notify/backlog.h"
 #include "node/api/notify/delivery.h"
 #include "node/api/notify/history.h"
 #include "node/api/notify/watch_node.h"
@@ -15,6 +16,7 @@
 #define LOOK_MS_MAX    30000
 #define LOOKS_PER_AWAY 20
 #define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
+#define STEP_ADDRESSES 256  // whose messages are written in one turn of the loop
 #define TOPIC_SIZE     65
 #define SECRET_KEY     "notify-key"
 #define RECEIVER_KEY   "notify-to" // with the id behind it: the text of an added receiver
@@ -28,6 +30,9 @@ struct notify {
     struct roster *roster;
     struct watches *watches;
     struct notify_history *history;
+    // The look that has filled it is saved when it is empty, so that a crash loses no message.
+    struct notify_backlog backlog;
+    uint64_t number_before;     // of the outbox, when that look began
     struct watch_node failures; // of receivers; the code of each is the receiver's id
     struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
     size_t to_count;
@@ -35,12 +40,6 @@ struct notify {
     int64_t away_ms;
     struct mono_time look_at;
     uint8_t secret[32]; // of the owners' topics
-};
-
-// The receiver of a message for each owner.
-struct owners_visit {
-    const struct notify *notify;
-    struct notify_delivery *to;
 };
 
 static struct now now_of(const struct notify *notify)
@@ -94,13 +93,21 @@ bool notify_owner_url(const struct notify *notify, const struct script *payout, 
     return false;
 }
 
-static void add_for_owner(void *context, const struct script *payout,
-                          const struct notify_message *message)
+// The event has the facts about one address.
+static void add_for_owner(void *context, const struct notify_event *event)
 {
-    const struct owners_visit *visit = context;
+    const struct notify *notify = context;
+    const struct script *payout = &event->facts[0].payout;
+    struct notify_message message;
     char topic[TOPIC_SIZE];
-    topic_of(visit->notify, payout, topic);
-    delivery_add(visit->to, topic, message);
+    if (!message_make(event, &notify->options.source, payout, &message))
+        return;
+    history_add(notify->history, payout, &message);
+    topic_of(notify, payout, topic);
+    for (size_t i = 0; i < notify->to_count; i++) {
+        if (delivery_is_for_owners(notify->to[i]))
+            delivery_add(notify->to[i], topic, &message);
+    }
 }
 
 static void add_for_program(void *context, const struct script *payout,
@@ -117,19 +124,20 @@ static void offer(const struct notify *notify, struct notify_delivery *to,
     const struct script *payout = to->payout.size > 0 ? &to->payout : NULL;
     if (to->receiver.kind == RECEIVER_PROGRAM)
         message_make_for_program(event, &notify->options.source, add_for_program, to);
-    else if (delivery_is_for_owners(to))
-        message_make_each(event, &notify->options.source, add_for_owner,
-                          &(struct owners_visit){notify, to});
-    else if (message_make(event, &notify->options.source, payout, &message))
+    else if (!delivery_is_for_owners(to) &&
+             message_make(event, &notify->options.source, payout, &message))
         delivery_add(to, "", &message);
 }
 
 static void on_event(void *context, const struct notify_event *event)
 {
-    const struct notify *notify = context;
+    struct notify *notify = context;
+    struct notify_message message;
     log_event(notify->options.env->log, LOG_INFO, "notify", "notification",
               LOG_TEXT("about", event->kind), LOG_U64("count", event->count));
-    history_add(notify->history, event, &notify->options.source);
+    if (message_make(event, &notify->options.source, NULL, &message))
+        history_add(notify->history, NULL, &message);
+    backlog_add(&notify->backlog, event);
     for (size_t i = 0; i < notify->to_count; i++)
         offer(notify, notify->to[i], event);
 }
@@ -238,28 +246,43 @@ static void update_roster(struct notify *notify)
                   LOG_U64("count", change.dropped));
 }
 
-static void look(struct notify *notify, struct now now)
+// Writes the messages of so many addresses, and saves the look after the last one.
+static void finish_look(struct notify *notify, size_t addresses_max, struct now now)
 {
-    const struct notify_source failures = {.context = notify, .each_problem = each_failure};
-    uint64_t number = outbox_last_number(notify->means.outbox);
-    watches_look(notify->watches, &notify->options.source, notify->away_ms, now);
-    watch_node_look(&notify->failures, &failures, notify->away_ms / 10, now);
+    backlog_take(&notify->backlog, addresses_max, add_for_owner, notify);
+    if (notify->backlog.first != NULL)
+        return;
     save_state(notify);
-    if (outbox_last_number(notify->means.outbox) == number)
+    if (outbox_last_number(notify->means.outbox) == notify->number_before)
         return;
     // New messages, together with what was reported.
     notify->means.saved = store_flush(notify->options.store);
     notify->means.saved_at = now.mono;
 }
 
+static void look(struct notify *notify, struct now now)
+{
+    const struct notify_source failures = {.context = notify, .each_problem = each_failure};
+    notify->number_before = outbox_last_number(notify->means.outbox);
+    watches_look(notify->watches, &notify->options.source, notify->away_ms, now);
+    watch_node_look(&notify->failures, &failures, notify->away_ms / 10, now);
+    finish_look(notify, STEP_ADDRESSES, now);
+}
+
 static void on_timer(void *context, struct now now)
 {
     struct notify *notify = context;
     int64_t look_ms = notify->away_ms / LOOKS_PER_AWAY;
-    if (mono_is_due(notify->look_at, now)) {
+    if (notify->backlog.first != NULL) {
+        finish_look(notify, STEP_ADDRESSES, now);
+    } else if (mono_is_due(notify->look_at, now)) {
         notify->look_at = mono_after(now.mono, look_ms < LOOK_MS_MAX ? look_ms : LOOK_MS_MAX);
         update_roster(notify);
         look(notify, now_of(notify));
+    }
+    if (notify->backlog.first != NULL) {
+        net_timer_start(notify->timer, mono_after(now.mono, 1));
+        return;
     }
     for (size_t i = 0; i < notify->to_count; i++)
         delivery_send(notify->to[i], now);
@@ -480,6 +503,8 @@ void notify_free(struct notify *notify)
 {
     if (notify == NULL)
         return;
+    if (notify->backlog.first != NULL)
+        finish_look(notify, SIZE_MAX, now_of(notify));
     for (size_t i = 0; i < notify->to_count; i++)
         sender_cancel(notify->to[i]->sender);
     for (size_t i = 0; i < notify->to_count; i++)

@@ -12,9 +12,6 @@
 #define RECORD_MS (INT64_C(3) * DAY_S * 1000)
 // Blocks in quick succession, as on a test chain, are one event.
 #define PAUSE_MS (INT64_C(10) * 60 * 1000)
-// Each address costs about 10 us for its messages. After this many, further payments and the
-// summary wait for the next look, so that they do not add up in one turn of the loop.
-#define FACTS_PER_LOOK 1000
 
 // One payout address.
 struct payee_day {
@@ -54,7 +51,6 @@ struct watch_money {
 struct money_check {
     struct watch_money *watch;
     struct facts facts;
-    size_t reported; // facts of earlier events of this look
     struct now now;
 };
 
@@ -108,7 +104,6 @@ static void notify(struct money_check *look, const char *kind)
         .kind = kind, .at = look->now.wall, .facts = look->facts.items, .count = look->facts.count};
     if (event.count > 0)
         look->watch->happened(look->watch->context, &event);
-    look->reported += event.count;
     free(look->facts.items);
     look->facts = (struct facts){.items = NULL};
 }
@@ -131,7 +126,7 @@ static void look_for_payments(struct money_check *look, const struct notify_sour
                               enum coin coin)
 {
     struct coin_progress *progress = &look->watch->progress[coin];
-    if (!mono_is_due(progress->payments_from, look->now) || look->reported >= FACTS_PER_LOOK)
+    if (!mono_is_due(progress->payments_from, look->now))
         return;
     int64_t height =
         source->each_payment(source->context, coin, progress->paid_height, see_payment, look);
@@ -249,8 +244,7 @@ void watch_money_look(struct watch_money *watch, const struct notify_source *sou
     for (size_t i = 0; i < look.facts.count; i++)
         look.facts.items[i].usual = difficulty;
     notify(&look, "best_share");
-    if (look.reported < FACTS_PER_LOOK)
-        look_for_summary(&look, source, zone_s);
+    look_for_summary(&look, source, zone_s);
     // Remove addresses that the node has forgotten: strangers can invent any number.
     size_t cursor = 0;
     struct hash256 key;

@@ -1,5 +1,6 @@
 // The texts of notifications, for everybody and for one address, and their history.
 #include "node/api/notify/message.h"
+#include "node/api/notify/backlog.h"
 #include "node/api/notify/history.h"
 #include "tests/unit/node/api/notify/small_farm.h"
 
@@ -136,31 +137,32 @@ static void owner_gets_only_the_own_workers(void **state)
     assert_false(make("worker_away", facts, 2, &stranger, &message));
 }
 
-static void count_message(void *context, const struct script *payout,
-                          const struct notify_message *message)
-{
-    size_t *count = context;
-    struct script expected = maker_script((uint32_t)*count + 1);
-    assert_true(script_equal(payout, &expected));
-    assert_string_equal(message->workers, *count == 0 ? "a\nd\n" : "b\n");
-    ++*count;
-}
-
-static void each_owner_gets_one_message(void **state)
+static void backlog_gives_each_owner_one_event_in_parts(void **state)
 {
     (void)state;
-    size_t count = 0;
-    struct notify_source source = farm_source(NULL);
+    static struct farm farm;
+    struct notify_backlog backlog = {.first = NULL};
     struct notify_fact facts[] = {worker_fact("d", 1),
                                   worker_fact("b", 2),
                                   worker_fact("a", 1),
                                   {.name = "without an address"}};
-    struct notify_event event = {.kind = "worker_away", .at = {NOW_MS}, .facts = facts, .count = 4};
-    message_make_each(&event, &source, count_message, &count);
-    assert_int_equal(count, 2);
-    event = (struct notify_event){.kind = "problem", .at = {NOW_MS}}; // not about an address
-    message_make_each(&event, &source, count_message, &count);
-    assert_int_equal(count, 2);
+    backlog_add(&backlog,
+                &(struct notify_event){.kind = "problem", .facts = &facts[3], .count = 1});
+    assert_null(backlog.first);
+    backlog_add(&backlog,
+                &(struct notify_event){.kind = "worker_away", .facts = facts, .count = 4});
+    backlog_add(&backlog, &(struct notify_event){.kind = "payment", .facts = facts, .count = 1});
+    backlog_take(&backlog, 1, farm_happened, &farm);
+    assert_int_equal(farm.events_count, 1);
+    backlog_take(&backlog, 5, farm_happened, &farm);
+    assert_null(backlog.first);
+    assert_int_equal(farm.events_count, 3);
+    for (size_t i = 0; i < 2; i++) {
+        bool has_two = script_equal(&farm.events[i].first.payout, &facts[0].payout);
+        assert_int_equal(farm.events[i].count, has_two ? 2 : 1);
+    }
+    assert_int_equal(farm.events[0].count + farm.events[1].count, 3);
+    assert_string_equal(farm.events[2].kind, "payment");
 }
 
 static void names_cannot_change_the_display(void **state)
@@ -280,25 +282,36 @@ static bool count_record(void *count, const void *key, size_t key_size, const vo
     return true;
 }
 
+// One for the node, and one for the address of each fact.
+static void add_messages(struct notify_history *history, const struct notify_event *event)
+{
+    struct notify_source source = farm_source(NULL);
+    struct notify_message message;
+    for (size_t i = 0; i <= event->count; i++) {
+        const struct script *payout = i == 0 ? NULL : &event->facts[i - 1].payout;
+        assert_true(message_make(event, &source, payout, &message));
+        history_add(history, payout, &message);
+    }
+}
+
 static void history_drops_its_oldest_entries_also_from_the_store(void **state)
 {
     (void)state;
     struct store *store = store_memory_new();
     struct notify_history *history = history_new(store);
-    struct notify_source source = farm_source(NULL);
     struct notify_fact facts[20];
     for (uint32_t i = 0; i < 20; i++)
         facts[i] = worker_fact("rig", i + 1);
     struct notify_event event = {.kind = "worker_away", .facts = facts, .count = 20};
     for (event.at.ms = 1; event.at.ms <= HISTORY_NODE_MAX + 5; event.at.ms++) {
-        history_add(history, &event, &source);
+        add_messages(history, &event);
         if (event.at.ms == HISTORY_NODE_MAX) {
             history_free(history);
             history = history_new(store);
         }
     }
     event.kind = "summary";
-    history_add(history, &event, &source);
+    add_messages(history, &event);
     struct span of_node = {0}, of_owner = {0};
     history_each(history, NULL, UINT64_MAX, extend_span, &of_node);
     history_each(history, &facts[0].payout, UINT64_MAX, extend_span, &of_owner);
@@ -324,7 +337,7 @@ int main(void)
         cmocka_unit_test(programs_get_a_hundred_names_of_any_length),
         cmocka_unit_test(programs_get_the_workers_of_each_event_about_workers),
         cmocka_unit_test(owner_gets_only_the_own_workers),
-        cmocka_unit_test(each_owner_gets_one_message),
+        cmocka_unit_test(backlog_gives_each_owner_one_event_in_parts),
         cmocka_unit_test(names_cannot_change_the_display),
         cmocka_unit_test(problem_is_told_with_the_advice_of_the_dashboard),
         cmocka_unit_test(change_of_the_chain_is_for_the_operator_only),

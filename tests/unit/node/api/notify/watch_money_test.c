@@ -195,8 +195,7 @@ static void payments_and_summary_have_all_addresses_of_a_full_book(void **state)
     news.source.each_miner = site_each_miner;
     news.source.each_payment = site_each_payment;
     struct watch_money *watch = watch_money_new(&farm->env, site_happened, &news);
-    for (int i = 0; i < 3; i++) {
-        assert_null(news.summary.kind); // it is due with the payments, and waits for the next look
+    for (int i = 0; i < 2; i++) {
         watch_money_look(watch, &news.source, 0, farm->now);
         farm_pass(farm, 12 * HOUR_MS);
     }
