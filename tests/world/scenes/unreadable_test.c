@@ -1,10 +1,12 @@
 // A disk that fails for one kind of records, at the start or after it.
+#include "sharechain/sharechain.h"
 #include "sharechain/store/record.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 
 static enum record_kind failing = RECORD_KINDS_COUNT; // none
+static bool are_links_late;
 
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
 enum found __real_record_get(struct store *store, enum record_kind kind, struct bytes_view key,
@@ -13,6 +15,10 @@ enum found __wrap_record_get(struct store *store, enum record_kind kind, struct 
                              struct buffer *out);
 enum found __real_record_each(struct store *store, const struct record_walk *walk);
 enum found __wrap_record_each(struct store *store, const struct record_walk *walk);
+enum found __real_sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
+                                         sharechain_credited_visitor *visit, void *context);
+enum found __wrap_sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
+                                         sharechain_credited_visitor *visit, void *context);
 // NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
 
 enum found __wrap_record_get(struct store *store, enum record_kind kind, struct bytes_view key,
@@ -24,6 +30,12 @@ enum found __wrap_record_get(struct store *store, enum record_kind kind, struct 
 enum found __wrap_record_each(struct store *store, const struct record_walk *walk)
 {
     return walk->kind == failing ? FOUND_LATER : __real_record_each(store, walk);
+}
+
+enum found __wrap_sharechain_link_shares(const struct sharechain *chain, const struct hash256 *id,
+                                         sharechain_credited_visitor *visit, void *context)
+{
+    return are_links_late ? FOUND_LATER : __real_sharechain_link_shares(chain, id, visit, context);
 }
 
 static struct json_value page_of(const struct scene *scene)
@@ -75,10 +87,10 @@ WORLD_TEST(payment_of_the_auxiliary_coin_is_reported_once_the_shares_are_read)
     world_advance(world, MINUTE);
     shoal_stop(scene.node);
     coin_daemon_mine(scene.aux_daemon, 8);
+    are_links_late = true; // the ledger gets the share of the block all the same
     shoal_start(scene.node);
-    failing = RECORD_SHARE;
     world_advance(world, 2 * MINUTE);
-    failing = RECORD_KINDS_COUNT;
+    are_links_late = false;
     world_advance(world, 2 * MINUTE);
     assert_int_equal(inbox_count(hook, payment), 1);
 }
