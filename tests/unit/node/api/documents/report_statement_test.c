@@ -431,6 +431,7 @@ static void visitors_cannot_keep_the_node_busy_with_statements(void **state)
     while (written < 100 && write_three_years(fixture, API_PUBLIC) == 200)
         written++;
     assert_in_range(written, 2, 20);
+    assert_int_equal(write_three_years(fixture, API_PUBLIC), 429);
     assert_int_equal(write_three_years(fixture, API_VIEWER), 200);
     struct now later = net_loop_now(fixture->node.loop);
     later.mono.ms += 10000;
