@@ -196,8 +196,7 @@ void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
 bool work_has_header(void *context, const struct hash256 *id)
 {
     struct node_work *work = context;
-    const struct header_node *node;
-    // After a late read the daemon is asked for the header, and the next call finds it.
+    const struct header_node *node; // after a late read, the daemon is asked for the header
     return header_chain_recall(sharechain_headers(work->core->sharechain), id, &node) == FOUND_YES;
 }
 
