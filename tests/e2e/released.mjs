@@ -22,6 +22,7 @@ const OPENAPI = join(BIN, '../openapi.json');
 const DAEMONS = {
     '7ad9790': { coin: ['--hashrate', '3M', '--spacing', '5'] },
     '7abf79fc': { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
+    b0f5d6d9: { coin: ['--scrypt', '--bits', '1f3fffff'], aux: ['--aux', '--bits', '1f7fffff'] },
 };
 // The stored receivers of notifications have this port of the loopback address.
 const RECEIVERS_PORT = 42999;

@@ -11,7 +11,7 @@
 #include "tests/support/deaf_stratum.h"
 #include "tests/support/share_maker.h"
 
-#define FOLDER     SHOAL_SOURCE_DIR "/tests/released/7abf79fc/hand-over/"
+#define FOLDER     SHOAL_SOURCE_DIR "/tests/released/%s/hand-over/%s"
 #define FIELDS_MAX 256
 #define SEEN_SIZE  20 // a share in the field "seen"
 #define PATH_SIZE  512
@@ -29,10 +29,10 @@ struct successor {
     struct node_workbase *work; // the last one restored
 };
 
-static void read_file(const char *name, struct buffer *out)
+static void read_file(const char *release, const char *name, struct buffer *out)
 {
     char path[PATH_SIZE];
-    snprintf(path, sizeof(path), FOLDER "%s", name);
+    snprintf(path, sizeof(path), FOLDER, release, name);
     FILE *file = fopen(path, "rb");
     assert_non_null(file);
     buffer_init(out, SIZE_MAX);
@@ -71,13 +71,13 @@ static struct now frozen_at(const struct successor *successor)
     return (struct now){mono, {facts->started.wall.ms + mono.ms - facts->started.mono.ms}};
 }
 
-static struct successor *successor_new(const char *name)
+static struct successor *successor_new(const char *release, const char *name)
 {
     struct successor *successor = memory_new(1, sizeof(*successor));
     struct pool_error error;
     struct buffer text;
     maker_env_init(&successor->env, &successor->random, 1);
-    read_file("pool", &text);
+    read_file(release, "pool", &text);
     assert_true(pool_parse((const char *)text.data, text.size, &successor->pool, &error));
     buffer_clear(&text);
     successor->chain =
@@ -88,7 +88,7 @@ static struct successor *successor_new(const char *name)
     config.aux_chain = successor->pool.aux_chain;
     successor->stratum = stratum_new(&successor->env, &events, &config);
 
-    read_file(name, &successor->received);
+    read_file(release, name, &successor->received);
     struct codec state =
         codec_reader(CODEC_NAMED, successor->received.data, successor->received.size);
     upgrade_facts_record(&state, &successor->facts);
@@ -255,8 +255,7 @@ static void assert_sessions(const struct successor *successor)
 // Stratum V2 connects again, so only the totals have it.
 static void node_with_miners_is_taken_over_whole(void **state)
 {
-    (void)state;
-    struct successor *successor = successor_new("mining");
+    struct successor *successor = successor_new(*state, "mining");
     struct stratum_totals totals;
     stratum_totals(successor->stratum, frozen_at(successor), &totals);
     assert_false(successor->facts.is_drained || successor->facts.is_idle || totals.is_paused);
@@ -277,8 +276,7 @@ static void node_with_miners_is_taken_over_whole(void **state)
 
 static void node_on_a_fall_back_pool_is_taken_over_whole(void **state)
 {
-    (void)state;
-    struct successor *successor = successor_new("fall-back");
+    struct successor *successor = successor_new(*state, "fall-back");
     assert_true(successor->facts.is_idle && !successor->facts.is_drained);
     assert_sessions(successor);
     assert_saved_again(successor);
@@ -287,8 +285,7 @@ static void node_on_a_fall_back_pool_is_taken_over_whole(void **state)
 
 static void drained_node_is_taken_over_whole(void **state)
 {
-    (void)state;
-    struct successor *successor = successor_new("drained");
+    struct successor *successor = successor_new(*state, "drained");
     assert_true(successor->facts.is_drained);
     assert_int_equal(successor->connections.count, 0);
     assert_saved_again(successor);
@@ -297,10 +294,15 @@ static void drained_node_is_taken_over_whole(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(node_with_miners_is_taken_over_whole),
-        cmocka_unit_test(node_on_a_fall_back_pool_is_taken_over_whole),
-        cmocka_unit_test(drained_node_is_taken_over_whole),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    char releases[][9] = {"7abf79fc", "b0f5d6d9"};
+    int failed = 0;
+    for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
+        const struct CMUnitTest tests[] = {
+            cmocka_unit_test_prestate(node_with_miners_is_taken_over_whole, releases[i]),
+            cmocka_unit_test_prestate(node_on_a_fall_back_pool_is_taken_over_whole, releases[i]),
+            cmocka_unit_test_prestate(drained_node_is_taken_over_whole, releases[i]),
+        };
+        failed += cmocka_run_group_tests_name(releases[i], tests, NULL, NULL);
+    }
+    return failed;
 }
