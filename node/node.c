@@ -13,6 +13,7 @@
 #include "node/api/server/web_events.h"
 #include "node/api/server/web_routes.h"
 #include "node/base/memory.h"
+#include "node/books/intake.h"
 #include "node/io/data_store.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/takeover.h"
@@ -32,6 +33,7 @@ struct node {
     struct node_options options;
     struct env env;
     struct data_store data;
+    struct intake intake;
     struct node_core core;
     struct books books;
     struct mining mining;
@@ -137,12 +139,18 @@ static bool open_store(struct node *node, char error[NODE_ERROR_SIZE])
                                             .log = options->log,
                                             .folder = options->config->data,
                                             .pool_id = &options->pool->id,
-                                            .carried = notify_carried_keys,
                                             .lock = takeover_lock(options->takeover),
                                             .woken = on_store_woken,
                                             .context = node};
     snprintf(error, NODE_ERROR_SIZE, "the operating system provides no random numbers");
-    return net_env_init(&node->env, options->log) && data_store_open(&node->data, &data, error);
+    if (!net_env_init(&node->env, options->log) || !data_store_open(&node->data, &data, error))
+        return false;
+    node->intake = (struct intake){.log = options->log,
+                                   .data = options->config->data,
+                                   .pool = options->pool,
+                                   .store = node->data.store,
+                                   .is_live = options->takeover != NULL};
+    return intake_open(&node->intake, error);
 }
 
 static void make_mining(struct node *node)
@@ -197,6 +205,10 @@ static bool load_chain(struct node *node, char error[NODE_ERROR_SIZE])
 
 static bool open_books(struct node *node, char error[NODE_ERROR_SIZE])
 {
+    struct net_loop *loop = node->core.loop;
+    if (!intake_run(&node->intake, wall_seconds(net_loop_now(loop).wall), error))
+        return false;
+    net_loop_renew_now(loop); // this may have taken minutes
     if (!books_open(&node->books, error))
         return false;
     snprintf(error, NODE_ERROR_SIZE, "the stored blocks cannot be read");
@@ -362,6 +374,7 @@ void node_free(struct node *node)
         books_close(&node->books);
         sharechain_free(node->core.sharechain);
     }
+    intake_close(&node->intake);
     data_store_close(&node->data);
     net_timer_free(node->read_timer);
     net_timer_free(node->stop_timer);

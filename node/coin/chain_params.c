@@ -12,6 +12,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_BITCOIN,
         .name = "bitcoin",
+        .record_number = 2,
         .coin = "BTC",
         .title = "Bitcoin",
         .pow = POW_SHA256D,
@@ -35,6 +36,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_TESTNET4,
         .name = "testnet4",
+        .record_number = 3,
         .pow = POW_SHA256D,
         .halving_interval = 210000,
         .maturity = 100,
@@ -57,6 +59,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_REGTEST,
         .name = "regtest",
+        .record_number = 4,
         .pow = POW_SHA256D,
         .halving_interval = 150,
         .maturity = 100,
@@ -79,6 +82,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_LITECOIN,
         .name = "litecoin",
+        .record_number = 5,
         .coin = "LTC",
         .title = "Litecoin",
         // Its miners earn most of their income from Dogecoin.
@@ -108,6 +112,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_LITECOIN_REGTEST,
         .name = "litecoin-regtest",
+        .record_number = 6,
         .pow = POW_SCRYPT,
         .halving_interval = 150,
         .maturity = 100,
@@ -129,6 +134,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_DEVCHAIN,
         .name = "devchain",
+        .record_number = 7,
         .pow = POW_SHA256D,
         .halving_interval = 210000,
         .maturity = 100,
@@ -147,6 +153,7 @@ static const struct chain_params chains[] = {
     {
         .code = CHAIN_DEVCHAIN_SCRYPT,
         .name = "devchain-scrypt",
+        .record_number = 8,
         .pow = POW_SCRYPT,
         .halving_interval = 210000,
         .maturity = 100,
@@ -245,6 +252,7 @@ static const struct aux_chain aux_chains[] = {
         .params =
             {
                 .name = "dogecoin",
+                .record_number = 9,
                 .coin = "DOGE",
                 .title = "Dogecoin",
                 .pow = POW_SCRYPT,
@@ -268,6 +276,7 @@ static const struct aux_chain aux_chains[] = {
         .params =
             {
                 .name = "dogecoin-regtest",
+                .record_number = 10,
                 .pow = POW_SCRYPT,
                 .fixed_subsidy = DOGECOIN_SUBSIDY,
                 .maturity = 60,
@@ -290,6 +299,7 @@ static const struct aux_chain aux_chains[] = {
         .params =
             {
                 .name = "devchain-aux",
+                .record_number = 11,
                 .pow = POW_SCRYPT,
                 .fixed_subsidy = DOGECOIN_SUBSIDY,
                 .maturity = 60,
@@ -332,4 +342,22 @@ const struct aux_chain *aux_chain_possible(const struct chain_params *chain)
             return &aux_chains[i];
     }
     return NULL;
+}
+
+const struct chain_params *chain_params_by_record_number(unsigned number)
+{
+    for (size_t i = 0; chain_params_row(i) != NULL; i++) {
+        if (chains[i].record_number == number)
+            return &chains[i];
+    }
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++) {
+        if (aux_chains[i].params.record_number == number)
+            return &aux_chains[i].params;
+    }
+    return NULL;
+}
+
+bool chain_params_is_aux(const struct chain_params *params)
+{
+    return aux_chain_by_name(params->name) != NULL;
 }

@@ -29,6 +29,8 @@ enum bits_rule {
 struct chain_params {
     enum chain_code code;
     const char *name; // as in a pool file
+    // Its number in records while the node's pool does not pay it (node/base/coin.h). It is stored.
+    uint8_t record_number;
     const char *coin; // unit of amounts: "BTC"; NULL for test networks
     const char
         *title; // in sentences, and the scheme of its URIs: "Bitcoin"; NULL for test networks
@@ -100,5 +102,9 @@ const struct aux_chain *aux_chain_row(size_t i);
 const struct aux_chain *aux_chain_usual(const struct chain_params *chain);
 // The first one with the proof of work of this chain; NULL: none.
 const struct aux_chain *aux_chain_possible(const struct chain_params *chain);
+
+// Finds auxiliary chains too. NULL if there is no such chain.
+const struct chain_params *chain_params_by_record_number(unsigned number);
+bool chain_params_is_aux(const struct chain_params *params);
 
 #endif

@@ -121,7 +121,7 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     if (has_pool ? !is_changed(options, &stored)
                  : !pool_earlier_has_store(options->folder, options->pool_id))
         return true;
-    if (has_pool && !pool_carried_save(data->store, options->folder, options->carried, error))
+    if (has_pool && !pool_carried_save(data->store, options->folder, error))
         return false;
     (void)store_close(data->store);
     data->store = NULL;
@@ -149,9 +149,8 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
     // A process that takes over shares the store with the running one.
     return open_file(data, options, &lmdb, error) &&
-           (options->lock > 0 ||
-            (change_pool(data, options, &lmdb, error) &&
-             pool_carried_apply(data->store, folder, options->carried, data->log, error)));
+           (options->lock > 0 || (change_pool(data, options, &lmdb, error) &&
+                                  pool_carried_apply(data->store, folder, data->log, error)));
 }
 
 void data_store_close(struct data_store *data)

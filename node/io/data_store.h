@@ -20,11 +20,10 @@ struct data_store_options {
     struct log *log;
     const char *folder; // is created if it is missing
     // If the store belongs to another pool and Settings has left one of the two, it is put aside
-    // (pool/pool_earlier.h). Its records of STORE_META with these beginnings move to the new one.
+    // (pool/pool_earlier.h). The records of pool/pool_carried.h move to the new one.
     const struct hash256 *pool_id;
-    const char *const *carried; // ends with NULL
-    int lock;                   // see store_lmdb_options
-    net_wake_woken *woken;      // on the loop, after each commit
+    int lock;              // see store_lmdb_options
+    net_wake_woken *woken; // on the loop, after each commit
     void *context;
 };
 

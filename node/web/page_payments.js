@@ -6,7 +6,7 @@ import { fillPager, makePager, pathAt } from './pager.js';
 import { blockLink, fateOf, makeCard, makeChoice, makeFold, makeLookup, markChoice, minerLink,
          setLead, setTitle, showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, AUX_MONEY, count, counted, difficulty, OWN_MONEY, percent, sentence }
+import { ago, AUX_MONEY, count, counted, difficulty, earlierMoney, OWN_MONEY, percent, sentence }
     from './units.js';
 import { twoDigits, zone, zoneWords } from './zone.js';
 
@@ -119,9 +119,25 @@ const sumColumns = [
         main: money.amount(sats) }) },
 ];
 
-/** @param {{ is_aux: boolean }} payee */
-function moneyOf({ is_aux: isAux }) {
-    return isAux ? AUX_MONEY : OWN_MONEY;
+/** @param {Pick<Api['Payments'], 'is_aux' | 'is_earlier_coin' | 'chain' | 'coin'>} payee */
+function moneyOf(payee) {
+    return payee.is_earlier_coin ? earlierMoney(payee) : payee.is_aux ? AUX_MONEY : OWN_MONEY;
+}
+
+/**
+ * @param {Pick<Api['Payments'], 'is_aux' | 'is_earlier_coin' | 'chain'>} payee
+ * @returns {Record<string, string>} The parameter that selects its coin.
+ */
+function coinOf({ is_aux: isAux, is_earlier_coin: isEarlier, chain }) {
+    return isEarlier ? { chain } : { coin: isAux ? 'aux' : 'own' };
+}
+
+/**
+ * @param {URLSearchParams} places
+ * @returns {Record<string, string>} That parameter of the page, if it has one.
+ */
+function chosenCoin(places) {
+    return Object.fromEntries([...places].filter(([name]) => ['coin', 'chain'].includes(name)));
 }
 
 /**
@@ -142,20 +158,21 @@ function notesOf({ gaps, notes }) {
 
 /** @type {Column<Api['Payments']['related'][number]>[]} */
 const relatedColumns = [
-    { label: 'Address', kind: 'wide', cell: ({ address, script, is_aux: isAux }) => ({
+    { label: 'Address', kind: 'wide', cell: ({ address, script, ...paid }) => ({
         mainId: address ?? script, href: address === null ? undefined :
-            `#/payments/${encodeURIComponent(address)}?coin=${isAux ? 'aux' : 'own'}` }) },
+            `#/payments/${encodeURIComponent(address)}?${new URLSearchParams(coinOf(paid))}` }) },
     { label: 'Payments', kind: 'number', cell: ({ total }) => ({
         main: total === null ? 'see its page' : count(total) }) },
 ];
 
-/** @type {Column<Api['Payments']['payments'][number] & Paid & Now>[]} */
+/** @type {Column<Api['Payments']['payments'][number] & Paid & Now & { isEarlier: boolean }>[]} */
 const paymentColumns = [
-    { label: 'Block', kind: 'number', cell: ({ height, id }) => ({
-        main: count(height), href: blockLink(id) }) },
+    { label: 'Block', kind: 'number', cell: ({ height, id, isEarlier }) => ({
+        main: count(height), href: isEarlier ? undefined : blockLink(id) }) },
     { label: 'Found', kind: 'text', cell: ({ found_at: at, now }) => ({
         main: ago(at, now), time: at }) },
-    { label: 'State', kind: 'text', cell: (payment) => fateOf({ fate: null, ...payment }) },
+    { label: 'State', kind: 'text', cell: (payment) => (payment.isEarlier ?
+        { main: 'recorded', note: 'in an earlier pool' } : fateOf({ fate: null, ...payment })) },
     { label: 'Amount', kind: 'number', cell: ({ money, amount_sats: sats, is_solo: isSolo }) => ({
         main: money.amount(sats), note: isSolo ? 'solo block' : '' }) },
 ];
@@ -175,7 +192,7 @@ function makeFileCard(context) {
     ], {
         'Download CSV': (values, outcome) => download(
             pathOf(context.parameter, 'payments.csv',
-                   { ...values, zone: zone(), coin: context.places.get('coin') }),
+                   { ...values, zone: zone(), ...chosenCoin(context.places) }),
             `payments ${values.since} ${values.until}.csv`, outcome),
     }));
     return card;
@@ -192,7 +209,7 @@ function labelPrices({ body }, payments) {
         setText(partOf(fieldOf(body, name), 'label'), `Price of ${money.name()} (optional)`);
     fieldOf(body, 'aux_price').hidden = !hasBoth;
     label('price', moneyOf(payments));
-    label('aux_price', AUX_MONEY);
+    label('aux_price', hasBoth ? moneyOf(payments.related[0]) : AUX_MONEY);
 }
 
 /** @type {Record<string, string>} */
@@ -272,16 +289,14 @@ function makeStatementCard(context) {
 
 /** @param {string} address @param {URLSearchParams} places @param {string} by */
 function hrefOf(address, places, by) {
-    const query = new URLSearchParams({ by });
-    if (places.has('coin'))
-        query.set('coin', places.get('coin') ?? '');
+    const query = new URLSearchParams({ by, ...chosenCoin(places) });
     return `#/payments/${encodeURIComponent(address)}?${query}`;
 }
 
 /** @param {string} address @param {URLSearchParams} places */
 function listPathOf(address, places) {
     return pathAt(pathOf(address, 'payments', {
-        by: places.get('by') ?? 'month', coin: places.get('coin'), zone: zone(), limit: '10' }),
+        by: places.get('by') ?? 'month', ...chosenCoin(places), zone: zone(), limit: '10' }),
                   places, 'page');
 }
 
@@ -291,9 +306,9 @@ function listPathOf(address, places) {
  * @returns {Paths} The payments to the first address of its miner on the auxiliary chain.
  */
 function auxDocuments(payments, places) {
-    const address = payments?.related.find(({ is_aux: isAux, total }) => isAux && total)?.address;
-    return !address ? {} : { auxPayments: pathAt(
-        pathOf(address, 'payments', { coin: 'aux', limit: '10' }), places, 'aux_page') };
+    const paid = payments?.related.find(({ is_aux: isAux, total }) => isAux && total);
+    return !paid?.address ? {} : { auxPayments: pathAt(
+        pathOf(paid.address, 'payments', { ...coinOf(paid), limit: '10' }), places, 'aux_page') };
 }
 
 /**
@@ -312,7 +327,8 @@ function makeList(id, name, context) {
             return;
         const [money, now] = [moneyOf(list), context.now()];
         setTitle(card, `Payments in ${money.chain()}`);
-        fillPlace(place, list.payments.map((each) => ({ ...each, money, now })), {
+        const isEarlier = list.is_earlier_coin;
+        fillPlace(place, list.payments.map((each) => ({ ...each, money, now, isEarlier })), {
             key: (each) => each.id, empty: '' });
         fillPager(pager, context.places, list.next);
     };
@@ -357,13 +373,14 @@ export const payments = {
             if (last === null)
                 return;
             related.card.hidden = last.related.length === 0;
-            setTitle(related, `${(last.is_aux ? OWN_MONEY : AUX_MONEY).chain()} addresses`);
+            if (last.related.length > 0)
+                setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);
             fillPlace(relatedPlace, last.related, { key: ({ script }) => script, empty: '' });
             labelPrices(file, last);
             rebuild(notes, notesOf(last), (texts) =>
                 texts.map((text) => make('p', { class: 'exactness' }, text)));
             const total = last.related.reduce((sum, each) => sum + (each.total ?? 0), last.total);
-            statement.card.hidden = last.is_aux;
+            statement.card.hidden = last.is_aux || last.is_earlier_coin;
             file.card.hidden = choice.hidden = total === 0;
             setLead(sums, total === 0 ? '' : `${counted(total, 'payment')} by blocks that ` +
                 `the coin daemon has accepted. Dates are in ${last.zone}.`);

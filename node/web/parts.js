@@ -367,6 +367,17 @@ export function keepAddress(address) {
     }
 }
 
+/**
+ * @param {string} address
+ * @returns {Promise<boolean>} True for a coin that only an earlier pool has paid. Such an address
+ *     has payments, but no page of a miner.
+ */
+async function isOfEarlierCoin(address) {
+    const { document: paid, problem } =
+        await send('GET', `addresses/${encodeURIComponent(address)}/payments?limit=1`, undefined, '');
+    return problem === undefined && paid.is_earlier_coin === true;
+}
+
 export function makeLookup() {
     const input = make('input', { id: 'lookup', name: 'address', required: '', type: 'text',
                                   autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false',
@@ -384,6 +395,10 @@ export function makeLookup() {
             return;
         const { document: miner, problem } =
             await send('GET', `addresses/${encodeURIComponent(address)}?limit=1`, undefined, '');
+        if (problem !== undefined && await isOfEarlierCoin(address)) {
+            location.hash = `#/payments/${encodeURIComponent(address)}`;
+            return;
+        }
         setText(outcome, problem === undefined ? '' : sentence(problem.detail));
         if (problem !== undefined)
             return;

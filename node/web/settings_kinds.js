@@ -74,9 +74,9 @@ const pool = {
              { key: 'pool', name: 'seeds', label: 'Seeds, one in each line', type: 'lines' },
              { key: 'pool', name: 'secret', label: 'Secret, if the pool is private', ...PASSWORD },
              ...loginFields('daemon')],
-    question: 'Change the pool? The node restarts, and miners reconnect. It keeps the data and ' +
-        'payments of the current pool, and you can return to it here. New work in the other pool ' +
-        'is paid from its sixth block on.',
+    question: 'Change the pool? The node restarts, and miners reconnect. Recorded payments stay ' +
+        'listed, and you can return to the current pool here. New work in the other pool is paid ' +
+        'from its sixth block on.',
     state({ settings }, typed, wrong) {
         const [current, ...others] = settings.pools;
         const choice = typed.choice || 'invitation';

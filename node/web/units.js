@@ -100,13 +100,14 @@ export function chance(part) {
 /**
  * sats: decimal text, as the documents carry amounts. Small ones stay in sats.
  * @param {string} sats
+ * @param {string} [unit] - Of whole coins.
  */
-export function amount(sats) {
+export function amount(sats, unit = coin) {
     const value = BigInt(sats);
     if (value < SATS_PER_COIN / 1000n)
         return counted(Number(value), 'sat');
     const whole = grouped(String(value / SATS_PER_COIN));
-    return `${whole}.${String(value % SATS_PER_COIN).padStart(8, '0')} ${coin}`;
+    return `${whole}.${String(value % SATS_PER_COIN).padStart(8, '0')} ${unit}`;
 }
 
 /**
@@ -147,6 +148,17 @@ export const OWN_MONEY = { name: () => coin, chain: () => chain, amount,
 /** @type {Money} */
 export const AUX_MONEY = { name: () => auxCoin, chain: () => auxChain, amount: auxAmount,
                            roughly: (sats) => roughly(sats, auxCoin) };
+
+/**
+ * @param {{ chain: string, coin: string | null }} paid - A coin that only an earlier pool has paid.
+ * @returns {Money}
+ */
+export function earlierMoney(paid) {
+    const unit = paid.coin ?? paid.chain;
+    return { name: () => unit, chain: () => (paid.coin ? capitalised(paid.chain) : paid.chain),
+             amount: (sats) => amount(sats, unit),
+             roughly: (sats) => roughly(sats, unit) };
+}
 
 /** @param {number} seconds */
 export function duration(seconds) {

@@ -7,10 +7,12 @@ struct record_row {
     enum store_table table;
     const char *prefix;
     size_t prefix_size;
+    enum record_carry carry;
 };
 
 // clang-format off
-#define KIND(table, prefix) {table, prefix, sizeof(prefix) - 1}
+#define CARRIED(table, prefix, carry) {table, prefix, sizeof(prefix) - 1, carry}
+#define KIND(table, prefix)           CARRIED(table, prefix, CARRY_NONE)
 // clang-format on
 
 // All records of a node. Within a table, no prefix begins with another one. The store itself has
@@ -33,29 +35,47 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_ADDRESS] = KIND(STORE_WORKERS, "\0"),
     [RECORD_WORKER_HISTORY] = KIND(STORE_WORKERS, "\1"),
     [RECORD_WORKER_FIGURES] = KIND(STORE_WORKERS, "\2"),
-    [RECORD_WORK_DAY] = KIND(STORE_META, "work_day"),
-    [RECORD_WORK_REST] = KIND(STORE_META, "work_rest"),
+    [RECORD_WORK_DAY] = CARRIED(STORE_META, "work_day", CARRY_MERGE),
+    [RECORD_WORK_REST] = CARRIED(STORE_META, "work_rest", CARRY_MERGE),
     [RECORD_STANDINGS] = KIND(STORE_META, "standings"),
-    [RECORD_FIND] = KIND(STORE_BLOCKS, ""),
-    [RECORD_BLOCK] = KIND(STORE_META, "paid"),
-    [RECORD_AUX_BLOCK] = KIND(STORE_META, "aux_paid"),
+    [RECORD_FIND] = CARRIED(STORE_BLOCKS, "", CARRY_MERGE),
+    [RECORD_BLOCK] = CARRIED(STORE_META, "paid", CARRY_MERGE),
+    [RECORD_AUX_BLOCK] = CARRIED(STORE_META, "aux_paid", CARRY_MERGE),
     [RECORD_SCAN] = KIND(STORE_META, "scanned"),
     [RECORD_GAPS] = KIND(STORE_META, "gaps"),
-    [RECORD_PAYMENT] = KIND(STORE_META, "payment"),
-    [RECORD_PAIR] = KIND(STORE_META, "pair"),
-    [RECORD_REVERSE_PAIR] = KIND(STORE_META, "miner_of"),
-    [RECORD_UNPAIRED] = KIND(STORE_META, "unpaired"),
-    [RECORD_COINBASE] = KIND(STORE_META, "coinbase"),
+    [RECORD_PAYMENT] = CARRIED(STORE_META, "payment", CARRY_BY_COIN),
+    [RECORD_PAIR] = CARRIED(STORE_META, "pair", CARRY_ADD),
+    [RECORD_REVERSE_PAIR] = CARRIED(STORE_META, "miner_of", CARRY_ADD),
+    [RECORD_UNPAIRED] = CARRIED(STORE_META, "unpaired", CARRY_MERGE),
+    [RECORD_COINBASE] = CARRIED(STORE_META, "coinbase", CARRY_MERGE),
     [RECORD_COINBASE_SEARCH] = KIND(STORE_META, "searched"),
     [RECORD_UNREAD] = KIND(STORE_META, "unread"),
-    [RECORD_NOTIFY_SECRET] = KIND(STORE_META, "notify-key"),
-    [RECORD_NOTIFY_STATE] = KIND(STORE_META, "notify-state"),
+    [RECORD_RULES] = KIND(STORE_META, "rules"),
+    [RECORD_TAKEN] = CARRIED(STORE_META, "taken", CARRY_MERGE),
+    [RECORD_MINED_HERE] = CARRIED(STORE_META, "mined_here", CARRY_ADD),
+    [RECORD_WORK_ADDED] = CARRIED(STORE_META, "work_added", CARRY_MERGE),
+    [RECORD_EARLIER_WORK] = CARRIED(STORE_META, "earlier_work", CARRY_MERGE),
+    [RECORD_EARLIER_FIND] = CARRIED(STORE_META, "earlier_find", CARRY_MERGE),
+    [RECORD_EARLIER_BLOCK] = CARRIED(STORE_META, "earlier_block", CARRY_MERGE),
+    [RECORD_EARLIER_GAPS] = CARRIED(STORE_META, "earlier_gaps", CARRY_MERGE),
+    [RECORD_NOTIFY_SECRET] = CARRIED(STORE_META, "notify-key", CARRY_REPLACE),
+    [RECORD_NOTIFY_STATE] = CARRIED(STORE_META, "notify-state", CARRY_RESET),
     [RECORD_NOTIFY_FAILURES] = KIND(STORE_META, "notify-failures"),
-    [RECORD_NOTIFY_RECEIVER] = KIND(STORE_META, "notify-to"),
+    [RECORD_NOTIFY_RECEIVER] = CARRIED(STORE_META, "notify-to", CARRY_REPLACE),
     [RECORD_NOTIFY_ROSTER] = KIND(STORE_META, "notify-roster"),
     [RECORD_NOTIFY_OUTBOX] = KIND(STORE_META, "notify-out"),
     [RECORD_NOTIFY_HISTORY] = KIND(STORE_META, "notified"),
 };
+
+enum record_carry record_carry(enum record_kind kind)
+{
+    return kinds[kind].carry;
+}
+
+struct bytes_view record_prefix(enum record_kind kind)
+{
+    return (struct bytes_view){(const uint8_t *)kinds[kind].prefix, kinds[kind].prefix_size};
+}
 
 struct whole_key {
     uint8_t bytes[STORE_KEY_SIZE_MAX];
@@ -115,4 +135,19 @@ enum found record_each(struct store *store, const struct record_walk *walk)
         .context = &context,
     };
     return store_walk(store, &range);
+}
+
+static bool stop_walk(void *context, struct bytes_view key, struct bytes_view value)
+{
+    (void)context;
+    (void)key;
+    (void)value;
+    return false;
+}
+
+enum found record_any(struct store *store, enum record_kind kind, struct bytes_view prefix)
+{
+    return record_each(store,
+                       &(struct record_walk){
+                           .kind = kind, .prefix = prefix, .count_max = 1, .visitor = stop_walk});
 }

@@ -40,6 +40,14 @@ enum record_kind {
     RECORD_COINBASE,        // books/payments/coinbases.h
     RECORD_COINBASE_SEARCH, // the same
     RECORD_UNREAD,          // books/payments/unread.h
+    RECORD_RULES,           // io/pool/pool_kept.c
+    RECORD_TAKEN,           // books/intake.c
+    RECORD_MINED_HERE,      // books/miners/miners_merge.c
+    RECORD_WORK_ADDED,      // the same
+    RECORD_EARLIER_WORK,    // the same
+    RECORD_EARLIER_FIND,    // books/payments/ledger_merge.c
+    RECORD_EARLIER_BLOCK,   // the same
+    RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
     RECORD_NOTIFY_SECRET,   // api/notify/notify.c
     RECORD_NOTIFY_STATE,    // the same
     RECORD_NOTIFY_FAILURES, // the same
@@ -49,6 +57,19 @@ enum record_kind {
     RECORD_NOTIFY_HISTORY,  // api/notify/history.c
     RECORD_KINDS_COUNT
 };
+
+// What becomes of a kind when the node changes its pool, and with it its store.
+enum record_carry {
+    CARRY_NONE,    // it belongs to the pool, and waits in its store for a return
+    CARRY_RESET,   // it is out of date after a return, and is removed then
+    CARRY_REPLACE, // the records replace those of the next store (node/io/pool/pool_carried.h)
+    CARRY_ADD,     // the next store gets those that it lacks (node/io/pool/pool_merge.h)
+    CARRY_BY_COIN, // the same; keys begin with the number of a coin, which depends on the pool
+    CARRY_MERGE,   // its book merges the records of both stores (node/books/intake.h)
+};
+enum record_carry record_carry(enum record_kind kind);
+// The bytes that precede the keys of a kind in its table.
+struct bytes_view record_prefix(enum record_kind kind);
 
 #define RECORD_NO_KEY ((struct bytes_view){NULL, 0})
 // Follows the name of the records in the message of a start that a failed read has refused.
@@ -78,5 +99,8 @@ struct record_walk {
 // Visits records in key order. FOUND_NO: there was none. After FOUND_LATER the visitor may have
 // seen the first ones.
 MUST_USE enum found record_each(struct store *store, const struct record_walk *walk);
+// Finds whether any key of the kind begins with the prefix.
+MUST_USE enum found record_any(struct store *store, enum record_kind kind,
+                               struct bytes_view prefix);
 
 #endif

@@ -107,6 +107,20 @@ async function judgePayments(node) {
     });
 }
 
+/**
+ * b0f5d6d9 put the payments of a pool aside with its store. One of these pools has another coin.
+ * @param {Node} node @param {{address: string, payments: any[]}[]} pools
+ */
+async function judgeEarlierPools(node, pools) {
+    const file = (await shoal('payouts', '--csv', '--data', node.data)).out;
+    for (const { address, payments } of pools) {
+        const { out } = await shoal('payouts', address, '--json', '--data', node.data);
+        judgeBlocks('payments of an earlier pool', payments, JSON.parse(out).payments);
+        check('the tax file has each of them once',
+              payments.every(({ id }) => file.split(id).length === 2), file);
+    }
+}
+
 /** @param {string} release */
 async function judgeRelease(release) {
     const node = await startOn(release);
@@ -116,8 +130,11 @@ async function judgeRelease(release) {
         writeFileSync(join(process.env.E2E_RECORD, 'names.json'),
                       `${JSON.stringify(current, null, 1)}\n`);
     }
-    await judgeData(node, readJson(join(RELEASES, release, 'expected.json')));
+    const expected = readJson(join(RELEASES, release, 'expected.json'));
+    await judgeData(node, expected);
     await judgePayments(node);
+    if (expected.earlier_pools !== undefined)
+        await judgeEarlierPools(node, expected.earlier_pools);
     const released = readJson(join(RELEASES, release, 'names.json'));
     const lost = await lostNames(released, current);
     check(`all ${Object.values(released).flat().length} public names of ${release} still work`,

@@ -26,3 +26,5 @@ add_test(NAME world_repeats COMMAND sh -c [[
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 set_tests_properties(world_repeats PROPERTIES TIMEOUT 300 LABELS unit)
+set_source_files_properties(scenes/pool_change_test.c
+  PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")

@@ -1,3 +1,4 @@
+#include "node/io/pool/pool_coins.h"
 #include "node/api/documents/report.h"
 #include <assert.h>
 #include <stdarg.h>
@@ -123,7 +124,7 @@ bool report_is_private(const struct report_call *call)
 
 const struct chain_params *report_chain_params(const struct report_sources *sources, enum coin coin)
 {
-    return coin == COIN_AUX ? &sources->pool->aux_chain->params : sources->pool->chain;
+    return pool_coins_chain(sources->pool, coin);
 }
 
 static const struct column next_columns[] = {COLUMN_NEXT(report_next, from)};

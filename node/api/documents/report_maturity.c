@@ -39,6 +39,8 @@ const struct schema report_maturity_schema = SCHEMA(report_maturity, maturity_co
 struct report_maturity report_paid_maturity(const struct report_sources *sources, enum coin coin,
                                             int64_t height)
 {
+    if (coin >= COINS_COUNT)
+        return (struct report_maturity){"mature", report_chain_params(sources, coin)->maturity, 0};
     int64_t depth = ledger_tip_height(sources->ledger, coin) - height + 1;
     int64_t confirmations = depth > 1 ? depth : 1;
     int64_t missing = ledger_maturity(sources->ledger, coin) - confirmations;

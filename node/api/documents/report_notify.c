@@ -320,7 +320,7 @@ static uint64_t each_block(void *context, enum coin coin, uint64_t after, notify
             continue;
         if (!block->find.has_fate && now_s - block->find.found_at < UNDECIDED_S)
             break;
-        if (block_is_taken(block))
+        if (block_is_taken(block) && !block->find.is_carried)
             seen(visitor, &payment);
         after = block->find.number;
     }

@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/coin/address_typed.h"
 #include "node/books/payments/payments.h"
 #include "node/api/documents/report_records.h"
 #include "node/base/text/calendar.h"
@@ -20,53 +19,15 @@ struct paid_script {
 
 struct payments_call {
     struct report_period period;
+    bool is_aux;    // the requested address
+    bool has_other; // its coin was mined together with another one
+    enum coin other;
     // The requested address, then those of the other chain that miners have named with it.
     struct paid_script payees[1 + PAYMENTS_SCRIPTS_MAX];
     size_t count;
     bool has_more;
     int64_t unpaired_until_s; // as from payments_read_unpaired
 };
-
-static bool has_payments(struct store *store, struct report_call *call, enum coin coin,
-                         const struct script *script)
-{
-    struct payment_list list = {.items = NULL};
-    bool has_some = report_found(call, payments_read(store, coin, script, &list));
-    free(list.items);
-    return has_some;
-}
-
-// An address of the auxiliary chain stands for that coin. On test networks both chains have the
-// same addresses: the parameter "coin" decides, or else the coin that alone has paid the address.
-static bool read_payee(const struct report_sources *sources, struct report_call *call,
-                       struct paid_script *payee)
-{
-    const char *text = report_value(call, "address")->text;
-    const struct aux_chain *aux_chain = sources->pool->aux_chain;
-    const struct api_value *coin = report_value(call, "coin");
-    bool wants_aux = strcmp(coin->text, "aux") == 0;
-    struct address_typed typed;
-    struct script own, aux;
-    address_typed_read(text, strlen(text), &typed);
-    bool is_own = !wants_aux &&
-                  address_decode(sources->pool->chain, typed.text, typed.size, &own) == ADDRESS_OK;
-    bool is_aux = aux_chain != NULL &&
-                  address_decode(&aux_chain->params, typed.text, typed.size, &aux) == ADDRESS_OK;
-    if (is_own && is_aux && !coin->is_given)
-        is_own = has_payments(sources->store, call, COIN_OWN, &own) ||
-                 !has_payments(sources->store, call, COIN_AUX, &aux);
-    if (is_own || is_aux) {
-        payee->coin = is_own ? COIN_OWN : COIN_AUX;
-        payee->script = is_own ? own : aux;
-        return call->status == 200;
-    }
-    if (!wants_aux)
-        return report_script(sources, call, "address", &payee->script); // fails with the reason
-    report_fail(call, 400, "address",
-                aux_chain == NULL ? "this pool has no auxiliary chain"
-                                  : "this is not an address of the auxiliary chain");
-    return false;
-}
 
 // Times of blocks are not quite in the order of their heights.
 static int compare_times(const void *a, const void *b)
@@ -96,12 +57,11 @@ static bool read_list(struct store *store, const struct report_period *period,
     return true;
 }
 
-static void add_related(struct payments_call *payments, enum coin coin,
-                        const struct payments_scripts *scripts)
+static void add_related(struct payments_call *payments, const struct payments_scripts *scripts)
 {
     for (size_t i = 0; i < scripts->count; i++)
         payments->payees[payments->count++] =
-            (struct paid_script){.coin = coin, .script = scripts->items[i]};
+            (struct paid_script){.coin = payments->other, .script = scripts->items[i]};
     payments->has_more = scripts->has_more;
 }
 
@@ -111,7 +71,7 @@ static bool read_aux_side(struct store *store, struct payments_call *payments)
     if (payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts) ==
         FOUND_LATER)
         return false;
-    add_related(payments, COIN_AUX, &scripts);
+    add_related(payments, &scripts);
     for (size_t i = 1; i < payments->count; i++) {
         struct paid_script *payee = &payments->payees[i];
         if (!read_list(store, &payments->period, payee) ||
@@ -129,7 +89,7 @@ static bool read_own_side(struct store *store, struct payments_call *payments)
     struct payments_scripts scripts;
     if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
         return false;
-    add_related(payments, COIN_OWN, &scripts);
+    add_related(payments, &scripts);
     return scripts.count != 1 || read_list(store, &payments->period, &payments->payees[1]);
 }
 
@@ -139,12 +99,14 @@ static bool read_call(const struct report_sources *sources, struct report_call *
 {
     struct paid_script *asked = &payments->payees[0];
     *payments = (struct payments_call){.count = 1};
-    if (!read_payee(sources, call, asked) || !report_period_read(call, &payments->period))
+    if (!report_coins_read_address(sources, call, &asked->coin, &asked->script) ||
+        !report_period_read(call, &payments->period))
         return false;
+    payments->is_aux = report_coins_is_aux(sources, asked->coin);
+    payments->has_other = report_coins_find_other(sources, asked->coin, &payments->other);
     bool is_read = read_list(sources->store, &payments->period, asked);
-    if (is_read && sources->pool->aux_chain != NULL)
-        is_read =
-            (asked->coin == COIN_OWN ? read_aux_side : read_own_side)(sources->store, payments);
+    if (is_read && payments->has_other)
+        is_read = (payments->is_aux ? read_own_side : read_aux_side)(sources->store, payments);
     if (!is_read)
         report_found(call, FOUND_LATER);
     return is_read;
@@ -154,6 +116,14 @@ static void clear_call(struct payments_call *payments)
 {
     for (size_t i = 0; i < payments->count; i++)
         free(payments->payees[i].list.items);
+}
+
+// True for a payout address whose miner can have auxiliary payments. One that came after the pool
+// of the auxiliary coin has no address for it.
+static bool has_aux_side(const struct payments_call *payments)
+{
+    return payments->has_other && !payments->is_aux &&
+           (payments->other == COIN_AUX || payments->count > 1);
 }
 
 struct note_row {
@@ -166,9 +136,9 @@ static void each_note(const struct report_sources *sources, const struct payment
                       note_seen *seen, void *context)
 {
     struct note_row note;
-    if (sources->pool->aux_chain == NULL || payments->payees[0].coin == COIN_AUX)
+    if (!has_aux_side(payments))
         return;
-    const char *coin = report_coin_label(sources, COIN_AUX);
+    const char *coin = report_coin_label(sources, payments->other);
     int64_t unpaired_day = zone_day(&payments->period.zone, payments->unpaired_until_s);
     if (payments->count == 1 || payments->has_more) {
         snprintf(note.text, sizeof(note.text),
@@ -190,7 +160,7 @@ static void each_note(const struct report_sources *sources, const struct payment
         char address[ADDRESS_SIZE_MAX] = "";
         if (!payee->is_shared || payee->list.count == 0)
             continue;
-        address_encode(report_chain_params(sources, COIN_AUX), &payee->script, address);
+        address_encode(report_chain_params(sources, payee->coin), &payee->script, address);
         snprintf(note.text, sizeof(note.text),
                  "The payments of %s to %s are also for the work of other payout addresses. Count "
                  "them only once.",
@@ -211,7 +181,7 @@ struct paid_sums_row {
     const struct paid_script *paid;
     struct report_payee payee;
     const char *chain, *coin;
-    bool is_aux, is_read;
+    bool is_aux, is_earlier_coin, is_read;
     size_t total;
 };
 
@@ -225,7 +195,8 @@ static struct paid_sums_row make_sums(const struct report_sources *sources,
                                   .payee = {paid->coin, &paid->script},
                                   .chain = params->name,
                                   .coin = params->coin,
-                                  .is_aux = paid->coin == COIN_AUX,
+                                  .is_aux = chain_params_is_aux(params),
+                                  .is_earlier_coin = paid->coin >= COINS_COUNT,
                                   .is_read = paid->is_read,
                                   .total = paid->list.count};
 }
@@ -267,6 +238,9 @@ static const struct column paid_columns[] = {
     COLUMN("coin", paid_sums_row, coin, TEXT,
            "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
     COLUMN("is_aux", paid_sums_row, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
+    COLUMN("is_earlier_coin", paid_sums_row, is_earlier_coin, BOOL,
+           "Whether only an earlier pool has paid this coin. No daemon checks its payments any "
+           "more; they are listed as mature and not solo."),
     LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
 };
 static const struct schema paid_schema = SCHEMA(paid_sums_row, paid_columns);
@@ -283,7 +257,8 @@ static const struct schema related_schema = SCHEMA(paid_sums_row, related_column
 static struct report_payment make_payment(const struct report_sources *sources, enum coin coin,
                                           const struct payment *payment)
 {
-    const struct ledger_block *block = ledger_find(sources->ledger, coin, &payment->id);
+    const struct ledger_block *block =
+        coin < COINS_COUNT ? ledger_find(sources->ledger, coin, &payment->id) : NULL;
     return (struct report_payment){
         .height = payment->height,
         .id = payment->id,
@@ -334,9 +309,9 @@ static void put_related(struct sink *sink, const void *parent)
 static void put_gaps(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    if (page->call.payees[0].coin == COIN_OWN)
-        report_put_gaps(sink, COIN_OWN, &page->call.period);
-    report_put_gaps(sink, COIN_AUX, &page->call.period);
+    report_put_gaps(sink, page->call.payees[0].coin, &page->call.period);
+    if (has_aux_side(&page->call))
+        report_put_gaps(sink, page->call.other, &page->call.period);
 }
 
 static const struct column note_columns[] = {COLUMN("text", note_row, text, TEXT, NULL)};
@@ -396,7 +371,7 @@ static void put_payments(const struct report_sources *sources, struct report_cal
 
 // clang-format off
 #define PARAMETER_PAYEE_OF_BOTH \
-    PARAMETER_ADDRESS("Payout address on the chain of the pool or on its auxiliary chain.")
+    PARAMETER_ADDRESS("Payout address on a chain of the pool, or of an earlier one.")
 #define PARAMETER_COIN \
     "coin", API_WORD, .words = "own aux", .has_no_default = true, \
     .meaning = "Coin of an address that is valid on both chains, on test networks. " \
@@ -409,6 +384,7 @@ static const struct api_parameter payments_parameters[] = {
     {PARAMETER_UNTIL},
     {PARAMETER_ZONE},
     {PARAMETER_COIN},
+    {PARAMETER_RECORDED_CHAIN},
     {"by", API_WORD, .words = "month day year", .meaning = "Length of the periods of the sums."},
     {PARAMETER_LIMIT(2000, 50)},
     {PARAMETER_FROM("Number of the first payment on the page; 0: the newest.")},
@@ -427,20 +403,21 @@ const struct report_document report_payments_document = {
 };
 
 // "price" is for the coin of the address. False if the call has failed.
-static bool read_prices(const struct report_sources *sources, struct report_call *call,
-                        enum coin coin, struct prices prices[COINS_COUNT])
+static bool read_prices(struct report_call *call, const struct payments_call *payments,
+                        struct prices *prices)
 {
+    enum coin coin = payments->payees[0].coin, aux = payments->is_aux ? coin : payments->other;
     const struct api_value *price = report_value(call, "price");
     const struct api_value *aux_price = report_value(call, "aux_price");
     char error[PRICES_ERROR_SIZE];
-    if (aux_price->is_given && sources->pool->aux_chain == NULL)
+    if (aux_price->is_given && !payments->is_aux && !payments->has_other)
         report_fail(call, 400, "aux_price", "this pool has no auxiliary chain");
-    else if (aux_price->is_given && price->is_given && coin == COIN_AUX)
+    else if (aux_price->is_given && price->is_given && payments->is_aux)
         report_fail(call, 400, "price",
                     "the file of an auxiliary address has one coin: give only one price");
     else if (price->is_given && !prices_read(&prices[coin], price->text, error))
         report_fail(call, 400, "price", "\"price\": %s", error);
-    else if (aux_price->is_given && !prices_read(&prices[COIN_AUX], aux_price->text, error))
+    else if (aux_price->is_given && !prices_read(&prices[aux], aux_price->text, error))
         report_fail(call, 400, "aux_price", "\"aux_price\": %s", error);
     return call->status == 200;
 }
@@ -503,16 +480,15 @@ static void report_payments_csv(const struct report_sources *sources, struct rep
     struct payments_call payments;
     struct payment_csv file = {.csv = {.form = csv_form(report_value(call, "format")->text),
                                        .zone = &payments.period.zone}};
-    if (read_call(sources, call, &payments) &&
-        read_prices(sources, call, payments.payees[0].coin, file.prices)) {
-        bool has_both = payments.payees[0].coin == COIN_OWN;
+    if (read_call(sources, call, &payments) && read_prices(call, &payments, file.prices)) {
+        bool has_both = has_aux_side(&payments);
         payment_csv_begin(&file, out);
         add_rows(sources, payments.payees, has_both ? payments.count : 1, &file);
+        report_each_gap(sources, payments.payees[0].coin, &payments.period, add_gap, &file.csv);
         if (has_both)
-            report_each_gap(sources, COIN_OWN, &payments.period, add_gap, &file.csv);
-        report_each_gap(sources, COIN_AUX, &payments.period, add_gap, &file.csv);
+            report_each_gap(sources, payments.other, &payments.period, add_gap, &file.csv);
         each_note(sources, &payments, add_note, &file.csv);
-        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
             if (file.prices[coin].count > 0)
                 payment_csv_each_note(&file, coin, report_coin_label(sources, coin), add_price_note,
                                       &file.csv);
@@ -528,6 +504,7 @@ static const struct api_parameter payments_csv_parameters[] = {
     {PARAMETER_UNTIL},
     {PARAMETER_ZONE},
     {PARAMETER_COIN},
+    {PARAMETER_RECORDED_CHAIN},
     {PARAMETER_FORMAT},
     {"price", API_NAME, .min = 1, .max = 255,
      .meaning =

@@ -122,7 +122,7 @@ static void read_page(const struct report_sources *sources, struct report_call *
 {
     struct own_miners miners = {.sources = sources, .coin = page->coin};
     if (strcmp(report_value(call, "miners")->text, "here") == 0) {
-        walk->filter = page->coin == COIN_OWN ? filter_payouts : filter_by_pairs;
+        walk->filter = report_coins_is_aux(sources, page->coin) ? filter_by_pairs : filter_payouts;
         walk->context = &miners;
     }
     if (walk->filter == filter_payouts)
@@ -140,7 +140,7 @@ static void put_pool_payments(const struct report_sources *sources, struct repor
 {
     const struct api_value *after = report_value(call, "after");
     struct pool_page page = {.next = ""};
-    if (!report_coin(sources, call, &page.coin) || !report_period_read(call, &page.period))
+    if (!report_coins_read(sources, call, &page.coin) || !report_period_read(call, &page.period))
         return;
     struct payment_walk walk = {.coin = page.coin};
     report_period_bounds(&page.period, &walk.since_s, &walk.end_s);
@@ -156,6 +156,7 @@ static void put_pool_payments(const struct report_sources *sources, struct repor
 
 static const struct api_parameter pool_payments_parameters[] = {
     {PARAMETER_CHAIN},
+    {PARAMETER_RECORDED_CHAIN},
     {"miners", API_WORD, .words = "here all",
      .meaning = "Those that have ever mined at this node, with the auxiliary addresses of unknown "
                 "miners; or also those at other nodes."},

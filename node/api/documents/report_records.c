@@ -113,7 +113,7 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
             continue;
         struct report_gap row = {.chain = report_chain_params(sources, coin)->name,
                                  .cause = gap_cause_word(gap->cause),
-                                 .is_aux = coin == COIN_AUX,
+                                 .is_aux = report_coins_is_aux(sources, coin),
                                  .since_s = gap->since_s,
                                  .until_s = gap->until_s};
         write_gap_text(gap, report_coin_label(sources, coin), &period->zone, row.text);
@@ -162,6 +162,7 @@ static bool is_known_here(const struct report_sources *sources, const struct scr
 {
     struct miner_view view;
     return miner_book_find(sources->miner_book, payout, net_loop_now(sources->loop), &view) ||
+           earlier_book_has_miner(ledger_earlier(sources->ledger), payout) ||
            has_found_here(sources->ledger, COIN_OWN, payout) ||
            has_found_here(sources->ledger, COIN_AUX, payout);
 }
@@ -180,6 +181,9 @@ static void add_miner(void *scripts, const struct miner_view *view)
 
 void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts)
 {
+    const struct earlier_book *earlier = ledger_earlier(sources->ledger);
+    for (size_t i = 0; i < earlier->miners_count; i++)
+        add_script(scripts, &earlier->miners[i]);
     miner_book_each(sources->miner_book, net_loop_now(sources->loop), add_miner, scripts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct ledger_list found = ledger_found(sources->ledger, coin);
@@ -192,7 +196,7 @@ enum found report_find_miner(const struct report_sources *sources, struct report
 {
     struct payments_scripts payouts = {.has_more = true};
     struct script last = {.size = 0};
-    if (row->payee.coin == COIN_OWN) {
+    if (!report_coins_is_aux(sources, row->payee.coin)) {
         row->has_miner = true;
         row->is_known_here = is_known_here(sources, row->payee.script);
         return FOUND_YES;
@@ -248,8 +252,8 @@ static void put_payees(const struct report_sources *sources, struct report_call 
 {
     struct payees_page page;
     struct script after;
-    if (!report_coin(sources, call, &page.coin) || !read_after(sources, call, page.coin, &after) ||
-        !report_period_read(call, &page.period))
+    if (!report_coins_read(sources, call, &page.coin) ||
+        !read_after(sources, call, page.coin, &after) || !report_period_read(call, &page.period))
         return;
     report_found(call, payments_read_payees(sources->store, page.coin, &after, &page.scripts));
     if (call->status == REPORT_LATE)
@@ -264,6 +268,7 @@ static void put_payees(const struct report_sources *sources, struct report_call 
 
 static const struct api_parameter payees_parameters[] = {
     {PARAMETER_CHAIN},
+    {PARAMETER_RECORDED_CHAIN},
     {"after", API_NAME, .min = 1, .max = 90, .meaning = "Last address of the previous page."},
     {PARAMETER_SINCE},
     {PARAMETER_UNTIL},

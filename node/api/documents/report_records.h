@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_API_DOCUMENTS_REPORT_RECORDS_H
 #define SHOAL_NODE_API_DOCUMENTS_REPORT_RECORDS_H
 
-#include "node/api/documents/report_parts.h"
+#include "node/api/documents/report_coins.h"
 #include "node/base/text/zone.h"
 
 // clang-format off

@@ -11,6 +11,27 @@ struct pool_row {
     const char *aux_chain, *aux_coin;
 };
 
+struct earlier_chain_row {
+    const char *chain;
+};
+
+static const struct column earlier_chain_columns[] = {
+    COLUMN("chain", earlier_chain_row, chain, TEXT, "Such as litecoin."),
+};
+static const struct schema earlier_chain_schema = SCHEMA(earlier_chain_row, earlier_chain_columns);
+
+static void put_earlier_chains(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    (void)parent;
+    for (enum coin coin = COINS_COUNT; coin < COINS_RECORDED_MAX; coin++) {
+        if (!ledger_earlier(sources->ledger)->has_coin[coin])
+            continue;
+        struct earlier_chain_row row = {report_chain_params(sources, coin)->name};
+        SINK_PUT(sink, &row);
+    }
+}
+
 static const struct column pool_columns[] = {
     COLUMN("name", pool_row, name, TEXT, "Name in the pool file."),
     COLUMN("id", pool_row, id, ID,
@@ -26,6 +47,8 @@ static const struct column pool_columns[] = {
     COLUMN("aux_coin", pool_row, aux_coin, TEXT,
            "Unit of its amounts, such as DOGE; null on test networks. As `aux_chain`.",
            .null = IF_UNSET, .omit = UNLESS(pool_row, has_aux)),
+    LIST("earlier_chains", put_earlier_chains, earlier_chain_schema,
+         "Other chains in the records of payments, from earlier pools of this node."),
 };
 static const struct schema pool_schema = SCHEMA(pool_row, pool_columns);
 

@@ -18,10 +18,6 @@
 #define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
 #define STEP_ADDRESSES 256  // whose messages are written in one turn of the loop
 #define TOPIC_SIZE     65
-#define SECRET_KEY     "notify-key"
-#define RECEIVER_KEY   "notify-to" // with the id behind it: the text of an added receiver
-
-const char *const notify_carried_keys[] = {SECRET_KEY, RECEIVER_KEY, NULL};
 
 struct notify {
     struct notify_options options;

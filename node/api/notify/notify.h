@@ -83,7 +83,4 @@ void notify_put_receivers(const struct notify *notify, struct sink *sink);
 // The page of ntfy with the messages of a payout address. False if the operator offers none.
 bool notify_owner_url(const struct notify *notify, const struct script *payout, char out[600]);
 
-// Beginnings of the store's keys for added receivers, which a change of the pool keeps; then NULL.
-extern const char *const notify_carried_keys[];
-
 #endif

@@ -42,7 +42,11 @@ static const struct schema priced_schema = SCHEMA(priced_row, priced_columns);
 
 static bool has_prices(const struct payment_csv *file)
 {
-    return file->prices[COIN_OWN].count > 0 || file->prices[COIN_AUX].count > 0;
+    for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
+        if (file->prices[i].count > 0)
+            return true;
+    }
+    return false;
 }
 
 void payment_csv_begin(struct payment_csv *file, struct buffer *out)
@@ -122,6 +126,6 @@ void payment_csv_each_note(const struct payment_csv *file, enum coin coin, const
 
 void payment_csv_clear(struct payment_csv *file)
 {
-    for (size_t i = 0; i < COINS_COUNT; i++)
+    for (size_t i = 0; i < COINS_RECORDED_MAX; i++)
         prices_clear(&file->prices[i]);
 }

@@ -15,9 +15,10 @@ struct old_prices {
 
 struct payment_csv {
     struct csv csv;
-    struct prices prices[COINS_COUNT]; // without any, the columns price and value are missing
-    size_t unpriced[COINS_COUNT];      // rows in which those columns are empty
-    struct old_prices old[COINS_COUNT];
+    struct prices
+        prices[COINS_RECORDED_MAX];      // without any, the columns price and value are missing
+    size_t unpriced[COINS_RECORDED_MAX]; // rows in which those columns are empty
+    struct old_prices old[COINS_RECORDED_MAX];
 };
 
 struct payment_csv_row {

@@ -124,7 +124,8 @@ size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_s
 
 bool ledger_is_pool_block(const struct ledger_block *block)
 {
-    return block->upkeep.is_stored && block->payout_script.size > 0;
+    return block->upkeep.is_stored && block->payout_script.size > 0 &&
+           (!block->find.is_carried || block->link_height != 0);
 }
 
 int64_t ledger_maturity(const struct ledger *ledger, enum coin coin)

@@ -41,6 +41,14 @@ static bool decode(struct bytes_view key, struct bytes_view value, struct block_
     return reader_is_done(&name) && codec_is_done(&codec);
 }
 
+bool coinbases_has_txid(struct bytes_view value)
+{
+    struct block_coinbase coinbase = {.time = 0};
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    coinbase_fields(&codec, &coinbase);
+    return !hash_is_zero(&coinbase.txid);
+}
+
 void coinbases_put(struct store *store, const struct block_coinbase *coinbase)
 {
     uint8_t key[KEY_SIZE], bytes[VALUE_SIZE];

@@ -19,6 +19,8 @@ struct block_coinbase {
 // Saves the block's txid, if it has one.
 void coinbases_save(struct store *store, const struct ledger_block *block);
 void coinbases_put(struct store *store, const struct block_coinbase *coinbase);
+// True for the value of a record whose txid is known.
+bool coinbases_has_txid(struct bytes_view value);
 // Completes a record of which coin, height and id are set.
 MUST_USE enum found coinbases_get(struct store *store, struct block_coinbase *coinbase);
 // Sets the txid of those payments for which it is known. They must be ordered by height, the lowest

@@ -12,6 +12,10 @@ static const struct {
     [GAP_NO_BLOCKS] = {"no_blocks", "the coin daemon does not supply the blocks of that time"},
     [GAP_NO_SHARES] = {"no_shares", "the node was not running, and lacks the shares of that time"},
     [GAP_NO_DAEMON] = {"no_daemon", "the node has not read these blocks from a coin daemon yet"},
+    [GAP_LEFT_POOL] = {"left_pool", "the node had left a pool that could still pay for its work"},
+    [GAP_DAMAGED] = {"damaged", "the store of an earlier pool is damaged"},
+    [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of an earlier pool; "
+                                    "its log has the reason"},
 };
 
 const char *gap_cause_word(enum gap_cause cause)
@@ -79,7 +83,7 @@ bool gaps_remove(struct gaps *gaps, int64_t height)
     return false;
 }
 
-static void gaps_fields(struct codec *codec, struct gaps *gaps)
+void gaps_fields(struct codec *codec, struct gaps *gaps)
 {
     codec_version(codec, VERSION);
     codec_count(codec, "count", &gaps->count, GAPS_MAX);

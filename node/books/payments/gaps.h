@@ -4,6 +4,7 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 
+#include "node/base/codec.h"
 #include "node/base/coin.h"
 #include "sharechain/store/record.h"
 
@@ -15,6 +16,10 @@ enum gap_cause {
     GAP_NO_BLOCKS,    // the daemon does not supply the blocks of that time
     GAP_NO_SHARES,    // the node was away, and cannot tell whether a block is the pool's
     GAP_NO_DAEMON,    // no daemon of the coin is set, or its chain has not been read yet
+    // Of earlier pools (earlier_gaps.h)
+    GAP_LEFT_POOL, // the pool may have paid for work that was still in its window
+    GAP_DAMAGED,   // its store has lost records
+    GAP_NOT_TAKEN, // its store could not be read, or did not fit on the disk
     GAP_CAUSES_COUNT
 };
 
@@ -31,7 +36,7 @@ struct gaps {
 
 // A word for the API, such as "joined_later", and a clause for people, such as "the coin daemon
 // does not supply the blocks of that time".
-#define GAP_CAUSE_WORDS "joined_later no_blocks no_shares no_daemon"
+#define GAP_CAUSE_WORDS "joined_later no_blocks no_shares no_daemon left_pool damaged not_taken"
 const char *gap_cause_word(enum gap_cause cause);
 const char *gap_cause_text(enum gap_cause cause);
 
@@ -40,6 +45,7 @@ void gaps_add(struct gaps *gaps, const struct gap *gap);
 // Removes the gap of the one block at this height. False if there is none.
 bool gaps_remove(struct gaps *gaps, int64_t height);
 
+void gaps_fields(struct codec *codec, struct gaps *gaps);
 MUST_USE enum found gaps_load(struct gaps *gaps, struct store *store, enum coin coin);
 void gaps_save(struct gaps *gaps, struct store *store, enum coin coin);
 

@@ -23,7 +23,8 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
             .coin = coin,
             .by_id = map_new(env),
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
-    ledger->is_loaded = ledger_load(ledger);
+    ledger->is_loaded =
+        ledger_load(ledger) && earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
     // Until the daemons answer.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;
     ledger->books[COIN_AUX].tip.height = ledger->books[COIN_AUX].scan.height;
@@ -45,6 +46,7 @@ void ledger_free(struct ledger *ledger)
         map_free(book->by_id);
     }
     hash_set_clear(&ledger->pairs);
+    earlier_book_clear(&ledger->earlier);
     free(ledger);
 }
 
@@ -60,6 +62,11 @@ int64_t ledger_last_time(const struct ledger *ledger)
     header_decode(header_chain_best(sharechain_headers(ledger->chain))->bytes, &header);
     sharechain_tip(ledger->chain, &link);
     return (header.time > link.time ? header.time : link.time) + DISORDER_S;
+}
+
+const struct earlier_book *ledger_earlier(const struct ledger *ledger)
+{
+    return &ledger->earlier;
 }
 
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)

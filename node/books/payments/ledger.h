@@ -10,6 +10,7 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_H
 
+#include "node/books/payments/earlier_book.h"
 #include "node/books/payments/gaps.h"
 #include "node/books/payments/ledger_block.h"
 #include "node/books/payments/payments.h"
@@ -124,11 +125,16 @@ bool ledger_has_tip(const struct ledger *ledger, enum coin coin);
 int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
 // The height up to which all blocks are in the ledger, with their state; -1 while that is unknown.
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
-// The times in which payments of this coin may be missing, as of `now_s`.
+// The times in which payments of this coin may be missing, as of `now_s`. It may be a coin of an
+// earlier pool.
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
 // The same from a store that no ledger has loaded. FOUND_NO: there is none.
 MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s,
                                      struct gaps *gaps);
+// Sets *until_s to the time of the last block that such a store has read, if it has read any. False
+// if the store cannot be read.
+bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s);
+const struct earlier_book *ledger_earlier(const struct ledger *ledger);
 
 // The average number of hashes for a block with these bits; 0 if they are invalid.
 double ledger_block_work(uint32_t bits);

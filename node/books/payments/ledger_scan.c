@@ -342,11 +342,19 @@ void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled)
     ledger->books[coin].is_stalled = is_stalled;
 }
 
-void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
+static void list_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
 {
     const struct coin_book *book = &ledger->books[coin];
     const struct scan *scan = &book->scan;
     bool was_away = scan->height >= 0 && scan->until_s < ledger->started_s - UNREAD_MAX_S &&
                     ledger_scan_is_behind(ledger, coin);
     coin_book_gaps(book, book->is_stalled || was_away, now_s, gaps);
+}
+
+void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps)
+{
+    gaps->count = 0;
+    if (coin < COINS_COUNT)
+        list_gaps(ledger, coin, now_s, gaps);
+    earlier_book_add_gaps(&ledger->earlier, coin, now_s, gaps);
 }

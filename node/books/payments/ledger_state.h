@@ -2,6 +2,7 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_STATE_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_STATE_H
 
+#include "node/base/codec.h"
 #include "node/base/map.h"
 #include "node/books/payments/coinbases.h"
 #include "node/books/payments/ledger.h"
@@ -80,6 +81,7 @@ struct ledger {
     struct script paired; // for payments_check_pair
     bool are_pairs_checked;
     struct coin_book books[COINS_COUNT];
+    struct earlier_book earlier;
 };
 
 // coin_book.c
@@ -100,6 +102,11 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block);
 void coin_book_gaps(const struct coin_book *book, bool is_behind, int64_t now_s, struct gaps *gaps);
 
 // ledger_store.c
+// Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
+#define LEDGER_AUX_NUMBER ((uint64_t)1 << 63)
+// The values of the records of a block and of a find. Reading a block allocates its outputs.
+void ledger_block_fields(struct codec *codec, struct ledger_block *block);
+void ledger_find_fields(struct codec *codec, struct ledger_block *block);
 bool ledger_load(struct ledger *ledger);
 void ledger_store_block(struct ledger *ledger, struct ledger_block *block);
 void ledger_unstore_block(struct ledger *ledger, struct ledger_block *block);

@@ -20,10 +20,9 @@
 #define FIND_SIZE_MAX 512
 #define FIND_KEY_SIZE 8
 // Flags of a find. Only the first is known to earlier versions, which take any for it.
-#define FLAG_LINK 1
-#define FLAG_SOLO 2
-// Set in the numbers of auxiliary blocks in keys, so that both lists fit into one table.
-#define AUX_NUMBER ((uint64_t)1 << 63)
+#define FLAG_LINK    1
+#define FLAG_SOLO    2
+#define FLAG_CARRIED 4
 
 #define SCAN_SIZE_MAX (32 + 4 * SCAN_MARKS)
 
@@ -60,7 +59,7 @@ static struct record_key block_key(const struct ledger_block *block)
 static struct record_key find_key(const struct ledger_block *block)
 {
     struct record_key key = {.size = FIND_KEY_SIZE};
-    uint64_t number = block->find.number | (block->coin == COIN_AUX ? AUX_NUMBER : 0);
+    uint64_t number = block->find.number | (block->coin == COIN_AUX ? LEDGER_AUX_NUMBER : 0);
     for (size_t i = 0; i < FIND_KEY_SIZE; i++)
         key.bytes[i] = (uint8_t)(number >> (56 - 8 * i));
     return key;
@@ -72,7 +71,7 @@ static struct record_key scan_key(enum coin coin)
 }
 
 // Height and id are in the key.
-static void block_fields(struct codec *codec, struct ledger_block *block)
+void ledger_block_fields(struct codec *codec, struct ledger_block *block)
 {
     codec_version(codec, VERSION);
     codec_u32(codec, "time", &block->time);
@@ -109,11 +108,12 @@ static void find_state_fields(struct codec *codec, struct ledger_block *block)
 }
 
 // The number is in the key.
-static void find_fields(struct codec *codec, struct ledger_block *block)
+void ledger_find_fields(struct codec *codec, struct ledger_block *block)
 {
     struct block_find *find = &block->find;
     uint8_t kind = block->coin == COIN_AUX ? FIND_AUX : FIND_OWN, wanted = kind;
-    uint8_t flags = (block->is_link ? FLAG_LINK : 0) | (block->is_solo ? FLAG_SOLO : 0);
+    uint8_t flags = (block->is_link ? FLAG_LINK : 0) | (block->is_solo ? FLAG_SOLO : 0) |
+                    (find->is_carried ? FLAG_CARRIED : 0);
     codec_u8(codec, "kind", &kind);
     codec_require(codec, kind == wanted);
     codec_hash(codec, "id", &block->id);
@@ -125,6 +125,7 @@ static void find_fields(struct codec *codec, struct ledger_block *block)
     codec_u8(codec, "flags", &flags);
     block->is_link = (flags & FLAG_LINK) != 0;
     block->is_solo = (flags & FLAG_SOLO) != 0;
+    find->is_carried = (flags & FLAG_CARRIED) != 0;
     codec_bool(codec, "has_fate", &find->has_fate);
     find->fate = codec_enum(codec, "fate", find->fate, BLOCK_UNREACHABLE + 1);
     find_state_fields(codec, block);
@@ -160,7 +161,7 @@ void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
     struct buffer value;
     buffer_init(&value, BLOCK_SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &value);
-    block_fields(&codec, block);
+    ledger_block_fields(&codec, block);
     coinbases_save(ledger->store, block);
     record_put(ledger->store, block_kinds[block->coin], name_of(&key),
                (struct bytes_view){value.data, value.size});
@@ -189,7 +190,7 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
-    find_fields(&codec, block);
+    ledger_find_fields(&codec, block);
     record_put(ledger->store, RECORD_FIND, name_of(&key),
                (struct bytes_view){value.data, value.size});
 }
@@ -249,7 +250,7 @@ static bool load_block(void *context, struct bytes_view key, struct bytes_view v
             block->state = codec_enum(&codec, "state", block->state, BLOCK_PENDING + 1);
         return true;
     }
-    block_fields(&codec, &read);
+    ledger_block_fields(&codec, &read);
     if (codec_is_done(&codec)) {
         struct ledger_block *block =
             coin_book_get(loading->ledger, read.coin, &read.id, read.height);
@@ -291,8 +292,8 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
     struct reader reader = reader_init(key.data, key.size);
     uint64_t number = (uint64_t)read_u32_be(&reader) << 32;
     number |= read_u32_be(&reader);
-    struct ledger_block read = {.coin = (number & AUX_NUMBER) != 0 ? COIN_AUX : COIN_OWN,
-                                .find.number = number & ~AUX_NUMBER};
+    struct ledger_block read = {.coin = (number & LEDGER_AUX_NUMBER) != 0 ? COIN_AUX : COIN_OWN,
+                                .find.number = number & ~LEDGER_AUX_NUMBER};
     const struct block_array *found = &ledger->books[read.coin].found;
     struct ledger_block *last = found->count == 0 ? NULL : found->items[found->count - 1];
     if (key.size == FIND_KEY_SIZE + 1 && last != NULL && last->find.number == read.find.number) {
@@ -300,7 +301,7 @@ static bool load_find(void *context, struct bytes_view key, struct bytes_view va
         return true;
     }
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
-    find_fields(&codec, &read);
+    ledger_find_fields(&codec, &read);
     if (reader_is_done(&reader) && codec_is_done(&codec))
         add_find(ledger, &read);
     else
@@ -403,6 +404,14 @@ enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s, 
         return FOUND_LATER;
     coin_book_gaps(&book, false, now_s, gaps);
     return gaps->count > 0 ? FOUND_YES : FOUND_NO;
+}
+
+bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s)
+{
+    struct scan scan = {.until_s = *until_s};
+    bool is_read = load_scan(store, coin, &scan);
+    *until_s = scan.until_s;
+    return is_read;
 }
 
 bool ledger_load(struct ledger *ledger)

@@ -145,6 +145,15 @@ static bool read_payment(void *context, struct bytes_view key, struct bytes_view
     return true;
 }
 
+enum found payments_find_any(struct store *store, enum coin coin, const struct script *script)
+{
+    uint8_t bytes[PREFIX_SIZE_MAX];
+    struct buffer prefix;
+    buffer_init_fixed(&prefix, bytes, sizeof(bytes));
+    write_prefix(&prefix, coin, script);
+    return record_any(store, RECORD_PAYMENT, view_of(&prefix));
+}
+
 enum found payments_read(struct store *store, enum coin coin, const struct script *script,
                          struct payment_list *list)
 {

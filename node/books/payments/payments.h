@@ -46,6 +46,9 @@ void payments_write_key(struct buffer *key, enum coin coin, const struct script 
 // Decodes a record, without its txid. False if it is of a newer version.
 bool payments_decode(struct bytes_view key, struct bytes_view value, struct script *script,
                      struct payment *payment);
+// Finds whether there is any.
+MUST_USE enum found payments_find_any(struct store *store, enum coin coin,
+                                      const struct script *script);
 
 #define PAYMENTS_SCRIPTS_MAX 100
 

@@ -45,14 +45,16 @@ struct payouts {
 
 static const char *const coin_words[] = {[COIN_OWN] = "own", [COIN_AUX] = "aux"};
 
-// Begins a request about the days of the command line. coin: of coin_words; NULL: the node decides.
+// Begins a request about the days of the command line. coin NULL: the node decides.
 static struct json_writer *begin_request(struct payouts *payouts, const char *name,
-                                         const char *coin)
+                                         const enum coin *coin)
 {
     static const char *const options[][2] = {{"since", "from"}, {"until", "to"}, {"zone", "zone"}};
     struct json_writer *request = node_client_request(payouts->client, name);
-    if (coin != NULL)
-        json_write_text(request, "coin", coin);
+    if (coin != NULL && *coin < COINS_COUNT) // earlier releases know only this parameter
+        json_write_text(request, "coin", coin_words[*coin]);
+    else if (coin != NULL)
+        json_write_text(request, "chain", payouts->chains.of[*coin]->name);
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
         const char *value = command_line_value(payouts->line, options[i][1]);
         if (value != NULL)
@@ -73,8 +75,8 @@ static struct json *get_answer(struct payouts *payouts)
 }
 
 // One page of the payments to an address. from: as in the document. NULL with an error.
-static struct json *get_payments(struct payouts *payouts, const char *address, const char *coin,
-                                 uint64_t from)
+static struct json *get_payments(struct payouts *payouts, const char *address,
+                                 const enum coin *coin, uint64_t from)
 {
     struct json_writer *request = begin_request(payouts, "payments", coin);
     json_write_text(request, "address", address);
@@ -117,6 +119,13 @@ static void add_payee(struct payouts *payouts, struct json_value entry, enum coi
     payouts->payees[payouts->payees_count++] = payee;
 }
 
+// usual: for an earlier release, whose entries name no chain.
+static enum coin coin_of(const struct payouts *payouts, struct json_value entry, enum coin usual)
+{
+    enum coin coin;
+    return command_chains_find(&payouts->chains, json_get(entry, "chain"), &coin) ? coin : usual;
+}
+
 // The address, and for one of the pool's chain the auxiliary addresses of its miner.
 static bool list_payees_of(struct payouts *payouts, const char *address)
 {
@@ -126,9 +135,9 @@ static bool list_payees_of(struct payouts *payouts, const char *address)
         return false;
     struct json_value page = json_root(json), related = json_get(page, "related");
     json_to_bool(json_get(page, "is_aux"), &is_aux);
-    add_payee(payouts, page, is_aux ? COIN_AUX : COIN_OWN);
+    add_payee(payouts, page, coin_of(payouts, page, is_aux ? COIN_AUX : COIN_OWN));
     for (struct json_value v = json_first(related); json_exists(v) && !is_aux; v = json_next(v))
-        add_payee(payouts, v, COIN_AUX);
+        add_payee(payouts, v, coin_of(payouts, v, COIN_AUX));
     add_notes(payouts, json_get(page, "gaps"));
     add_notes(payouts, json_get(page, "notes"));
     if (!json_exists(related) && payouts->chains.of[COIN_AUX] != NULL)
@@ -159,7 +168,7 @@ static bool read_payments_of(struct payouts *payouts, size_t i)
     const struct paid_address *payee = &payouts->payees[i];
     uint64_t from = 0;
     for (bool is_last = false; !is_last;) {
-        struct json *json = get_payments(payouts, payee->address, coin_words[payee->coin], from);
+        struct json *json = get_payments(payouts, payee->address, &payee->coin, from);
         if (json == NULL)
             return false;
         add_rows(payouts, i, json_get(json_root(json), "payments"));
@@ -187,7 +196,7 @@ static bool read_coin(struct payouts *payouts, enum coin coin)
 {
     char after[CURSOR_SIZE] = "";
     for (bool has_more = true; has_more;) {
-        struct json_writer *request = begin_request(payouts, "pool_payments", coin_words[coin]);
+        struct json_writer *request = begin_request(payouts, "pool_payments", &coin);
         json_write_text(request, "miners", command_line_has(payouts->line, "all") ? "all" : "here");
         if (after[0] != '\0')
             json_write_text(request, "after", after);
@@ -208,7 +217,7 @@ static bool read_coin(struct payouts *payouts, enum coin coin)
 
 static bool read_all_payments(struct payouts *payouts)
 {
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (payouts->chains.of[coin] != NULL && !read_coin(payouts, coin))
             return false;
     }
@@ -249,7 +258,7 @@ static void print_warnings(const struct payouts *payouts, const struct payment_c
 {
     for (size_t i = 0; i < payouts->notes_count; i++)
         command_fail(EXIT_OK, "%s", payouts->notes[i]);
-    for (size_t i = 0; i < COINS_COUNT; i++) {
+    for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
         if (file->unpriced[i] == 0)
             continue;
         const char *coin = command_chains_label(&payouts->chains, (enum coin)i);
@@ -278,7 +287,7 @@ static int print_file(struct payouts *payouts, struct payment_csv *file)
                                   row->height, row->hash, row->amount_sats, payee->address,
                                   row->txid, payee->coin});
     }
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
         if (file->prices[coin].count > 0)
             payment_csv_each_note(file, coin, command_chains_label(&payouts->chains, coin),
                                   add_price_note, payouts);

@@ -20,12 +20,33 @@ static const struct chain_params *find_chain(const char *name)
 bool command_chains_read(struct command_chains *chains, struct json_value status)
 {
     static const char *const members[] = {[COIN_OWN] = "chain", [COIN_AUX] = "aux_chain"};
+    struct json_value earlier = json_get(json_get(status, "pool"), "earlier_chains");
+    char name[NAME_SIZE];
+    *chains = (struct command_chains){{NULL}};
+    for (struct json_value v = json_first(earlier); json_exists(v); v = json_next(v)) {
+        const struct chain_params *chain =
+            json_to_text(json_get(v, "chain"), name, sizeof(name)) ? find_chain(name) : NULL;
+        if (chain == NULL)
+            return false;
+        chains->of[chain->record_number] = chain;
+    }
     for (size_t i = 0; i < COINS_COUNT; i++) {
-        char name[NAME_SIZE];
         struct json_value member = json_get(json_get(status, "pool"), members[i]);
         chains->of[i] = json_to_text(member, name, sizeof(name)) ? find_chain(name) : NULL;
     }
     return chains->of[COIN_OWN] != NULL;
+}
+
+bool command_chains_find(const struct command_chains *chains, struct json_value name,
+                         enum coin *coin)
+{
+    for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++) {
+        if (chains->of[each] != NULL && json_text_equals(name, chains->of[each]->name)) {
+            *coin = each;
+            return true;
+        }
+    }
+    return false;
 }
 
 const char *command_chains_label(const struct command_chains *chains, enum coin coin)
@@ -50,16 +71,24 @@ static bool is_name_of(struct text_span text, const struct chain_params *chain)
                                           (is_word(text, family) || is_word(text, real->coin)));
 }
 
-// Also "own" and "aux" as in the API, and the key of the auxiliary address in passwords.
+// Also "own" and "aux" as in the API, and the key of the auxiliary address in passwords. A coin's
+// own label comes first: a test network of an earlier pool shares the names of its real chain.
 static bool find_coin(const struct command_chains *chains, struct text_span name, enum coin *coin)
 {
     const struct chain_params *aux = chains->of[COIN_AUX];
-    *coin = COIN_OWN;
-    if (is_word(name, "own") || is_name_of(name, chains->of[COIN_OWN]))
-        return true;
-    *coin = COIN_AUX;
-    return aux != NULL && (is_word(name, "aux") || is_name_of(name, aux) ||
-                           is_word(name, aux_chain_by_name(aux->name)->password_key));
+    for (*coin = COIN_OWN; *coin < COINS_RECORDED_MAX; ++*coin) {
+        if (chains->of[*coin] != NULL &&
+            (is_word(name, chains->of[*coin]->name) || is_word(name, chains->of[*coin]->coin)))
+            return true;
+    }
+    for (*coin = COIN_OWN; *coin < COINS_RECORDED_MAX; ++*coin) {
+        if (is_name_of(name, chains->of[*coin]))
+            return true;
+    }
+    *coin = is_word(name, "own") ? COIN_OWN : COIN_AUX;
+    return *coin == COIN_OWN ||
+           (aux != NULL &&
+            (is_word(name, "aux") || is_word(name, aux_chain_by_name(aux->name)->password_key)));
 }
 
 // Headings are skipped, so the table of another coin would otherwise pass for that of this one.
@@ -84,12 +113,19 @@ static bool refuse_other_coin(const struct command_chains *chains, enum coin coi
     return false;
 }
 
+// Such as litecoin and litecoin-regtest, which have the same names.
+static bool is_of_one_family(const struct chain_params *a, const struct chain_params *b)
+{
+    return a != NULL &&
+           (is_name_of(text_span_of(a->name), b) || is_name_of(text_span_of(b->name), a));
+}
+
 // name: of the file, without its folder. Exports have their coin only there: doge-usd-max.csv.
 static bool is_of_coin(const char *name, const char *text, const struct command_chains *chains,
                        enum coin coin, char error[PRICES_ERROR_SIZE])
 {
-    for (enum coin other = COIN_OWN; other < COINS_COUNT; other++) {
-        if (other != coin &&
+    for (enum coin other = COIN_OWN; other < COINS_RECORDED_MAX; other++) {
+        if (other != coin && !is_of_one_family(chains->of[other], chains->of[coin]) &&
             (mentions(text, chains->of[other]) ||
              (mentions(name, chains->of[other]) && !mentions(name, chains->of[coin]))))
             return refuse_other_coin(chains, coin, other, error);
@@ -140,10 +176,16 @@ static bool read_given(const char *given, const struct command_chains *chains, e
 
 static bool refuse_coin(const struct command_chains *chains, struct text_span name)
 {
-    bool has_aux = chains->of[COIN_AUX] != NULL;
-    command_fail(EXIT_MISUSED, "--price: \"%.*s\" is not a coin of this pool; use %s%s%s",
-                 (int)name.size, name.at, command_chains_label(chains, COIN_OWN),
-                 has_aux ? " or " : "", has_aux ? command_chains_label(chains, COIN_AUX) : "");
+    char labels[COINS_RECORDED_MAX * NAME_SIZE] = "";
+    struct buffer out;
+    buffer_init_fixed(&out, labels, sizeof(labels) - 1);
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (chains->of[coin] != NULL)
+            write_format(&out, "%s%s", coin == COIN_OWN ? "" : " or ",
+                         command_chains_label(chains, coin));
+    }
+    command_fail(EXIT_MISUSED, "--price: \"%.*s\" is not a coin of this pool; use %s",
+                 (int)name.size, name.at, labels);
     return false;
 }
 
@@ -155,7 +197,7 @@ static bool has_coin(const char *given)
 }
 
 static bool read_option(const char *given, const struct command_chains *chains, enum coin coin,
-                        struct prices prices[COINS_COUNT])
+                        struct prices prices[COINS_RECORDED_MAX])
 {
     char error[PRICES_ERROR_SIZE];
     if (has_coin(given)) {
@@ -178,7 +220,7 @@ static bool read_option(const char *given, const struct command_chains *chains, 
 }
 
 bool command_prices_read(const struct command_line *line, const struct command_chains *chains,
-                         enum coin usual, struct prices prices[COINS_COUNT])
+                         enum coin usual, struct prices prices[COINS_RECORDED_MAX])
 {
     for (size_t i = 0; i < line->options_count; i++) {
         if (strcmp(line->options[i], "price") == 0 &&

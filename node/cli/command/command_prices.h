@@ -8,18 +8,21 @@
 #include "node/cli/command/command_line.h"
 #include "node/coin/chain_params.h"
 
-// The chains of a pool by coin; NULL for a coin that it lacks.
+// The chains of a node's payments by coin, also those of earlier pools; NULL for any other coin.
 struct command_chains {
-    const struct chain_params *of[COINS_COUNT];
+    const struct chain_params *of[COINS_RECORDED_MAX];
 };
 // From the document "status". False if this program does not know its chain.
 bool command_chains_read(struct command_chains *chains, struct json_value status);
+// By the name of its chain. False if there is none.
+bool command_chains_find(const struct command_chains *chains, struct json_value name,
+                         enum coin *coin);
 // "DOGE"; on test networks the name of the chain.
 const char *command_chains_label(const struct command_chains *chains, enum coin coin);
 
 // Reads every "--price [COIN=]PRICE" and "--price [COIN=]FILE". usual: the coin of one without
 // COIN. Prints the error and returns false; the caller clears the prices in any case.
 bool command_prices_read(const struct command_line *line, const struct command_chains *chains,
-                         enum coin usual, struct prices prices[COINS_COUNT]);
+                         enum coin usual, struct prices prices[COINS_RECORDED_MAX]);
 
 #endif

@@ -176,8 +176,14 @@ static void show_sums(struct json_value payee, struct show_out *out)
     bool is_aux = show_get_bool(payee, "is_aux");
     struct show_rows rows = {.list = json_get(payee, "sums"),
                              .coin = is_aux ? out->aux_coin : out->coin};
+    const char *label = is_aux ? out->aux_name : "address";
+    struct show_text chain = show_get_text(payee, "chain"), coin = show_get_text(payee, "coin");
+    if (show_get_bool(payee, "is_earlier_coin")) {
+        label = chain.value;
+        rows.coin = json_is_null(json_get(payee, "coin")) ? chain.value : coin.value;
+    }
     write_text(out->text, "\n");
-    show_line(out, is_aux ? out->aux_name : "address", "%s", show_get_payee(payee).value);
+    show_line(out, label, "%s", show_get_payee(payee).value);
     if (json_is_null(json_get(payee, "total")))
         show_line(out, "", "its payments: shoal payouts %s", show_get_payee(payee).value);
     else

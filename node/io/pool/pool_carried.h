@@ -1,16 +1,16 @@
-// Records that follow the node into another pool, such as the receivers of notifications. They go
-// through the file chain/carried, which survives a crash between the two stores. `carried` lists
-// the beginnings of their keys in STORE_META, and ends with NULL. Both functions block on the disk.
+// Small records that follow the node into another pool and replace those of its store, such as the
+// receivers of notifications (CARRY_REPLACE in record.h). They go through the file chain/carried,
+// which survives a crash between the two stores. Both functions block on the disk.
 #ifndef SHOAL_NODE_IO_POOL_POOL_CARRIED_H
 #define SHOAL_NODE_IO_POOL_POOL_CARRIED_H
 
 #include "node/io/private_file.h"
 #include "sharechain/store/store.h"
 
-bool pool_carried_save(struct store *store, const char *data, const char *const *carried,
-                       char error[PRIVATE_FILE_ERROR_SIZE]);
-// Replaces the store's records with the saved ones, and deletes the file. True without the file.
-bool pool_carried_apply(struct store *store, const char *data, const char *const *carried,
-                        struct log *log, char error[PRIVATE_FILE_ERROR_SIZE]);
+bool pool_carried_save(struct store *store, const char *data, char error[PRIVATE_FILE_ERROR_SIZE]);
+// Replaces the store's records with the saved ones, removes those of CARRY_RESET, and deletes the
+// file. True without the file.
+bool pool_carried_apply(struct store *store, const char *data, struct log *log,
+                        char error[PRIVATE_FILE_ERROR_SIZE]);
 
 #endif

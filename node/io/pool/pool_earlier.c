@@ -28,26 +28,39 @@ static int compare_names(const void *a, const void *b)
     return strcmp(((const struct pool *)a)->name, ((const struct pool *)b)->name);
 }
 
-void pool_earlier_list(const char *data, struct pool_earlier_list *list)
+static bool read_file(const char *path, struct pool *pool)
 {
-    char path[CONFIG_PATH_SIZE], wrong[POOL_FILE_ERROR_SIZE];
+    char wrong[POOL_FILE_ERROR_SIZE];
     struct config_error error;
     struct config *setup = memory_new(1, sizeof(*setup));
+    bool is_read =
+        config_setup_read(path, setup, &error) && pool_value_read(setup->pool, pool, wrong);
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+    return is_read;
+}
+
+bool pool_earlier_read(const char *data, const struct hash256 *id, struct pool *pool)
+{
+    char path[CONFIG_PATH_SIZE];
+    return pool_earlier_path(data, id, path) && read_file(path, pool);
+}
+
+void pool_earlier_list(const char *data, struct pool_earlier_list *list)
+{
+    char path[CONFIG_PATH_SIZE];
     DIR *folder = opendir(data);
     const struct dirent *entry;
     list->count = 0;
     while (folder != NULL && list->count < POOL_EARLIER_MAX && (entry = readdir(folder)) != NULL) {
         snprintf(path, sizeof(path), "%s/%.32s", data, entry->d_name);
         if (fnmatch("pool-????????????????.conf", entry->d_name, 0) == 0 &&
-            config_setup_read(path, setup, &error) &&
-            pool_value_read(setup->pool, &list->pools[list->count], wrong))
+            read_file(path, &list->pools[list->count]))
             list->count++;
     }
     if (folder != NULL)
         closedir(folder);
     qsort(list->pools, list->count, sizeof(list->pools[0]), compare_names);
-    explicit_bzero(setup, sizeof(*setup));
-    free(setup);
 }
 
 struct store_paths {

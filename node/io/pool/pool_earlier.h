@@ -1,6 +1,6 @@
 // Pools that the node has left in Settings, and to which it can return. For each, the data
-// directory keeps the settings in pool-ID.conf, and the store with share-chain, payments and
-// statistics in chain/ID.mdb. ID is the beginning of the pool id. Blocks on the disk.
+// directory keeps the settings in pool-ID.conf, and its store in chain/ID.mdb. ID is the beginning
+// of the pool id. Blocks on the disk.
 #ifndef SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 #define SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 
@@ -18,6 +18,8 @@ struct pool_earlier_list {
 void pool_earlier_id(const struct hash256 *id, char out[POOL_EARLIER_ID_SIZE]);
 // The file of its settings, in the form of CONFIG_SETUP_FILE. True if it exists.
 bool pool_earlier_path(const char *data, const struct hash256 *id, char out[CONFIG_PATH_SIZE]);
+// False if that file does not exist or is not valid.
+bool pool_earlier_read(const char *data, const struct hash256 *id, struct pool *pool);
 // May include the current pool.
 void pool_earlier_list(const char *data, struct pool_earlier_list *list);
 // True if the data directory keeps a store of this pool.

@@ -310,7 +310,7 @@ WORLD_TEST(earlier_pool_keeps_its_payments_and_takes_the_node_back)
     assert_string_equal(pool_name(&owner), "other");
     scene_await_work(node);
     assert_int_equal(count_at(shoal_ask(node, "peers"), "peers"), 1);
-    assert_int_equal(count_at(shoal_ask(node, "blocks"), "blocks"), 0);
+    assert_contains(client_get(owner.admin, payments).text, block);
     assert_int_equal(count_at(shoal_ask(node, "notifications"), "receivers"), 1);
     assert_refused(post(&owner, "seeds", "{'seeds':''}"), 400, "cannot find the others");
     assert_refused(post(&owner, "pool", "{'pool':'%s'}", invitation_of(other)), 409, "already");

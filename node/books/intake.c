@@ -1,0 +1,160 @@
+// RECORD_TAKEN says that the store in use has the records of an earlier one. Its key is the pool,
+// size and time of that file, so a store that was in use again, or that a restored backup does not
+// know, is taken in. Its value is empty.
+#include "node/books/intake.h"
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/books/miners/miners_merge.h"
+#include "node/books/payments/earlier_gaps.h"
+#include "node/books/payments/ledger_merge.h"
+
+#define STAMP_SIZE (POOL_KEPT_ID_SIZE + 16)
+
+static struct bytes_view stamp_of(const struct pool_kept *kept, uint8_t bytes[STAMP_SIZE])
+{
+    struct buffer key;
+    buffer_init_fixed(&key, bytes, STAMP_SIZE);
+    write_bytes(&key, kept->id, sizeof(kept->id));
+    write_u64(&key, kept->bytes);
+    write_u64(&key, (uint64_t)kept->changed_ns);
+    return (struct bytes_view){bytes, STAMP_SIZE};
+}
+
+static MUST_USE enum found find_taken(const struct intake *intake, const struct pool_kept *kept)
+{
+    uint8_t stamp[STAMP_SIZE];
+    return record_any(intake->store, RECORD_TAKEN, stamp_of(kept, stamp));
+}
+
+static bool refuse(char error[NODE_ERROR_SIZE])
+{
+    snprintf(error, NODE_ERROR_SIZE, "the records of earlier pools" RECORD_UNREADABLE);
+    return false;
+}
+
+bool intake_open(struct intake *intake, char error[NODE_ERROR_SIZE])
+{
+    if (!pool_kept_list(intake->data, &intake->kept, &intake->kept_count)) {
+        snprintf(error, NODE_ERROR_SIZE, "data: cannot list \"%.300s/chain\": %s", intake->data,
+                 strerror(errno));
+        return false;
+    }
+    for (size_t i = 0; i < intake->kept_count && intake->is_live; i++) {
+        enum found taken = find_taken(intake, &intake->kept[i]);
+        if (taken == FOUND_LATER)
+            return refuse(error);
+        if (taken == FOUND_NO)
+            pool_kept_open(&intake->kept[i], intake->data, intake->pool);
+    }
+    return true;
+}
+
+// Small kinds come first, so that a full disk keeps out as little as possible.
+static void merge_records(struct pool_merge *merge, const struct pool_kept *kept)
+{
+    earlier_gaps_merge(merge, kept->id);
+    miners_merge(merge, !kept->has_rules);
+    pool_merge_plain_kinds(merge);
+    ledger_merge(merge);
+    if (!kept->has_lost) // otherwise the stores that it had taken in may have what it has lost
+        pool_merge_kind(merge, RECORD_TAKEN);
+}
+
+// Returns why records are left behind; NULL: none are.
+static const char *take(struct pool_merge *merge, const struct pool_kept *kept)
+{
+    if (kept->store == NULL)
+        return kept->error;
+    if (kept->has_pool) {
+        merge_records(merge, kept);
+        return merge->result == POOL_MERGE_OK ? NULL : pool_merge_result_text(merge->result);
+    }
+    switch (record_any(kept->store, RECORD_PAYMENT, RECORD_NO_KEY)) {
+    case FOUND_NO:
+        return NULL;
+    case FOUND_YES:
+        return "its pool is unknown: join that pool once in Settings";
+    case FOUND_LATER:
+        break;
+    }
+    return pool_merge_result_text(POOL_MERGE_READ_FAILED);
+}
+
+static void log_result(const struct intake *intake, const struct pool_kept *kept,
+                       const char *failure)
+{
+    if (failure != NULL)
+        log_event(intake->log, LOG_ERROR, "store", "payments of an earlier pool not taken in",
+                  LOG_TEXT("file", kept->name), LOG_TEXT("reason", failure));
+    else if (kept->has_lost)
+        log_event(intake->log, LOG_ERROR, "store",
+                  "store of an earlier pool is damaged, its intact payments taken in",
+                  LOG_TEXT("file", kept->name),
+                  LOG_TEXT("what_to_do", "check the disk, and compare payments with the wallet"));
+    else if (kept->has_pool)
+        log_event(intake->log, LOG_INFO, "store", "payments of an earlier pool taken in",
+                  LOG_TEXT("file", kept->name), LOG_TEXT("pool", kept->pool.name));
+}
+
+// The stamp comes last: a crash leaves no put without all earlier ones.
+static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_merge *merge,
+                    int64_t now_s)
+{
+    uint8_t stamp[STAMP_SIZE];
+    if (!intake->is_live)
+        pool_kept_open(kept, intake->data, intake->pool);
+    merge->from = kept->store;
+    merge->from_pool = &kept->pool;
+    merge->result = POOL_MERGE_OK;
+    const char *failure = take(merge, kept);
+    (void)store_close(kept->store);
+    kept->store = NULL;
+    log_result(intake, kept, failure);
+    if (kept->has_lost)
+        earlier_gaps_add(intake->store, intake->pool, kept, GAP_DAMAGED, now_s);
+    if (failure == NULL)
+        record_put(intake->store, RECORD_TAKEN, stamp_of(kept, stamp), RECORD_NO_KEY);
+    store_flush(intake->store);
+}
+
+// A pool can have several stores, so the gaps are set after all have been tried.
+static bool state_gaps(const struct intake *intake, int64_t now_s)
+{
+    bool is_read = earlier_gaps_close(intake->store, intake->pool->id.bytes);
+    for (size_t i = 0; i < intake->kept_count && is_read; i++)
+        is_read = earlier_gaps_close(intake->store, intake->kept[i].id);
+    for (size_t i = 0; i < intake->kept_count && is_read; i++) {
+        enum found taken = find_taken(intake, &intake->kept[i]);
+        if (taken == FOUND_NO)
+            earlier_gaps_add(intake->store, intake->pool, &intake->kept[i], GAP_NOT_TAKEN, now_s);
+        is_read = taken != FOUND_LATER;
+    }
+    return is_read;
+}
+
+bool intake_run(struct intake *intake, int64_t now_s, char error[NODE_ERROR_SIZE])
+{
+    struct pool_merge merge = {
+        .to = intake->store, .to_pool = intake->pool, .is_live = intake->is_live};
+    if (!pool_kept_save_rules(intake->store, intake->pool))
+        return refuse(error);
+    for (size_t i = 0; i < intake->kept_count; i++) {
+        enum found taken = find_taken(intake, &intake->kept[i]);
+        if (taken == FOUND_LATER)
+            return refuse(error);
+        if (taken == FOUND_NO)
+            take_in(intake, &intake->kept[i], &merge, now_s);
+    }
+    return intake->kept_count == 0 || state_gaps(intake, now_s) || refuse(error);
+}
+
+void intake_close(struct intake *intake)
+{
+    for (size_t i = 0; i < intake->kept_count; i++)
+        (void)store_close(intake->kept[i].store);
+    free(intake->kept);
+    intake->kept = NULL;
+    intake->kept_count = 0;
+}

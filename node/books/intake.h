@@ -1,0 +1,32 @@
+// Payments belong to the node, not to its pool. At the start, this takes them in from each store of
+// an earlier pool that has changed since, with all else that record.c gives to the node.
+//
+// An earlier store that is damaged, or does not fit on the disk, never prevents the start. The log
+// and a gap state it, and the next start tries again unless the records are lost for good.
+#ifndef SHOAL_NODE_BOOKS_INTAKE_H
+#define SHOAL_NODE_BOOKS_INTAKE_H
+
+#include "node/base/limits.h"
+#include "node/io/pool/pool_kept.h"
+
+struct intake {
+    // Borrowed
+    struct log *log;
+    const char *data; // the data directory
+    const struct pool *pool;
+    struct store *store;
+    bool is_live; // the process takes over from a running one
+    // State
+    struct pool_kept *kept;
+    size_t kept_count;
+};
+
+// Both fail only if the data directory or the store in use cannot be read.
+// Finds the earlier stores. In a live upgrade it also opens them, which is slow, before miners
+// wait.
+bool intake_open(struct intake *intake, char error[NODE_ERROR_SIZE]);
+// Needs the latest records of the store, and must precede books_open. now_s: Unix time.
+bool intake_run(struct intake *intake, int64_t now_s, char error[NODE_ERROR_SIZE]);
+void intake_close(struct intake *intake); // accepts a zeroed struct
+
+#endif

@@ -1,0 +1,11 @@
+// Merges what the payments need of the miners in an earlier store: which addresses have mined at
+// this node, and the work per day for statements. Other statistics stay with their pool.
+#ifndef SHOAL_NODE_BOOKS_MINERS_MINERS_MERGE_H
+#define SHOAL_NODE_BOOKS_MINERS_MINERS_MERGE_H
+
+#include "node/io/pool/pool_merge.h"
+
+// is_separate: the earlier store has never taken in the work of another one.
+void miners_merge(struct pool_merge *merge, bool is_separate);
+
+#endif

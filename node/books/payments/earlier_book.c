@@ -1,0 +1,67 @@
+#include "node/books/payments/earlier_book.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/books/payments/earlier_gaps.h"
+
+static int compare_scripts(const void *a, const void *b)
+{
+    const struct script *left = a, *right = b;
+    return left->size != right->size ? left->size - right->size
+                                     : memcmp(left->bytes, right->bytes, left->size);
+}
+
+static bool load_miner(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct earlier_book *book = context;
+    (void)value;
+    book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
+                               sizeof(*book->miners));
+    if (script_from_bytes(&book->miners[book->miners_count], key.data, key.size))
+        book->miners_count++;
+    return true;
+}
+
+bool earlier_book_load(struct earlier_book *book, struct store *store, const struct pool *pool)
+{
+    for (uint8_t coin = 0; coin < COINS_RECORDED_MAX; coin++) {
+        if (pool_coins_chain(pool, coin) == NULL)
+            continue;
+        enum found paid = coin < COINS_COUNT
+                              ? FOUND_YES
+                              : record_any(store, RECORD_PAYMENT, (struct bytes_view){&coin, 1});
+        if (paid == FOUND_LATER ||
+            earlier_gaps_load(store, pool, coin, &book->gaps[coin]) == FOUND_LATER)
+            return false;
+        book->has_coin[coin] = paid == FOUND_YES || book->gaps[coin].count > 0;
+    }
+    const struct record_walk miners = {
+        .kind = RECORD_MINED_HERE, .visitor = load_miner, .context = book};
+    if (record_each(store, &miners) == FOUND_LATER)
+        return false;
+    if (book->miners_count > 0)
+        qsort(book->miners, book->miners_count, sizeof(*book->miners), compare_scripts);
+    return true;
+}
+
+void earlier_book_clear(struct earlier_book *book)
+{
+    free(book->miners);
+}
+
+bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout)
+{
+    return book->miners_count > 0 && bsearch(payout, book->miners, book->miners_count,
+                                             sizeof(*payout), compare_scripts) != NULL;
+}
+
+void earlier_book_add_gaps(const struct earlier_book *book, enum coin coin, int64_t now_s,
+                           struct gaps *gaps)
+{
+    for (size_t i = 0; i < book->gaps[coin].count; i++) {
+        struct gap gap = book->gaps[coin].items[i];
+        if (gap.until_s > now_s)
+            gap.until_s = now_s > gap.since_s ? now_s : gap.since_s;
+        gaps_add(gaps, &gap);
+    }
+}

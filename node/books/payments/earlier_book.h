@@ -1,0 +1,27 @@
+// What the documents need to know of earlier pools without waiting for the disk. It is loaded with
+// the ledger, and does not change while the node runs.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
+
+#include "node/books/payments/gaps.h"
+#include "node/coin/script.h"
+#include "sharechain/pool.h"
+
+struct earlier_book {
+    // By the numbers of node/io/pool/pool_coins.h
+    bool has_coin[COINS_RECORDED_MAX]; // the pool pays it, or it has payments or gaps
+    struct gaps gaps[COINS_RECORDED_MAX];
+    // The payout scripts that have mined at this node.
+    struct script *miners;
+    size_t miners_count, miners_capacity;
+};
+
+// Needs a zeroed struct. False if the store cannot be read. Clear it in any case.
+bool earlier_book_load(struct earlier_book *book, struct store *store, const struct pool *pool);
+void earlier_book_clear(struct earlier_book *book);
+bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout);
+// Adds the gaps of a coin, up to now_s.
+void earlier_book_add_gaps(const struct earlier_book *book, enum coin coin, int64_t now_s,
+                           struct gaps *gaps);
+
+#endif

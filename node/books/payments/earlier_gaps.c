@@ -1,0 +1,166 @@
+// RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps
+// The record of GAP_LEFT_POOL also has all gaps of the pool's ledger. Of two copies, the one that
+// is as of the later time counts.
+#include "node/books/payments/earlier_gaps.h"
+#include <string.h>
+#include "node/books/payments/ledger.h"
+
+#define KEY_SIZE       (1 + POOL_KEPT_ID_SIZE + 1)
+#define VALUE_SIZE_MAX (16 + GAPS_MAX * 32)
+// Blocks until work counts for payouts (docs/protocol.md, section 8).
+#define EPOCH_BLOCKS 6
+
+struct gaps_record {
+    uint8_t key[KEY_SIZE];
+    int64_t as_of_s;
+    struct gaps gaps;
+};
+
+static struct gaps_record record_of(enum coin coin, const uint8_t *id, enum gap_cause cause)
+{
+    struct gaps_record record = {.key = {[0] = (uint8_t)coin, [KEY_SIZE - 1] = (uint8_t)cause}};
+    memcpy(record.key + 1, id, POOL_KEPT_ID_SIZE);
+    return record;
+}
+
+static void record_fields(struct codec *codec, struct gaps_record *record)
+{
+    codec_i64(codec, "as_of", &record->as_of_s);
+    gaps_fields(codec, &record->gaps);
+}
+
+static struct bytes_view encode(struct gaps_record *record, uint8_t bytes[VALUE_SIZE_MAX])
+{
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, VALUE_SIZE_MAX);
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    record_fields(&codec, record);
+    return (struct bytes_view){bytes, value.size};
+}
+
+static bool decode(struct bytes_view value, struct gaps_record *record)
+{
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    record_fields(&codec, record);
+    return codec_is_done(&codec);
+}
+
+static void put_if_later(struct pool_merge *merge, struct gaps_record *record)
+{
+    const struct merge_place place = {.kind = RECORD_EARLIER_GAPS};
+    const struct bytes_view key = {record->key, KEY_SIZE};
+    uint8_t bytes[VALUE_SIZE_MAX];
+    struct gaps_record known = {.as_of_s = 0};
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    if (pool_merge_get(merge, place, key, &value) != FOUND_YES ||
+        !decode((struct bytes_view){bytes, value.size}, &known) || known.as_of_s <= record->as_of_s)
+        pool_merge_put(merge, place, key, encode(record, bytes));
+}
+
+static bool copy_record(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct pool_merge *merge = context;
+    struct merge_coin coin;
+    if (key.size != KEY_SIZE || !pool_merge_coin(merge, key.data[0], &coin))
+        return true;
+    struct gaps_record record = record_of(coin.to, key.data + 1, key.data[KEY_SIZE - 1]);
+    if (decode(value, &record))
+        put_if_later(merge, &record);
+    return true;
+}
+
+// A pool pays work until it has left the window. False if the store cannot be read.
+static bool read_left(const struct pool_merge *merge, enum coin coin, struct gaps_record *record)
+{
+    const struct pool *pool = merge->from_pool;
+    int64_t window_s = ((int64_t)pool->window_blocks + EPOCH_BLOCKS) * pool->chain->spacing;
+    int64_t read_until_s = pool->genesis_time;
+    record->as_of_s = pool->genesis_time;
+    enum found miners = record_any(merge->from, RECORD_ADDRESS, RECORD_NO_KEY);
+    if (miners == FOUND_LATER || !ledger_read_scanned(merge->from, COIN_OWN, &record->as_of_s) ||
+        !ledger_read_scanned(merge->from, coin, &read_until_s) ||
+        ledger_read_gaps(merge->from, coin, record->as_of_s, &record->gaps) == FOUND_LATER)
+        return false;
+    if (miners == FOUND_YES && read_until_s < record->as_of_s + window_s)
+        gaps_add(&record->gaps,
+                 &(struct gap){GAP_LEFT_POOL, read_until_s, record->as_of_s + window_s, 0});
+    return true;
+}
+
+void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE])
+{
+    struct merge_coin coin;
+    pool_merge_each(merge, (struct merge_place){.kind = RECORD_EARLIER_GAPS}, copy_record, merge);
+    for (unsigned i = 0; i < COINS_COUNT; i++) {
+        if (!pool_merge_coin(merge, i, &coin))
+            continue;
+        struct gaps_record record = record_of(coin.to, id, GAP_LEFT_POOL);
+        if (read_left(merge, coin.from, &record))
+            put_if_later(merge, &record);
+        else
+            merge->result = POOL_MERGE_READ_FAILED;
+    }
+}
+
+// The gap of a store whose pool is unknown is stated for the coins of the current one.
+void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,
+                      enum gap_cause cause, int64_t now_s)
+{
+    int64_t changed_s = kept->changed_ns / 1000000000;
+    struct gap gap = {.cause = cause, .since_s = kept->has_pool ? kept->pool.genesis_time : 0};
+    gap.until_s = changed_s > gap.since_s && changed_s < now_s ? changed_s : now_s;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        const struct chain_params *chain =
+            pool_coins_chain(kept->has_pool ? &kept->pool : pool, coin);
+        uint8_t bytes[VALUE_SIZE_MAX];
+        if (chain == NULL)
+            continue;
+        struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
+        gaps_add(&record.gaps, &gap);
+        record_put(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE},
+                   encode(&record, bytes));
+    }
+}
+
+bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE])
+{
+    for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++) {
+        const struct gaps_record record = record_of(coin, id, GAP_NOT_TAKEN);
+        const struct bytes_view key = {record.key, KEY_SIZE};
+        enum found found = record_any(store, RECORD_EARLIER_GAPS, key);
+        if (found == FOUND_LATER)
+            return false;
+        if (found == FOUND_YES)
+            record_remove(store, RECORD_EARLIER_GAPS, key);
+    }
+    return true;
+}
+
+struct gaps_loading {
+    struct gaps_record own; // after a return, the ledger has these gaps itself
+    struct gaps *gaps;
+};
+
+static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct gaps_loading *loading = context;
+    struct gaps_record record = {.as_of_s = 0};
+    if (key.size != KEY_SIZE || memcmp(key.data, loading->own.key, KEY_SIZE) == 0 ||
+        !decode(value, &record))
+        return true;
+    for (size_t i = 0; i < record.gaps.count; i++)
+        gaps_add(loading->gaps, &record.gaps.items[i]);
+    return true;
+}
+
+enum found earlier_gaps_load(struct store *store, const struct pool *pool, enum coin coin,
+                             struct gaps *gaps)
+{
+    struct gaps_loading loading = {record_of(coin, pool->id.bytes, GAP_LEFT_POOL), gaps};
+    gaps->count = 0;
+    return record_each(store, &(struct record_walk){.kind = RECORD_EARLIER_GAPS,
+                                                    .prefix = {loading.own.key, 1},
+                                                    .visitor = load_record,
+                                                    .context = &loading});
+}

@@ -1,0 +1,22 @@
+// The gaps in the payments of earlier pools. They are kept apart from those of the current pool,
+// because its ledger cannot recognise the blocks of another pool, and must not close them.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
+
+#include "node/books/payments/gaps.h"
+#include "node/io/pool/pool_kept.h"
+#include "node/io/pool/pool_merge.h"
+
+// Takes the gaps of the earlier store's pool, with one for the time in which that pool may have
+// gone on paying, and those that it has of other pools.
+void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE]);
+// Saves that any payment of an earlier store may be missing, with GAP_DAMAGED or GAP_NOT_TAKEN.
+void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,
+                      enum gap_cause cause, int64_t now_s);
+// Removes the gaps of GAP_NOT_TAKEN of a pool. False if the store cannot be read.
+bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]);
+// Reads the gaps of all earlier pools in one coin. They may end in the future.
+MUST_USE enum found earlier_gaps_load(struct store *store, const struct pool *pool, enum coin coin,
+                                      struct gaps *gaps);
+
+#endif

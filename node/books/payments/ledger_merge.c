@@ -1,0 +1,252 @@
+// Blocks of coins that the pool does not pay have the values of ledger_store.c:
+//   RECORD_EARLIER_BLOCK   coin || key of RECORD_BLOCK
+//   RECORD_EARLIER_FIND    coin || be32 height || id
+#include "node/books/payments/ledger_merge.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/codec.h"
+#include "node/base/memory.h"
+#include "node/books/payments/coinbases.h"
+#include "node/books/payments/ledger_state.h"
+
+#define BLOCK_KEY_SIZE (4 + 32)
+
+struct known_find {
+    struct hash256 id; // first, for compare_ids
+    uint64_t number;
+};
+
+struct coin_merge {
+    struct pool_merge *merge;
+    struct merge_coin coin;
+    enum coin role; // decides the format of its records
+    // The finds of the store in use, by id, if its pool pays the coin.
+    struct known_find *known;
+    size_t known_count, known_capacity;
+    uint64_t last_number;
+    struct buffer value;
+};
+
+static struct bytes_view view_of(const struct buffer *buffer)
+{
+    return (struct bytes_view){buffer->data, buffer->size};
+}
+
+static struct merge_place blocks_of(enum coin coin)
+{
+    if (coin >= COINS_COUNT)
+        return (struct merge_place){RECORD_EARLIER_BLOCK, true, coin};
+    return (struct merge_place){.kind = coin == COIN_OWN ? RECORD_BLOCK : RECORD_AUX_BLOCK};
+}
+
+static struct merge_place finds_of(enum coin coin)
+{
+    return coin >= COINS_COUNT ? (struct merge_place){RECORD_EARLIER_FIND, true, coin}
+                               : (struct merge_place){.kind = RECORD_FIND};
+}
+
+// Of two states, the one that a block usually reaches later counts. The daemon corrects a mistake.
+static bool is_later(enum block_state state, enum block_state other)
+{
+    static const int ranks[] = {
+        [BLOCK_PENDING] = 0, [BLOCK_IN_CHAIN] = 1, [BLOCK_ORPHANED] = 2, [BLOCK_MATURE] = 3};
+    return ranks[state] > ranks[other];
+}
+
+// Either store may have payments from before the block was orphaned.
+static void remove_payments(const struct coin_merge *coin, struct ledger_block block)
+{
+    struct pool_merge *merge = coin->merge;
+    block.coin = coin->coin.to;
+    if (merge->result == POOL_MERGE_OK && !payments_set(merge->to, &block, false))
+        merge->result = POOL_MERGE_READ_FAILED;
+}
+
+static enum block_state state_of(enum found found, const struct buffer *value)
+{
+    return found == FOUND_YES && value->size == 1 && value->data[0] < BLOCK_PENDING
+               ? (enum block_state)value->data[0]
+               : BLOCK_PENDING;
+}
+
+static enum block_state merge_state(struct coin_merge *coin, struct bytes_view block_key)
+{
+    uint8_t bytes[BLOCK_KEY_SIZE + 1] = {0};
+    const struct bytes_view key = {bytes, sizeof(bytes)};
+    struct buffer *value = &coin->value;
+    memcpy(bytes, block_key.data, BLOCK_KEY_SIZE);
+    enum block_state own =
+        state_of(pool_merge_get(coin->merge, blocks_of(coin->coin.to), key, value), value);
+    uint8_t earlier = (uint8_t)state_of(
+        pool_merge_get_earlier(coin->merge, blocks_of(coin->coin.from), key, value), value);
+    if (!is_later(earlier, own))
+        return own;
+    pool_merge_put(coin->merge, blocks_of(coin->coin.to), key, (struct bytes_view){&earlier, 1});
+    return earlier;
+}
+
+static bool merge_block(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct coin_merge *coin = context;
+    struct ledger_block read = {.coin = coin->role};
+    struct reader name = reader_init(key.data, key.size);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    if (key.size != BLOCK_KEY_SIZE) // a state
+        return true;
+    ledger_block_fields(&codec, &read);
+    struct ledger_block block = {.coin = coin->role,
+                                 .height = read_u32_be(&name),
+                                 .time = read.time,
+                                 .outputs = read.outputs,
+                                 .outputs_count = read.outputs_count};
+    read_bytes(&name, block.id.bytes, sizeof(block.id.bytes));
+    if (codec_is_done(&codec)) {
+        buffer_reset(&coin->value);
+        codec = codec_writer(CODEC_PACKED, &coin->value);
+        ledger_block_fields(&codec, &block);
+        pool_merge_add(coin->merge, blocks_of(coin->coin.to), key, view_of(&coin->value));
+        if (merge_state(coin, key) == BLOCK_ORPHANED)
+            remove_payments(coin, block);
+    }
+    free(read.outputs);
+    return true;
+}
+
+// False also for a find of the other coin, and for the bytes of a block.
+static bool decode_find(const struct coin_merge *coin, struct bytes_view value,
+                        struct ledger_block *find)
+{
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    *find = (struct ledger_block){.coin = coin->role};
+    ledger_find_fields(&codec, find);
+    return codec_is_done(&codec);
+}
+
+static int compare_ids(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct hash256));
+}
+
+static bool list_find(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct coin_merge *coin = context;
+    struct reader name = reader_init(key.data, key.size);
+    struct ledger_block find;
+    uint64_t number = (uint64_t)read_u32_be(&name) << 32;
+    number |= read_u32_be(&name);
+    if (((number & LEDGER_AUX_NUMBER) != 0) != (coin->role == COIN_AUX))
+        return true;
+    coin->last_number = number;
+    if (!reader_is_done(&name) || !decode_find(coin, value, &find))
+        return true;
+    coin->known =
+        memory_grow(coin->known, coin->known_count, &coin->known_capacity, sizeof(*coin->known));
+    coin->known[coin->known_count++] = (struct known_find){find.id, number};
+    return true;
+}
+
+// The key of the find in the store in use; a new one gets the next number.
+static void write_find_key(struct coin_merge *coin, const struct ledger_block *find,
+                           struct buffer *key)
+{
+    if (coin->coin.to >= COINS_COUNT) {
+        write_u32_be(key, (uint32_t)find->height);
+        write_bytes(key, find->id.bytes, sizeof(find->id.bytes));
+        return;
+    }
+    const struct known_find *known =
+        coin->known_count == 0
+            ? NULL
+            : bsearch(&find->id, coin->known, coin->known_count, sizeof(*known), compare_ids);
+    uint64_t number = known != NULL ? known->number : ++coin->last_number;
+    write_u32_be(key, (uint32_t)(number >> 32));
+    write_u32_be(key, (uint32_t)number);
+}
+
+static bool merge_find(void *context, struct bytes_view earlier_key, struct bytes_view value)
+{
+    struct coin_merge *coin = context;
+    const struct merge_place place = finds_of(coin->coin.to);
+    struct ledger_block find, own;
+    uint8_t bytes[BLOCK_KEY_SIZE];
+    struct buffer key;
+    (void)earlier_key;
+    if (!decode_find(coin, value, &find))
+        return true;
+    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    write_find_key(coin, &find, &key);
+    bool is_known = pool_merge_get(coin->merge, place, view_of(&key), &coin->value) == FOUND_YES &&
+                    decode_find(coin, view_of(&coin->value), &own);
+    find.find.is_carried = !is_known || own.find.is_carried;
+    if (is_known && !is_later(find.state, own.state)) {
+        find.state = own.state;
+    } else {
+        buffer_reset(&coin->value);
+        struct codec codec = codec_writer(CODEC_PACKED, &coin->value);
+        ledger_find_fields(&codec, &find);
+        pool_merge_put(coin->merge, place, view_of(&key), view_of(&coin->value));
+    }
+    // The book of miners loses its last minute in a crash.
+    pool_merge_add(coin->merge, (struct merge_place){.kind = RECORD_MINED_HERE},
+                   (struct bytes_view){find.payout_script.bytes, find.payout_script.size},
+                   RECORD_NO_KEY);
+    struct coinbase_output output = {find.value_sats, coin->role == COIN_AUX ? find.find.aux_script
+                                                                             : find.payout_script};
+    find.outputs = &output;
+    find.outputs_count = 1;
+    if (find.is_solo && find.state == BLOCK_ORPHANED)
+        remove_payments(coin, find);
+    return true;
+}
+
+static void merge_finds(struct coin_merge *coin)
+{
+    coin->last_number = coin->role == COIN_AUX ? LEDGER_AUX_NUMBER : 0;
+    if (coin->coin.to < COINS_COUNT)
+        pool_merge_each_own(coin->merge, finds_of(coin->coin.to), list_find, coin);
+    if (coin->known_count > 0)
+        qsort(coin->known, coin->known_count, sizeof(*coin->known), compare_ids);
+    pool_merge_each(coin->merge, finds_of(coin->coin.from), merge_find, coin);
+    free(coin->known);
+}
+
+// A known transaction id replaces one that is still to be read.
+static bool merge_coinbase(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct coin_merge *coin = context;
+    const struct merge_place place = {RECORD_COINBASE, true, coin->coin.to};
+    enum found own = pool_merge_get(coin->merge, place, key, &coin->value);
+    if (own == FOUND_NO || (own == FOUND_YES && !coinbases_has_txid(view_of(&coin->value)) &&
+                            coinbases_has_txid(value)))
+        pool_merge_put(coin->merge, place, key, value);
+    return true;
+}
+
+static void merge_unpaired(struct pool_merge *merge)
+{
+    int64_t own_s, earlier_s;
+    if (payments_read_unpaired(merge->to, &own_s) == FOUND_LATER ||
+        payments_read_unpaired(merge->from, &earlier_s) == FOUND_LATER)
+        merge->result = POOL_MERGE_READ_FAILED;
+    else if (earlier_s > own_s)
+        payments_mark_unpaired(merge->to, earlier_s);
+}
+
+void ledger_merge(struct pool_merge *merge)
+{
+    merge_unpaired(merge);
+    for (unsigned i = 0; i < COINS_RECORDED_MAX; i++) {
+        struct coin_merge coin = {.merge = merge};
+        if (!pool_merge_coin(merge, i, &coin.coin))
+            continue;
+        coin.role = chain_params_is_aux(coin.coin.chain) ? COIN_AUX : COIN_OWN;
+        buffer_init(&coin.value, SIZE_MAX);
+        pool_merge_each(merge, (struct merge_place){RECORD_COINBASE, true, coin.coin.from},
+                        merge_coinbase, &coin);
+        pool_merge_each(merge, blocks_of(coin.coin.from), merge_block, &coin);
+        merge_finds(&coin);
+        buffer_clear(&coin.value);
+        const uint8_t number = (uint8_t)coin.coin.to; // more payments may lack their txid now
+        record_remove(merge->to, RECORD_COINBASE_SEARCH, (struct bytes_view){&number, 1});
+    }
+}

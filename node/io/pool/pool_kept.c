@@ -1,0 +1,172 @@
+// RECORD_RULES has no key. Its value is the pool file.
+#include "node/io/pool/pool_kept.h"
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/hex.h"
+#include "node/base/limits.h"
+#include "node/base/memory.h"
+#include "sharechain/pool_built_in.h"
+#include "sharechain/store/copy.h"
+#include "sharechain/store/record.h"
+
+#define PATH_SIZE  (CONFIG_PATH_SIZE + 64)
+#define STEP_BYTES (64u << 20)
+
+static int compare_ages(const void *a, const void *b)
+{
+    const struct pool_kept *left = a, *right = b;
+    if (left->changed_ns != right->changed_ns)
+        return left->changed_ns > right->changed_ns ? -1 : 1;
+    return strcmp(left->name, right->name);
+}
+
+static bool read_entry(DIR *folder, const char *name, struct pool_kept *kept)
+{
+    struct stat status = {.st_mode = S_IFREG}; // if it is unknown, pool_kept_open reports why
+    *kept = (struct pool_kept){.store = NULL};
+    if ((fnmatch("????????????????.mdb", name, 0) != 0 &&
+         fnmatch("????????????????.mdb.[0-9]*", name, 0) != 0) ||
+        strlen(name) >= sizeof(kept->name) ||
+        !hex_decode(name, 2 * sizeof(kept->id), kept->id, sizeof(kept->id)))
+        return false;
+    memcpy(kept->name, name, strlen(name));
+    (void)fstatat(dirfd(folder), name, &status, 0);
+    kept->bytes = (uint64_t)status.st_size;
+    kept->changed_ns =
+        (int64_t)((uint64_t)status.st_mtim.tv_sec * 1000000000 + (uint64_t)status.st_mtim.tv_nsec);
+    return S_ISREG(status.st_mode);
+}
+
+bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count)
+{
+    char path[PATH_SIZE];
+    size_t capacity = 0;
+    snprintf(path, sizeof(path), "%s/chain", data);
+    *items = NULL;
+    *count = 0;
+    DIR *folder = opendir(path);
+    if (folder == NULL)
+        return false;
+    for (const struct dirent *entry; errno = 0, (entry = readdir(folder)) != NULL;) {
+        *items = memory_grow(*items, *count, &capacity, sizeof(**items));
+        *count += read_entry(folder, entry->d_name, &(*items)[*count]) ? 1 : 0;
+    }
+    int failure = errno;
+    closedir(folder);
+    if (*count > 0)
+        qsort(*items, *count, sizeof(**items), compare_ages);
+    errno = failure;
+    return failure == 0;
+}
+
+static bool copy_file(int from, const char *path)
+{
+    int to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    ssize_t size = to < 0 ? -1 : 1;
+    for (off_t at = 0; size > 0;)
+        size = sendfile(to, from, &at, STEP_BYTES);
+    return to >= 0 && close(to) == 0 && size == 0;
+}
+
+static void remove_folder(const char *path)
+{
+    DIR *folder = opendir(path);
+    for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;)
+        (void)unlinkat(dirfd(folder), entry->d_name, 0);
+    if (folder != NULL)
+        closedir(folder);
+    (void)rmdir(path);
+}
+
+// A store needs a folder of its own, but only until it is open. Opening repairs it, so a damaged
+// one is copied. So is any on a file system without links.
+static void open_store(struct pool_kept *kept, const char *data)
+{
+    char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE];
+    struct store_notice notice;
+    snprintf(path, sizeof(path), "%s/chain/%s", data, kept->name);
+    snprintf(folder, sizeof(folder), "%s/chain/reading", data);
+    snprintf(place, sizeof(place), "%s/chain/reading/store.mdb", data);
+    remove_folder(folder); // left by a crash
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    bool is_intact = file >= 0 && store_lmdb_is_intact(file);
+    const struct store_lmdb_options options = {.path = folder,
+                                               .lock = is_intact ? STORE_READ_ONLY : 0};
+    if (file >= 0 && mkdir(folder, 0700) == 0 &&
+        ((is_intact && linkat(AT_FDCWD, path, AT_FDCWD, place, AT_SYMLINK_FOLLOW) == 0) ||
+         copy_file(file, place)))
+        kept->store = store_lmdb_open(&options, kept->error, sizeof(kept->error));
+    else
+        snprintf(kept->error, sizeof(kept->error), "%s", strerror(errno));
+    if (file >= 0)
+        close(file);
+    remove_folder(folder);
+    while (kept->store != NULL && store_next_notice(kept->store, &notice))
+        kept->has_lost |= notice.may_lack_own;
+}
+
+static enum found read_rules(struct store *store, struct pool *pool)
+{
+    struct buffer text;
+    struct pool_error error;
+    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    enum found found = record_get(store, RECORD_RULES, RECORD_NO_KEY, &text);
+    if (found == FOUND_YES && !pool_parse((const char *)text.data, text.size, pool, &error))
+        found = FOUND_NO;
+    buffer_clear(&text);
+    return found;
+}
+
+static bool is_its_pool(const struct pool_kept *kept)
+{
+    return memcmp(kept->pool.id.bytes, kept->id, sizeof(kept->id)) == 0;
+}
+
+static bool find_pool(struct pool_kept *kept, const char *data, const struct pool *current)
+{
+    struct hash256 id = {{0}};
+    memcpy(id.bytes, kept->id, sizeof(kept->id));
+    kept->pool = *current;
+    if (is_its_pool(kept) || (pool_earlier_read(data, &id, &kept->pool) && is_its_pool(kept)))
+        return true;
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+        if (pool_built_in_find(pool_built_in_name(i), &kept->pool) && is_its_pool(kept))
+            return true;
+    }
+    return false;
+}
+
+void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current)
+{
+    open_store(kept, data);
+    enum found rules = kept->store == NULL ? FOUND_NO : read_rules(kept->store, &kept->pool);
+    if (rules == FOUND_LATER) {
+        snprintf(kept->error, sizeof(kept->error), "a read has failed");
+        (void)store_close(kept->store);
+        kept->store = NULL;
+    }
+    kept->has_rules = rules == FOUND_YES;
+    kept->has_pool = kept->has_rules || find_pool(kept, data, current);
+}
+
+bool pool_kept_save_rules(struct store *store, const struct pool *pool)
+{
+    struct pool saved;
+    struct buffer text;
+    enum found found = read_rules(store, &saved);
+    if (found != FOUND_NO)
+        return found == FOUND_YES;
+    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    pool_write_text(pool, &text);
+    record_put(store, RECORD_RULES, RECORD_NO_KEY, (struct bytes_view){text.data, text.size});
+    buffer_clear(&text);
+    return true;
+}

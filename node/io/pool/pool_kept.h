@@ -1,0 +1,36 @@
+// Reads the stores that the data directory keeps of earlier pools (pool_earlier.h), and changes
+// none of them. Blocks on the disk.
+#ifndef SHOAL_NODE_IO_POOL_POOL_KEPT_H
+#define SHOAL_NODE_IO_POOL_POOL_KEPT_H
+
+#include "node/io/pool/pool_earlier.h"
+#include "sharechain/store/store.h"
+
+#define POOL_KEPT_ID_SIZE    8
+#define POOL_KEPT_ERROR_SIZE 400
+
+struct pool_kept {
+    char name[32];                 // of the file in the folder chain
+    uint8_t id[POOL_KEPT_ID_SIZE]; // the beginning of the pool id
+    uint64_t bytes;
+    int64_t changed_ns; // Unix time
+
+    // From pool_kept_open
+    struct store *store; // NULL: it cannot be read
+    char error[POOL_KEPT_ERROR_SIZE];
+    bool has_lost; // damage has cost records that no peer can supply
+    bool has_pool;
+    bool has_rules; // it names its pool; stores of the release b0f5d6d9 do not
+    struct pool pool;
+};
+
+// The latest first. The caller frees *items, also after a failure with errno.
+bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count);
+// Opens the store, or a repaired copy of a damaged one, and finds its pool. The caller closes the
+// store. current: the pool of the node.
+void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current);
+// Saves the pool in the store in use, so that its coins are known once it is kept. False if the
+// store cannot be read.
+bool pool_kept_save_rules(struct store *store, const struct pool *pool);
+
+#endif

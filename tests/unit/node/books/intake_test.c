@@ -1,0 +1,365 @@
+// Takes in a store that b0f5d6d9 has put aside, with crashes, a full disk and failing reads.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/base/memory.h"
+#include "node/books/intake.h"
+#include "node/books/miners/work_list.h"
+#include "node/books/payments/earlier_gaps.h"
+#include "node/io/pool/pool_file.h"
+#include "tests/support/hanging_store.h"
+
+#define RELEASED   SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data"
+#define KEPT_ID    "ffdb137dee476669"
+#define NOW_S      1800000000
+#define PUTS_MAX   256
+#define MANY       4000 // records of 1 KB
+#define MEMORY_MAX (3u << 20)
+
+// The store in use. It has a disk only in that it counts what waits for one.
+struct test_store {
+    struct store_kind kind; // must be first
+    const struct store_kind *memory;
+    struct store *store;
+    struct store_entry *puts[PUTS_MAX]; // the first ones
+    size_t puts_count;
+    uint64_t pending, pending_max;
+    bool is_full;
+};
+
+struct fixture {
+    char data[32];
+    struct pool pool;
+    struct test_store used;
+};
+
+static struct test_store *test_store_of(const struct store *store)
+{
+    return (struct test_store *)(uintptr_t)store->kind;
+}
+
+static uint64_t add(struct store *store, struct store_entry *entry)
+{
+    struct test_store *test = test_store_of(store);
+    if (test->puts_count < PUTS_MAX)
+        test->puts[test->puts_count++] =
+            memory_copy(entry, sizeof(*entry) + store_entry_size(entry));
+    test->pending += store_entry_size(entry);
+    test->pending_max = test->pending > test->pending_max ? test->pending : test->pending_max;
+    return test->memory->add(store, entry);
+}
+
+static uint64_t pending_bytes(const struct store *store)
+{
+    return test_store_of(store)->pending;
+}
+
+static bool settle(struct store *store, unsigned timeout_ms)
+{
+    struct test_store *test = test_store_of(store);
+    (void)timeout_ms;
+    test->pending = test->is_full ? test->pending : 0;
+    return !test->is_full;
+}
+
+static enum store_health health(const struct store *store)
+{
+    return test_store_of(store)->is_full ? STORE_DISK_FULL : STORE_HEALTHY;
+}
+
+__attribute__((format(printf, 1, 2))) static void run_shell(const char *format, ...)
+{
+    char line[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(line, sizeof(line), format, arguments);
+    va_end(arguments);
+    assert_int_equal(system(line), 0); // NOLINT(cert-env33-c): copies files
+}
+
+static int set_up(void **state)
+{
+    char error[POOL_FILE_ERROR_SIZE];
+    struct fixture *fixture = *state = memory_new(1, sizeof(*fixture));
+    struct test_store *used = &fixture->used;
+    snprintf(fixture->data, sizeof(fixture->data), "/tmp/shoal-intake-XXXXXX");
+    assert_non_null(mkdtemp(fixture->data));
+    run_shell("cd '" RELEASED "/node' && install -m 600 pool-" KEPT_ID ".conf %s && "
+              "install -D -m 600 -t %s/chain chain/" KEPT_ID ".mdb",
+              fixture->data, fixture->data);
+    assert_true(pool_file_read(RELEASED "/pool", &fixture->pool, error));
+    used->store = store_memory_new();
+    used->memory = used->store->kind;
+    used->kind = *used->memory;
+    used->kind.add = add;
+    used->kind.pending_bytes = pending_bytes;
+    used->kind.settle = settle;
+    used->kind.health = health;
+    used->store->kind = &used->kind;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct fixture *fixture = *state;
+    run_shell("rm -r %s", fixture->data);
+    for (size_t i = 0; i < fixture->used.puts_count; i++)
+        free(fixture->used.puts[i]);
+    store_close(fixture->used.store);
+    free(fixture);
+    return 0;
+}
+
+static bool start(const struct fixture *fixture, struct store *store, bool is_live)
+{
+    char error[NODE_ERROR_SIZE];
+    struct log *log = log_new_silent();
+    struct intake intake = {.log = log,
+                            .data = fixture->data,
+                            .pool = &fixture->pool,
+                            .store = store,
+                            .is_live = is_live};
+    bool is_started = intake_open(&intake, error) && intake_run(&intake, NOW_S, error);
+    intake_close(&intake);
+    log_free(log);
+    return is_started;
+}
+
+static bool write_record(void *out, struct bytes_view key, struct bytes_view value)
+{
+    write_bytes(out, key.data, key.size);
+    write_bytes(out, value.data, value.size);
+    return true;
+}
+
+static struct buffer read_kind(struct store *store, enum record_kind kind)
+{
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    write_u8(&out, 0);
+    const struct record_walk walk = {.kind = kind, .visitor = write_record, .context = &out};
+    assert_int_not_equal(record_each(store, &walk), FOUND_LATER);
+    return out;
+}
+
+static void assert_same_records(struct store *left, struct store *right)
+{
+    for (enum record_kind kind = 0; kind < RECORD_KINDS_COUNT; kind++) {
+        struct buffer a = read_kind(left, kind), b = read_kind(right, kind);
+        assert_int_equal(a.size, b.size);
+        assert_memory_equal(a.data, b.data, a.size);
+        buffer_clear(&a);
+        buffer_clear(&b);
+    }
+}
+
+static bool has_gap(const struct fixture *fixture, struct store *store, enum gap_cause cause)
+{
+    struct gaps gaps;
+    assert_int_not_equal(earlier_gaps_load(store, &fixture->pool, COIN_OWN, &gaps), FOUND_LATER);
+    for (size_t i = 0; i < gaps.count; i++) {
+        if (gaps.items[i].cause == cause)
+            return true;
+    }
+    return false;
+}
+
+// After a crash the disk has a prefix of the puts.
+static void start_after_a_crash_at_any_put_gives_the_same_records(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct test_store *whole = &fixture->used;
+    assert_true(start(fixture, whole->store, false));
+    assert_int_equal(record_any(whole->store, RECORD_PAYMENT, RECORD_NO_KEY), FOUND_YES);
+    assert_in_range(whole->puts_count, 10, PUTS_MAX - 1);
+    for (size_t kept = 0; kept <= whole->puts_count; kept++) {
+        struct store *store = store_memory_new();
+        for (size_t i = 0; i < kept; i++) {
+            const struct store_entry *put = whole->puts[i];
+            store->kind->add(store, memory_copy(put, sizeof(*put) + store_entry_size(put)));
+        }
+        assert_true(start(fixture, store, false));
+        assert_same_records(store, whole->store);
+        store_close(store);
+    }
+}
+
+// Only the read with the number `period` fails.
+static enum found get_or_fail(struct store *store, enum store_table table, const void *key,
+                              size_t key_size, struct buffer *out)
+{
+    struct hanging_store *hanging = hanging_store_of(store);
+    return ++hanging->reads == hanging->period
+               ? FOUND_LATER
+               : hanging->responding->get(store, table, key, key_size, out);
+}
+
+static enum found walk_or_fail(struct store *store, const struct store_range *range)
+{
+    struct hanging_store *hanging = hanging_store_of(store);
+    return ++hanging->reads == hanging->period ? FOUND_LATER
+                                               : hanging->responding->each(store, range);
+}
+
+static void failed_read_is_stated_and_made_up_at_the_next_start(void **state)
+{
+    struct fixture *fixture = *state;
+    struct hanging_store hanging;
+    unsigned failing_read = 1;
+    assert_true(start(fixture, fixture->used.store, false));
+    for (bool has_failed = true; has_failed; failing_read++) {
+        struct store *store = store_memory_new();
+        store_limit_reads(store); // or it repeats the read
+        hanging_store_hang(&hanging, store);
+        hanging.period = failing_read;
+        hanging.kind.get = get_or_fail;
+        hanging.kind.each = walk_or_fail;
+        bool is_started = start(fixture, store, false);
+        hanging_store_respond(&hanging, store);
+        has_failed = hanging.reads >= failing_read;
+        if (has_failed)
+            assert_true(!is_started || has_gap(fixture, store, GAP_NOT_TAKEN));
+        assert_true(start(fixture, store, false));
+        assert_same_records(store, fixture->used.store);
+        store_close(store);
+    }
+    assert_true(failing_read > 10);
+}
+
+static void add_many_payments(const struct fixture *fixture)
+{
+    static const uint8_t value[1024];
+    char path[64], error[256];
+    snprintf(path, sizeof(path), "%s/chain", fixture->data);
+    run_shell("cd %s && mv " KEPT_ID ".mdb store.mdb", path);
+    struct store *store =
+        store_lmdb_open(&(struct store_lmdb_options){.path = path}, error, sizeof(error));
+    for (unsigned i = 0; i < MANY; i++) {
+        const uint8_t key[] = {COIN_OWN, 0xff, (uint8_t)(i >> 8), (uint8_t)i};
+        record_put(store, RECORD_PAYMENT, (struct bytes_view){key, sizeof(key)},
+                   (struct bytes_view){value, sizeof(value)});
+    }
+    assert_true(store_close(store));
+    run_shell("cd %s && mv store.mdb " KEPT_ID ".mdb", path);
+}
+
+static void assert_completed_by_a_restart(struct fixture *fixture)
+{
+    struct test_store *used = &fixture->used;
+    assert_true(has_gap(fixture, used->store, GAP_NOT_TAKEN));
+    assert_true(used->pending_max < MEMORY_MAX);
+    used->is_full = false;
+    used->pending = 0;
+    assert_true(start(fixture, used->store, false));
+    assert_false(has_gap(fixture, used->store, GAP_NOT_TAKEN));
+    struct buffer payments = read_kind(used->store, RECORD_PAYMENT);
+    assert_int_equal(payments.size / 1028, MANY);
+    assert_true(used->pending_max < MEMORY_MAX);
+    buffer_clear(&payments);
+}
+
+static void full_disk_leaves_a_gap_until_the_next_start(void **state)
+{
+    struct fixture *fixture = *state;
+    add_many_payments(fixture);
+    fixture->used.is_full = true;
+    assert_true(start(fixture, fixture->used.store, false));
+    assert_completed_by_a_restart(fixture);
+}
+
+static void live_upgrade_leaves_a_large_ledger_to_the_next_start(void **state)
+{
+    struct fixture *fixture = *state;
+    add_many_payments(fixture);
+    assert_true(start(fixture, fixture->used.store, true));
+    assert_completed_by_a_restart(fixture);
+}
+
+static bool sum_work(void *sum, struct bytes_view key, struct bytes_view value)
+{
+    struct work_list list = {0};
+    (void)key;
+    work_list_decode(&list, value);
+    for (size_t i = 0; i < list.count; i++)
+        *(double *)sum += list.items[i].shares;
+    work_list_clear(&list);
+    return true;
+}
+
+static double work_of(struct store *store)
+{
+    double sum = 0;
+    const struct record_walk walk = {.kind = RECORD_WORK_DAY, .visitor = sum_work, .context = &sum};
+    assert_int_equal(record_each(store, &walk), FOUND_YES);
+    return sum;
+}
+
+static bool copy_day(void *store, struct bytes_view key, struct bytes_view value)
+{
+    record_put(store, RECORD_WORK_DAY, key, value);
+    return true;
+}
+
+// The same worker has done as much again on the day of the change, in the next pool.
+static void work_of_separate_stores_is_added_once(void **state)
+{
+    struct fixture *fixture = *state;
+    struct store *store = store_memory_new();
+    const struct record_walk days = {
+        .kind = RECORD_WORK_DAY, .visitor = copy_day, .context = store};
+    assert_true(start(fixture, fixture->used.store, false));
+    assert_int_equal(record_each(fixture->used.store, &days), FOUND_YES);
+    double work = work_of(store);
+    for (int i = 0; i < 2; i++) {
+        assert_true(start(fixture, store, false));
+        assert_true(work > 0 && work_of(store) == 2 * work);
+        run_shell("touch -d 2020-01-01 %s/chain/" KEPT_ID ".mdb", fixture->data);
+    }
+    store_close(store);
+}
+
+static void store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins(void **state)
+{
+    struct fixture *fixture = *state;
+    struct store *store = fixture->used.store;
+    run_shell("rm %s/pool-" KEPT_ID ".conf", fixture->data);
+    assert_true(start(fixture, store, false));
+    assert_true(has_gap(fixture, store, GAP_NOT_TAKEN));
+    assert_int_equal(record_any(store, RECORD_PAYMENT, RECORD_NO_KEY), FOUND_NO);
+}
+
+// The numbers are stored, and a mistake would mix the amounts of two coins.
+static void each_chain_has_a_record_number_of_its_own(void **state)
+{
+    size_t count = 0;
+    (void)state;
+    for (size_t i = 0; chain_params_row(i) != NULL; i++, count++)
+        assert_ptr_equal(chain_params_by_record_number(chain_params_row(i)->record_number),
+                         chain_params_row(i));
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++, count++)
+        assert_ptr_equal(chain_params_by_record_number(aux_chain_row(i)->params.record_number),
+                         &aux_chain_row(i)->params);
+    assert_int_equal(COINS_COUNT + count, COINS_RECORDED_MAX);
+    for (unsigned number = COINS_COUNT; number < COINS_RECORDED_MAX; number++)
+        assert_non_null(chain_params_by_record_number(number));
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        TEST(start_after_a_crash_at_any_put_gives_the_same_records),
+        TEST(failed_read_is_stated_and_made_up_at_the_next_start),
+        TEST(full_disk_leaves_a_gap_until_the_next_start),
+        TEST(live_upgrade_leaves_a_large_ledger_to_the_next_start),
+        TEST(work_of_separate_stores_is_added_once),
+        TEST(store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins),
+        cmocka_unit_test(each_chain_has_a_record_number_of_its_own),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

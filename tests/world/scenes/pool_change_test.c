@@ -1,0 +1,330 @@
+// Payments belong to the node: they follow it into other pools, also those of another coin.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/command.h"
+
+// A store that the release b0f5d6d9 has put aside, of a pool on devchain-scrypt.
+#define KEPT_FOLDER  SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data/node"
+#define KEPT_ID      "ffdb137dee476669"
+#define KEPT_ADDRESS "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
+#define KEPT_COUNT   2
+
+struct owner {
+    struct scene scene;
+    struct client *admin;
+    struct inbox *hook;
+    const char *first; // the first pool, as Settings names it
+};
+
+static struct owner begin(struct scene scene)
+{
+    scene_use_setup(&scene);
+    scene_start(&scene);
+    struct owner owner = {
+        scene, client_with_role(scene.node, "admin"), inbox_new(scene.world, "hook"),
+        world_text(scene.world, "%.16s", text_at(shoal_ask(scene.node, "status"), "pool.id"))};
+    client_post(owner.admin, "notifications/add", "{'url':'http://hook/x'}");
+    world_advance(scene.world, MINUTE);
+    return owner;
+}
+
+// Starts the first node of another pool, and returns its invitation.
+static const char *add_pool(struct world *world, struct coin_daemon *daemon, const char *name)
+{
+    struct pool_error error;
+    struct pool pool = coin_daemon_pool(daemon);
+    assert_true(pool_set(&pool, "name", name, &error) && pool_finish(&pool, &error));
+    struct shoal *node = shoal_new(world, name, &pool);
+    shoal_configure(node, "daemon = %s", coin_daemon_url(daemon));
+    shoal_start(node);
+    scene_await_work(node);
+    return text_at(shoal_ask(node, "{\"command\":\"invitation\",\"address\":\"%s\"}",
+                             host_ip(shoal_host(node))),
+                   "invitation");
+}
+
+static void change(const struct owner *owner, const char *pool, const struct coin_daemon *daemon)
+{
+    struct world *world = owner->scene.world;
+    const char *body = world_text(world, "{'pool':'%s','url':'%s'}", pool, coin_daemon_url(daemon));
+    assert_contains(client_post(owner->admin, "settings/pool", body).text, "\"is_saved\":true");
+    world_advance(world, 2 * SECOND);
+    scene_await_work(owner->scene.node);
+    world_advance(world, MINUTE);
+}
+
+// The miner finds a block, which pays it alone in these young pools. Returns its id.
+static const char *pay(const struct owner *owner, const char *name, const char *password)
+{
+    struct rig *rig = rig_start_with(owner->scene.node, name, RIG_V1, password);
+    struct rig_share share = rig_find(rig, SHARE_BLOCK);
+    rig_send(rig, &share);
+    world_advance(owner->scene.world, MINUTE);
+    return share.block_id;
+}
+
+static size_t count_in(const char *text, const char *part)
+{
+    size_t count = 0;
+    for (; (text = strstr(text, part)) != NULL; text++)
+        count++;
+    return count;
+}
+
+static const char *tax_file(struct shoal *node)
+{
+    return shoal_run(node, "payouts --csv");
+}
+
+static struct json_value payments_of(const struct owner *owner, const char *address)
+{
+    return client_read(owner->admin, "addresses/%s/payments", address);
+}
+
+static double work_of(const struct owner *owner, const char *address)
+{
+    return number_at(client_read(owner->admin, "addresses/%s/statement", address),
+                     "workers.0.shares");
+}
+
+WORLD_TEST(each_payment_is_listed_once_after_any_changes_of_the_pool)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *daemon = owner.scene.daemon;
+    const char *ana = rig_address(owner.scene.rig), *second = add_pool(world, daemon, "second");
+    const char *third = add_pool(world, daemon, "third");
+    const char *paid[5] = {pay(&owner, "ben", "solo"), pay(&owner, "ana.rig", NULL)};
+    const char *txid = text_at(payments_of(&owner, ana), "payments.0.txid");
+    double work = work_of(&owner, ana);
+
+    change(&owner, second, daemon);
+    assert_string_equal(text_at(payments_of(&owner, ana), "payments.0.txid"), txid);
+    assert_true(work_of(&owner, ana) == work);
+    assert_contains(shoal_run(node, "address %s --json", ana), paid[1]);
+    assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 0);
+    paid[2] = pay(&owner, "ana.rig", NULL);
+    work = work_of(&owner, ana);
+    change(&owner, owner.first, daemon);
+    assert_true(work_of(&owner, ana) == work);
+    assert_int_equal(count_at(client_read(owner.admin, "payouts/history"), "blocks"), 1);
+    paid[3] = pay(&owner, "ana.rig", NULL);
+    change(&owner, third, daemon);
+    paid[4] = pay(&owner, "ana.rig", NULL);
+
+    const char *file = tax_file(node); // ben has not mined in this pool
+    const char *own_file =
+        client_get(owner.admin, world_text(world, "addresses/%s/payments.csv", ana)).text;
+    for (size_t i = 0; i < 5; i++) {
+        assert_int_equal(count_in(file, paid[i]), 1);
+        assert_int_equal(count_in(own_file, paid[i]), i == 0 ? 0 : 1);
+    }
+    assert_contains(file, "the node had left a pool");
+    assert_true(truth_at(payments_of(&owner, owner_address(world, "devchain", "ben")),
+                         "payments.0.is_solo"));
+    assert_int_equal(count_at(shoal_ask(node, "blocks"), "blocks"), 5);
+    assert_int_equal(client_metric(owner.admin, "shoal_blocks_found_total"), 4);
+    shoal_stop(node);
+    shoal_start(node);
+    assert_int_equal(shoal_logged(node, "payments of an earlier pool taken in"), 3);
+}
+
+WORLD_TEST(each_block_and_payment_is_notified_once)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct coin_daemon *daemon = owner.scene.daemon;
+    const char *second = add_pool(world, daemon, "second");
+    pay(&owner, "ana.rig", NULL);
+    change(&owner, second, daemon);
+    pay(&owner, "ana.rig", NULL);
+    coin_daemon_mine(daemon, 6);
+    world_advance(world, 11 * MINUTE);
+    size_t payments = inbox_count(owner.hook, "\"event\":\"payment\"");
+    assert_true(payments > 0);
+    assert_int_equal(inbox_count(owner.hook, "\"event\":\"block\""), 2);
+    change(&owner, owner.first, daemon);
+    world_advance(world, 11 * MINUTE);
+    assert_int_equal(inbox_count(owner.hook, "\"event\":\"payment\""), payments);
+    assert_int_equal(inbox_count(owner.hook, "\"event\":\"block\""), 2);
+}
+
+WORLD_TEST(block_that_is_orphaned_after_the_change_pays_in_no_later_pool)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct coin_daemon *daemon = owner.scene.daemon;
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    const char *second = add_pool(world, daemon, "second"),
+               *third = add_pool(world, scrypt, "third");
+    const char *kept = pay(&owner, "ana.rig", NULL);
+    const char *lost[] = {pay(&owner, "ana.rig", NULL), pay(&owner, "ben", "solo")};
+    change(&owner, third, scrypt);
+    assert_contains(tax_file(owner.scene.node), lost[0]);
+    change(&owner, second, daemon);
+    coin_daemon_reorganise(daemon, 2);
+    world_advance(world, MINUTE);
+    for (int i = 0; i < 2; i++) {
+        const char *file = tax_file(owner.scene.node);
+        assert_int_equal(count_in(file, kept), 1);
+        assert_int_equal(count_in(file, lost[0]) + count_in(file, lost[1]), 0);
+        if (i == 0)
+            change(&owner, third, scrypt);
+    }
+}
+
+WORLD_TEST(coins_of_an_earlier_pool_keep_their_unit_and_price)
+{
+    struct owner owner = begin(scene_prepare_merged(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *daemon = coin_daemon_new(world, "sha", "devchain");
+    const char *ana = rig_address(owner.scene.rig), *aux = rig_aux_address(owner.scene.rig);
+    const char *second = add_pool(world, daemon, "second");
+    const char *earlier = pay(&owner, "ana.rig", NULL);
+    const char *earlier_aux = text_at(payments_of(&owner, aux), "payments.0.id");
+    double work = work_of(&owner, ana);
+    coin_daemon_mine(daemon, 3); // other blocks at the same heights
+
+    change(&owner, second, daemon);
+    const char *same_script = owner_address(world, "devchain", "ana");
+    assert_int_equal(integer_at(payments_of(&owner, same_script), "total"), 0);
+    assert_int_equal(
+        count_at(client_read(owner.admin, "addresses/%s/statement", same_script), "workers"), 0);
+    const struct pool pool = coin_daemon_pool(daemon); // a miner gets its address from a pool
+    struct rig *rig =
+        rig_new(shoal_new(world, "unused", &pool), &(struct rig_options){.name = "ana"});
+    rig_move(rig, node);
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), MINUTE);
+    rig_submit(rig, SHARE_BLOCK);
+    world_advance(world, MINUTE);
+    assert_contains(shoal_run(node, "payouts %s", ana), "devchain-scrypt");
+    struct json_value page = payments_of(&owner, ana);
+    assert_string_equal(text_at(page, "chain"), "devchain-scrypt");
+    assert_string_equal(text_at(page, "address"), ana);
+    assert_int_equal(integer_at(page, "total"), 1);
+    assert_string_equal(text_at(page, "related.0.chain"), "devchain-aux");
+    assert_string_equal(text_at(payments_of(&owner, aux), "payments.0.id"), earlier_aux);
+    assert_string_equal(
+        text_at(client_read(owner.admin, "payees?chain=devchain-scrypt"), "payees.0.address"), ana);
+    assert_int_equal(client_get(owner.admin, "payees?chain=litecoin").status, 400);
+
+    struct command_output file = shoal_try(node, "payouts --csv --price 7 --price devchain-aux=3");
+    assert_int_equal(count_in(file.out, ",devchain,"), 1);
+    assert_int_equal(count_in(file.out, world_text(world, "%s,7,", same_script)), 1);
+    assert_int_equal(count_in(file.out, world_text(world, "%s,,", ana)), 1);
+    assert_int_equal(count_in(file.out, world_text(world, "%s,3,", aux)), 1);
+    assert_contains(file.error, "--price devchain-scrypt=PRICE");
+    const char *own_file = shoal_run(node, "payouts --csv %s --price 5", ana);
+    assert_contains(own_file, world_text(world, "%s,5,", ana));
+    assert_contains(own_file, earlier_aux);
+    const char *path = world_text(world, "addresses/%s/payments.csv?price=5", ana);
+    assert_string_equal(client_get(owner.admin, path).text, own_file);
+
+    change(&owner, owner.first, owner.scene.daemon);
+    assert_int_equal(count_in(tax_file(node), earlier), 1);
+    assert_int_equal(count_in(tax_file(node), ",devchain,"), 1);
+    assert_int_equal(count_at(shoal_ask(node, "blocks"), "blocks"), 1);
+    assert_true(work_of(&owner, ana) == work);
+}
+
+static void run_shell(const char *line)
+{
+    assert_int_equal(system(line), 0); // NOLINT(cert-env33-c): copies files
+}
+
+// Returns the path of the store.
+static const char *give_kept_store(struct shoal *node)
+{
+    struct world *world = shoal_world(node);
+    const char *data = shoal_data(node);
+    run_shell(world_text(world,
+                         "install -m 600 '" KEPT_FOLDER "/chain/" KEPT_ID ".mdb' '%s/chain' && "
+                         "install -m 600 '" KEPT_FOLDER "/pool-" KEPT_ID ".conf' '%s'",
+                         data, data));
+    return world_text(world, "%s/chain/" KEPT_ID ".mdb", data);
+}
+
+static size_t count_kept(struct shoal *node)
+{
+    return count_in(tax_file(node), KEPT_ADDRESS);
+}
+
+WORLD_TEST(live_upgrade_takes_in_a_store_of_the_release_before)
+{
+    struct scene scene = scene_begin(world);
+    const char *store = give_kept_store(scene.node);
+    assert_true(shoal_upgrade(scene.node));
+    assert_true(rig_is_connected(scene.rig));
+    assert_int_equal(count_kept(scene.node), KEPT_COUNT);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(shoal_logged(scene.node, "payments of an earlier pool taken in"), 1);
+    run_shell(world_text(world, "cmp '" KEPT_FOLDER "/chain/" KEPT_ID ".mdb' '%s'", store));
+}
+
+WORLD_TEST(backup_has_the_payments_and_an_older_one_takes_them_in_again)
+{
+    struct scene scene = scene_begin(world);
+    const char *folder = world_folder(world);
+    shoal_run(scene.node, "backup %s/before", folder);
+    shoal_stop(scene.node);
+    const char *store = give_kept_store(scene.node);
+    shoal_start(scene.node);
+    shoal_run(scene.node, "backup %s/after", folder);
+    const char *const backups[] = {"before", "after"};
+    for (size_t i = 0; i < 2; i++) {
+        shoal_stop(scene.node);
+        if (i == 1)
+            assert_int_equal(unlink(store), 0);
+        shoal_run(scene.node, "restore %s/%s --replace", folder, backups[i]);
+        shoal_start(scene.node);
+        assert_int_equal(count_kept(scene.node), KEPT_COUNT);
+    }
+}
+
+// Changes a bit in the key of one payment, and in the copies that free pages have of it.
+static void damage_first_payment(const char *path)
+{
+    static uint8_t bytes[1 << 19];
+    FILE *file = fopen(path, "r+b");
+    assert_non_null(file);
+    size_t size = fread(bytes, 1, sizeof(bytes), file);
+    const uint8_t *first = memmem(bytes, size, "payment\0\26", 9);
+    assert_non_null(first);
+    uint8_t key[40];
+    memcpy(key, first, sizeof(key));
+    for (uint8_t *at = bytes; (at = memmem(at, size - (size_t)(at - bytes), key, sizeof(key)));)
+        at[sizeof(key) - 1] ^= 1;
+    rewind(file);
+    assert_true(fwrite(bytes, 1, size, file) == size && fclose(file) == 0);
+}
+
+WORLD_TEST(damaged_store_gives_its_intact_payments_and_a_gap)
+{
+    struct scene scene = scene_begin(world);
+    shoal_stop(scene.node);
+    damage_first_payment(give_kept_store(scene.node));
+    shoal_start(scene.node);
+    assert_int_equal(shoal_logged(scene.node, "store of an earlier pool is damaged"), 1);
+    assert_int_equal(count_kept(scene.node), KEPT_COUNT - 1);
+    assert_contains(tax_file(scene.node), "the store of an earlier pool is damaged");
+}
+
+WORLD_TEST(unreadable_store_is_a_gap_until_it_is_replaced)
+{
+    struct scene scene = scene_begin(world);
+    shoal_stop(scene.node);
+    assert_int_equal(truncate(give_kept_store(scene.node), 100), 0);
+    shoal_start(scene.node);
+    assert_int_equal(shoal_logged(scene.node, "payments of an earlier pool not taken in"), 1);
+    assert_contains(tax_file(scene.node), "could not take in");
+    shoal_stop(scene.node);
+    give_kept_store(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(count_kept(scene.node), KEPT_COUNT);
+    assert_int_equal(count_in(tax_file(scene.node), "could not take in"), 0);
+}
