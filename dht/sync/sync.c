@@ -263,6 +263,12 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     step(sync, now);
 }
 
+// A new share makes the node request its ancestors, beside the proven chain. Peers have these too.
+static bool fetches_far_ahead(const struct sync *sync)
+{
+    return sync->fetching.proof != NULL && sync->fetching.is_far_ahead;
+}
+
 void sync_receive(struct sync *sync, uint32_t number, const struct peer_message *message,
                   struct now now)
 {
@@ -279,8 +285,10 @@ void sync_receive(struct sync *sync, uint32_t number, const struct peer_message 
                message->type == PEER_BODIES || message->type == PEER_SHARES ||
                message->type == PEER_LOOSE) {
         struct sync_request request;
+        sync->is_catching_up = fetches_far_ahead(sync);
         if (sync_request_answered(sync, peer, message, now, &request))
             end_request(sync, peer, &request, message, now);
+        sync->is_catching_up = false;
     }
     step(sync, now);
 }
@@ -300,7 +308,9 @@ void sync_tick(struct sync *sync, struct now now)
     if (!mono_is_due(sync->deadline, now))
         return;
     // Only here, because one turn of the caller's loop may bring many answers.
+    sync->is_catching_up = fetches_far_ahead(sync);
     sync_feed_step(sync, now);
+    sync->is_catching_up = false;
     step(sync, now);
 }
 

@@ -79,8 +79,8 @@ void sync_tick(struct sync *sync, struct now now);
 struct mono_time sync_next_deadline(const struct sync *sync);
 
 enum sync_phase sync_phase(const struct sync *sync);
-// Whether objects that become valid now were fetched by a node that has just joined. They are not
-// relayed, as the other nodes have them.
+// Whether objects that become valid now were fetched by a node that has just joined, or is far
+// behind. They are not relayed, as the other nodes have them.
 bool sync_is_catching_up(const struct sync *sync);
 // True while a proven chain stops minting (docs/protocol.md, section 9, Synced). Gossip is quiet
 // meanwhile.
