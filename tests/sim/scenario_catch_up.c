@@ -23,8 +23,10 @@ static const struct unit times = {"", 2};
 struct catching {
     struct full_node *node;
     int64_t start_us;
-    uint64_t found; // shares of all miners at the start
-    bool has_lied;  // it reported "synced" while a proven tip was far ahead
+    uint64_t found;  // shares of all miners at the start
+    uint32_t height; // of node 0 at the start
+    size_t loose;    // shares that node 0 had not credited then
+    bool has_lied;   // it reported "synced" while a proven tip was far ahead
 };
 
 static uint64_t count_found(const struct full_net *net)
@@ -38,7 +40,14 @@ static uint64_t count_found(const struct full_net *net)
 static struct catching begin(struct full_node *node)
 {
     full_node_start(node);
-    return (struct catching){node, node->net->swarm.sim->now_us, count_found(node->net), false};
+    const struct sharechain *first = node->net->nodes[0]->chain;
+    struct sharechain_counts counts;
+    sharechain_counts(first, &counts);
+    return (struct catching){.node = node,
+                             .start_us = node->net->swarm.sim->now_us,
+                             .found = count_found(node->net),
+                             .height = sharechain_tip_height(first),
+                             .loose = counts.loose};
 }
 
 static bool is_behind(void *context)
@@ -70,6 +79,9 @@ static double finish(struct catching *catching, struct outcome *outcome)
     miners_pause(net, 10000);
     uint64_t sent = full_node_stats(node).gossip.shares_sent;
     uint64_t found = count_found(net) - catching->found;
+    // A new link is relayed with the grains that it credits, and these may be older than the start.
+    if (sharechain_tip_height(net->nodes[0]->chain) > catching->height)
+        found += catching->loose;
     outcome->announced += sent > found ? (double)(sent - found) : 0;
     outcome->liars += catching->has_lied;
     outcome->wrong += !chain_has_same_window(net->nodes[0], node) || !miner_find(node, MAKER_LINK);

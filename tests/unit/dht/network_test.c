@@ -467,38 +467,6 @@ static void idle_peer_is_cheap(void **state)
     net_world_free(world);
 }
 
-static void proven_work_is_seen_when_the_disk_answers(void **state)
-{
-    (void)state;
-    struct net_world *world = large_world(18, 2);
-    struct net_node *a = &world->nodes[0];
-    struct net_node *b = &world->nodes[1];
-    struct network_peer_view view;
-    uint32_t cursor = 0;
-    uint8_t salt[RECORD_SALT_SIZE] = {1};
-    net_run(world, 20000);
-    assert_true(network_next_peer(a->network, &cursor, &view));
-    assert_false(view.peer.has_work);
-    net_stop(b);
-    memset(a->chain.working.bytes, 7, sizeof a->chain.working.bytes);
-    b->config.saved = b->saved;
-    b->config.saved_size = b->saved_size;
-    net_start(b);
-    network_set_work(b->network, &a->chain.working, salt, world->now);
-    a->chain.is_late = true;
-    net_run(world, 60000);
-    cursor = 0;
-    assert_true(network_next_peer(a->network, &cursor, &view));
-    assert_false(view.peer.has_work);
-    a->chain.is_late = false;
-    network_disk_answered(a->network, world->now);
-    cursor = 0;
-    assert_true(network_next_peer(a->network, &cursor, &view));
-    assert_true(view.is_open);
-    assert_true(view.peer.has_work);
-    net_world_free(world);
-}
-
 // Number of records that the nodes store for each other.
 static size_t records_kept(bool are_entry_points)
 {
@@ -593,7 +561,6 @@ int main(void)
         cmocka_unit_test(who_is_synced),
         cmocka_unit_test(far_behind_is_not_synced),
         cmocka_unit_test(idle_peer_is_cheap),
-        cmocka_unit_test(proven_work_is_seen_when_the_disk_answers),
         cmocka_unit_test(entry_points_publish_under_topic_keys),
         cmocka_unit_test(ban_by_the_operator_lasts_until_it_is_lifted),
         cmocka_unit_test(same_seed_gives_the_same_trace),

@@ -2,6 +2,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 #include <cmocka.h>
 #include "tests/sim/crypto_model.h"
 #include "tests/unit/dht/network_fixture.h"
@@ -178,6 +179,42 @@ static void answer_leaves_as_soon_as_the_disk_answers(void **state)
     net_world_free(world);
 }
 
+static void proven_work_is_seen_when_the_disk_answers(void **state)
+{
+    (void)state;
+    struct net_world *world = net_world_new(18);
+    struct net_node *a = net_add(world);
+    a->config.public_ipv4 = a->endpoint;
+    net_start(a);
+    net_run(world, 100);
+    net_fill(world, 1);
+    struct net_node *b = &world->nodes[1];
+    struct network_peer_view view;
+    uint32_t cursor = 0;
+    uint8_t salt[RECORD_SALT_SIZE] = {1};
+    net_run(world, 20000);
+    assert_true(network_next_peer(a->network, &cursor, &view));
+    assert_false(view.peer.has_work);
+    net_stop(b);
+    memset(a->chain.working.bytes, 7, sizeof a->chain.working.bytes);
+    b->config.saved = b->saved;
+    b->config.saved_size = b->saved_size;
+    net_start(b);
+    network_set_work(b->network, &a->chain.working, salt, world->now);
+    a->chain.is_late = true;
+    net_run(world, 60000);
+    cursor = 0;
+    assert_true(network_next_peer(a->network, &cursor, &view));
+    assert_false(view.peer.has_work);
+    a->chain.is_late = false;
+    network_disk_answered(a->network, world->now);
+    cursor = 0;
+    assert_true(network_next_peer(a->network, &cursor, &view));
+    assert_true(view.is_open);
+    assert_true(view.peer.has_work);
+    net_world_free(world);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -186,6 +223,7 @@ int main(void)
         cmocka_unit_test(who_asks_rarely_is_answered_first),
         cmocka_unit_test(answer_leaves_as_soon_as_the_disk_answers),
         cmocka_unit_test(shares_wait_for_a_flush_or_the_next_tick),
+        cmocka_unit_test(proven_work_is_seen_when_the_disk_answers),
     };
     crypto_model_use(true);
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -164,26 +164,6 @@ static void announced_share_is_sent_once_to_who_asks(void **state)
     bench_free(bench);
 }
 
-static void request_for_a_share_waits_for_the_disk(void **state)
-{
-    (void)state;
-    struct bench *bench = bench_new(0);
-    uint8_t bytes[TOY_SIZE];
-    open_peers(bench, 1, 2);
-    give(bench, 2, &(struct peer_message){.type = PEER_CHOKE});
-    struct hash256 id = toy_make(bytes, TOY_VALID, false, 1);
-    give_share(bench, 1, bytes);
-    bench->chain.has_hanging_disk = true;
-    give_ids(bench, 2, PEER_WANT, &id, 1);
-    gossip_disk_answered(bench->gossip);
-    assert_int_equal(count_sent(bench, 2, PEER_SHARE), 0);
-    bench->chain.has_hanging_disk = false;
-    gossip_disk_answered(bench->gossip);
-    gossip_disk_answered(bench->gossip);
-    assert_int_equal(count_sent(bench, 2, PEER_SHARE), 1);
-    bench_free(bench);
-}
-
 static void who_brings_a_share_is_not_sent_it_even_if_it_asks(void **state)
 {
     (void)state;
@@ -586,7 +566,6 @@ int main(void)
         cmocka_unit_test(small_network_has_no_young_shares),
         cmocka_unit_test(what_becomes_valid_together_is_announced_together),
         cmocka_unit_test(announced_share_is_sent_once_to_who_asks),
-        cmocka_unit_test(request_for_a_share_waits_for_the_disk),
         cmocka_unit_test(who_brings_a_share_is_not_sent_it_even_if_it_asks),
         cmocka_unit_test(body_for_an_old_share_is_no_delivery),
         cmocka_unit_test(link_goes_with_its_body),

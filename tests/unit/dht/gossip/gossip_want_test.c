@@ -366,6 +366,26 @@ static void junk_id_is_a_fault(void **state)
     bench_free(bench);
 }
 
+static void request_for_a_share_waits_for_the_disk(void **state)
+{
+    (void)state;
+    struct bench *bench = bench_new(0);
+    uint8_t bytes[TOY_SIZE];
+    open_peers(bench, 1, 2);
+    give(bench, 2, &(struct peer_message){.type = PEER_CHOKE});
+    struct hash256 id = toy_make(bytes, TOY_VALID, false, 1);
+    give_share(bench, 1, bytes);
+    bench->chain.has_hanging_disk = true;
+    give_ids(bench, 2, PEER_WANT, &id, 1);
+    gossip_disk_answered(bench->gossip);
+    assert_int_equal(count_sent(bench, 2, PEER_SHARE), 0);
+    bench->chain.has_hanging_disk = false;
+    gossip_disk_answered(bench->gossip);
+    gossip_disk_answered(bench->gossip);
+    assert_int_equal(count_sent(bench, 2, PEER_SHARE), 1);
+    bench_free(bench);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -385,6 +405,7 @@ int main(void)
         cmocka_unit_test(ignored_shares_leave_room_for_other_announcements),
         cmocka_unit_test(second_copy_is_a_duplicate_and_is_not_judged),
         cmocka_unit_test(junk_id_is_a_fault),
+        cmocka_unit_test(request_for_a_share_waits_for_the_disk),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
