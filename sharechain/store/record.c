@@ -109,7 +109,7 @@ enum found record_get(struct store *store, enum record_kind kind, struct bytes_v
                       struct buffer *out)
 {
     struct whole_key whole = whole_key(kind, key);
-    return store_find(store, kinds[kind].table, whole.bytes, whole.size, out);
+    return store_get(store, kinds[kind].table, whole.bytes, whole.size, out);
 }
 
 static bool visit(void *context, const void *key, size_t key_size, const void *value,
@@ -134,7 +134,7 @@ enum found record_each(struct store *store, const struct record_walk *walk)
         .visitor = visit,
         .context = &context,
     };
-    return store_walk(store, &range);
+    return store_each(store, &range);
 }
 
 static bool stop_walk(void *context, struct bytes_view key, struct bytes_view value)

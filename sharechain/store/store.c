@@ -62,16 +62,13 @@ uint64_t store_remove(struct store *store, enum store_table table, const void *k
 }
 
 // Whether to repeat a read that was late this many times in a row.
-static bool is_repeated(struct store *store, unsigned attempts)
+static bool is_repeated(const struct store *store, unsigned attempts)
 {
-    if (!store->has_started && attempts < START_ATTEMPTS)
-        return true;
-    store->refused++;
-    return false;
+    return !store->has_started && attempts < START_ATTEMPTS;
 }
 
-enum found store_find(struct store *store, enum store_table table, const void *key, size_t key_size,
-                      struct buffer *out)
+enum found store_get(struct store *store, enum store_table table, const void *key, size_t key_size,
+                     struct buffer *out)
 {
     check_key(table, key, key_size);
     for (unsigned attempts = 1;; attempts++) {
@@ -79,12 +76,6 @@ enum found store_find(struct store *store, enum store_table table, const void *k
         if (found != FOUND_LATER || !is_repeated(store, attempts))
             return found;
     }
-}
-
-bool store_get(struct store *store, enum store_table table, const void *key, size_t key_size,
-               struct buffer *out)
-{
-    return store_find(store, table, key, key_size, out) == FOUND_YES;
 }
 
 struct store_progress {
@@ -114,7 +105,7 @@ static bool visit(void *context, const void *key, size_t key_size, const void *v
 }
 
 // A repeated walk continues behind the last visited key, so the visitor sees each entry once.
-enum found store_walk(struct store *store, const struct store_range *range)
+enum found store_each(struct store *store, const struct store_range *range)
 {
     assert((unsigned)range->table < STORE_TABLES_COUNT);
     assert(range->prefix_size <= range->from_size && range->from_size <= STORE_KEY_SIZE_MAX);
@@ -137,43 +128,11 @@ enum found store_walk(struct store *store, const struct store_range *range)
     }
 }
 
-struct stoppable {
-    store_visitor *visitor;
-    void *context;
-    bool goes_on;
-};
-
-static bool visit_stoppable(void *context, const void *key, size_t key_size, const void *value,
-                            size_t value_size)
-{
-    struct stoppable *walk = context;
-    walk->goes_on = walk->visitor(walk->context, key, key_size, value, value_size);
-    return walk->goes_on;
-}
-
-// Same reason as above. NOLINTNEXTLINE(readability-function-size)
-bool store_each(struct store *store, enum store_table table, const void *from, size_t from_size,
-                store_visitor *visitor, void *context)
-{
-    struct stoppable walk = {visitor, context, true};
-    const struct store_range range = {.table = table,
-                                      .from = from,
-                                      .from_size = from == NULL ? 0 : from_size,
-                                      .visitor = visit_stoppable,
-                                      .context = &walk};
-    return store_walk(store, &range) != FOUND_LATER && walk.goes_on;
-}
-
 void store_limit_reads(struct store *store)
 {
     store->has_started = true;
     if (store->kind->limit_reads != NULL)
         store->kind->limit_reads(store);
-}
-
-uint64_t store_reads_refused(const struct store *store)
-{
-    return store->refused;
 }
 
 enum store_reading store_reading(const struct store *store)

@@ -127,7 +127,6 @@ struct store {
     const struct store_kind *kind;
     bool is_held;     // see store_hold
     bool has_started; // see store_limit_reads
-    uint64_t refused; // see store_reads_refused
 };
 
 // One put or removal that an implementation keeps in memory, with its key and value in the same
@@ -158,34 +157,27 @@ uint64_t store_entry_size(const struct store_entry *entry);
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
 
+// The next four functions are for this folder and for tests. Other code uses record.h.
+//
 // Returns the put's sequence number, which is above 0. Keys have 1 to STORE_KEY_SIZE_MAX bytes. An
 // existing value is replaced.
 uint64_t store_put(struct store *store, enum store_table table, const void *key, size_t key_size,
                    const void *value, size_t value_size);
 uint64_t store_remove(struct store *store, enum store_table table, const void *key,
                       size_t key_size);
-// Appends the value to out, including puts that are not on disk yet. Returns false if the key does
-// not exist, or if the disk cannot be read or not in time (store_reads_refused).
-bool store_get(struct store *store, enum store_table table, const void *key, size_t key_size,
-               struct buffer *out);
-// Visits entries with key >= from (NULL: all) in key order, including puts that are not on disk
-// yet. The visitor may call store_get, but must not put, remove or settle. Returns false if the
-// visitor stopped the walk or reading failed.
-bool store_each(struct store *store, enum store_table table, const void *from, size_t from_size,
-                store_visitor *visitor, void *context);
-// As store_get and store_each. FOUND_NO of a walk: the range has no entry.
-MUST_USE enum found store_find(struct store *store, enum store_table table, const void *key,
-                               size_t key_size, struct buffer *out);
-MUST_USE enum found store_walk(struct store *store, const struct store_range *range);
+// Appends the value to out. Reads include the puts that are not on disk yet.
+MUST_USE enum found store_get(struct store *store, enum store_table table, const void *key,
+                              size_t key_size, struct buffer *out);
+// Visits the entries of the range in key order. The visitor may read, but must not put, remove or
+// settle. FOUND_NO: there was none. After FOUND_LATER the visitor may have seen the first ones.
+MUST_USE enum found store_each(struct store *store, const struct store_range *range);
+
 enum store_reading store_reading(const struct store *store);
 // True if waiting for late reads is of no use at present.
 bool store_is_silent(const struct store *store);
 // Ends the start: from now on no read waits for the disk. What arrives later is kept for the next
 // attempt, for a minute and up to 32 MB.
 void store_limit_reads(struct store *store);
-// The number of reads that failed or were given up for lack of time. If it grows during a call,
-// something may exist that the call did not find.
-uint64_t store_reads_refused(const struct store *store);
 // Begins to commit all puts so far, and does not wait. For data that no peer can supply again.
 // Returns the sequence number of the newest put (memory store: 0).
 uint64_t store_flush(struct store *store);

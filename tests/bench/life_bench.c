@@ -16,6 +16,7 @@
 #include "tests/bench/life_busy.h"
 #include "tests/bench/life_nodes.h"
 #include "tests/bench/supervise.h"
+#include "tests/support/raw_store.h"
 
 #define SECONDS_MAX 7200
 #define MINE_S      300
@@ -118,7 +119,7 @@ static double records_mb(const char *grown, const char *name)
     if (store == NULL)
         process_fail("%s", error);
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
-        if (!store_each(store, table, NULL, 0, count_record, &bytes))
+        if (!raw_each(store, table, NULL, 0, count_record, &bytes))
             process_fail("cannot read %s", path);
     }
     store_close(store);

@@ -11,6 +11,7 @@
 #include "node/books/standings/standings.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/default_pool.h"
+#include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
 
 #define MINERS       200
@@ -310,8 +311,8 @@ static int reopen(const char *path)
     struct store *store = open_store(path);
     uint64_t sum = 0;
     double start = bench_now_ns();
-    store_each(store, STORE_SHARES, NULL, 0, sum_bytes, &sum);
-    store_each(store, STORE_BODIES, NULL, 0, sum_bytes, &sum);
+    raw_each(store, STORE_SHARES, NULL, 0, sum_bytes, &sum);
+    raw_each(store, STORE_BODIES, NULL, 0, sum_bytes, &sum);
     double baseline = bench_now_ns() - start;
     fixture_open(&fixture, store);
     char error[256];

@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include "sharechain/store/store.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define VALUE_SIZE     700u
@@ -54,7 +55,7 @@ static bool has_number(struct store *store, uint32_t n)
     uint32_t key = __builtin_bswap32(n), value[VALUE_SIZE / 4] = {n, ~n};
     struct buffer out;
     buffer_init(&out, VALUE_SIZE);
-    bool is_right = store_get(store, STORE_SHARES, &key, sizeof key, &out) &&
+    bool is_right = raw_get(store, STORE_SHARES, &key, sizeof key, &out) &&
                     out.size == VALUE_SIZE && memcmp(out.data, value, VALUE_SIZE) == 0;
     buffer_clear(&out);
     return is_right;
@@ -74,7 +75,7 @@ static bool count_entry(void *context, const void *key, size_t key_size, const v
 static uint32_t count_of(struct store *store)
 {
     uint32_t count = 0;
-    if (!store_each(store, STORE_SHARES, NULL, 0, count_entry, &count))
+    if (!raw_each(store, STORE_SHARES, NULL, 0, count_entry, &count))
         die("the store cannot be read");
     return count;
 }

@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <time.h>
 #include "sharechain/store/store.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define ROUNDS         120
@@ -166,7 +167,7 @@ static bool has_value(struct store *store, enum store_table table, uint32_t key_
     struct buffer out;
     buffer_init(&out, VALUE_SIZE_MAX);
     key_of(key_number, key);
-    bool is_right = store_get(store, table, key, sizeof key, &out) && out.size == size &&
+    bool is_right = raw_get(store, table, key, sizeof key, &out) && out.size == size &&
                     memcmp(out.data, value, size) == 0;
     buffer_clear(&out);
     return is_right;
@@ -178,7 +179,7 @@ static bool has_key(struct store *store, enum store_table table, uint32_t key_nu
     struct buffer out;
     buffer_init(&out, VALUE_SIZE_MAX);
     key_of(key_number, key);
-    bool is_there = store_get(store, table, key, sizeof key, &out);
+    bool is_there = raw_get(store, table, key, sizeof key, &out);
     buffer_clear(&out);
     return is_there;
 }
@@ -197,7 +198,7 @@ static bool count_entry(void *context, const void *key, size_t key_size, const v
 static uint64_t count_of(struct store *store, enum store_table table)
 {
     uint64_t count = 0;
-    if (!store_each(store, table, NULL, 0, count_entry, &count))
+    if (!raw_each(store, table, NULL, 0, count_entry, &count))
         die("table %d cannot be read", (int)table);
     return count;
 }
@@ -208,7 +209,7 @@ static uint64_t find_steps(struct store *store)
     struct buffer out;
     uint32_t last = WINDOW - 1;
     buffer_init(&out, 4);
-    if (store_get(store, STORE_META, "last", 4, &out))
+    if (raw_get(store, STORE_META, "last", 4, &out))
         memcpy(&last, out.data, 4);
     buffer_clear(&out);
     uint64_t steps = (uint64_t)(last + 1 - WINDOW) * PARTS;

@@ -132,7 +132,7 @@ static bool check_record(void *context, const void *key, size_t key_size, const 
         return true;
     struct buffer out;
     buffer_init(&out, SIZE_MAX);
-    enum found found = store_find(reading->store, reading->table, key, key_size, &out);
+    enum found found = store_get(reading->store, reading->table, key, key_size, &out);
     assert(found == FOUND_YES && out.size == value_size);
     assert(value_size == 0 || memcmp(out.data, value, value_size) == 0);
     buffer_clear(&out);
@@ -145,7 +145,7 @@ static void read_all(struct store *store, bool is_sealed)
     for (; reading.table < STORE_TABLES_COUNT; reading.table++) {
         const struct store_range range = {
             .table = reading.table, .visitor = check_record, .context = &reading};
-        if (store_walk(store, &range) == FOUND_LATER)
+        if (store_each(store, &range) == FOUND_LATER)
             abort();
     }
 }

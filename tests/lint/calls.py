@@ -19,6 +19,8 @@ BANNED_IN_PURE = (
 ).split()
 # Unit and simulator tests use no wall clock and do not sleep.
 BANNED_IN_TESTS = "clock_gettime nanosleep clock_nanosleep localtime ctime".split()
+# They take whole keys. All other code of the product goes through the kinds of record.h.
+RAW_STORE = "store_get store_each store_put store_remove".split()
 
 CALL = re.compile(r"(?<![\w.>])(\w+)\s*\(")
 
@@ -30,6 +32,8 @@ def banned_at(path: str) -> set[str]:
         names.update(BANNED_IN_PURE)
     if path.startswith(("tests/unit/", "tests/sim/")):
         names.update(BANNED_IN_TESTS)
+    if not path.startswith(("sharechain/store/", "tests/")):
+        names.update(RAW_STORE)
     return names
 
 
@@ -49,6 +53,8 @@ RULES = [
         refused=[
             *({"testnet/a.c": f"int b = {name} (c);"} for name in BANNED),
             *({"sharechain/a.c": f"int b = {name}(c);"} for name in BANNED_IN_PURE),
+            *({"node/books/a.c": f"{name}(store, a);"} for name in RAW_STORE),
+            {"sharechain/a.c": "store_get(store, a);"},
             {"tests/unit/node/io/net/a_test.c": "clock_gettime(CLOCK_REALTIME, &t);"},
             {"node/base/a.c": 'log("a"); x = y ? time(NULL) : 0;'},
         ],
@@ -56,6 +62,8 @@ RULES = [
             {"node/a.c": "// sprintf(a)\nputs(\"atoi(b)\"); row->time(c); d.open(e); run_time(f);"},
             {"node/io/net/a.c": "clock_gettime(CLOCK_MONOTONIC, &t); connect(a);"},
             {"sharechain/store/lmdb_file.c": "int a = open(b, c);"},
+            {"sharechain/store/record.c": "store_get(a);", "tests/a.c": "store_put(a);"},
+            {"node/a.c": "record_get(a); record_store_put(b);"},
         ],
     )
 ]

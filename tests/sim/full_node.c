@@ -7,6 +7,7 @@
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
 #include "tests/sim/work_model.h"
+#include "tests/support/raw_store.h"
 
 #define STARTS_MS     200
 #define DAEMON_US     2000000 // all daemons have a new block within this time
@@ -333,7 +334,7 @@ size_t full_node_stored(const struct full_node *node)
     size_t size = 0;
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         if (table != STORE_HEADERS)
-            store_each(node->store, table, NULL, 0, add_size, &size);
+            raw_each(node->store, table, NULL, 0, add_size, &size);
     }
     return size;
 }

@@ -1,4 +1,4 @@
-// A visitor for store_each that counts the entries.
+// A visitor for raw_each or store_each that counts the entries.
 #ifndef SHOAL_TESTS_SUPPORT_COUNT_ENTRY_H
 #define SHOAL_TESTS_SUPPORT_COUNT_ENTRY_H
 

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "tests/support/raw_store.h"
 
 struct killed_store {
     struct store base; // must be first
@@ -56,12 +57,12 @@ static uint64_t killed_add(struct store *store, struct store_entry *entry)
 static enum found killed_get(struct store *store, enum store_table table, const void *key,
                              size_t key_size, struct buffer *out)
 {
-    return store_find(killed_of(store)->seen, table, key, key_size, out);
+    return store_get(killed_of(store)->seen, table, key, key_size, out);
 }
 
 static enum found killed_each(struct store *store, const struct store_range *range)
 {
-    return store_walk(killed_of(store)->seen, range);
+    return store_each(killed_of(store)->seen, range);
 }
 
 static uint64_t killed_durable(const struct store *store)
@@ -149,6 +150,6 @@ void killed_store_kill(struct store *store, size_t lost)
     killed->seen = store_memory_new();
     for (int table = 0; table < STORE_TABLES_COUNT; table++) {
         struct copying copying = {killed->seen, (enum store_table)table};
-        store_each(killed->disk, copying.table, NULL, 0, copy_entry, &copying);
+        raw_each(killed->disk, copying.table, NULL, 0, copy_entry, &copying);
     }
 }

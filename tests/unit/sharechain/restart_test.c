@@ -10,6 +10,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/pow/sha256.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 #include "tests/unit/sharechain/killed_store.h"
 #include "tests/unit/sharechain/seeded.h"
@@ -155,7 +156,7 @@ static bool has_share(void *context, const void *key, size_t key_size, const voi
     (void)value;
     (void)value_size;
     buffer_init(&none, SHARE_SIZE_MAX + 32);
-    assert_true(store_get(context, STORE_SHARES, key, key_size, &none));
+    assert_true(raw_get(context, STORE_SHARES, key, key_size, &none));
     buffer_clear(&none);
     return true;
 }
@@ -168,8 +169,8 @@ static void kill_and_restart(struct world *world)
     struct sharechain_counts counts;
     sharechain_counts(node->chain, &counts);
     assert_int_equal(counts.waiting, 0); // all valid shares were restored
-    store_each(node->store, STORE_BODIES, NULL, 0, has_share, node->store);
-    store_each(node->store, STORE_SKELETONS, NULL, 0, has_share, node->store);
+    raw_each(node->store, STORE_BODIES, NULL, 0, has_share, node->store);
+    raw_each(node->store, STORE_SKELETONS, NULL, 0, has_share, node->store);
     // Shares that did not reach the disk arrive from peers again.
     port_node_give_headers(node, &world->nodes[0]);
     give_due(world, 1, true);

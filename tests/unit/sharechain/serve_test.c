@@ -7,6 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/pow/pow.h"
+#include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
 
 struct scene {
@@ -256,7 +257,7 @@ static void lost_skeletons_are_made_again(void **state)
     scene_open(&scene, 5);
     add_links(&scene, 100);
     struct keys keys = {.count = 0};
-    store_each(scene.store, STORE_SKELETONS, NULL, 0, note_key, &keys);
+    raw_each(scene.store, STORE_SKELETONS, NULL, 0, note_key, &keys);
     assert_int_equal(keys.count, 100);
     for (size_t i = 0; i < keys.count; i++)
         store_remove(scene.store, STORE_SKELETONS, keys.bytes[i], 8);
@@ -265,7 +266,7 @@ static void lost_skeletons_are_made_again(void **state)
     walk_skeletons(&scene, &walk, 1);
     assert_walk_is_at_tip(&scene, &walk);
     keys.count = 0;
-    store_each(scene.store, STORE_SKELETONS, NULL, 0, note_key, &keys);
+    raw_each(scene.store, STORE_SKELETONS, NULL, 0, note_key, &keys);
     assert_int_equal(keys.count, 100);
     scene_close(&scene);
 }

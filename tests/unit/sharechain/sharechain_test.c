@@ -8,6 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/limits.h"
+#include "tests/support/raw_store.h"
 #include "tests/support/share_maker.h"
 
 #define PEERS 3
@@ -327,7 +328,7 @@ static void damage_on_disk_is_said_aloud(void **state)
         uint8_t key[64];
         struct buffer kept;
         buffer_init_fixed(&kept, key, sizeof(key));
-        store_each(peer->store, tables[i], NULL, 0, keep_first_key, &kept);
+        raw_each(peer->store, tables[i], NULL, 0, keep_first_key, &kept);
         assert_true(kept.size > 0);
         store_put(peer->store, tables[i], key, kept.size, "noise", 5);
         assert_int_equal(complaints_of_load(&world, peer), 1);

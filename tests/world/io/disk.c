@@ -150,7 +150,7 @@ static bool is_late(struct disk *disk, enum store_table table, struct bytes_view
     if (key.size > 0)
         memcpy(name + 1, key.data, size - 1);
     buffer_init_fixed(&value, (uint8_t *)&fetched, sizeof(fetched));
-    if (store_find(disk->fetched, table, name, size, &value) != FOUND_YES ||
+    if (store_get(disk->fetched, table, name, size, &value) != FOUND_YES ||
         the_world->elapsed_ms - fetched.used_ms > FETCHED_MS) {
         if (draw(disk, odds) != 0)
             return false;
@@ -167,7 +167,7 @@ static enum found disk_get(struct store *store, enum store_table table, const vo
 {
     struct disk *disk = disk_of(store);
     if (disk->loop->is_disk_held &&
-        store_find(disk->recent, table, key, key_size, out) != FOUND_YES) {
+        store_get(disk->recent, table, key, key_size, out) != FOUND_YES) {
         wait_for_answer(disk);
         return FOUND_LATER;
     }

@@ -7,6 +7,7 @@
 #include "node/mining/swarm/identity_file.h"
 #include "sharechain/pool_built_in.h"
 #include "sharechain/store/store.h"
+#include "tests/support/raw_store.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
@@ -497,7 +498,7 @@ static void use_filling(struct shoal *node, bool adds)
         if (adds)
             store_put(store, STORE_META, key, strlen(key), value, sizeof(value));
         buffer_init_fixed(&found, value, sizeof(value));
-        assert_true(store_get(store, STORE_META, key, strlen(key), &found));
+        assert_true(raw_get(store, STORE_META, key, strlen(key), &found));
         assert_int_equal(found.size, sizeof(value));
     }
     assert_true(store_close(store));

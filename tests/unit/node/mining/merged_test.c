@@ -12,6 +12,7 @@
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/jobs.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define EASY_BITS NODE_FIXTURE_BITS
@@ -295,7 +296,7 @@ static void found_block_goes_to_the_auxiliary_daemons(void **state)
     assert_int_equal(block->value_sats, 1000000000005);
     assert_string_equal(block->find.user, "ana.rig");
     size_t kept = 0;
-    assert_true(store_each(node->store, STORE_BLOCKS, NULL, 0, visit_kept, &kept));
+    assert_true(raw_each(node->store, STORE_BLOCKS, NULL, 0, visit_kept, &kept));
     assert_int_equal(kept, 1);
 
     find_aux_block(node, 2); // another proof of the same block

@@ -10,6 +10,7 @@
 #include "node/coin/aux_check.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/jobs.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define VALUE     5000012345
@@ -189,7 +190,7 @@ static void auxiliary_block_pays_the_miner_alone(void **state)
     assert_true(script_equal(&block.outputs[0].script, &ana.aux));
 
     buffer_init(&kept, 100000);
-    store_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
+    raw_each(node->store, STORE_BLOCKS, NULL, 0, read_kept, &kept);
     const struct hash256 pow = {{0}};
     size_t at = kept.size; // the auxiliary block comes last
     const uint8_t *begin = memmem(kept.data, kept.size, "\x04\x01\x62\x00", 4);

@@ -12,6 +12,7 @@
 #include <sys/statvfs.h>
 #include <sys/wait.h>
 #include "sharechain/store/lmdb_file.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/sample.h"
 
 #define OLD_END    5000  // records of 3 MB: several steps
@@ -75,7 +76,7 @@ static uint32_t schema_of(struct store *store)
     uint8_t bytes[4];
     struct buffer out;
     buffer_init_fixed(&out, bytes, sizeof bytes);
-    assert_true(store_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
+    assert_true(raw_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
     struct reader reader = reader_init(bytes, out.size);
     return read_u32(&reader);
 }
@@ -272,7 +273,7 @@ static void commits_between_the_steps_of_a_compaction_are_kept(void **state)
     buffer_init(&out, 0);
     for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++) {
         for (uint8_t key = 0; key <= steps; key++)
-            assert_int_equal(store_get(sample->store, table, &key, 1, &out),
+            assert_int_equal(raw_get(sample->store, table, &key, 1, &out),
                              key > 0 || steps % 2 == 1);
     }
 }

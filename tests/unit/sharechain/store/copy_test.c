@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/seeded.h"
 #include "tests/unit/sharechain/store/folder.h"
 
@@ -89,8 +90,8 @@ static void assert_same_content(struct store *a, struct store *b)
         struct buffer in_a, in_b;
         buffer_init(&in_a, SIZE_MAX);
         buffer_init(&in_b, SIZE_MAX);
-        store_each(a, table, NULL, 0, write_entry, &in_a);
-        store_each(b, table, NULL, 0, write_entry, &in_b);
+        raw_each(a, table, NULL, 0, write_entry, &in_a);
+        raw_each(b, table, NULL, 0, write_entry, &in_b);
         assert_int_equal(in_a.size, in_b.size);
         assert_true(in_a.size > 0);
         assert_memory_equal(in_a.data, in_b.data, in_a.size);
@@ -143,7 +144,7 @@ static void copy_has_the_puts_that_waited_for_their_commit(void **state)
     source = store_copy_begin(test->store);
     assert_int_equal(store_copy_next(source, &part), STORE_COPY_LAST);
     assert_true(store_copy_apply(copy, part.data, part.size));
-    assert_true(store_get(copy, STORE_META, "late", 4, &part));
+    assert_true(raw_get(copy, STORE_META, "late", 4, &part));
     buffer_clear(&part);
     store_copy_end(source);
     store_close(copy);

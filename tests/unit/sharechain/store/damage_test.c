@@ -66,7 +66,6 @@ static uint32_t count_lost(struct sample *sample)
     }
     (void)store_next_notice(sample->store, &notice);
     uint32_t count = sample_count(sample->store, FIRST, END);
-    assert_int_equal(store_reads_refused(sample->store), 0);
     if (count < COUNT)
         assert_int_equal(notice.kind, STORE_REPAIRED);
     check_afterwards(sample, count);
@@ -145,7 +144,6 @@ static void damaged_record_is_absent_and_reported_once(void **state)
         assert_string_equal(notice.lost, cases[i].lost);
         assert_int_equal(notice.may_lack_own, cases[i].may_lack_own);
         assert_false(sample_has(sample->store, cases[i].record));
-        assert_int_equal(store_reads_refused(sample->store), 0);
         check_afterwards(sample, COUNT - 1);
     }
     buffer_clear(&file);
@@ -189,6 +187,14 @@ static void redirect(const struct sample *sample, struct buffer *file, uint32_t 
     sample_write_file(sample, file->data, file->size);
 }
 
+// The store is held, or its rescue could end between two attempts of the read.
+static void assert_read_fails(struct sample *sample, uint32_t record)
+{
+    assert_true(store_hold(sample->store, true));
+    assert_int_equal(sample_get(sample->store, record), FOUND_LATER);
+    store_hold(sample->store, false);
+}
+
 // Both tables have the same keys, so only the checksums and the use of a page by two tables show
 // it.
 static void page_number_that_leads_into_another_table_loses_nothing(void **state)
@@ -211,7 +217,7 @@ static void page_number_that_leads_into_another_table_loses_nothing(void **state
             sample_open(sample);
         redirect(sample, &file, 4, 5);
         if (is_running)
-            assert_false(sample_has(sample->store, 4));
+            assert_read_fails(sample, 4);
         else
             sample_open(sample);
         assert_string_equal(sample_await_notice(sample, STORE_REPAIRED).lost, "no known record");
@@ -288,7 +294,6 @@ static void record_damaged_while_running_is_absent_and_reported_once(void **stat
     sample_open(sample);
     write_flipped(sample, &file, 8 * sample_find(&file, SHARE));
     assert_false(sample_has(sample->store, SHARE));
-    assert_int_equal(store_reads_refused(sample->store), 0);
     assert_string_equal(sample_await_notice(sample, STORE_REPAIRED).lost, "shares: 1");
     check_afterwards(sample, COUNT - 1);
     buffer_clear(&file);
@@ -306,8 +311,7 @@ static void read_of_a_page_damaged_while_running_is_refused_until_the_rescue(voi
     struct buffer file = make_file(sample);
     sample_open(sample);
     break_leaf(sample, &file, SHARE);
-    assert_false(sample_has(sample->store, SHARE));
-    assert_int_equal(store_reads_refused(sample->store), 1);
+    assert_read_fails(sample, SHARE);
     assert_string_equal(sample_await_notice(sample, STORE_REPAIRED).lost, "shares: 1");
     check_afterwards(sample, COUNT - 1);
     buffer_clear(&file);

@@ -15,6 +15,7 @@
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include "tests/support/count_entry.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS 30000
@@ -246,7 +247,7 @@ static bool holds_history(struct store *store, unsigned end)
         uint8_t key = (uint8_t)n;
         struct buffer out;
         buffer_init(&out, HISTORY_VALUE);
-        bool is_there = store_get(store, STORE_BODIES, &key, 1, &out);
+        bool is_there = raw_get(store, STORE_BODIES, &key, 1, &out);
         bool is_right =
             is_there == (last > 0) &&
             (!is_there || (out.size == HISTORY_VALUE && memcmp(out.data, &last, sizeof last) == 0));
@@ -255,7 +256,7 @@ static bool holds_history(struct store *store, unsigned end)
             return false;
         expected += last > 0;
     }
-    return store_each(store, STORE_BODIES, NULL, 0, count_entry, &visited) && visited == expected;
+    return raw_each(store, STORE_BODIES, NULL, 0, count_entry, &visited) && visited == expected;
 }
 
 // Waits until the writer reports the failure.
@@ -402,7 +403,7 @@ static void older_put_on_disk_does_not_hide_a_newer_one_that_is_not(void **state
     for (unsigned i = 0; i < 100; i++) {
         struct buffer out;
         buffer_init(&out, 3);
-        assert_true(store_get(store, STORE_META, "key", 3, &out));
+        assert_true(raw_get(store, STORE_META, "key", 3, &out));
         assert_memory_equal(out.data, "new", 3);
         buffer_clear(&out);
     }
@@ -484,16 +485,16 @@ static void disk_that_vanishes_leaves_the_puts_and_says_what_it_cannot_read(void
     struct buffer out;
     buffer_init(&out, 100);
     size_t visited = 0;
-    assert_true(store_get(store, STORE_META, "new", 3, &out));
-    assert_false(store_get(store, STORE_META, "old", 3, &out));
-    assert_false(store_each(store, STORE_META, NULL, 0, count_entry, &visited));
-    assert_int_equal(store_reads_refused(store), 2);
+    assert_true(raw_get(store, STORE_META, "new", 3, &out));
+    assert_int_equal(store_get(store, STORE_META, "old", 3, &out), FOUND_LATER);
+    const struct store_range all = {.visitor = count_entry, .context = &visited};
+    assert_int_equal(store_each(store, &all), FOUND_LATER);
     no_more_faults();
     assert_true(store_settle(store, SETTLE_MS));
     assert_int_equal(store_health(store), STORE_HEALTHY);
-    assert_true(store_get(store, STORE_META, "old", 3, &out));
+    assert_true(raw_get(store, STORE_META, "old", 3, &out));
     visited = 0;
-    assert_true(store_each(store, STORE_META, NULL, 0, count_entry, &visited));
+    assert_true(raw_each(store, STORE_META, NULL, 0, count_entry, &visited));
     assert_int_equal(visited, 3);                                      // and the schema
     assert_false(store_next_notice(store, &(struct store_notice){0})); // an error is no damage
     buffer_clear(&out);
@@ -523,7 +524,7 @@ static void map_that_cannot_grow_is_said_and_tried_again(void **state)
     assert_true(holds_history(store, 150));
     struct buffer out;
     buffer_init(&out, size);
-    assert_true(store_get(store, STORE_META, "large", 5, &out));
+    assert_true(raw_get(store, STORE_META, "large", 5, &out));
     assert_int_equal(out.size, size);
     buffer_clear(&out);
     store_close(store);
@@ -547,7 +548,7 @@ static void nth_failure_while_making_a_store_is_said_and_leaves_nothing_behind(v
             assert_non_null(strstr(error, "disk is full"));
         store_close(store);
         store = open_in(&folder);
-        assert_false(store_get(store, STORE_META, "x", 1, NULL));
+        assert_false(raw_get(store, STORE_META, "x", 1, NULL));
         store_close(store);
         store_folder_remove(&folder);
     }

@@ -143,7 +143,7 @@ static int get(struct store *store, unsigned number)
     struct buffer out;
     buffer_init(&out, SIZE_MAX);
     enum found found =
-        store_find(store, STORE_SHARES, key_of(number).bytes, sizeof(struct key), &out);
+        store_get(store, STORE_SHARES, key_of(number).bytes, sizeof(struct key), &out);
     int value = found == FOUND_YES ? out.data[out.size - 1] : ABSENT;
     buffer_clear(&out);
     return found == FOUND_LATER ? LATE : value;
@@ -172,7 +172,7 @@ static int64_t walk(struct store *store, unsigned from, size_t prefix_size, size
                                       .count_max = count_max,
                                       .visitor = add_to_digest,
                                       .context = &digest};
-    return store_walk(store, &range) == FOUND_LATER ? LATE : digest;
+    return store_each(store, &range) == FOUND_LATER ? LATE : digest;
 }
 
 static void fill(struct store *store)

@@ -14,6 +14,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "tests/support/count_entry.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS 30000
@@ -77,9 +78,8 @@ static bool has_number(struct store *store, enum store_table table, unsigned n, 
     char key[16];
     int key_size = snprintf(key, sizeof key, "%08u", n);
     buffer_init(&out, 10000);
-    bool is_right = store_get(store, table, key, (size_t)key_size, &out) &&
-                    out.size == value_size && out.data[0] == n % 251 &&
-                    out.data[value_size - 1] == n % 251;
+    bool is_right = raw_get(store, table, key, (size_t)key_size, &out) && out.size == value_size &&
+                    out.data[0] == n % 251 && out.data[value_size - 1] == n % 251;
     buffer_clear(&out);
     return is_right;
 }
@@ -282,7 +282,7 @@ static void map_grows_under_a_reader(void **state)
         if (n % 1000 != 0)
             continue;
         size_t visited = 0;
-        assert_true(store_each(store, STORE_SHARES, NULL, 0, count_entry, &visited));
+        assert_true(raw_each(store, STORE_SHARES, NULL, 0, count_entry, &visited));
         assert_int_equal(visited, n + 1);
     }
     assert_true(store_settle(store, SETTLE_MS));
@@ -292,7 +292,7 @@ static void map_grows_under_a_reader(void **state)
     store_close(store);
     store = open_in(folder);
     size_t visited = 0;
-    assert_true(store_each(store, STORE_SHARES, NULL, 0, count_entry, &visited));
+    assert_true(raw_each(store, STORE_SHARES, NULL, 0, count_entry, &visited));
     assert_int_equal(visited, COUNT);
     store_close(store);
 }
@@ -351,7 +351,7 @@ static void one_value_larger_than_the_map_makes_it_grow_more_than_once(void **st
     store = open_in(folder);
     struct buffer out;
     buffer_init(&out, size);
-    assert_true(store_get(store, STORE_BODIES, "large", 5, &out));
+    assert_true(raw_get(store, STORE_BODIES, "large", 5, &out));
     assert_int_equal(out.size, size);
     assert_memory_equal(out.data, value, size);
     buffer_clear(&out);

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <lmdb.h>
 #include <string.h>
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/seeded.h"
 
 #define VALUE_SIZE_MAX 6000
@@ -181,22 +182,30 @@ uint32_t sample_count(struct store *store, uint32_t first, uint32_t end)
 {
     struct count count = {.first = first, .end = end};
     for (; count.table < STORE_TABLES_COUNT; count.table++)
-        assert_true(store_each(store, count.table, NULL, 0, count_record, &count));
+        assert_true(raw_each(store, count.table, NULL, 0, count_record, &count));
     return count.count;
 }
 
-bool sample_has(struct store *store, uint32_t n)
+enum found sample_get(struct store *store, uint32_t n)
 {
     struct record record;
     uint8_t bytes[VALUE_SIZE_MAX];
     struct buffer out;
     make_record(n, &record);
     buffer_init_fixed(&out, bytes, sizeof bytes);
-    if (!store_get(store, record.table, record.key, sizeof record.key, &out))
-        return false;
+    enum found found = store_get(store, record.table, record.key, sizeof record.key, &out);
+    if (found != FOUND_YES)
+        return found;
     assert_int_equal(out.size, record.value_size);
     assert_memory_equal(bytes, record.value, out.size);
-    return true;
+    return FOUND_YES;
+}
+
+bool sample_has(struct store *store, uint32_t n)
+{
+    enum found found = sample_get(store, n);
+    assert_int_not_equal(found, FOUND_LATER);
+    return found == FOUND_YES;
 }
 
 struct buffer sample_read_file(const struct sample *sample)

@@ -37,6 +37,9 @@ void sample_remove(struct store *store, uint32_t first, uint32_t end);
 void sample_write_old(const struct sample *sample, uint32_t first, uint32_t end, uint8_t schema);
 // The number of records from first to end. Each one in the store must have the right value.
 uint32_t sample_count(struct store *store, uint32_t first, uint32_t end);
+// Reads one record, which must have the right value.
+enum found sample_get(struct store *store, uint32_t n);
+// The same; the test fails if the read does.
 bool sample_has(struct store *store, uint32_t n);
 
 // The whole data file. The caller clears the buffer.

@@ -5,6 +5,7 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS 30000
@@ -62,7 +63,7 @@ static void assert_value(struct store *store, enum store_table table, const char
 {
     struct buffer out;
     buffer_init(&out, 1000);
-    assert_true(store_get(store, table, key, strlen(key), &out));
+    assert_true(raw_get(store, table, key, strlen(key), &out));
     assert_int_equal(out.size, strlen(value));
     if (out.size > 0)
         assert_memory_equal(out.data, value, out.size);
@@ -73,7 +74,7 @@ static void assert_missing(struct store *store, enum store_table table, const ch
 {
     struct buffer out;
     buffer_init(&out, 1000);
-    assert_false(store_get(store, table, key, strlen(key), &out));
+    assert_false(raw_get(store, table, key, strlen(key), &out));
     assert_int_equal(out.size, 0);
     buffer_clear(&out);
 }
@@ -101,7 +102,7 @@ static void assert_each(struct store *store, enum store_table table, const char 
     struct listing listing = {.left = 1000};
     buffer_init(&listing.text, 10000);
     assert_true(
-        store_each(store, table, from, from != NULL ? strlen(from) : 0, list_entry, &listing));
+        raw_each(store, table, from, from != NULL ? strlen(from) : 0, list_entry, &listing));
     write_u8(&listing.text, 0);
     assert_string_equal((const char *)listing.text.data, expected);
     buffer_clear(&listing.text);
@@ -182,7 +183,7 @@ static void value_is_appended_to_what_the_buffer_holds(void **state)
     struct buffer out;
     buffer_init(&out, 100);
     write_text(&out, "so ");
-    assert_true(store_get(store, STORE_META, "key", 3, &out));
+    assert_true(raw_get(store, STORE_META, "key", 3, &out));
     assert_int_equal(out.size, 8);
     assert_memory_equal(out.data, "so value", 8);
     buffer_clear(&out);
@@ -215,7 +216,7 @@ static void key_and_value_may_hold_any_byte_and_the_longest_key_fits(void **stat
     for (unsigned round = 0; round < 2; round++) {
         struct buffer out;
         buffer_init(&out, sizeof value);
-        assert_true(store_get(store, STORE_BODIES, key, sizeof key, &out));
+        assert_true(raw_get(store, STORE_BODIES, key, sizeof key, &out));
         assert_int_equal(out.size, sizeof value);
         assert_memory_equal(out.data, value, sizeof value);
         buffer_clear(&out);
@@ -293,7 +294,7 @@ static void each_stops_when_the_visitor_says_so(void **state)
     for (unsigned round = 0; round < 2; round++) {
         struct listing listing = {.left = 2};
         buffer_init(&listing.text, 100);
-        assert_false(store_each(store, STORE_SHARES, NULL, 0, list_entry, &listing));
+        assert_false(raw_each(store, STORE_SHARES, NULL, 0, list_entry, &listing));
         assert_int_equal(listing.text.size, strlen("a=1 b=2 "));
         buffer_clear(&listing.text);
         assert_true(store_settle(store, SETTLE_MS));
@@ -306,7 +307,7 @@ static bool get_same_key_of_bodies(void *context, const void *key, size_t key_si
     struct fixture *fixture = context;
     struct buffer out;
     buffer_init(&out, 100);
-    assert_true(store_get(fixture->store, STORE_BODIES, key, key_size, &out));
+    assert_true(raw_get(fixture->store, STORE_BODIES, key, key_size, &out));
     assert_int_equal(out.size, value_size);
     assert_memory_equal(out.data, value, value_size);
     buffer_clear(&out);
@@ -322,11 +323,11 @@ static void visitor_may_look_up_other_entries(void **state)
         if (key[0] == 'm')
             assert_true(store_settle(store, SETTLE_MS));
     }
-    assert_true(store_each(store, STORE_SHARES, NULL, 0, get_same_key_of_bodies, *state));
+    assert_true(raw_each(store, STORE_SHARES, NULL, 0, get_same_key_of_bodies, *state));
     // Entries that have just been written may still be in memory, and must stay there during the
     // walk.
     assert_true(store_settle(store, SETTLE_MS));
-    assert_true(store_each(store, STORE_SHARES, NULL, 0, get_same_key_of_bodies, *state));
+    assert_true(raw_each(store, STORE_SHARES, NULL, 0, get_same_key_of_bodies, *state));
     assert_value(store, STORE_BODIES, "z", "z");
 }
 
@@ -353,7 +354,7 @@ static void schema_is_on_record(void **state)
     struct store *store = store_of(state);
     struct buffer out;
     buffer_init(&out, 100);
-    assert_true(store_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
+    assert_true(raw_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
     struct reader reader = reader_init(out.data, out.size);
     assert_int_equal(read_u32(&reader), STORE_SCHEMA);
     assert_true(reader_is_done(&reader));
@@ -396,7 +397,7 @@ static void compare_with_model(struct model *model)
         key_of(n, key);
         struct buffer out;
         buffer_init(&out, 100);
-        bool is_there = store_get(model->store, STORE_WORKERS, key, strlen(key), &out);
+        bool is_there = raw_get(model->store, STORE_WORKERS, key, strlen(key), &out);
         assert_int_equal(is_there, model->values[n] != 0);
         if (is_there)
             assert_memory_equal(out.data, &model->values[n], sizeof model->values[n]);
@@ -404,7 +405,7 @@ static void compare_with_model(struct model *model)
         expected += is_there;
     }
     model->next = 0;
-    assert_true(store_each(model->store, STORE_WORKERS, NULL, 0, count_model_entry, model));
+    assert_true(raw_each(model->store, STORE_WORKERS, NULL, 0, count_model_entry, model));
     assert_int_equal(model->next, expected);
 }
 

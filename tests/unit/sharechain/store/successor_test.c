@@ -7,6 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "sharechain/store/store.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS 30000
@@ -51,7 +52,7 @@ static bool has_number(struct store *store, uint32_t n, size_t size)
     uint8_t value[300];
     struct buffer out;
     buffer_init_fixed(&out, value, sizeof value);
-    return store_get(store, STORE_SHARES, &n, sizeof n, &out) && out.size == size &&
+    return raw_get(store, STORE_SHARES, &n, sizeof n, &out) && out.size == size &&
            value[0] == (uint8_t)n;
 }
 

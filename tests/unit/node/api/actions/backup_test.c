@@ -12,6 +12,7 @@
 #include <cmocka.h>
 #include "node/config/config_table.h"
 #include "sharechain/store/copy.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/sharechain/store/folder.h"
 
@@ -145,7 +146,7 @@ static void client_gets_configuration_pool_and_store(void **state)
             break;
         json = ask(test, "backup/next", 1);
     }
-    store_each(test->copy, STORE_SHARES, NULL, 0, count, &records);
+    raw_each(test->copy, STORE_SHARES, NULL, 0, count, &records);
     assert_int_equal(records, RECORDS);
 }
 

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 #include "node/base/hex.h"
 #include "node/base/json.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/api/documents/report_ask.h"
 
@@ -389,7 +390,7 @@ static size_t kept_bytes(struct idle_node *node, uint8_t number, uint8_t first)
     const uint8_t key[9] = {0, 0, 0, 0, 0, 0, 0, number, 0};
     struct buffer bytes;
     buffer_init(&bytes, 1000);
-    bool is_there = store_get(node->store, STORE_BLOCKS, key, sizeof(key), &bytes);
+    bool is_there = raw_get(node->store, STORE_BLOCKS, key, sizeof(key), &bytes);
     size_t size = is_there && bytes.data[0] == first ? bytes.size : 0;
     buffer_clear(&bytes);
     return size;

@@ -2,6 +2,7 @@
 #include "node/api/notify/message.h"
 #include "node/api/notify/backlog.h"
 #include "node/api/notify/history.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/api/notify/small_farm.h"
 
 #define NOW_MS INT64_C(1700000000000)
@@ -320,7 +321,7 @@ static void history_drops_its_oldest_entries_also_from_the_store(void **state)
     assert_int_equal(of_owner.count, HISTORY_ADDRESSES_MAX / 20);
     assert_int_equal(of_owner.newest_ms, HISTORY_NODE_MAX + 5); // without the summary
     size_t stored = 0;
-    store_each(store, STORE_META, NULL, 0, count_record, &stored);
+    raw_each(store, STORE_META, NULL, 0, count_record, &stored);
     assert_int_equal(stored, HISTORY_NODE_MAX + HISTORY_ADDRESSES_MAX);
     history_free(history);
     store_close(store);

@@ -1,6 +1,7 @@
 // Records of the book of miners that other versions have written.
 #include <unistd.h>
 #include "node/books/miners/miner_book_parts.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define OLD_WORKERS 3000u
@@ -162,7 +163,7 @@ static struct store *released_records(void)
     struct store *disk = store_lmdb_open(&options, error, sizeof(error));
     struct store *records = store_memory_new();
     assert_non_null(disk);
-    assert_true(store_each(disk, STORE_WORKERS, NULL, 0, copy_record, records));
+    assert_true(raw_each(disk, STORE_WORKERS, NULL, 0, copy_record, records));
     store_close(disk);
     assert_true(unlink(file) == 0 && unlink(lock) == 0 && rmdir(folder) == 0);
     return records;
@@ -174,7 +175,7 @@ static bool assert_saved_again(void *store, const void *key, size_t key_size, co
 {
     struct buffer again;
     buffer_init(&again, 1 << 20);
-    assert_true(store_get(store, STORE_WORKERS, key, key_size, &again));
+    assert_true(raw_get(store, STORE_WORKERS, key, key_size, &again));
     assert_true(again.size >= value_size);
     // The head of figures has the lengths of their arrays, which may grow and move what follows.
     if (RATE_SPANS == released.spans && STRATUM_VERDICTS_COUNT == released.verdicts)
@@ -207,7 +208,7 @@ static void records_of_a_release_are_read_and_written_alike(void **state)
         miner_book_keep_worker(book, book->workers.items[i], now);
         miner_book_keep_history(book, book->workers.items[i], now);
     }
-    store_each(records, STORE_WORKERS, NULL, 0, assert_saved_again, fixture->store);
+    raw_each(records, STORE_WORKERS, NULL, 0, assert_saved_again, fixture->store);
     miner_book_free(book, now);
     store_close(records);
 }

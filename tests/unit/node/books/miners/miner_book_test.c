@@ -1,6 +1,7 @@
 // The book of miners: what it remembers over connections, restarts and jumps of the clock, and what
 // it forgets.
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
+#include "tests/support/raw_store.h"
 
 static void figures_outlive_the_connection(void **state)
 {
@@ -245,7 +246,7 @@ static void changes_are_kept_within_a_minute(void **state)
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     pass_s(fixture, 61);
     miner_book_tick(fixture->book, fixture->now);
-    assert_true(store_get(fixture->store, STORE_WORKERS, key, 1 + (size_t)payout.size, &value));
+    assert_true(raw_get(fixture->store, STORE_WORKERS, key, 1 + (size_t)payout.size, &value));
     buffer_clear(&value);
 }
 
@@ -298,7 +299,7 @@ static void broken_record_is_no_reason_not_to_start(void **state)
     judge(fixture, 1, STRATUM_ACCEPTED, 3);
     restart(fixture, 0);
     buffer_init(&value, 1 << 20);
-    assert_true(store_get(fixture->store, STORE_WORKERS, key, key_size, &value));
+    assert_true(raw_get(fixture->store, STORE_WORKERS, key, key_size, &value));
     for (size_t size = 0; size < value.size; size += 1 + size / 7) {
         store_put(fixture->store, STORE_WORKERS, key, key_size, value.data, size);
         struct miner_book *book = fixture->book;

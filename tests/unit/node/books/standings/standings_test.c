@@ -11,6 +11,7 @@
 #include <cmocka.h>
 #include "node/books/standings/standings_state.h"
 #include "tests/support/hanging_store.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 #include "tests/unit/node/books/standings/standings_naive.h"
 
@@ -305,12 +306,12 @@ static void state_of_an_earlier_release_is_read_and_then_replaced(void **state)
     follower_restart(&world.b);
     assert_int_equal(since_height(&world.b), 1);
     assert_as_of_chain(&world.b, &world.a);
-    for (size_t i = 0;
-         i < 400 && store_get(world.b.port.store, STORE_META, "standings3", 10, &bytes); i++) {
+    for (size_t i = 0; i < 400 && raw_get(world.b.port.store, STORE_META, "standings3", 10, &bytes);
+         i++) {
         buffer_reset(&bytes);
         grow(&world, &world.b, 8, SPACING);
     }
-    assert_false(store_get(world.b.port.store, STORE_META, "standings3", 10, &bytes));
+    assert_false(raw_get(world.b.port.store, STORE_META, "standings3", 10, &bytes));
     follower_restart(&world.b);
     assert_int_equal(since_height(&world.b), 1);
     buffer_clear(&bytes);
@@ -358,7 +359,7 @@ static void long_chain_is_counted_in_steps_and_saved_once_in_small_records(void 
     assert_as_of_chain(&world.a, &world.a);
     assert_int_equal(store_durable(store), 0); // nothing while the node catches up
     follow(world.a.standings);
-    store_each(store, STORE_META, NULL, 0, note_largest, &largest);
+    raw_each(store, STORE_META, NULL, 0, note_largest, &largest);
     assert_int_equal(largest, 4000);
     uint64_t puts = store_durable(store);
     grow(&world, &world.a, 100, SPACING);

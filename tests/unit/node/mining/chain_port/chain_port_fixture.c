@@ -1,4 +1,5 @@
 #include "tests/support/count_entry.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -124,7 +125,7 @@ uint32_t port_node_height(const struct port_node *node)
 size_t port_node_entries(const struct port_node *node, enum store_table table)
 {
     size_t count = 0;
-    store_each(node->store, table, NULL, 0, count_entry, &count);
+    raw_each(node->store, table, NULL, 0, count_entry, &count);
     return count;
 }
 
@@ -223,7 +224,7 @@ static bool give_header(void *context, const void *key, size_t key_size, const v
 
 void port_node_give_headers(struct port_node *node, const struct port_node *from)
 {
-    store_each(from->store, STORE_HEADERS, NULL, 0, give_header, node->chain);
+    raw_each(from->store, STORE_HEADERS, NULL, 0, give_header, node->chain);
 }
 
 void port_node_give_daemon(struct port_node *node, const struct port_node *from)
@@ -366,5 +367,5 @@ void port_assert_clean(struct port_node *node, int64_t clock_s)
         assert_in_range(old, root > 0, height - root + (root > 0));
     else
         assert_in_range(old, 2 * root, 2 * height);
-    store_each(node->store, STORE_META, NULL, 0, refuse_proof_mark, NULL);
+    raw_each(node->store, STORE_META, NULL, 0, refuse_proof_mark, NULL);
 }

@@ -17,6 +17,7 @@
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/identity_file.h"
 #include "node/mining/swarm/swarm_state.h"
+#include "tests/support/raw_store.h"
 #include "tests/unit/node/node_fixture.h"
 
 #define KEY      "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -237,7 +238,7 @@ static void identity_and_mark_are_the_same_after_a_restart(void **state)
     uint8_t salt[RECORD_SALT_SIZE], expected[16];
     struct buffer value;
     buffer_init_fixed(&value, salt, sizeof(salt));
-    assert_true(store_get(node->store, STORE_META, "work_salt", 9, &value));
+    assert_true(raw_get(node->store, STORE_META, "work_salt", 9, &value));
     record_node_tag(&view.identity->sign_key, salt, expected);
     assert_memory_equal(swarm_node_tag(node->mining.swarm), expected, sizeof(expected));
 }
