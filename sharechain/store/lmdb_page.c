@@ -213,13 +213,20 @@ void lmdb_cache_clear(struct lmdb_cache *cache)
 static bool load_cached(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref,
                         uint8_t *page)
 {
-    size_t slot = ref->number % LMDB_CACHE_PAGES;
-    if (pages->cache == NULL || pages->cache->numbers[slot] != ref->number)
+    struct lmdb_cache *cache = pages->cache;
+    size_t slot = 0;
+    if (cache == NULL)
         return false;
-    memcpy(page, pages->cache->bytes + slot * pages->size, pages->size);
+    while (slot < LMDB_CACHE_PAGES && cache->numbers[slot] != ref->number)
+        slot++;
+    if (slot == LMDB_CACHE_PAGES)
+        return false;
+    cache->used[slot] = ++cache->uses;
+    memcpy(page, cache->bytes + slot * pages->size, pages->size);
     return has_valid_header(page, pages->size, ref) && is_within_bounds(page, ref);
 }
 
+// Replaces the page that was used longest ago, so that leaves do not displace the path to them.
 static void add_to_cache(const struct lmdb_pages *pages, uint64_t number, const uint8_t *page)
 {
     struct lmdb_cache *cache = pages->cache;
@@ -228,8 +235,12 @@ static void add_to_cache(const struct lmdb_pages *pages, uint64_t number, const 
         cache->bytes = memory_resize(NULL, LMDB_CACHE_PAGES, pages->size);
         cache->page_size = pages->size;
     }
-    cache->numbers[number % LMDB_CACHE_PAGES] = number;
-    memcpy(cache->bytes + number % LMDB_CACHE_PAGES * pages->size, page, pages->size);
+    size_t slot = 0;
+    for (size_t i = 1; i < LMDB_CACHE_PAGES; i++)
+        slot = cache->used[i] < cache->used[slot] ? i : slot;
+    cache->numbers[slot] = number;
+    cache->used[slot] = ++cache->uses;
+    memcpy(cache->bytes + slot * pages->size, page, pages->size);
 }
 
 int lmdb_page_load(const struct lmdb_pages *pages, const struct lmdb_page_ref *ref, uint8_t *page)

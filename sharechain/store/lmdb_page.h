@@ -16,6 +16,8 @@
 #define LMDB_CACHE_PAGES 128
 struct lmdb_cache {
     uint64_t numbers[LMDB_CACHE_PAGES]; // 0: the slot is free
+    uint64_t used[LMDB_CACHE_PAGES];    // `uses` at the last use of the slot
+    uint64_t uses;
     uint8_t *bytes;
     size_t page_size;
 };
