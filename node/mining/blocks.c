@@ -69,8 +69,8 @@ static void offer_again(struct node_blocks *blocks, struct ledger_block *block, 
         backend_submit_block(blocks->daemons->backend, &block->id, bytes.data, bytes.size);
         block->find.is_offered = true;
     }
-    block->find.is_due = kept == FOUND_LATER;
-    blocks->has_due |= block->find.is_due;
+    block->find.due_reason = kept == FOUND_LATER ? reason : NULL;
+    blocks->has_due |= kept == FOUND_LATER;
     buffer_clear(&bytes);
 }
 
@@ -79,8 +79,8 @@ static void offer_due(struct node_blocks *blocks)
     struct ledger_list found = ledger_found(blocks->books->ledger, blocks->coin);
     blocks->has_due = false;
     for (size_t i = 0; i < found.count; i++) {
-        if (found.items[i]->find.is_due)
-            offer_again(blocks, found.items[i], "the disk responds again");
+        if (found.items[i]->find.due_reason != NULL)
+            offer_again(blocks, found.items[i], found.items[i]->find.due_reason);
     }
 }
 

@@ -23,11 +23,11 @@ struct block_find {
     bool has_fate;            // a daemon has reported a final result
     enum block_fate fate;
     char reason[128];
-    uint64_t found_ns; // of net_clock_ns; 0: found before this start
-    bool is_carried;   // it comes from the store of an earlier pool
-    bool is_kept;      // the whole block is in the store, to be submitted again
-    bool is_due;       // to be submitted again once the disk responds
-    bool is_offered;   // submitted again, and without a result since
+    uint64_t found_ns;      // of net_clock_ns; 0: found before this start
+    bool is_carried;        // it comes from the store of an earlier pool
+    bool is_kept;           // the whole block is in the store, to be submitted again
+    const char *due_reason; // for offering it once the disk has supplied its bytes; NULL: none
+    bool is_offered;        // submitted again, and without a result since
 };
 
 // Private to the ledger.

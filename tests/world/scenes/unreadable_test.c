@@ -94,3 +94,18 @@ WORLD_TEST(payment_of_the_auxiliary_coin_is_reported_once_the_shares_are_read)
     world_advance(world, 2 * MINUTE);
     assert_int_equal(inbox_count(hook, payment), 1);
 }
+
+WORLD_TEST(block_that_is_submitted_after_a_late_read_is_logged_with_its_cause)
+{
+    struct scene scene = scene_begin(world);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    coin_daemon_stop(scene.daemon);
+    failing = RECORD_FIND;
+    struct coin_daemon *empty = coin_daemon_new(world, "daemon", "devchain");
+    world_advance(world, MINUTE);
+    failing = RECORD_KINDS_COUNT;
+    assert_int_equal(coin_daemon_height(empty), 0);
+    world_until(world, coin_daemon_height(empty) == 1, MINUTE);
+    assert_contains(shoal_log(scene.node), "not on the daemon's chain");
+}
