@@ -187,7 +187,7 @@ static int64_t passed_seconds(const struct tally *tally, const struct miner_stre
                               struct now now)
 {
     int64_t now_s = wall_seconds(now.wall);
-    int64_t came_at = now_s - (now.mono.ms - tally->rate.started.ms) / 1000;
+    int64_t came_at = wall_seconds(to_wall(tally->rate.started, now));
     int64_t begin = stretch->begins_at, end = stretch->begins_at + stretch->length_s;
     if (came_at >= end && stretch->accepted + stretch->rejected == 0)
         return 0;

@@ -63,10 +63,15 @@ static inline int tear_down(void **state)
     return 0;
 }
 
+static inline void pass_ms(struct fixture *fixture, int64_t ms)
+{
+    fixture->now.mono.ms += ms;
+    fixture->now.wall.ms += ms;
+}
+
 static inline void pass_s(struct fixture *fixture, int64_t seconds)
 {
-    fixture->now.mono.ms += seconds * 1000;
-    fixture->now.wall.ms += seconds * 1000;
+    pass_ms(fixture, seconds * 1000);
 }
 
 // The program ends and begins anew: the monotonic clock begins somewhere else.

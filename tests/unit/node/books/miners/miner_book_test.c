@@ -136,6 +136,20 @@ static void stretch_of_a_beginner_begins_with_him(void **state)
     assert_int_equal(list.items[143].passed_s, 450);
 }
 
+static void past_stretch_has_the_same_length_at_any_moment(void **state)
+{
+    struct fixture *fixture = *state;
+    pass_s(fixture, 400);
+    pass_ms(fixture, 500);
+    connect_as(fixture, 1, 1, "rig");
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    pass_s(fixture, 600);
+    for (int i = 0; i < 10; i++) {
+        pass_ms(fixture, 100);
+        assert_int_equal(get_history(fixture, MINER_DAY).items[142].passed_s, 200);
+    }
+}
+
 static void what_is_older_than_the_history_falls_out_of_it(void **state)
 {
     struct fixture *fixture = *state;
@@ -500,6 +514,7 @@ int main(void)
         BOOK_TEST(address_sums_up_its_workers),
         BOOK_TEST(history_has_a_place_for_every_ten_minutes_of_a_day),
         BOOK_TEST(stretch_of_a_beginner_begins_with_him),
+        BOOK_TEST(past_stretch_has_the_same_length_at_any_moment),
         BOOK_TEST(what_is_older_than_the_history_falls_out_of_it),
         BOOK_TEST(restart_loses_nothing),
         BOOK_TEST(each_worker_has_a_history_that_outlives_a_restart),
