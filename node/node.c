@@ -203,12 +203,19 @@ static bool load_chain(struct node *node, char error[NODE_ERROR_SIZE])
     return true;
 }
 
-static bool open_books(struct node *node, char error[NODE_ERROR_SIZE])
+// The intake comes second: it may fill the disk, and the swarm must save a new identity.
+static bool open_swarm_and_take_in(struct node *node, char error[NODE_ERROR_SIZE])
 {
     struct net_loop *loop = node->core.loop;
-    if (!intake_run(&node->intake, wall_seconds(net_loop_now(loop).wall), error))
+    if (!swarm_open(node->mining.swarm, error) ||
+        !intake_run(&node->intake, wall_seconds(net_loop_now(loop).wall), error))
         return false;
     net_loop_renew_now(loop); // this may have taken minutes
+    return true;
+}
+
+static bool open_books(struct node *node, char error[NODE_ERROR_SIZE])
+{
     if (!books_open(&node->books, error))
         return false;
     snprintf(error, NODE_ERROR_SIZE, "the stored blocks cannot be read");
@@ -281,17 +288,17 @@ static bool open_servers(struct node *node, char error[NODE_ERROR_SIZE])
 
 // Nothing happens in the parts until the loop runs. A process that takes over does the slow steps
 // before takeover_join, from which on miners wait; it gets the ports of peers and the latest
-// records there. In any other, a missing seed is reported before the node listens to miners.
+// records there. In any other, the node listens to miners only after it has found a seed in its
+// configuration and has ended the intake, so that they use their backup pool until then.
 static bool open_parts(struct node *node, char error[NODE_ERROR_SIZE])
 {
     struct takeover *takeover = node->options.takeover;
     if (!check_built_in(&node->options, error) || !open_store(node, error))
         return false;
     make_mining(node);
-    struct swarm *swarm = node->mining.swarm;
-    return load_chain(node, error) && (takeover != NULL || swarm_open(swarm, error)) &&
+    return load_chain(node, error) && (takeover != NULL || open_swarm_and_take_in(node, error)) &&
            mining_open(&node->mining, error) && takeover_join(takeover, &node->upgrade, error) &&
-           (takeover == NULL || swarm_open(swarm, error)) && open_books(node, error) &&
+           (takeover == NULL || open_swarm_and_take_in(node, error)) && open_books(node, error) &&
            open_documents(node, error) && open_servers(node, error) &&
            takeover_finish(takeover, &node->upgrade, error);
 }

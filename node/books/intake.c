@@ -34,6 +34,13 @@ static bool refuse(char error[NODE_ERROR_SIZE])
     return false;
 }
 
+static void open_kept(const struct intake *intake, struct pool_kept *kept)
+{
+    log_event(intake->log, LOG_INFO, "store", "taking in the payments of an earlier pool",
+              LOG_TEXT("file", kept->name), LOG_U64("file_bytes", kept->bytes));
+    pool_kept_open(kept, intake->data, intake->pool);
+}
+
 bool intake_open(struct intake *intake, char error[NODE_ERROR_SIZE])
 {
     if (!pool_kept_list(intake->data, &intake->kept, &intake->kept_count)) {
@@ -46,7 +53,7 @@ bool intake_open(struct intake *intake, char error[NODE_ERROR_SIZE])
         if (taken == FOUND_LATER)
             return refuse(error);
         if (taken == FOUND_NO)
-            pool_kept_open(&intake->kept[i], intake->data, intake->pool);
+            open_kept(intake, &intake->kept[i]);
     }
     return true;
 }
@@ -104,7 +111,7 @@ static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_m
 {
     uint8_t stamp[STAMP_SIZE];
     if (!intake->is_live)
-        pool_kept_open(kept, intake->data, intake->pool);
+        open_kept(intake, kept);
     merge->from = kept->store;
     merge->from_pool = &kept->pool;
     merge->result = POOL_MERGE_OK;

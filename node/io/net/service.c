@@ -154,6 +154,14 @@ void net_service_restart(void)
         set_watchdog(net_service_watchdog_ms() + START_MS);
 }
 
+// This also extends the watchdog, which limits a restart within the process.
+void net_service_extend_start(void)
+{
+    char lines[48];
+    snprintf(lines, sizeof(lines), "EXTEND_TIMEOUT_USEC=%" PRId64, START_MS * INT64_C(1000));
+    (void)net_service_notify(lines);
+}
+
 struct net_service *net_service_new(struct net_loop *loop, struct log *log, const char *status)
 {
     char lines[256];

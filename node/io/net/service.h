@@ -30,6 +30,8 @@ struct net_service *net_service_new(struct net_loop *loop, struct log *log, cons
 // Reports a restart within this process. Until the next net_service_new, the watchdog allows the
 // time of a start.
 void net_service_restart(void);
+// Reports that a long start makes progress. The manager allows the time of a start from now on.
+void net_service_extend_start(void);
 void net_service_free(struct net_service *service); // accepts NULL
 
 #endif

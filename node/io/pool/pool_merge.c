@@ -1,9 +1,9 @@
 #include "node/io/pool/pool_merge.h"
 #include <string.h>
+#include "node/io/net/service.h"
 
 #define RECORDS_AT_ONCE 1024
-#define PENDING_MAX     (2u << 20)
-#define LIVE_BYTES_MAX  (2u << 20) // about 25,000 payments
+#define STEP_BYTES      (2u << 20) // about 25,000 payments
 #define WAIT_MS         1000
 // A slow disk may need seconds for a commit, a broken one never finishes it.
 #define WAITS_MAX 60
@@ -59,14 +59,19 @@ static bool write_pending(struct store *store)
     return !store_is_nearly_full(store);
 }
 
-static void keep_memory_small(struct pool_merge *merge)
+// Each step ends with a commit, which keeps memory small. A live upgrade cannot commit yet.
+static void count_read(struct pool_merge *merge, size_t bytes)
 {
-    if (merge->result != POOL_MERGE_OK)
+    merge->step_bytes += bytes;
+    if (merge->result != POOL_MERGE_OK || merge->step_bytes <= STEP_BYTES)
         return;
-    if (merge->is_live && merge->bytes > LIVE_BYTES_MAX)
+    if (merge->is_live) {
         merge->result = POOL_MERGE_TOO_LARGE;
-    if (!merge->is_live && store_pending_bytes(merge->to) > PENDING_MAX &&
-        !write_pending(merge->to))
+        return;
+    }
+    merge->step_bytes = 0;
+    net_service_extend_start();
+    if (!write_pending(merge->to))
         merge->result = POOL_MERGE_WRITE_FAILED;
 }
 
@@ -94,10 +99,8 @@ static bool visit(void *context, struct bytes_view key, struct bytes_view value)
     }
     const struct bytes_view rest = {key.data + skipped, key.size - skipped};
     bool goes_on = walk->visitor(walk->context, rest, value);
-    if (walk->store == merge->from) {
-        merge->bytes += key.size + value.size;
-        keep_memory_small(merge);
-    }
+    if (walk->store == merge->from)
+        count_read(merge, key.size + value.size);
     return goes_on && merge->result == POOL_MERGE_OK;
 }
 

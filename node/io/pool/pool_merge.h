@@ -24,7 +24,7 @@ struct pool_merge {
     const struct pool *from_pool, *to_pool;
     bool is_live; // in a live upgrade, miners wait and puts stay in memory
     enum pool_merge_result result;
-    uint64_t bytes; // read from earlier stores
+    size_t step_bytes; // read from earlier stores since the last commit
 };
 
 // A coin by its numbers in both stores.

@@ -266,6 +266,20 @@ WORLD_TEST(live_upgrade_takes_in_a_store_of_the_release_before)
     run_shell(world_text(world, "cmp '" KEPT_FOLDER "/chain/" KEPT_ID ".mdb' '%s'", store));
 }
 
+// A miner whose connection is refused changes to its backup pool. An unanswered one waits.
+WORLD_TEST(intake_is_announced_and_ends_before_the_node_listens_to_miners)
+{
+    struct scene scene = scene_begin(world);
+    shoal_stop(scene.node);
+    give_kept_store(scene.node);
+    shoal_start(scene.node);
+    const char *log = strstr(shoal_log(scene.node), "taking in the payments of an earlier pool");
+    assert_non_null(log);
+    log = strstr(log, "payments of an earlier pool taken in");
+    assert_non_null(log);
+    assert_contains(log, "listening for miners");
+}
+
 WORLD_TEST(backup_has_the_payments_and_an_older_one_takes_them_in_again)
 {
     struct scene scene = scene_begin(world);

@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
 #include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/books/intake.h"
@@ -30,6 +33,7 @@ struct test_store {
     size_t puts_count;
     uint64_t pending, pending_max;
     bool is_full;
+    bool is_nearly_full; // and so fast that nothing waits
 };
 
 struct fixture {
@@ -49,7 +53,7 @@ static uint64_t add(struct store *store, struct store_entry *entry)
     if (test->puts_count < PUTS_MAX)
         test->puts[test->puts_count++] =
             memory_copy(entry, sizeof(*entry) + store_entry_size(entry));
-    test->pending += store_entry_size(entry);
+    test->pending += test->is_nearly_full ? 0 : store_entry_size(entry);
     test->pending_max = test->pending > test->pending_max ? test->pending : test->pending_max;
     return test->memory->add(store, entry);
 }
@@ -70,6 +74,11 @@ static bool settle(struct store *store, unsigned timeout_ms)
 static enum store_health health(const struct store *store)
 {
     return test_store_of(store)->is_full ? STORE_DISK_FULL : STORE_HEALTHY;
+}
+
+static bool is_nearly_full(const struct store *store)
+{
+    return test_store_of(store)->is_nearly_full;
 }
 
 __attribute__((format(printf, 1, 2))) static void run_shell(const char *format, ...)
@@ -100,6 +109,7 @@ static int set_up(void **state)
     used->kind.pending_bytes = pending_bytes;
     used->kind.settle = settle;
     used->kind.health = health;
+    used->kind.is_nearly_full = is_nearly_full;
     used->store->kind = &used->kind;
     return 0;
 }
@@ -253,7 +263,7 @@ static void assert_completed_by_a_restart(struct fixture *fixture)
     struct test_store *used = &fixture->used;
     assert_true(has_gap(fixture, used->store, GAP_NOT_TAKEN));
     assert_true(used->pending_max < MEMORY_MAX);
-    used->is_full = false;
+    used->is_full = used->is_nearly_full = false;
     used->pending = 0;
     assert_true(start(fixture, used->store, false));
     assert_false(has_gap(fixture, used->store, GAP_NOT_TAKEN));
@@ -270,6 +280,32 @@ static void full_disk_leaves_a_gap_until_the_next_start(void **state)
     fixture->used.is_full = true;
     assert_true(start(fixture, fixture->used.store, false));
     assert_completed_by_a_restart(fixture);
+}
+
+static void last_room_of_a_fast_disk_is_left_free(void **state)
+{
+    struct fixture *fixture = *state;
+    add_many_payments(fixture);
+    fixture->used.is_nearly_full = true;
+    assert_true(start(fixture, fixture->used.store, false));
+    assert_completed_by_a_restart(fixture);
+}
+
+static void large_ledger_gets_more_time_from_the_service_manager(void **state)
+{
+    struct fixture *fixture = *state;
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    char lines[64] = "";
+    int manager = socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0);
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s/manager", fixture->data);
+    assert_int_equal(bind(manager, (const struct sockaddr *)&address, sizeof(address)), 0);
+    add_many_payments(fixture);
+    setenv("NOTIFY_SOCKET", address.sun_path, 1);
+    assert_true(start(fixture, fixture->used.store, false));
+    unsetenv("NOTIFY_SOCKET");
+    assert_true(recv(manager, lines, sizeof(lines) - 1, 0) > 0);
+    assert_string_equal(lines, "EXTEND_TIMEOUT_USEC=900000000");
+    close(manager);
 }
 
 static void live_upgrade_leaves_a_large_ledger_to_the_next_start(void **state)
@@ -356,6 +392,8 @@ int main(void)
         TEST(start_after_a_crash_at_any_put_gives_the_same_records),
         TEST(failed_read_is_stated_and_made_up_at_the_next_start),
         TEST(full_disk_leaves_a_gap_until_the_next_start),
+        TEST(last_room_of_a_fast_disk_is_left_free),
+        TEST(large_ledger_gets_more_time_from_the_service_manager),
         TEST(live_upgrade_leaves_a_large_ledger_to_the_next_start),
         TEST(work_of_separate_stores_is_added_once),
         TEST(store_of_an_unknown_pool_is_a_gap_and_mixes_no_coins),
