@@ -372,6 +372,8 @@ export const payments = {
             markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
             if (last === null)
                 return;
+            if (last.is_earlier_coin) // it has no page of a miner
+                address.removeAttribute('href');
             related.card.hidden = last.related.length === 0;
             if (last.related.length > 0)
                 setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);

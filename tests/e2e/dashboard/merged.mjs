@@ -36,6 +36,18 @@ async function judgeWords(watched, scene) {
     check('a miner without one sees what to do', true);
 }
 
+async function judgeEarlierCoin(watched, scene) {
+    const change = (document) => Object.assign(document, document.document !== 'payments' ? {} : {
+        is_earlier_coin: true, chain: 'bitcoin', coin: 'BTC', related: [] });
+    await watched.whileChanged(change, async () => {
+        await watched.goTo(`payments/${scene.address('p2wpkh')}?by=year`);
+        await watched.waitForText('#payments', 'in an earlier pool');
+        check('payments of an earlier coin have its unit, and no link to a block or a miner',
+              (await watched.text('#payments')).includes('BTC') &&
+              await watched.page.locator('#payments td a, .whole-id a[href]').count() === 0);
+    });
+}
+
 // The payments of an auxiliary address, and the file that the browser saves.
 async function judgePayments(watched, scene) {
     const address = scene.auxAddress('ana');
@@ -140,6 +152,7 @@ export async function judgeMerged(browser) {
     await scene.mine(rigs, BLOCKS);
     await part('words', () => judgeWords(watched, scene));
     await part('payments', () => judgePayments(watched, scene));
+    await part('an earlier coin', () => judgeEarlierCoin(watched, scene));
     await part('commands', () => judgeCommands(scene));
     const { aux: { blocks: [block] } } = await scene.node.ask('blocks');
     for (const name of ['', 'miners', 'pool', 'blocks', `block/${block.id}`,
