@@ -1,4 +1,3 @@
-#include "node/io/pool/pool_coins.h"
 #include "node/api/documents/report.h"
 #include <assert.h>
 #include <stdarg.h>
@@ -7,6 +6,7 @@
 #include "node/api/routing/route.h"
 #include "node/api/documents/report_parts.h"
 #include "node/coin/address_typed.h"
+#include "node/io/pool/pool_coins.h"
 
 void report_call_init(struct report_call *call, const struct report_document *document,
                       enum api_role role)

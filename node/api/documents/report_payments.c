@@ -411,7 +411,7 @@ static bool read_prices(struct report_call *call, const struct payments_call *pa
     const struct api_value *aux_price = report_value(call, "aux_price");
     char error[PRICES_ERROR_SIZE];
     if (aux_price->is_given && !payments->is_aux && !payments->has_other)
-        report_fail(call, 400, "aux_price", "this pool has no auxiliary chain");
+        report_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
     else if (aux_price->is_given && price->is_given && payments->is_aux)
         report_fail(call, 400, "price",
                     "the file of an auxiliary address has one coin: give only one price");

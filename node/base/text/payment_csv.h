@@ -15,8 +15,8 @@ struct old_prices {
 
 struct payment_csv {
     struct csv csv;
-    struct prices
-        prices[COINS_RECORDED_MAX];      // without any, the columns price and value are missing
+    // Without any, the columns price and value are missing.
+    struct prices prices[COINS_RECORDED_MAX];
     size_t unpriced[COINS_RECORDED_MAX]; // rows in which those columns are empty
     struct old_prices old[COINS_RECORDED_MAX];
 };

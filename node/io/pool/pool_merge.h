@@ -2,7 +2,7 @@
 // into the store in use. The books decide about records of CARRY_MERGE (node/books/intake.h).
 //
 // The earlier store never changes, and a merge that is repeated adds nothing twice. So a merge that
-// a crash or a full disk has ended is simply done again. It blocks on the disk, and keeps a few
+// a crash or a full disk has ended is done again. It blocks on the disk, and keeps a few
 // megabytes in memory. After a failure, no function reads or writes any more.
 #ifndef SHOAL_NODE_IO_POOL_POOL_MERGE_H
 #define SHOAL_NODE_IO_POOL_POOL_MERGE_H
