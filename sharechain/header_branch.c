@@ -39,23 +39,34 @@ static bool is_best(const struct descent *walk)
            header_index_is_best(walk->chain->index, &walk->at);
 }
 
+// A mark that an interrupted walk has left says nothing about the header's ancestors.
+static bool is_at_fork(const struct descent *walk)
+{
+    const struct header_chain *chain = walk->chain;
+    return is_best(walk) &&
+           (walk->at.height > chain->unmarked.height || walk->at.height <= chain->mixed_above);
+}
+
 // If it does not reach the fork, the rest is left in `unmarked`.
 static void mark_down(struct header_chain *chain, struct header_ref from)
 {
     struct descent walk = {chain, from, 0};
     enum found found = FOUND_YES;
-    while (found == FOUND_YES && !is_best(&walk)) {
+    while (found == FOUND_YES && !is_at_fork(&walk)) {
         struct header_ref ref = walk.at;
         found = step_down(&walk, NULL);
         if (found == FOUND_YES)
             header_index_set_best(chain->index, &ref);
     }
     if (found != FOUND_YES) {
+        if (chain->unmarked.height == 0 || walk.at.height < chain->mixed_above)
+            chain->mixed_above = walk.at.height;
         chain->unmarked = walk.at;
         chain->can_mark_on = found == FOUND_LATER || walk.reads > READS_MAX;
     } else if (walk.at.height <= chain->unmarked.height) {
         chain->unmarked.height = 0;
     }
+    header_store_save_index(chain);
 }
 
 void header_branch_resume(struct header_chain *chain)
@@ -69,7 +80,6 @@ void header_branch_switch(struct header_chain *chain, const struct header_node *
     for (int64_t height = old->height; height > chain->best->height; height--)
         header_index_clear_best(chain->index, height);
     mark_down(chain, header_ref_of(chain->best));
-    header_store_save_index(chain);
 }
 
 // Walks from tip down to this height, or until the index knows the rest of the way.
@@ -100,7 +110,7 @@ enum found header_chain_is_on_branch(const struct header_chain *chain,
     bool is_there = walk.at.height == height
                         ? hash_equal(&walk.at.id, id)
                         : header_index_is_best(chain->index, &(struct header_ref){height, *id});
-    return is_there ? FOUND_YES : FOUND_NO;
+    return found_if(is_there);
 }
 
 enum found header_chain_id_at(const struct header_chain *chain, const struct header_node *tip,
@@ -161,7 +171,7 @@ static enum found trace_branch(const struct header_chain *chain, const struct ha
             return found;
     }
     branch->fork = walk.at.height;
-    return branch->side.failed ? FOUND_NO : FOUND_YES;
+    return found_if(!branch->side.failed);
 }
 
 // The height of the last header of the branch that the sender of the locator has.
@@ -184,8 +194,7 @@ static int64_t common_height(const struct header_chain *chain, const struct coin
     return chain->anchor->height;
 }
 
-// Appends the best chain from height first to last. out has room. Returns false if it
-// ends early.
+// Appends the best chain from height first to last. out has room. False if it ends early.
 static bool append_best(const struct header_chain *chain, int64_t first, int64_t last,
                         struct buffer *out)
 {

@@ -34,6 +34,7 @@ struct header_chain {
     struct header_index *index;
     struct header_ref unmarked; // the index lacks the best chain from here down; height 0: no
     bool can_mark_on;           // it does not end at a damaged header
+    int64_t mixed_above;        // marks above this height, up to `unmarked`, may be of any branch
     struct map *waiting;        // id -> struct waiting_header
     struct map *children;       // parent's id -> first struct waiting_header in its ring
     struct hash_set invalid;

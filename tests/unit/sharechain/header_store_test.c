@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "node/base/memory.h"
+#include "tests/support/hanging_store.h"
 #include "tests/unit/sharechain/header_fixture.h"
 
 #define ANCHOR     2016
@@ -297,6 +298,82 @@ static void fork_far_below_the_memory_becomes_the_best_chain(void **state)
     scene_free(scene);
 }
 
+#define FORK 5000 // in a page of the index that is saved
+
+// Replaces the headers above FORK by others with the same work.
+static void add_rival(struct scene *scene)
+{
+    struct header_chain *chain = scene->f.chain;
+    for (size_t i = FORK + 1; i <= LENGTH; i++) {
+        const struct header_node *parent = recall(chain, &scene->nodes[i - 1].id);
+        scene->nodes[i] = *extend(&scene->f, parent, scene->nodes[i].time + (i == FORK + 1));
+    }
+    header_chain_keep_from(chain, INT64_MAX);
+}
+
+static const struct header_node *overtake(struct scene *scene)
+{
+    return extend_by(&scene->f, recall(scene->f.chain, &scene->nodes[LENGTH].id), 1, 150);
+}
+
+static enum found has_rival(const struct scene *scene)
+{
+    const struct header_chain *chain = scene->f.chain;
+    const struct header_node *first = &scene->nodes[FORK + 1];
+    return header_chain_is_on_branch(chain, header_chain_best(chain), first->height, &first->id);
+}
+
+static void finish_upkeep(struct scene *scene)
+{
+    for (size_t i = 0; header_chain_has_upkeep(scene->f.chain); i++) {
+        assert_true(i < LENGTH);
+        header_chain_keep_from(scene->f.chain, INT64_MAX);
+    }
+}
+
+static void deep_reorganisation_resumes_after_late_reads(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct hanging_store hanging;
+    struct hash256 lost;
+    add_rival(scene);
+    store_limit_reads(scene->store);
+    hanging_store_delay(&hanging, scene->store, 7);
+    overtake(scene);
+    assert_int_equal(has_rival(scene), FOUND_LATER);
+    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 0);
+    finish_upkeep(scene);
+    hanging_store_respond(&hanging, scene->store);
+    assert_true(hanging.late_count > 100);
+    assert_false(header_chain_lost(scene->f.chain, &lost));
+    assert_int_equal(has_rival(scene), FOUND_YES);
+    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 2000);
+    restart(scene);
+    assert_int_equal(has_rival(scene), FOUND_YES);
+    scene_free(scene);
+}
+
+static void reorganisations_that_interrupt_each_other_do_not_mix_branches(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new();
+    struct header_chain *chain = scene->f.chain;
+    struct hanging_store hanging;
+    struct hash256 tips[2] = {scene->nodes[LENGTH].id};
+    add_rival(scene);
+    tips[1] = overtake(scene)->id; // its marks reach below the memory, but not the fork
+    store_limit_reads(scene->store);
+    hanging_store_hang(&hanging, scene->store);
+    for (size_t i = 0; i < 2; i++)
+        extend_by(&scene->f, recall(chain, &tips[i]), 2, 150); // each takes the lead
+    hanging_store_respond(&hanging, scene->store);
+    finish_upkeep(scene);
+    assert_int_equal(has_rival(scene), FOUND_YES);
+    assert_int_equal(serve(scene, NULL, FORK, FORK + 1), 2000);
+    scene_free(scene);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -309,6 +386,8 @@ int main(void)
         cmocka_unit_test(chain_ends_before_a_damaged_header_that_a_restart_needs),
         cmocka_unit_test(stale_header_that_arrives_late_is_kept_and_served),
         cmocka_unit_test(fork_far_below_the_memory_becomes_the_best_chain),
+        cmocka_unit_test(deep_reorganisation_resumes_after_late_reads),
+        cmocka_unit_test(reorganisations_that_interrupt_each_other_do_not_mix_branches),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
