@@ -111,9 +111,8 @@ void beside_hand_over(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     const struct link *common = find_entry_link(chain, &home->common);
-    enum found on_best = common == NULL ? old_is_at(chain, home->common_height, &home->common)
-                         : link_is_ancestor(common, chain->best) ? FOUND_YES
-                                                                 : FOUND_NO;
+    enum found on_best = common != NULL ? found_if(link_is_ancestor(common, chain->best))
+                                        : old_is_at(chain, home->common_height, &home->common);
     if (chain->is_damaged || on_best == FOUND_NO)
         sharechain_other_discard(chain);
     if (on_best != FOUND_YES)

@@ -37,9 +37,15 @@ enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8
                       pow_algorithm(chain->pool->chain->pow)->is_slow &&
                       has_own_work(chain, headers + (count - 1) * HEADER_SIZE);
     enum verdict verdict = VERDICT_VALID;
-    for (size_t i = 0; i < count && verdict != VERDICT_INVALID && verdict != VERDICT_LATER; i++)
-        verdict = sharechain_add_hashed_header(chain, headers + i * HEADER_SIZE,
-                                               is_checked ? &header_pow_checked : NULL);
+    for (size_t i = 0; i < count && verdict != VERDICT_INVALID && verdict != VERDICT_LATER; i++) {
+        const uint8_t *bytes = headers + i * HEADER_SIZE;
+        verdict =
+            sharechain_add_hashed_header(chain, bytes, is_checked ? &header_pow_checked : NULL);
+        if (verdict == VERDICT_LATER) {
+            buffer_reset(&chain->home->late_headers);
+            write_bytes(&chain->home->late_headers, bytes, (count - i) * HEADER_SIZE);
+        }
+    }
     return verdict;
 }
 

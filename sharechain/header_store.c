@@ -128,7 +128,7 @@ enum found header_store_read_best(const struct header_chain *chain, int64_t heig
                                   struct buffer *out)
 {
     if (count == 0 || chain->store == NULL)
-        return count == 0 ? FOUND_YES : FOUND_NO;
+        return found_if(count == 0);
     uint8_t key[HEADER_KEY_SIZE];
     struct best_walk walk = {chain, height, height + (int64_t)count, out};
     header_store_key(&(struct header_ref){.height = height}, key);
@@ -136,7 +136,7 @@ enum found header_store_read_best(const struct header_chain *chain, int64_t heig
         .kind = RECORD_HEADER, .from = {key, sizeof(key)}, .visitor = visit_best, .context = &walk};
     if (record_each(chain->store, &records) == FOUND_LATER)
         return FOUND_LATER;
-    return walk.next == walk.end ? FOUND_YES : FOUND_NO;
+    return found_if(walk.next == walk.end);
 }
 
 static void make_page_key(uint32_t number, uint8_t key[PAGE_KEY_SIZE])

@@ -134,10 +134,11 @@ static bool load_share(void *context, struct bytes_view key, struct bytes_view v
 // if the store cannot be read.
 static bool body_complete(struct sharechain *chain, const struct entry *entry)
 {
+    uint8_t byte;
     struct buffer none;
     struct share share;
     struct hash256 pow;
-    buffer_init_fixed(&none, pow.bytes, 0);
+    buffer_init_fixed(&none, &byte, 0);
     enum found found = persist_get(chain, RECORD_BODY, entry, &none);
     if (found != FOUND_NO)
         return found == FOUND_YES;

@@ -90,7 +90,7 @@ enum found sharechain_share_bytes(const struct sharechain *chain, const struct h
     if (found != FOUND_YES)
         return found;
     write_bytes(out, bytes.data, bytes.size);
-    return out->failed ? FOUND_NO : FOUND_YES;
+    return found_if(!out->failed);
 }
 
 enum found sharechain_share_stored(const struct sharechain *chain, const struct hash256 *id,
@@ -102,7 +102,7 @@ enum found sharechain_share_stored(const struct sharechain *chain, const struct 
     if (found != FOUND_YES)
         return found;
     memcpy(pow->bytes, value, 32);
-    return share_decode(chain->pool, bytes.data, bytes.size, share) ? FOUND_YES : FOUND_NO;
+    return found_if(share_decode(chain->pool, bytes.data, bytes.size, share));
 }
 
 void candidate_set_share(struct candidate *candidate, const struct bytes_view *share)

@@ -91,7 +91,7 @@ enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height, 
             break;
         count++;
     }
-    return count > 0 ? FOUND_YES : FOUND_NO;
+    return found_if(count > 0);
 }
 
 bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *id,

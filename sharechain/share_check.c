@@ -417,7 +417,7 @@ static enum found find_share(struct sharechain *chain, const struct hash256 *id,
     if (found != FOUND_YES)
         return found;
     *context = context_of(chain, entry->anchor, entry->prev);
-    return context->is_out_of_reach ? FOUND_NO : FOUND_YES;
+    return found_if(!context->is_out_of_reach);
 }
 
 enum found sharechain_share_outputs(struct sharechain *chain, const struct hash256 *id,
@@ -463,5 +463,5 @@ enum found sharechain_aux_block(struct sharechain *chain, const struct hash256 *
         write_bytes(out, txs->bytes, txs->size);
     }
     buffer_clear(&parent);
-    return is_made && !out->failed ? FOUND_YES : FOUND_NO;
+    return found_if(is_made && !out->failed);
 }

@@ -71,6 +71,7 @@ struct sharechain *sharechain_new(const struct env *env, const struct pool *pool
     struct chain_home *home = memory_new(1, sizeof(*home));
     struct header_chain_events header_events = {home, on_header_good, on_header_invalid};
     *home = (struct chain_home){.own = chain, .daemon_height = -1, .tidied_header = -1};
+    buffer_init(&home->late_headers, SIZE_MAX);
     chain->env = env;
     chain->pool = pool;
     chain->store = store;
@@ -162,6 +163,7 @@ void sharechain_free(struct sharechain *chain)
     header_chain_free(headers);
     free(home->lost_records);
     free(home->ended_serials);
+    buffer_clear(&home->late_headers);
     free(home);
 }
 
@@ -475,6 +477,11 @@ bool sharechain_has_share(const struct sharechain *chain, const struct hash256 *
 uint64_t sharechain_pending_bytes(const struct sharechain *chain)
 {
     return chain->store == NULL ? 0 : store_pending_bytes(chain->store);
+}
+
+bool sharechain_disk_is_silent(const struct sharechain *chain)
+{
+    return chain->store != NULL && store_is_silent(chain->store);
 }
 
 const struct pool *sharechain_pool(const struct sharechain *chain)

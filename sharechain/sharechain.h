@@ -69,7 +69,8 @@ enum verdict sharechain_add_hashed_header(struct sharechain *chain,
                                           const uint8_t bytes[HEADER_SIZE],
                                           const struct hash256 *pow);
 // Adds consecutive headers from the node's own daemon, up to an invalid or late one, and returns
-// the last verdict. Of more than a few scrypt headers, it hashes only the last.
+// the last verdict. A late one and those after it wait for sharechain_retry. Of more than a few
+// scrypt headers, it hashes only the last.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
 // True if a share with work waits for this header: one of a proven chain, or one that misses the
@@ -90,7 +91,7 @@ void sharechain_forget_proven(struct sharechain *chain);
 // Drops everything that waits on behalf of a disconnected source.
 void sharechain_forget_source(struct sharechain *chain, uint32_t number);
 
-// True while objects of the own or the other chain wait for the disk.
+// True while headers of the daemon, or objects of the own or the other chain, wait for the disk.
 bool sharechain_awaits_disk(const struct sharechain *chain);
 // Checks these objects again. Must not be called from a callback.
 void sharechain_retry(struct sharechain *chain);
@@ -124,6 +125,8 @@ MUST_USE enum found sharechain_body_bytes(const struct sharechain *chain, const 
 
 // As store_pending_bytes; 0 without a store.
 uint64_t sharechain_pending_bytes(const struct sharechain *chain);
+// As store_is_silent; false without a store.
+bool sharechain_disk_is_silent(const struct sharechain *chain);
 
 const struct pool *sharechain_pool(const struct sharechain *chain);
 struct header_chain *sharechain_headers(const struct sharechain *chain);
@@ -385,8 +388,8 @@ void sharechain_tidy(struct sharechain *chain, int64_t header_height);
 bool sharechain_is_tidy(const struct sharechain *chain);
 
 // Removes the oldest links that section 9 no longer needs, at most links_max per call, and returns
-// their number. sharechain_tidy continues, also after a late read. Needs a store.
-// Must not be called from a callback.
+// their number. sharechain_tidy continues, also after a late read. Needs a store. Must not be
+// called from a callback.
 size_t sharechain_prune(struct sharechain *chain, size_t links_max);
 // While the root is kept, nothing is pruned or replaced: another process reads the store.
 void sharechain_keep_root(struct sharechain *chain, bool is_kept);

@@ -275,6 +275,7 @@ struct chain_home {
     size_t ended_count, ended_capacity;
     uint32_t swept_to; // skeletons of the first of them are removed below this height
     struct sharechain_changes changes;
+    struct buffer late_headers; // the rest of the daemon's last run that had to wait for the disk
 };
 
 struct sharechain {

@@ -307,7 +307,7 @@ static enum found browse_link(struct browse *browse, const struct link *link)
     buffer_clear(&bytes);
     if (found == FOUND_LATER)
         return found;
-    return has_room ? FOUND_YES : FOUND_NO;
+    return found_if(has_room);
 }
 
 enum found sharechain_browse(const struct sharechain *chain, const struct share_browse *wanted,
@@ -317,7 +317,7 @@ enum found sharechain_browse(const struct sharechain *chain, const struct share_
     *next = 0;
     if (wanted->script != NULL && !script_find(chain, wanted->script, false, &browse.script))
         return FOUND_NO;
-    enum found room = browse_loose(&browse) ? FOUND_YES : FOUND_NO;
+    enum found room = found_if(browse_loose(&browse));
     uint64_t from_height = wanted->from >> POSITION_BITS;
     uint32_t height = chain->best->height;
     if (wanted->from != 0 && from_height < height)
@@ -331,7 +331,7 @@ enum found sharechain_browse(const struct sharechain *chain, const struct share_
     *next = browse.next;
     if (room == FOUND_LATER)
         return room;
-    return browse.count > 0 ? FOUND_YES : FOUND_NO;
+    return found_if(browse.count > 0);
 }
 
 enum found sharechain_each_included(const struct sharechain *chain, const struct hash256 *link,

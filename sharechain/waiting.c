@@ -60,13 +60,17 @@ void waiting_add_disk(struct sharechain *chain, struct waiter *waiter)
 bool sharechain_awaits_disk(const struct sharechain *chain)
 {
     const struct chain_home *home = chain->home;
-    return map_count(home->own->waits[WAIT_DISK]) > 0 ||
+    return home->late_headers.size > 0 || map_count(home->own->waits[WAIT_DISK]) > 0 ||
            (home->other != NULL && map_count(home->other->waits[WAIT_DISK]) > 0);
 }
 
 void sharechain_retry(struct sharechain *chain)
 {
-    const struct chain_home *home = chain->home;
+    struct chain_home *home = chain->home;
+    struct buffer headers = home->late_headers;
+    buffer_init(&home->late_headers, SIZE_MAX);
+    sharechain_add_daemon_headers(home->own, headers.data, headers.size / HEADER_SIZE);
+    buffer_clear(&headers);
     waiting_wake(home->own, WAIT_DISK, &disk_key, false);
     if (home->other != NULL)
         waiting_wake(home->other, WAIT_DISK, &disk_key, false);

@@ -425,11 +425,16 @@ static bool disk_lags(const struct chain_port *port)
     return sharechain_pending_bytes(port->chain) > PENDING_BYTES_MAX;
 }
 
+static bool has_late_objects(const struct chain_port *port)
+{
+    return port->late_headers.size > 0 || sharechain_awaits_disk(port->chain);
+}
+
 static bool port_is_ready(void *context, uint64_t hashes)
 {
     const struct chain_port *port = context;
-    return port->hashes->done >= hashes && !disk_lags(port) &&
-           !sharechain_awaits_disk(port->chain) && !sharechain_frees_room(port->chain);
+    return port->hashes->done >= hashes && !disk_lags(port) && !has_late_objects(port) &&
+           !sharechain_frees_room(port->chain);
 }
 
 void chain_port_table(struct chain_port *port, struct network_chain *table)
@@ -478,8 +483,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
 
 static bool awaits_disk(const struct chain_port *port)
 {
-    return port->is_daemon_tip_late || port->late_headers.size > 0 ||
-           sharechain_awaits_disk(port->chain);
+    return port->is_daemon_tip_late || has_late_objects(port);
 }
 
 void chain_port_disk_answered(struct chain_port *port)
@@ -496,7 +500,9 @@ void chain_port_tick(struct chain_port *port, struct now now)
         sharechain_retry(port->chain);
     }
     if (mono_is_due(port->tidy_at, now) && !sharechain_is_tidy(port->chain)) {
-        port->tidy_at = mono_after(now.mono, TIDY_MS);
+        // Each step repeats the reads that were late, which a silent disk does not answer.
+        bool is_silent = sharechain_disk_is_silent(port->chain);
+        port->tidy_at = mono_after(now.mono, is_silent ? RETRY_MS : TIDY_MS);
         follow_daemon(port);
         if (disk_lags(port))
             port->tidy_at = mono_after(now.mono, 20 * TIDY_MS);

@@ -51,7 +51,7 @@ void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, u
 
 // Late reads of the store have arrived: the next tick repeats what has waited for them.
 void chain_port_disk_answered(struct chain_port *port);
-// Adds held links whose time has come, and does a step of sharechain_tidy.
+// Repeats late reads, adds held links whose time has come, and does a step of sharechain_tidy.
 void chain_port_tick(struct chain_port *port, struct now now);
 struct mono_time chain_port_next_deadline(const struct chain_port *port);
 

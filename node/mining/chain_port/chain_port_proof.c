@@ -234,7 +234,7 @@ enum found proof_start(const struct chain_proof *proof, int64_t *start)
         if (height > *start && height > proof->trail.first)
             *start = height;
     }
-    return *start < 0 ? FOUND_NO : FOUND_YES;
+    return found_if(*start >= 0);
 }
 
 // Proofs of versions 1 and 2 have no limit, so they forget links below their start.

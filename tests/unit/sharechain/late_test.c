@@ -14,6 +14,7 @@ struct slow_disk {
     const struct store_kind *quick;
     const struct env *env;
     uint64_t cache[CACHED];
+    bool is_always_late; // if a read misses the cache
     size_t late_count;
 };
 
@@ -29,7 +30,7 @@ static bool is_late(struct slow_disk *disk, enum store_table table, const uint8_
         hash = hash * 131 + key[i];
     bool is_cached = disk->cache[hash % CACHED] == hash;
     disk->cache[hash % CACHED] = hash;
-    if (is_cached || env_random_below(disk->env, 2) == 0)
+    if (is_cached || (!disk->is_always_late && env_random_below(disk->env, 2) == 0))
         return false;
     disk->late_count++;
     return true;
@@ -79,7 +80,9 @@ static void grow_and_learn(struct pair *pair, bool is_far)
     else
         pair_grow(pair, &pair->a, 90);
     assert_int_equal(pair->a.told_links - told, port_node_height(&pair->a) - height);
+    speed_up(&disks[0], &pair->a); // its store stands in for the daemon of b
     port_node_give_daemon(&pair->b, &pair->a);
+    pair->a.store->kind = &disks[0].kind;
     pair->sync.clock_s = pair->clock_s;
     assert_true(port_sync_run(&pair->sync));
     port_node_tidy(&pair->a, pair->clock_s);
@@ -110,6 +113,53 @@ static void nodes_sync_serve_prune_and_agree(void **state)
     pair_close(&pair);
 }
 
+struct forger {
+    struct pair *pair;
+    size_t lies;
+};
+
+// Alters one link whose coinbase the other chain cannot check.
+static void alter_body_root(void *context, uint8_t *bytes, size_t size)
+{
+    struct forger *forger = context;
+    const struct pair *pair = forger->pair;
+    const struct sharechain *other = sharechain_other(pair->b.chain);
+    struct share share;
+    struct hash256 id;
+    struct buffer out;
+    assert_true(share_decode(&pair->pool, bytes, size, &share));
+    header_id(share.header, &id);
+    if (forger->lies > 0 || other == NULL ||
+        share.info.link_height != sharechain_whole_from(other) + 20 ||
+        sharechain_link_verdict(pair->a.chain, &id, NULL) != VERDICT_VALID)
+        return;
+    share.info.body_root.bytes[0] ^= 1;
+    buffer_init_fixed(&out, bytes, size);
+    share_encode(&share, &out);
+    forger->lies++;
+}
+
+static void altered_link_whose_skeleton_is_late_comes_from_another_peer(void **state)
+{
+    struct pair pair;
+    struct slow_disk disk;
+    struct forger forger = {.pair = &pair};
+    pair_open(&pair, state, 5);
+    pair_grow_far(&pair, &pair.a);
+    slow_down(&disk, &pair.b);
+    disk.is_always_late = true;
+    pair.sync.meddle = alter_body_root;
+    pair.sync.context = &forger;
+    pair.sync.second = &pair.a;
+    assert_true(port_sync_run(&pair.sync));
+    speed_up(&disk, &pair.b);
+    assert_int_equal(forger.lies, 1);
+    assert_int_equal(pair.sync.faults, 0);
+    assert_int_equal(pair.b.chain->home->generation_last, 1);
+    port_assert_equal(&pair.a, &pair.b);
+    pair_close(&pair);
+}
+
 static void link_whose_body_arrives_after_a_restart_waits_for_its_share(void **state)
 {
     struct pair pair;
@@ -136,6 +186,29 @@ static void link_whose_body_arrives_after_a_restart_waits_for_its_share(void **s
     assert_int_equal(pair.a.told_links, told + 1);
     assert_int_equal(port_node_entries(&pair.a, STORE_SKELETONS), skeletons + 1);
     made_share_clear(&made);
+    pair_close(&pair);
+}
+
+static void pruning_asks_a_silent_disk_once_a_second_and_continues(void **state)
+{
+    struct pair pair;
+    struct hanging_store hanging;
+    pair_open(&pair, state, 4);
+    sharechain_keep_root(pair.a.chain, true);
+    pair_grow(&pair, &pair.a, 1250);
+    sharechain_keep_root(pair.a.chain, false);
+    store_limit_reads(pair.a.store);
+    hanging_store_hang(&hanging, pair.a.store);
+    assert_int_equal(sharechain_prune(pair.a.chain, 1), 0);
+    struct now now = port_now(++pair.clock_s);
+    pair.clock_s += 10;
+    for (; now.mono.ms < port_now(pair.clock_s).mono.ms;
+         now.mono = chain_port_next_deadline(pair.a.port))
+        chain_port_tick(pair.a.port, now);
+    assert_in_range(hanging.reads, 10, 30);
+    hanging_store_respond(&hanging, pair.a.store);
+    port_node_tidy(&pair.a, pair.clock_s);
+    assert_true(sharechain_root_height(pair.a.chain) > 0);
     pair_close(&pair);
 }
 
@@ -182,7 +255,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         IN_VERSION(nodes_sync_serve_prune_and_agree, 2),
         IN_VERSION(nodes_sync_serve_prune_and_agree, 3),
+        IN_VERSION(altered_link_whose_skeleton_is_late_comes_from_another_peer, 3),
         IN_VERSION(link_whose_body_arrives_after_a_restart_waits_for_its_share, 3),
+        IN_VERSION(pruning_asks_a_silent_disk_once_a_second_and_continues, 3),
         IN_VERSION(any_failed_read_refuses_the_load_and_changes_nothing, 3),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -259,6 +259,26 @@ static void chain_on_stale_headers_is_fetched_in_a_flood(void **state)
     scene_close(&scene);
 }
 
+// Both get headers until the present ones have left the node's memory. Then its disk hangs.
+static void age_and_hang(struct scene *scene, struct hanging_store *hanging)
+{
+    for (size_t i = 0; i < HEADER_CHAIN_RECENT + 300; i++)
+        extend(scene);
+    port_node_tidy(&scene->node, scene->clock_s);
+    store_limit_reads(scene->node.store);
+    hanging_store_hang(hanging, scene->node.store);
+}
+
+// The port's deadline is in the future while the disk hangs. Then the disk answers.
+static void wait_and_respond(struct scene *scene, const struct hanging_store *hanging)
+{
+    port_node_tidy(&scene->node, scene->clock_s);
+    assert_true(chain_port_next_deadline(scene->node.port).ms > port_now(scene->clock_s).mono.ms);
+    hanging_store_respond(hanging, scene->node.store);
+    chain_port_disk_answered(scene->node.port);
+    port_node_tidy(&scene->node, scene->clock_s);
+}
+
 static void header_on_a_parent_that_is_late_is_added_when_the_disk_answers(void **state)
 {
     (void)state;
@@ -268,18 +288,55 @@ static void header_on_a_parent_that_is_late_is_added_when_the_disk_answers(void 
     for (size_t i = 0; i < 20; i++)
         extend(&scene);
     const struct header_node *stale = mine(&scene, best_of(&scene.peer)->parent, CHEAP_S);
-    for (size_t i = 0; i < HEADER_CHAIN_RECENT + 300; i++)
-        extend(&scene);
-    port_node_tidy(&scene.node, scene.clock_s);
-    store_limit_reads(scene.node.store);
-    hanging_store_hang(&hanging, scene.node.store);
+    const struct header_node *of_daemon = mine(&scene, stale->parent, CHEAP_S);
+    age_and_hang(&scene, &hanging);
     for (size_t i = 0; i <= BURST; i++) // attempts cost nothing
         assert_int_equal(give(&scene, stale->bytes, 1), VERDICT_LATER);
-    port_node_tidy(&scene.node, scene.clock_s);
-    hanging_store_respond(&hanging, scene.node.store);
-    chain_port_disk_answered(scene.node.port);
-    port_node_tidy(&scene.node, scene.clock_s);
+    // Otherwise sync would conclude that the peer has not supplied it.
+    assert_false(scene.node.table.is_ready(scene.node.port, 0));
+    assert_int_equal(sharechain_add_daemon_headers(scene.node.chain, of_daemon->bytes, 1),
+                     VERDICT_LATER);
+    wait_and_respond(&scene, &hanging);
     assert_true(header_chain_has(sharechain_headers(scene.node.chain), &stale->id));
+    assert_true(header_chain_has(sharechain_headers(scene.node.chain), &of_daemon->id));
+    assert_false(sharechain_awaits_disk(scene.node.chain));
+    scene_close(&scene);
+}
+
+static void share_on_a_header_that_is_late_is_judged_when_the_disk_answers(void **state)
+{
+    (void)state;
+    struct scene scene;
+    struct hanging_store hanging;
+    struct hash256 id;
+    uint32_t source;
+    scene_open(&scene, EASY_BITS);
+    extend(&scene);
+    struct made_share link = make_on(&scene, best_of(&scene.peer), MAKER_LINK);
+    struct made_share invented = link;
+    remove_work(&scene, &invented);
+    age_and_hang(&scene, &hanging);
+    const struct made_share *copies[] = {&invented, &link};
+    for (size_t i = 0; i < 2; i++) {
+        const struct share_arrival arrival = {.source = SOURCE,
+                                              .bytes = copies[i]->bytes,
+                                              .size = copies[i]->size,
+                                              .body = link.body,
+                                              .body_size = link.body_size,
+                                              .is_sync = true};
+        assert_int_equal(sharechain_add_share(scene.node.chain, &arrival), VERDICT_UNKNOWN);
+    }
+    // The header is not requested, and sync pauses instead of blaming a peer.
+    assert_int_equal(sharechain_lacking(scene.node.chain, MISSING_HEADER, &id, &source, 1), 0);
+    assert_false(scene.node.table.is_ready(scene.node.port, 0));
+    wait_and_respond(&scene, &hanging);
+    assert_true(scene.node.table.is_ready(scene.node.port, 0));
+    assert_int_equal(sharechain_link_verdict(scene.node.chain, &link.id, NULL), VERDICT_VALID);
+    assert_int_equal(scene.node.told_links, 1);
+    assert_int_equal(
+        sharechain_share_verdict(scene.node.chain, &invented.id, invented.bytes, invented.size),
+        VERDICT_INVALID);
+    made_share_clear(&link);
     scene_close(&scene);
 }
 
@@ -293,6 +350,7 @@ int main(void)
         cmocka_unit_test(share_with_work_pays_for_its_stale_header),
         cmocka_unit_test(chain_on_stale_headers_is_fetched_in_a_flood),
         cmocka_unit_test(header_on_a_parent_that_is_late_is_added_when_the_disk_answers),
+        cmocka_unit_test(share_on_a_header_that_is_late_is_judged_when_the_disk_answers),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
