@@ -44,6 +44,7 @@ struct now net_loop_now(struct net_loop *loop)
 void net_loop_renew_now(struct net_loop *loop)
 {
     uv_update_time(&loop->uv);
+    (void)net_loop_now(loop); // saved times are converted by the difference of the two clocks
 }
 
 uint64_t net_clock_ns(void)

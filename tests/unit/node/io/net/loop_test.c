@@ -326,6 +326,18 @@ static void wall_clock_is_after_2020_and_now_agrees_with_it(void **state)
     net_loop_free(loop);
 }
 
+static void renewed_clocks_are_of_the_same_moment(void **state)
+{
+    (void)state;
+    struct net_loop *loop = net_loop_new();
+    net_loop_renew_now(loop);
+    int64_t renewed_ms = net_wall_clock(NULL).ms;
+    while (net_wall_clock(NULL).ms == renewed_ms)
+        continue; // work of at most a millisecond
+    assert_true(net_loop_now(loop).wall.ms <= renewed_ms);
+    net_loop_free(loop);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -341,6 +353,7 @@ int main(void)
         cmocka_unit_test(signals_come_as_calls_on_the_loop),
         cmocka_unit_test(system_randomness_differs_from_call_to_call),
         cmocka_unit_test(wall_clock_is_after_2020_and_now_agrees_with_it),
+        cmocka_unit_test(renewed_clocks_are_of_the_same_moment),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
