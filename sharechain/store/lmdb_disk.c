@@ -18,9 +18,19 @@
 // Larger than any single write of LMDB. A disk that truncated such a write has no room for this.
 #define PROBE_BYTES (1 << 20)
 
+// A read that sets the time of access writes to the file system's journal, and can wait for the
+// disk in spite of RWF_NOWAIT. Only the owner of the file may prevent that.
+static int open_for_reads(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    if (fd >= 0)
+        (void)fcntl(fd, F_SETFL, O_NOATIME);
+    return fd;
+}
+
 static int open_snapshot(struct lmdb_disk *disk)
 {
-    int fd = open(disk->folder.data_path, O_RDONLY | O_CLOEXEC);
+    int fd = open_for_reads(disk->folder.data_path);
     if (fd < 0)
         return errno;
     disk->snapshot = (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = disk->snapshot.is_sealed};
@@ -51,7 +61,7 @@ static int adopt_copy(struct lmdb_disk *disk)
 {
     lmdb_env_close(&disk->copy);
     lmdb_env_close(&disk->env);
-    int fd = open(disk->folder.new_path, O_RDONLY | O_CLOEXEC);
+    int fd = open_for_reads(disk->folder.new_path);
     if (fd < 0)
         return errno;
     int result = lmdb_folder_rename_new(&disk->folder);

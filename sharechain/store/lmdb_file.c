@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "node/base/memory.h"
+#include "node/base/thread.h"
 #include "sharechain/store/lmdb_disk.h"
 #include "sharechain/store/lmdb_snapshot.h"
 
@@ -29,24 +30,36 @@ struct lmdb_file {
     atomic_bool has_found_broken, has_found_damaged_record;
     _Atomic uint64_t rescue_bytes;
     atomic_bool is_nearly_full;
-    pthread_mutex_t news_mutex; // protects the next two; never held while the disk works
-    unsigned news;
-    struct store_notice notices[STORE_NOTICE_KINDS];
-    pthread_mutex_t loop_mutex; // protects the next one; never held while the disk works
-    struct lmdb_view loop_view;
-    // Held during a read that may wait, and by the writer after each commit. Protects the rest.
+    _Atomic uint64_t progress_us;
+    // Held during a read that may wait, and by the writer after each commit. Protects the next two.
     pthread_mutex_t mutex;
     struct lmdb_view view;
     pthread_cond_t has_committed;
+    pthread_mutex_t turn_mutex; // held by the thread that gets `mutex` next
+    // The event loop takes the next two, so no thread holds them while the disk works.
+    pthread_mutex_t loop_mutex; // protects the next three
+    struct lmdb_view loop_view;
+    unsigned news;
+    struct store_notice notices[STORE_NOTICE_KINDS];
+    pthread_mutex_t log_mutex; // protects the rest
     struct buffer log;
     bool has_log;
     bool has_lost; // the log exceeded its size
     bool is_closed;
 };
 
+// A mutex is not fair: a thread with many reads would take it again and again before the writer.
+static void lock_in_turn(struct lmdb_file *file)
+{
+    pthread_mutex_lock(&file->turn_mutex);
+    pthread_mutex_lock(&file->mutex);
+    pthread_mutex_unlock(&file->turn_mutex);
+}
+
 static void log_entries(struct lmdb_file *file, const struct store_entry *first,
                         const struct store_entry *last)
 {
+    pthread_mutex_lock(&file->log_mutex);
     for (const struct store_entry *entry = first; file->has_log && !file->has_lost;
          entry = entry->next) {
         const struct lmdb_item item = lmdb_item_of(entry);
@@ -57,18 +70,19 @@ static void log_entries(struct lmdb_file *file, const struct store_entry *first,
         if (entry == last)
             break;
     }
+    pthread_mutex_unlock(&file->log_mutex);
 }
 
 static void pass_notices(struct lmdb_file *file)
 {
-    pthread_mutex_lock(&file->news_mutex);
+    pthread_mutex_lock(&file->loop_mutex);
     for (unsigned kind = 0; kind < STORE_NOTICE_KINDS; kind++) {
         if ((file->disk.news >> kind & 1) != 0)
             file->notices[kind] = file->disk.notices[kind];
     }
     file->news |= file->disk.news;
     file->disk.news = 0;
-    pthread_mutex_unlock(&file->news_mutex);
+    pthread_mutex_unlock(&file->loop_mutex);
 }
 
 static void renew_view(struct lmdb_view *view, const struct lmdb_snapshot *snapshot,
@@ -92,7 +106,7 @@ static void show_to_reader(struct lmdb_file *file, const struct store_entry *fir
     renew_view(&file->loop_view, &disk->snapshot, newest);
     file->loop_view.snapshot.pages.must_not_wait = true;
     pthread_mutex_unlock(&file->loop_mutex);
-    pthread_mutex_lock(&file->mutex);
+    lock_in_turn(file);
     int fd = file->view.snapshot.pages.fd;
     bool is_replaced = fd >= 0 && fd != disk->snapshot.pages.fd;
     renew_view(&file->view, &disk->snapshot, newest);
@@ -144,7 +158,8 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
     struct lmdb_file *file = memory_new(1, sizeof *file);
     pthread_mutex_init(&file->mutex, NULL);
     pthread_mutex_init(&file->loop_mutex, NULL);
-    pthread_mutex_init(&file->news_mutex, NULL);
+    pthread_mutex_init(&file->turn_mutex, NULL);
+    pthread_mutex_init(&file->log_mutex, NULL);
     pthread_cond_init(&file->has_committed, NULL);
     file->view.snapshot.pages.fd = -1;
     file->disk.map_size_first = options->map_size_first;
@@ -158,7 +173,8 @@ struct lmdb_file *lmdb_file_open(const struct lmdb_file_options *options, char *
 static void free_file(struct lmdb_file *file)
 {
     pthread_cond_destroy(&file->has_committed);
-    pthread_mutex_destroy(&file->news_mutex);
+    pthread_mutex_destroy(&file->log_mutex);
+    pthread_mutex_destroy(&file->turn_mutex);
     pthread_mutex_destroy(&file->loop_mutex);
     pthread_mutex_destroy(&file->mutex);
     lmdb_cache_clear(&file->view.cache);
@@ -177,9 +193,11 @@ void lmdb_file_close(struct lmdb_file *file)
         return; // a copy waits for a disk that does not respond
     lmdb_disk_close(&file->disk);
     file->view.snapshot.error = EBADF;
+    pthread_mutex_unlock(&file->mutex);
+    pthread_mutex_lock(&file->log_mutex);
     file->is_closed = true;
     bool has_log = file->has_log;
-    pthread_mutex_unlock(&file->mutex);
+    pthread_mutex_unlock(&file->log_mutex);
     if (!has_log) // else lmdb_file_end_log frees it
         free_file(file);
 }
@@ -250,16 +268,21 @@ bool lmdb_file_is_nearly_full(struct lmdb_file *file)
     return file->is_nearly_full;
 }
 
+uint64_t lmdb_file_progress_us(struct lmdb_file *file)
+{
+    return file->progress_us;
+}
+
 bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice)
 {
     unsigned kind = 0;
-    pthread_mutex_lock(&file->news_mutex);
+    pthread_mutex_lock(&file->loop_mutex);
     while (kind < STORE_NOTICE_KINDS && (file->news >> kind & 1) == 0)
         kind++;
     if (kind < STORE_NOTICE_KINDS)
         *notice = file->notices[kind];
     file->news &= ~(1u << kind);
-    pthread_mutex_unlock(&file->news_mutex);
+    pthread_mutex_unlock(&file->loop_mutex);
     return kind < STORE_NOTICE_KINDS;
 }
 
@@ -282,6 +305,8 @@ static bool read_record(void *context, struct lmdb_item *item)
 {
     struct range_read *read = context;
     struct lmdb_range *range = read->range;
+    if (!read->view->snapshot.pages.must_not_wait)
+        read->file->progress_us = thread_clock_us();
     enum lmdb_record record = lmdb_record_open(range->table, read->view->snapshot.is_sealed, item);
     if (record == LMDB_RECORD_DAMAGED)
         read->file->has_found_damaged_record = true;
@@ -309,7 +334,7 @@ static int read_range(struct lmdb_file *file, const struct lmdb_view *view,
 
 bool lmdb_file_read(struct lmdb_file *file, struct lmdb_range *range)
 {
-    pthread_mutex_lock(&file->mutex);
+    lock_in_turn(file);
     int result = read_range(file, &file->view, range);
     if (result == LMDB_DAMAGED)
         file->has_found_broken = true;
@@ -347,12 +372,12 @@ void lmdb_file_write_entry(enum store_table table, bool is_removal, const struct
 
 bool lmdb_file_begin_log(struct lmdb_file *file, size_t size_max)
 {
-    pthread_mutex_lock(&file->mutex);
+    pthread_mutex_lock(&file->log_mutex);
     bool is_free = !file->has_log;
     if (is_free)
         buffer_init(&file->log, size_max);
     file->has_log = true;
-    pthread_mutex_unlock(&file->mutex);
+    pthread_mutex_unlock(&file->log_mutex);
     return is_free;
 }
 
@@ -366,29 +391,31 @@ bool lmdb_file_await(struct lmdb_file *file, uint64_t sequence)
            pthread_cond_timedwait(&file->has_committed, &file->mutex, &until) != ETIMEDOUT)
         continue;
     bool is_committed = file->view.committed >= sequence;
+    pthread_mutex_lock(&file->log_mutex);
     buffer_clear(&file->log);
     file->has_lost = false;
+    pthread_mutex_unlock(&file->log_mutex);
     pthread_mutex_unlock(&file->mutex);
     return is_committed;
 }
 
 bool lmdb_file_take_log(struct lmdb_file *file, struct buffer *out)
 {
-    pthread_mutex_lock(&file->mutex);
+    pthread_mutex_lock(&file->log_mutex);
     bool is_whole = !file->has_lost;
     write_bytes(out, file->log.data, file->log.size);
     buffer_clear(&file->log);
-    pthread_mutex_unlock(&file->mutex);
+    pthread_mutex_unlock(&file->log_mutex);
     return is_whole;
 }
 
 void lmdb_file_end_log(struct lmdb_file *file)
 {
-    pthread_mutex_lock(&file->mutex);
+    pthread_mutex_lock(&file->log_mutex);
     buffer_clear(&file->log);
     file->has_log = file->has_lost = false;
     bool is_closed = file->is_closed;
-    pthread_mutex_unlock(&file->mutex);
+    pthread_mutex_unlock(&file->log_mutex);
     if (is_closed)
         free_file(file);
 }

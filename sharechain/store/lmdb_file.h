@@ -32,7 +32,7 @@ int lmdb_file_commit(struct lmdb_file *file, const struct store_entry *first,
 bool lmdb_file_has_chore(struct lmdb_file *file);
 void lmdb_file_tend(struct lmdb_file *file);
 
-// Any thread may call the next four functions. They do not wait for the disk.
+// Any thread may call the next five functions. They do not wait for the disk.
 //
 // True if a read has found damage of which the writer does not know yet.
 bool lmdb_file_has_new_damage(struct lmdb_file *file);
@@ -40,6 +40,8 @@ bool lmdb_file_has_new_damage(struct lmdb_file *file);
 uint64_t lmdb_file_rescue_bytes(struct lmdb_file *file);
 // See store_is_nearly_full.
 bool lmdb_file_is_nearly_full(struct lmdb_file *file);
+// When a read that may wait has last received a record, by thread_clock_us.
+uint64_t lmdb_file_progress_us(struct lmdb_file *file);
 // See store_next_notice.
 bool lmdb_file_next_notice(struct lmdb_file *file, struct store_notice *notice);
 
@@ -69,7 +71,7 @@ bool lmdb_file_read_at_once(struct lmdb_file *file, struct lmdb_range *range);
 bool lmdb_range_next(struct reader *entries, struct lmdb_item *item);
 
 // The log of commits, for a copy of the store that is made meanwhile (copy.h). Any thread may
-// call these functions.
+// call these functions. Only lmdb_file_await waits for the disk.
 //
 // Begins an empty log. Returns false if there is one already.
 bool lmdb_file_begin_log(struct lmdb_file *file, size_t size_max);

@@ -153,16 +153,20 @@ void lmdb_reader_limit(struct lmdb_reader *reader)
     reader->is_limited = true;
 }
 
+// A range may have a hundred pages. A disk that delivers them one by one is slow, not silent.
 enum store_reading lmdb_reader_state(struct lmdb_reader *reader)
 {
     if (reader->requested == 0)
         return STORE_IDLE;
+    uint64_t since_us = lmdb_file_progress_us(reader->options.file);
     pthread_mutex_lock(&reader->thread.mutex);
     uint64_t now_us = thread_clock_us();
     bool is_waiting = reader->answered < reader->requested;
-    bool is_silent = now_us < reader->failing_until_us ||
-                     (is_waiting && now_us - reader->waiting_since_us >=
-                                        reader->options.silent_ms * UINT64_C(1000));
+    if (since_us < reader->waiting_since_us)
+        since_us = reader->waiting_since_us;
+    bool is_silent =
+        now_us < reader->failing_until_us ||
+        (is_waiting && now_us - since_us >= reader->options.silent_ms * UINT64_C(1000));
     pthread_mutex_unlock(&reader->thread.mutex);
     if (is_silent)
         return STORE_SILENT;

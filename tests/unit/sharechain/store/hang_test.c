@@ -4,6 +4,7 @@
 #include "sharechain/store/store.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
@@ -12,8 +13,10 @@
 #include <setjmp.h>
 #include <cmocka.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include "sharechain/store/copy.h"
 #include "tests/unit/sharechain/store/folder.h"
 
 #define SETTLE_MS  30000
@@ -33,6 +36,10 @@ struct kernel {
     unsigned cached_of_8; // this many reads of eight succeed without waiting
     unsigned attempts;
     atomic_size_t bytes, waiting;
+    atomic_bool takes_next_thread; // the next thread that reads becomes the slow one
+    atomic_bool is_slow;
+    sem_t asked, answered; // by a read of the slow thread
+    _Atomic uint64_t skipped_us;
 };
 
 static struct kernel *kernel(void)
@@ -41,10 +48,28 @@ static struct kernel *kernel(void)
     return &state;
 }
 
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+uint64_t __real_thread_clock_us(void);
+uint64_t __wrap_thread_clock_us(void);
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+uint64_t __wrap_thread_clock_us(void)
+{
+    return __real_thread_clock_us() + kernel()->skipped_us;
+}
+
 // The parameters' names in the system headers are reserved.
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 ssize_t pread(int fd, void *data, size_t size, off_t offset)
 {
+    static _Thread_local bool is_slow_thread;
+    is_slow_thread = is_slow_thread || atomic_exchange(&kernel()->takes_next_thread, false);
+    if (is_slow_thread && kernel()->is_slow) {
+        sem_post(&kernel()->asked);
+        sem_wait(&kernel()->answered);
+    } else if (kernel()->is_slow) { // the writer, which must not get a mutex by preempting others
+        (void)sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){.sched_priority = 0});
+    }
     kernel()->waiting++;
     pthread_mutex_lock(&kernel()->gate);
     pthread_mutex_unlock(&kernel()->gate);
@@ -74,6 +99,31 @@ static void hang(void)
 static void respond(void)
 {
     pthread_mutex_unlock(&kernel()->gate);
+}
+
+// Each page that the reader thread asks for then waits for answer_one_page.
+static void slow_down(void)
+{
+    sem_init(&kernel()->asked, 0, 0);
+    sem_init(&kernel()->answered, 0, 0);
+    kernel()->takes_next_thread = kernel()->is_slow = true;
+}
+
+static void await_question(void)
+{
+    assert_int_equal(sem_wait(&kernel()->asked), 0);
+}
+
+static void answer_one_page(void)
+{
+    sem_post(&kernel()->answered);
+    await_question();
+}
+
+static void speed_up(void)
+{
+    kernel()->is_slow = false;
+    sem_post(&kernel()->answered);
 }
 
 static void note_wake(void *context)
@@ -186,6 +236,7 @@ static int set_up(void **state)
 {
     struct disk *disk = test_calloc(1, sizeof *disk);
     kernel()->cached_of_8 = 0;
+    kernel()->skipped_us = 0;
     disk->folder = store_folder_new();
     sem_init(&disk->wakes, 0, 0);
     open_store(disk, 0);
@@ -269,6 +320,84 @@ static void store_is_silent_while_a_read_has_no_answer(void **state)
     assert_int_equal(get(disk->store, 100), 100);
 }
 
+static void store_is_not_silent_while_a_slow_disk_answers_page_by_page(void **state)
+{
+    struct disk *disk = *state;
+    unsigned silent_pages = 0;
+    open_store(disk, 10 * SETTLE_MS);
+    slow_down();
+    assert_int_equal(walk(disk->store, 1, 0, 300), LATE);
+    await_question();
+    for (unsigned i = 0; i < 30; i++) {
+        kernel()->skipped_us += SETTLE_MS * UINT64_C(1000);
+        silent_pages += store_is_silent(disk->store) ? 1 : 0;
+        answer_one_page();
+    }
+    kernel()->skipped_us += 10 * SETTLE_MS * UINT64_C(1000);
+    bool is_silent_at_last = store_is_silent(disk->store);
+    speed_up();
+    await_answers(disk);
+    assert_int_equal(silent_pages, 0);
+    assert_true(is_silent_at_last);
+}
+
+// The caller is the event loop. This test hangs if it waits.
+static void backup_begins_and_ends_while_a_read_hangs(void **state)
+{
+    struct disk *disk = *state;
+    slow_down();
+    assert_int_equal(get(disk->store, 100), LATE);
+    await_question();
+    struct store_copy *copy = store_copy_begin(disk->store);
+    assert_non_null(copy);
+    store_copy_end(copy);
+    speed_up();
+}
+
+// The loop's pages leave its cache when a commit needs nothing but the reader's turn.
+static void await_commit_on_disk(struct disk *disk)
+{
+    kernel()->cached_of_8 = 8;
+    assert_int_equal(get(disk->store, 1), 1);
+    unsigned attempts = kernel()->attempts;
+    store_hold(disk->store, false);
+    store_flush(disk->store);
+    while (get(disk->store, 1) == 1 && kernel()->attempts == attempts)
+        sched_yield();
+}
+
+// Miners wait for the commit. Each seek has a leaf of its own.
+static void commit_does_not_wait_for_the_queue_of_late_reads(void **state)
+{
+    struct disk *disk = *state;
+    unsigned pages = 0;
+    slow_down();
+    for (unsigned i = 1; i <= 250; i++)
+        assert_int_equal(walk(disk->store, 15 * i, 0, 1), LATE);
+    await_question();
+    put(disk->store, 5001, 1, VALUE_SIZE);
+    await_commit_on_disk(disk);
+    for (; pages < 200 && !store_settle(disk->store, 10); pages++)
+        answer_one_page();
+    speed_up();
+    assert_in_range(pages, 0, 199);
+}
+
+// A new time of access is a write, for which even a read with RWF_NOWAIT waits.
+static void read_leaves_the_time_of_access(void **state)
+{
+    struct disk *disk = *state;
+    const struct timespec times[2] = {{.tv_sec = 1}, {.tv_nsec = UTIME_OMIT}};
+    char path[300];
+    struct stat file;
+    store_folder_file(&disk->folder, "store.mdb", path);
+    assert_int_equal(utimensat(AT_FDCWD, path, times, 0), 0);
+    kernel()->cached_of_8 = 8;
+    assert_int_equal(get(disk->store, 100), 100);
+    assert_int_equal(stat(path, &file), 0);
+    assert_int_equal(file.st_atime, 1);
+}
+
 static void failing_reads_make_the_store_silent_and_wake_only_once(void **state)
 {
     struct disk *disk = *state;
@@ -349,9 +478,8 @@ static void change_both(struct store *stores[2], uint64_t *random)
 }
 
 // Some late reads are not repeated, so their answers arrive among later changes.
-static void any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store(void **state)
+static void compare_with_memory_store(struct disk *disk, bool awaits_commits)
 {
-    struct disk *disk = *state;
     struct store *stores[2] = {disk->store, store_memory_new()};
     uint64_t random = 1;
     fill(stores[1]);
@@ -363,6 +491,8 @@ static void any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_st
             change_both(stores, &random);
         if (step % 100 == 0)
             commit(disk);
+        if (!awaits_commits)
+            store_flush(disk->store);
         (void)walk(stores[0], draw(&random, 1000), 0, 1 + draw(&random, 30));
         int64_t result;
         while ((result = get(stores[0], number)) == LATE)
@@ -376,6 +506,16 @@ static void any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_st
     store_close(stores[1]);
 }
 
+static void any_mix_of_late_reads_and_commits_gives_the_results_of_the_memory_store(void **state)
+{
+    compare_with_memory_store(*state, true);
+}
+
+static void reads_during_commits_give_the_results_of_the_memory_store(void **state)
+{
+    compare_with_memory_store(*state, false);
+}
+
 #define WITH_DISK(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -385,6 +525,11 @@ int main(void)
         WITH_DISK(other_reads_are_late_and_all_arrive_when_the_disk_responds),
         WITH_DISK(cached_pages_are_read_at_once_while_another_read_hangs),
         WITH_DISK(store_is_silent_while_a_read_has_no_answer),
+        WITH_DISK(store_is_not_silent_while_a_slow_disk_answers_page_by_page),
+        WITH_DISK(commit_does_not_wait_for_the_queue_of_late_reads),
+        WITH_DISK(read_leaves_the_time_of_access),
+        WITH_DISK(reads_during_commits_give_the_results_of_the_memory_store),
+        WITH_DISK(backup_begins_and_ends_while_a_read_hangs),
         WITH_DISK(failing_reads_make_the_store_silent_and_wake_only_once),
         WITH_DISK(callers_with_many_seeks_and_long_walks_all_get_further),
         WITH_DISK(seek_reads_only_its_leaf),
