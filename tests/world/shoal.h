@@ -44,7 +44,9 @@ bool shoal_is_running(const struct shoal *shoal);
 // has waited for STORE_SILENT_MS.
 void shoal_hold_disk(struct shoal *shoal, bool is_held);
 // From the next start on, any read of the store may be late: about every second one, a walk also
-// after some of its records. The answer takes up to 20 ms. Seed 0 turns that off.
+// after some of its records. The answer takes up to 20 ms. Seed 0 turns that off. With
+// SHOAL_ALL_LATE, every record and every walk is late at first, so that rare reads are, too.
+#define SHOAL_ALL_LATE UINT64_MAX
 void shoal_delay_reads(struct shoal *shoal, uint64_t seed);
 // While held, no background task of the node (hashes, files, mail) runs.
 void shoal_hold_tasks(struct shoal *shoal, bool is_held);

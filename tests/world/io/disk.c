@@ -8,6 +8,7 @@
 #include "node/base/memory.h"
 #include "sharechain/store/store.h"
 #include "tests/world/io/internal.h"
+#include "tests/world/shoal.h"
 
 // As in the real store
 #define DELAY_MS 30000
@@ -162,6 +163,12 @@ static bool is_late(struct disk *disk, enum store_table table, struct bytes_view
     return fetched.answer > disk->answers;
 }
 
+static bool is_late_at_first(struct disk *disk, enum store_table table, struct bytes_view key,
+                             unsigned odds)
+{
+    return is_late(disk, table, key, disk->loop->host->late_seed == SHOAL_ALL_LATE ? 1 : odds);
+}
+
 static enum found disk_get(struct store *store, enum store_table table, const void *key,
                            size_t key_size, struct buffer *out)
 {
@@ -171,7 +178,8 @@ static enum found disk_get(struct store *store, enum store_table table, const vo
         wait_for_answer(disk);
         return FOUND_LATER;
     }
-    if (!disk->loop->is_disk_held && is_late(disk, table, (struct bytes_view){key, key_size}, 2))
+    if (!disk->loop->is_disk_held &&
+        is_late_at_first(disk, table, (struct bytes_view){key, key_size}, 2))
         return FOUND_LATER;
     return disk->real->get(store, table, key, key_size, out);
 }
@@ -202,7 +210,7 @@ static enum found disk_each(struct store *store, const struct store_range *range
         wait_for_answer(disk);
         return FOUND_LATER;
     }
-    if (is_late(disk, range->table, (struct bytes_view){range->from, range->from_size}, 3))
+    if (is_late_at_first(disk, range->table, (struct bytes_view){range->from, range->from_size}, 3))
         return FOUND_LATER;
     struct late_walk walk = {.disk = disk, .range = range};
     struct store_range watched = *range;

@@ -1,10 +1,11 @@
-// Late reads of the store change nothing but the moment of an answer. The same story runs twice,
-// once with a disk on which any read may be late, and both runs must leave the same records,
-// secrets, notifications and documents. Each step begins at a fixed time and with fixed random
-// numbers, so even the ids of shares agree.
+// Late reads of the store change nothing but the moment of an answer. The same story runs with no,
+// all and random late reads, and each run must leave the same records, secrets, notifications and
+// documents. Each step begins at a fixed time and with fixed random numbers, so even the ids of
+// shares agree.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/books/payments/payments.h"
 #include "sharechain/store/record.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
@@ -76,13 +77,16 @@ static void connect_miners(struct story *story)
 static void note_documents(struct story *story, struct shoal *node)
 {
     const char *ana = rig_address(story->scene.rig);
+    const char *aux = story->scene.aux_daemon != NULL ? rig_aux_address(story->ben) : NULL;
     const char *const paths[] = {
         "blocks",
         "payouts",
         "payouts/history",
-        story->scene.aux_daemon != NULL ? "payouts/history?coin=aux" : "standings",
+        aux != NULL ? "payouts/history?coin=aux" : "standings",
         "notified",
         world_text(story->world, "addresses/%s/payments", ana),
+        world_text(story->world, "addresses/%s/payments",
+                   aux != NULL ? aux : rig_address(story->ben)),
         world_text(story->world, "addresses/%s/statement", ana),
     };
     struct client *client = client_with_role(node, "admin");
@@ -104,7 +108,7 @@ static void note_documents(struct story *story, struct shoal *node)
             count_at(client_read(client, "miners"), "bans"));
     next_step(story);
     const char *file = shoal_run(node, "payouts --csv --all");
-    assert_contains(file, story->scene.aux_daemon != NULL ? rig_aux_address(story->ben) : ana);
+    assert_contains(file, aux != NULL ? aux : ana);
     fprintf(story->outcome, "%s\n", file);
     next_step(story);
 }
@@ -138,13 +142,19 @@ static bool note_record(void *context, struct bytes_view key, struct bytes_view 
     return true;
 }
 
-static void note_records(struct story *story, struct shoal *node)
+static struct store *open_store(struct story *story, struct shoal *node, int lock)
 {
     char error[300] = "";
     const struct store_lmdb_options options = {
-        .path = world_text(story->world, "%s/chain", shoal_data(node)), .lock = STORE_READ_ONLY};
+        .path = world_text(story->world, "%s/chain", shoal_data(node)), .lock = lock};
     struct store *store = store_lmdb_open(&options, error, sizeof(error));
     assert_string_equal(error, "");
+    return store;
+}
+
+static void note_records(struct story *story, struct shoal *node)
+{
+    struct store *store = open_store(story, node, STORE_READ_ONLY);
     for (unsigned kind = 0; kind < RECORD_KINDS_COUNT; kind++) {
         struct listing listing = {story->outcome, kind};
         const struct record_walk walk = {.kind = kind, .visitor = note_record, .context = &listing};
@@ -162,7 +172,7 @@ static void begin(struct story *story, uint64_t late_seed)
     shoal_configure(node, "notify-away = 1\nnotify = http://hook/, owners ntfy://ntfy");
     shoal_configure(story->peer, "notify = http://hook/peer");
     shoal_delay_reads(node, late_seed);
-    shoal_delay_reads(story->peer, 1000 * late_seed);
+    shoal_delay_reads(story->peer, late_seed == SHOAL_ALL_LATE ? late_seed : 1000 * late_seed);
     start(story, node);
     story->scene.rig = rig_new(node, &(struct rig_options){.name = "ana.rig"});
     story->ben = rig_new(node, &(struct rig_options){.name = "ben.rig"});
@@ -197,14 +207,28 @@ static void find_a_block_while_the_daemon_is_down(struct story *story)
     connect_miners(story);
 }
 
-// The peer fetches a chain that the node has only on its disk.
+// The node removes this mark of an earlier release once it has found all pairs.
+static void mark_unpaired(struct story *story)
+{
+    struct store *store = open_store(story, story->scene.node, 0);
+    payments_mark_unpaired(store, 1);
+    assert_true(store_close(store));
+}
+
+// The peer fetches a chain that the node has only on its disk. The short bans leave it at a start.
 static void restart_and_let_a_peer_join(struct story *story)
 {
     shoal_run(story->scene.node, "ban 198.51.100.1 --for 24h");
     next_step(story);
     shoal_run(story->scene.node, "ban 198.51.100.2 --miners --for 24h");
     next_step(story);
+    shoal_run(story->scene.node, "ban 198.51.100.3 --for 1m");
+    next_step(story);
+    shoal_run(story->scene.node, "ban 198.51.100.4 --miners --for 1m");
+    next_step(story);
     shoal_stop(story->scene.node);
+    if (story->scene.aux_daemon != NULL)
+        mark_unpaired(story);
     start(story, story->scene.node);
     connect_miners(story);
     shoal_seed(story->peer, story->scene.node);
@@ -212,8 +236,8 @@ static void restart_and_let_a_peer_join(struct story *story)
     assert_int_equal(node_height(story->peer), node_height(story->scene.node));
     assert_true(rig_connect(story->cho));
     next_step(story);
-    coin_daemon_mine(story->scene.daemon,
-                     1); // the time of its job would depend on that of the sync
+    // Otherwise the time of its job would depend on that of the sync.
+    coin_daemon_mine(story->scene.daemon, 1);
     next_step(story);
 }
 
@@ -290,14 +314,14 @@ static void assert_same_lines(struct world *world, const char *text, const char 
     }
 }
 
-static void compare_runs(struct world *world, bool is_merged, unsigned late_runs)
+static void compare_runs(struct world *world, bool is_merged)
 {
-    uint64_t late_seed = env_random_u64(world_env(world)) >> 32;
+    const uint64_t late_seeds[] = {SHOAL_ALL_LATE, (env_random_u64(world_env(world)) >> 32) + 1};
     world = world_begin_again(world);
     char *expected = tell(world, is_merged, 0);
-    for (unsigned run = 1; run <= late_runs; run++) {
+    for (size_t i = 0; i < 2; i++) {
         world = world_begin_again(world);
-        char *late = tell(world, is_merged, late_seed + run);
+        char *late = tell(world, is_merged, late_seeds[i]);
         assert_same_lines(world, late, expected);
         free(late);
     }
@@ -306,10 +330,10 @@ static void compare_runs(struct world *world, bool is_merged, unsigned late_runs
 
 WORLD_TEST(late_reads_leave_the_same_records_secrets_and_notifications)
 {
-    compare_runs(world, false, 2);
+    compare_runs(world, false);
 }
 
 WORLD_TEST(late_reads_leave_the_same_in_merged_mining)
 {
-    compare_runs(world, true, 1);
+    compare_runs(world, true);
 }
