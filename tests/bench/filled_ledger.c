@@ -82,7 +82,7 @@ void filled_ledger_make(const struct filled_spec *spec, const char *grown)
     struct filling filling = {.spec = *spec};
     char path[PROCESS_PATH_SIZE], error[512];
     const int64_t now_s = wall_seconds(clock_now().wall);
-    snprintf(path, sizeof path, "%s/chain", grown);
+    snprintf(path, sizeof path, "%s/%s", grown, spec->store);
     grown_pool_read(grown, &filling.pool);
     maker_env_init(&filling.env, &filling.random, 3);
     filling.store = store_lmdb_open(

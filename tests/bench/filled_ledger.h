@@ -13,9 +13,9 @@
 struct filled_spec {
     uint32_t days;      // the last one is yesterday
     uint32_t addresses; // maker_script and maker_aux_script of 0 and above; at least 400
+    const char *store;  // its name in the folder of the grown pool
 };
 
-// Changes the store `chain` in the folder of the grown pool.
 void filled_ledger_make(const struct filled_spec *spec, const char *grown);
 
 #endif

@@ -4,8 +4,9 @@
 // simulated day has all addresses, pruning and standings. A devchain stands in for the daemons.
 //
 // life_bench [--pools FOLDER] [PART]...
-// Parts: sync, mine, week, weeks and litecoin, which are the default; version-2 and busy
-// (life_busy.h). The pools are grown in FOLDER if they are not there, and stay for the next run.
+// Parts: sync, mine, week, weeks, litecoin and years (life_years.h), which are the default;
+// version-2 and busy (life_busy.h). The pools are grown in FOLDER if they are not there, and stay
+// for the next run.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +16,7 @@
 #include "tests/bench/grown_pool.h"
 #include "tests/bench/life_busy.h"
 #include "tests/bench/life_nodes.h"
+#include "tests/bench/life_years.h"
 #include "tests/bench/supervise.h"
 #include "tests/support/raw_store.h"
 
@@ -40,9 +42,9 @@
 #define SYNC_LTC_BAR_S 40
 #define TURN_BAR_MS    50
 
-enum part { SYNC, MINE, WEEK, WEEKS, LITECOIN, VERSION_2, BUSY, PARTS_COUNT };
-static const char *const part_names[PARTS_COUNT] = {"sync",     "mine",      "week", "weeks",
-                                                    "litecoin", "version-2", "busy"};
+enum part { SYNC, MINE, WEEK, WEEKS, LITECOIN, YEARS, VERSION_2, BUSY, PARTS_COUNT };
+static const char *const part_names[PARTS_COUNT] = {"sync",     "mine",  "week",      "weeks",
+                                                    "litecoin", "years", "version-2", "busy"};
 
 struct life {
     struct bench *bench;
@@ -82,6 +84,15 @@ static void server_rows(struct life *life, const char *subject, const struct lif
     life->subject = subject;
     row(life, "own memory", server->memory_mb, "MB", MEMORY_BAR_MB);
     row(life, "longest turn", life_longest_turn_ms(server), "ms", TURN_BAR_MS);
+}
+
+// The old chain stays until the new one is whole, and a compaction then copies the store.
+static void replacement_rows(const struct life *life, struct life_scene *scene)
+{
+    life_await_rest(scene);
+    row(life, "peak of memory", scene->other.memory_mb, "MB", 0);
+    row(life, "peak of disk", scene->other.disk_peak_mb, "MB", 0);
+    row(life, "disk afterwards", life_disk_mb(&scene->other), "MB", 0);
 }
 
 static void find_pool(const struct life *life, const char *name, const struct grown_spec *spec,
@@ -147,6 +158,8 @@ static void measure_mining(struct life *life, struct life_scene *scene)
     life_catch_up(scene, (uint32_t)scene->links);
     double written = process_written(node->process->pid);
     uint64_t flushes = node->counts->flushes;
+    double server_written = process_written(scene->server.process->pid);
+    uint64_t server_flushes = scene->server.counts->flushes;
     uint64_t links = life_mine(scene, MINE_S);
     double scale = (double)DAY_S / MINE_S;
     life->subject = "running, no own miners";
@@ -154,6 +167,11 @@ static void measure_mining(struct life *life, struct life_scene *scene)
         WRITTEN_BAR_MB);
     row(life, "flushes a day", (double)(node->counts->flushes - flushes) * scale, "flushes",
         FLUSHES_BAR);
+    life->subject = "running, with all miners";
+    row(life, "written a day",
+        (process_written(scene->server.process->pid) - server_written) / 1e6 * scale, "MB", 0);
+    row(life, "flushes a day", (double)(scene->server.counts->flushes - server_flushes) * scale,
+        "flushes", 0);
     printf("a day is scaled from %d s with %llu links\n", MINE_S, (unsigned long long)links);
 }
 
@@ -182,6 +200,7 @@ static void measure_bitcoin(struct life *life)
     if (life->is_wanted[WEEKS]) {
         life_catch_up(&scene, STEADY_LINKS);
         node_rows(life, "three weeks behind", &scene.other, 0);
+        replacement_rows(life, &scene);
     }
     if (life->is_wanted[SYNC]) {
         life_catch_up(&scene, 0);
@@ -202,6 +221,43 @@ static void measure_litecoin(struct life *life)
     life_open(&scene, grown, life->folder);
     life_catch_up(&scene, 0);
     node_rows(life, "first sync, Litecoin with Dogecoin", &scene.other, SYNC_LTC_BAR_S);
+    life_close(&scene);
+}
+
+static void find_aged_pool(const struct life *life, uint32_t years, char path[PROCESS_PATH_SIZE])
+{
+    const struct grown_spec spec = {
+        .is_litecoin = true, .links = YEARS_LINKS_MIN + WEEK_LINKS, .copies = {YEARS_LINKS_MIN}};
+    char young[PROCESS_PATH_SIZE], aging[PROCESS_PATH_SIZE + 16], copy[32], nothing[2];
+    find_pool(life, "litecoin-weeks", &spec, young);
+    snprintf(path, PROCESS_PATH_SIZE, "%.480s-and-%u-years", young, years);
+    if (access(path, F_OK) == 0)
+        return;
+    snprintf(aging, sizeof aging, "%s-%d", path, (int)getpid());
+    snprintf(copy, sizeof copy, "chain-%d", YEARS_LINKS_MIN);
+    process_output((const char *[]){"/bin/cp", "-a", young, aging, NULL}, nothing, sizeof nothing);
+    life_years_add(aging, "chain", years);
+    life_years_add(aging, copy, years);
+    if (rename(aging, path) != 0)
+        process_fail("cannot rename %s", aging);
+}
+
+// Litecoin's share-chain covers five days, so a week behind its node replaces the chain.
+static void measure_years(struct life *life, uint32_t years)
+{
+    char grown[PROCESS_PATH_SIZE], subject[64];
+    struct life_scene scene;
+    find_aged_pool(life, years, grown);
+    life_open(&scene, grown, life->folder);
+    life->subject = subject;
+    snprintf(subject, sizeof subject, "Litecoin, year %u", years);
+    row(life, "CPU of a restart", scene.server.cpu_s, "s", 0);
+    row(life, "own memory", scene.server.memory_mb, "MB", 0);
+    row(life, "disk", life_disk_mb(&scene.server), "MB", 0);
+    life_catch_up(&scene, YEARS_LINKS_MIN);
+    snprintf(subject, sizeof subject, "Litecoin, year %u, a week behind", years);
+    replacement_rows(life, &scene);
+    life->subject = NULL;
     life_close(&scene);
 }
 
@@ -231,6 +287,10 @@ static int measure_all(struct bench *bench, const char *folder)
         measure_bitcoin(life);
     if (is_wanted[LITECOIN])
         measure_litecoin(life);
+    if (is_wanted[YEARS]) {
+        measure_years(life, 1);
+        measure_years(life, 5);
+    }
     if (is_wanted[VERSION_2])
         measure_version_2(life);
     if (is_wanted[BUSY])
@@ -251,7 +311,7 @@ int main(int argc, char **argv)
             part++;
         if (part == PARTS_COUNT)
             process_fail(
-                "usage: [--pools FOLDER] [sync|mine|week|weeks|litecoin|version-2|busy]...");
+                "usage: [--pools FOLDER] [sync|mine|week|weeks|litecoin|years|version-2|busy]...");
         life.is_wanted[part] = true;
     }
     const struct supervised what = {.rounds = 1,

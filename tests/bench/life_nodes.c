@@ -1,6 +1,8 @@
 #include "tests/bench/life_nodes.h"
 
+#include <dirent.h>
 #include <fcntl.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/mman.h>
@@ -14,6 +16,7 @@
 #define ASK_MS      1000
 #define IDLE_CPU_NS 20e6 // in ASK_MS
 #define STALL_S     300  // without progress and without work
+#define REST_S      40   // a store commits after 30 s
 #define ADDRESS     "bcrt1qwjrgsg0ha6qrwqvxyaannl7ls7wwrlpvwdk7k7.w%n"
 
 static void run(const char *const *argv)
@@ -70,9 +73,10 @@ static void start_node(struct life_scene *scene, const char *store, struct life_
 
 static void sample(struct life_node *node)
 {
-    double memory_mb = node->process ? process_memory_of(node->process->pid, "RssAnon") / 1e6 : 0;
-    if (memory_mb > node->memory_mb)
-        node->memory_mb = memory_mb;
+    if (node->process == NULL)
+        return;
+    node->memory_mb = fmax(node->memory_mb, process_memory_of(node->process->pid, "RssAnon") / 1e6);
+    node->disk_peak_mb = fmax(node->disk_peak_mb, life_disk_mb(node));
 }
 
 static void watch(struct life_scene *scene, int ms)
@@ -154,6 +158,15 @@ void life_catch_up(struct life_scene *scene, uint32_t link)
     await_tip(scene, &scene->other);
 }
 
+void life_await_rest(struct life_scene *scene)
+{
+    for (int rest_ms = 0; rest_ms < REST_S * 1000;) {
+        double disk_mb = life_disk_mb(&scene->other);
+        watch(scene, ASK_MS);
+        rest_ms = life_disk_mb(&scene->other) == disk_mb ? rest_ms + ASK_MS : 0;
+    }
+}
+
 uint64_t life_mine(struct life_scene *scene, int seconds)
 {
     char program[PROCESS_PATH_SIZE], log[PROCESS_PATH_SIZE], url[32], hashrate[32];
@@ -200,8 +213,17 @@ double life_longest_turn_ms(const struct life_node *node)
 
 double life_disk_mb(const struct life_node *node)
 {
-    char text[PROCESS_PATH_SIZE + 32];
-    process_output((const char *[]){"/usr/bin/du", "-sb", node->process->data, NULL}, text,
-                   sizeof text);
-    return strtod(text, NULL) / 1e6;
+    char path[PROCESS_PATH_SIZE + 8];
+    double bytes = 0;
+    snprintf(path, sizeof path, "%s/chain", node->process->data);
+    DIR *folder = opendir(path);
+    if (folder == NULL) // a new node has not created it yet
+        return 0;
+    for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
+        struct stat status;
+        if (fstatat(dirfd(folder), entry->d_name, &status, 0) == 0 && S_ISREG(status.st_mode))
+            bytes += (double)status.st_size;
+    }
+    closedir(folder);
+    return bytes / 1e6;
 }

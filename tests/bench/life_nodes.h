@@ -9,7 +9,8 @@
 struct life_node {
     const struct node_process *process;
     struct life_counts *counts;
-    double memory_mb; // the highest RssAnon seen
+    double memory_mb;    // the highest RssAnon seen
+    double disk_peak_mb; // the highest life_disk_mb seen
     // From its start until it had the tip and was idle:
     double cpu_s, seconds, fetched_mb;
 };
@@ -30,6 +31,8 @@ void life_open_with(struct life_scene *scene, const char *grown, const char *fol
 // Starts `other`, in place of an earlier one, and waits until it has caught up. It begins with the
 // copy of the store at this link; 0: as a new node.
 void life_catch_up(struct life_scene *scene, uint32_t link);
+// Watches `other` until its store has made its last commit and any compaction.
+void life_await_rest(struct life_scene *scene);
 // Lets miners work at the serving node for this time, at the pool's hashrate. Returns the number of
 // links that reached the other node.
 uint64_t life_mine(struct life_scene *scene, int seconds);

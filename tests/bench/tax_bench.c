@@ -124,7 +124,7 @@ static void grow(const char *folder)
                                          .grains = 2,
                                          .links = (DAYS + DEEP_BLOCKS) * FILLED_LINKS_A_DAY},
                     folder);
-    filled_ledger_make(&(struct filled_spec){DAYS, ADDRESSES}, folder);
+    filled_ledger_make(&(struct filled_spec){DAYS, ADDRESSES, "chain"}, folder);
 }
 
 static int measure_all(struct bench *bench, const char *folder)

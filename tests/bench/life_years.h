@@ -1,0 +1,17 @@
+// Makes a grown Litecoin pool (grown_pool.h) years old: its stores get the payments of these years
+// (filled_ledger.h), and the disk space of their coin headers. Any failure ends the program.
+//
+// A devchain cannot mine a million scrypt blocks, so those headers are records of the real size
+// that the node copies but never reads. header_bench has the memory and start time of real ones.
+#ifndef SHOAL_TESTS_BENCH_LIFE_YEARS_H
+#define SHOAL_TESTS_BENCH_LIFE_YEARS_H
+
+#include <stdint.h>
+
+// From this link on, a page of the headers' index is saved. A start reads all headers before that.
+#define YEARS_LINKS_MIN 21000
+
+// Changes the store with this name in the folder of the grown pool.
+void life_years_add(const char *grown, const char *name, uint32_t years);
+
+#endif
