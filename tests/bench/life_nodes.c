@@ -73,7 +73,7 @@ static void start_node(struct life_scene *scene, const char *store, struct life_
 
 static void sample(struct life_node *node)
 {
-    if (node->process == NULL)
+    if (node->process == NULL || !node->counts->is_loaded)
         return;
     node->memory_mb = fmax(node->memory_mb, process_memory_of(node->process->pid, "RssAnon") / 1e6);
     node->disk_peak_mb = fmax(node->disk_peak_mb, life_disk_mb(node));

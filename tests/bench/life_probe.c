@@ -28,7 +28,7 @@ static struct life_counts *get_counts(void)
 
 __attribute__((constructor)) static void map_counts(void)
 {
-    get_counts();
+    get_counts()->is_loaded = true;
 }
 
 static uint64_t thread_cpu_ns(void)

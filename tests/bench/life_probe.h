@@ -4,11 +4,14 @@
 #define SHOAL_TESTS_BENCH_LIFE_PROBE_H
 
 #include <stdatomic.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #define LIFE_PROBE_VARIABLE "LIFE_PROBE_FILE"
 
 struct life_counts {
+    // Until the node's program is loaded, its process has the memory of the one that started it.
+    _Atomic bool is_loaded;
     // CPU time of the first thread between two waits for events; 0 before the first turn.
     _Atomic uint64_t longest_turn_ns;
     _Atomic uint64_t flushes; // fsync, fdatasync, and writes to a file opened with O_DSYNC
