@@ -72,9 +72,9 @@ static int64_t history_seconds(const struct miner_book *book, struct now now)
         return wall_seconds(now.wall);
     struct wall_time sure = book_clock_reached(book->options.clock, now);
     int64_t continued_ms = book->loaded.wall.ms + now.mono.ms - book->loaded.mono.ms;
-    if (book->loaded.wall.ms != 0 && continued_ms > sure.ms)
+    if (continued_ms > sure.ms)
         sure.ms = continued_ms;
-    return wall_seconds(sure.ms != 0 && sure.ms < now.wall.ms ? sure : now.wall);
+    return wall_seconds(sure.ms < now.wall.ms ? sure : now.wall);
 }
 
 // Begins the bucket of this number. After the clock was set back the newest one stays, unless the
@@ -375,6 +375,8 @@ struct miner_book *miner_book_new(const struct miner_book_options *options, stru
         miner_book_free(book, now);
         return NULL;
     }
+    if (book->loaded.wall.ms == 0) // a wrong clock has no history to overwrite
+        book->loaded.wall = now.wall;
     order_loaded_groups(book);
     return book;
 }

@@ -112,7 +112,7 @@ struct miner_book {
     struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
     struct mono_time turn_at;        // the next step of the rounds
-    // The beginning of the newest bucket that was loaded (0: none), and when that happened.
+    // The beginning of the newest loaded bucket (without one, the start), and when it was loaded.
     struct now loaded;
     struct round groups_round, workers_round, histories_round;
 };

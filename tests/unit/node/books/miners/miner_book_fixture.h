@@ -23,6 +23,7 @@ struct fixture {
     struct store *store;
     struct miner_book *book;
     struct now now;
+    const struct book_clock *clock; // NULL: the clock is right
     size_t addresses_max, workers_max;
     const char *workers[16]; // by session
 };
@@ -32,6 +33,7 @@ static inline void open_book(struct fixture *fixture)
     struct miner_book_options options = {
         .env = &fixture->env,
         .store = fixture->store,
+        .clock = fixture->clock,
         .hashes_per_difficulty = HASHES,
         .addresses_max = fixture->addresses_max,
         .workers_max = fixture->workers_max,

@@ -507,6 +507,20 @@ static void history_goes_on_after_a_clock_that_was_far_ahead(void **state)
     assert_int_equal(list.items[143].accepted, 1);
 }
 
+// A test chain can be without a block for months, so nothing confirms the clock.
+static void new_book_counts_by_an_unconfirmed_clock(void **state)
+{
+    struct fixture *fixture = *state;
+    static const struct book_clock idle = {.block_at = {(BEGIN_S - 90 * INT64_C(86400)) * 1000}};
+    miner_book_free(fixture->book, fixture->now);
+    fixture->clock = &idle;
+    open_book(fixture);
+    connect_as(fixture, 1, 1, "rig");
+    pass_s(fixture, 600);
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -531,6 +545,7 @@ int main(void)
         BOOK_TEST(first_share_of_a_worker_behind_a_proxy_says_no_speed),
         BOOK_TEST(names_without_work_make_no_workers),
         BOOK_TEST(clock_that_is_set_back_breaks_nothing),
+        BOOK_TEST(new_book_counts_by_an_unconfirmed_clock),
         BOOK_TEST(history_goes_on_after_a_clock_that_was_far_ahead),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
