@@ -154,7 +154,7 @@ async function answerAll(watched) {
     await page.click('#finish');
     await outcome(watched, 'daemon', 'at http://127.0.0.1:18643/ rejected the user');
     await fault(watched, 'pool_name', '1 to 32 letters');
-    await fault(watched, 'hashrate', 'such as 5 TH/s');
+    await fault(watched, 'hashrate', 'such as 1200 GH/s or 1.2 TH/s');
     await fault(watched, 'new-password', 'fewer than 10 characters');
     await judgeLook(watched, 'questions');
     await page.fill('#password', ` ${RPC.password} `);

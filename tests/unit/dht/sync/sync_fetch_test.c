@@ -54,6 +54,7 @@ static void claim_of_a_peer_without_room_sets_no_deadline(void **state)
     struct sync *sync = world->nodes[0].sync;
     struct sync_peer *peer = sync_find_peer(sync, 2);
     peer->claims_more = true;
+    peer->better_since = world_now(world).mono;
     peer->owed = REQUESTS_PEER_MAX;
     peer->requests_count = 1;
     assert_true(sync_claim_deadline(sync).ms == MONO_NEVER.ms);
