@@ -312,7 +312,7 @@ struct node *node_new(const struct node_options *options, char error[NODE_ERROR_
         node_free(node);
         return NULL;
     }
-    store_limit_reads(node->core.store);
+    store_end_start(node->core.store);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);
     return node;

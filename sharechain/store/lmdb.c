@@ -192,9 +192,9 @@ static enum found lmdb_each(struct store *store, const struct store_range *range
     return merge.in_file == FOUND_LATER ? FOUND_LATER : FOUND_YES;
 }
 
-static void lmdb_limit_reads(struct store *store)
+static void lmdb_end_start(struct store *store)
 {
-    lmdb_reader_limit(lmdb_of(store)->reader);
+    lmdb_reader_end_start(lmdb_of(store)->reader);
 }
 
 static enum store_reading lmdb_reading(const struct store *store)
@@ -339,7 +339,7 @@ static const struct store_kind lmdb_kind = {
     .add = lmdb_add,
     .get = lmdb_get,
     .each = lmdb_each,
-    .limit_reads = lmdb_limit_reads,
+    .end_start = lmdb_end_start,
     .reading = lmdb_reading,
     .durable = lmdb_durable,
     .health = lmdb_health,

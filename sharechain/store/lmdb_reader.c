@@ -24,7 +24,7 @@ struct request {
 struct lmdb_reader {
     struct lmdb_reader_options options;
     struct lmdb_kept *kept;
-    bool is_limited;
+    bool has_started;
     // A ring. The three counts only grow: collected <= answered <= requested.
     struct request *requests[REQUESTS_MAX];
     uint64_t collected;
@@ -148,9 +148,9 @@ void lmdb_reader_forget(struct lmdb_reader *reader, const struct store_entry *en
     lmdb_kept_forget(reader->kept, entry);
 }
 
-void lmdb_reader_limit(struct lmdb_reader *reader)
+void lmdb_reader_end_start(struct lmdb_reader *reader)
 {
-    reader->is_limited = true;
+    reader->has_started = true;
 }
 
 // A range may have a hundred pages. A disk that delivers them one by one is slow, not silent.
@@ -198,7 +198,7 @@ static bool read_part(struct lmdb_cursor *cursor)
         rest->count_max =
             cursor->count < cursor->count_max ? cursor->count_max - cursor->count : cursor->count;
     buffer_reset(&rest->entries);
-    if (!reader->is_limited) // no other work waits
+    if (!reader->has_started) // no other work waits
         return lmdb_file_read(reader->options.file, rest);
     if (lmdb_file_read_at_once(reader->options.file, rest))
         return true;

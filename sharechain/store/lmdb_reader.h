@@ -15,14 +15,14 @@ struct lmdb_reader_options {
     void *context;
 };
 
-// Reads wait for the disk until lmdb_reader_limit. Returns NULL if no thread can be created.
+// Reads wait for the disk until lmdb_reader_end_start. Returns NULL if no thread can be created.
 struct lmdb_reader *lmdb_reader_start(const struct lmdb_reader_options *options);
 // False if the disk does not respond within timeout_ms: the thread then still uses the reader and
 // its file. Accepts NULL.
 bool lmdb_reader_stop(struct lmdb_reader *reader, unsigned timeout_ms);
 
-// See store_limit_reads and store_reading.
-void lmdb_reader_limit(struct lmdb_reader *reader);
+// See store_end_start and store_reading.
+void lmdb_reader_end_start(struct lmdb_reader *reader);
 enum store_reading lmdb_reader_state(struct lmdb_reader *reader);
 
 // No cursor may be open during these two. The first takes what the thread has fetched. The second

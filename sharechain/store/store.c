@@ -128,11 +128,11 @@ enum found store_each(struct store *store, const struct store_range *range)
     }
 }
 
-void store_limit_reads(struct store *store)
+void store_end_start(struct store *store)
 {
     store->has_started = true;
-    if (store->kind->limit_reads != NULL)
-        store->kind->limit_reads(store);
+    if (store->kind->end_start != NULL)
+        store->kind->end_start(store);
 }
 
 enum store_reading store_reading(const struct store *store)

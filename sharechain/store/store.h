@@ -10,7 +10,7 @@
 // exists without all earlier ones. If the disk is full or fails, the batch stays in memory and is
 // retried every second; store_health reports it.
 //
-// While the node starts, reads wait for the disk. Afterwards (store_limit_reads) none does, because
+// While the node starts, reads wait for the disk. Afterwards (store_end_start) none does, because
 // a disk or network mount may hang: what neither the latest puts nor the kernel's cache contain is
 // FOUND_LATER. A reader thread fetches it and wakes the event loop, and the same read then gets
 // further.
@@ -108,7 +108,7 @@ struct store_kind {
     uint64_t (*durable)(const struct store *store);
     bool (*close)(struct store *store, char *reason, size_t capacity);
     // NULL for a store without a disk.
-    void (*limit_reads)(struct store *store);
+    void (*end_start)(struct store *store);
     enum store_reading (*reading)(const struct store *store);
     enum store_health (*health)(const struct store *store);
     void (*describe_health)(const struct store *store, char *out, size_t capacity);
@@ -126,7 +126,7 @@ struct store_kind {
 struct store {
     const struct store_kind *kind;
     bool is_held;     // see store_hold
-    bool has_started; // see store_limit_reads
+    bool has_started; // see store_end_start
 };
 
 // One put or removal that an implementation keeps in memory, with its key and value in the same
@@ -177,7 +177,7 @@ enum store_reading store_reading(const struct store *store);
 bool store_is_silent(const struct store *store);
 // Ends the start: from now on no read waits for the disk. What arrives later is kept for the next
 // attempt, for a minute and up to 32 MB.
-void store_limit_reads(struct store *store);
+void store_end_start(struct store *store);
 // Begins to commit all puts so far, and does not wait. For data that no peer can supply again.
 // Returns the sequence number of the newest put (memory store: 0).
 uint64_t store_flush(struct store *store);

@@ -354,7 +354,7 @@ static void measure_standings(struct bench *bench, struct scene *scene)
     struct standings_view view = {.height = 0};
     double longest = 0, all = 0;
     store_settle(node->store, 20000);
-    store_limit_reads(node->store);
+    store_end_start(node->store);
     for (bool has_more = true; has_more || view.height < sharechain_tip_height(node->sharechain);) {
         double begin = bench_cpu_ns();
         has_more = standings_follow(standings, false);

@@ -53,7 +53,7 @@ static inline enum store_reading hanging_store_reading(const struct store *store
     return hanging_store_of(store)->reading;
 }
 
-// The next get or walk is late, and then one in `period`. Before store_limit_reads the store
+// The next get or walk is late, and then one in `period`. Before store_end_start the store
 // repeats such a read by itself.
 static inline void hanging_store_delay(struct hanging_store *hanging, struct store *store,
                                        unsigned period)

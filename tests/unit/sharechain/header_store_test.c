@@ -338,7 +338,7 @@ static void deep_reorganisation_resumes_after_late_reads(void **state)
     struct hanging_store hanging;
     struct hash256 lost;
     add_rival(scene);
-    store_limit_reads(scene->store);
+    store_end_start(scene->store);
     hanging_store_delay(&hanging, scene->store, 7);
     overtake(scene);
     assert_int_equal(has_rival(scene), FOUND_LATER);
@@ -363,7 +363,7 @@ static void reorganisations_that_interrupt_each_other_do_not_mix_branches(void *
     struct hash256 tips[2] = {scene->nodes[LENGTH].id};
     add_rival(scene);
     tips[1] = overtake(scene)->id; // its marks reach below the memory, but not the fork
-    store_limit_reads(scene->store);
+    store_end_start(scene->store);
     hanging_store_hang(&hanging, scene->store);
     for (size_t i = 0; i < 2; i++)
         extend_by(&scene->f, recall(chain, &tips[i]), 2, 150); // each takes the lead

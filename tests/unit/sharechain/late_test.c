@@ -55,7 +55,7 @@ static enum found slow_each(struct store *store, const struct store_range *range
 static void slow_down(struct slow_disk *disk, struct port_node *node)
 {
     const struct store_kind *quick = node->store->kind;
-    store_limit_reads(node->store);
+    store_end_start(node->store);
     *disk = (struct slow_disk){.kind = *quick, .quick = quick, .env = &node->env};
     disk->kind.get = slow_get;
     disk->kind.each = slow_each;
@@ -197,7 +197,7 @@ static void pruning_asks_a_silent_disk_once_a_second_and_continues(void **state)
     sharechain_keep_root(pair.a.chain, true);
     pair_grow(&pair, &pair.a, 1250);
     sharechain_keep_root(pair.a.chain, false);
-    store_limit_reads(pair.a.store);
+    store_end_start(pair.a.store);
     hanging_store_hang(&hanging, pair.a.store);
     assert_int_equal(sharechain_prune(pair.a.chain, 1), 0);
     struct now now = port_now(++pair.clock_s);

@@ -312,7 +312,7 @@ static void take_over(struct store_kind *kind)
     kind->get = disk_get;
     kind->each = disk_each;
     kind->close = disk_close;
-    kind->limit_reads = NULL; // the real reader always waits, so it cannot change the order
+    kind->end_start = NULL; // the real reader always waits, so it cannot change the order
     kind->reading = disk_reading;
     kind->health = disk_health;
     kind->describe_health = disk_describe_health;

@@ -224,7 +224,7 @@ static void failed_read_is_stated_and_made_up_at_the_next_start(void **state)
     assert_true(start(fixture, fixture->used.store, false));
     for (bool has_failed = true; has_failed; failing_read++) {
         struct store *store = store_memory_new();
-        store_limit_reads(store); // or it repeats the read
+        store_end_start(store); // or it repeats the read
         hanging_store_hang(&hanging, store);
         hanging.period = failing_read;
         hanging.kind.get = get_or_fail;

@@ -159,7 +159,7 @@ static void open_store(struct disk *disk, unsigned silent_ms)
     disk->store = store_lmdb_open(&options, error, sizeof error);
     assert_string_equal(error, "");
     assert_true(store_hold(disk->store, true)); // only the reader wakes the test
-    store_limit_reads(disk->store);
+    store_end_start(disk->store);
 }
 
 static void commit(struct disk *disk)

@@ -185,7 +185,7 @@ static void answers_keep_their_order_behind_a_late_document(void **state)
     struct hanging_store hanging;
     struct buffer requests;
     node_fixture_grow(&test->node, 3, 3);
-    store_limit_reads(test->node.node.store);
+    store_end_start(test->node.node.store);
     hanging_store_delay(&hanging, test->node.node.store, 1);
     buffer_init(&requests, 16384);
     write_text(&requests, "{\"command\":\"shares\"}\n");

@@ -349,7 +349,7 @@ static void released_payments_get_their_transaction_ids_newest_first(void **stat
     put_released_payments(test, 1200);
     test->pruned_below = 600;
     restart(test, BLOCKS);
-    store_limit_reads(test->node.store);
+    store_end_start(test->node.store);
     hanging_store_delay(&hanging, test->node.store, 3);
     assert_int_equal(supply(test), 1200);
     assert_int_equal(supply_all(test), 600 + 3);

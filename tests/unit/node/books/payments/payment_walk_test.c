@@ -113,7 +113,7 @@ static void pages_have_each_payment_of_the_period_once_also_with_late_reads(void
     (void)state;
     struct store *store = new_store();
     struct hanging_store hanging;
-    store_limit_reads(store);
+    store_end_start(store);
     for (size_t i = 0; i < 2 * sizeof(periods) / sizeof(periods[0]); i++) {
         struct payment_walk walk = walk_of(periods[i / 2][0], periods[i / 2][1]);
         walk.filter = i % 2 == 0 ? NULL : every_seventh;
@@ -155,7 +155,7 @@ static void days_without_a_block_read_no_payment_once_all_blocks_are_listed(void
          coinbases_search(store, COIN_AUX, &search) != FOUND_NO;)
         continue;
     assert_int_equal(walk_all(store, walk_of(-100, -99), NULL).sats, 7);
-    store_limit_reads(store);
+    store_end_start(store);
     hanging_store_delay(&hanging, store, 1000);
     assert_int_equal(walk_all(store, walk_of(-50, -40), NULL).count, 0);
     assert_in_range(hanging.reads, 1, 3);

@@ -265,7 +265,7 @@ static void age_and_hang(struct scene *scene, struct hanging_store *hanging)
     for (size_t i = 0; i < HEADER_CHAIN_RECENT + 300; i++)
         extend(scene);
     port_node_tidy(&scene->node, scene->clock_s);
-    store_limit_reads(scene->node.store);
+    store_end_start(scene->node.store);
     hanging_store_hang(hanging, scene->node.store);
 }
 
